@@ -9,6 +9,7 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { stale } from "#properties/harness/cli/draw.ts"
 import { inProcess, launcher as main, plimsoll, plimsollWith } from "#properties/testing/cli.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
+import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 
 const golden = packageFile("traces/golden.ndjson")
 const results = (of: string) => readdirSync(of).filter((file) => file.startsWith("results-"))
@@ -27,8 +28,8 @@ describe("a user's mistake", () => {
     ["a number that is none", () => ["check", "--runs", "many"], /runs/],
     ["a number out of range", () => ["check", "--runs", "0"], /--runs 0: must be at least 1/],
     ["a missing file", () => ["replay", join(directory, "none.ndjson")], /there is no such file/],
-    ["a file that is no trace", () => ["show", packageFile("LICENSE")], /LICENSE: this is text .*expected a trace/],
-    ["a directory instead of a file", () => ["show", directory], /it is a directory/],
+    ["a file that is no trace", () => ["show", packageFile("LICENSE")], /LICENSE: this is text .*or a trace/],
+    ["a directory instead of a file", () => ["replay", directory], /it is a directory/],
     ["half of a recorded workload", () => ["check", "--nodes", "x.csv"], /--nodes and --pods go together/],
     ["a flag that needs another", () => ["check", "--machines", "3"], /--machines needs --nodes/],
     ["a planted bug that is none", () => ["bugs", "--only", "X-1"], /there is no such planted bug/],
@@ -84,7 +85,7 @@ describe("a trace", () => {
     expect(replayed.stderr).toBe("")
     expect(replayed.stdout).toMatch(/^same: \d+ events, byte for byte/)
     expect((await inProcess("show", recorded, "--why")).stdout).toContain("✗")
-    expect((await inProcess("judge", recorded)).status).toBeGreaterThan(0)
+    expect((await inProcess("judge", recorded, "--out", directory)).status).toBeGreaterThan(0)
   })
   it("of another format version, truncated or changed is rejected or detected", async () => {
     const recorded = readFileSync(golden, "utf8")
@@ -210,6 +211,13 @@ describe("a campaign in shares", () => {
     const file = join(directory, "junit.xml")
     const { status, stdout } = await merge(...shares, "--json", "--junit", file)
     expect(JSON.parse(stdout)).toMatchObject({ verdict: "held", runs: 4, seed: 3, failures: [], unfinished: [] })
+    const { cases, coverage, faults, index } = JSON.parse(stdout)
+    const shown = campaignDataIn(index)
+    expect(shown).toMatchObject({ verdict: { word: "held" }, runs: 4, faults })
+    const counts = shown.charts.flatMap((chart) => chart.counts).filter((n) => n !== null)
+    expect({ reached: counts.filter((n) => n > 0).length, reachable: counts.length }).toEqual(coverage.transitions)
+    expect(shown.properties.find(({ id }) => id === "pod.phase-monotonic").count)
+      .toBe(cases["pod.phase-monotonic"].premises)
     expect(status).toBe(0)
     const xml = readFileSync(file, "utf8")
     expect(xml).toMatch(/<testsuites tests="\d+" failures="0" errors="0" skipped="\d+"/)

@@ -8,6 +8,7 @@ import { readText } from "#properties/harness/cli/outcome.ts"
 import { replay } from "#properties/harness/cli/replay-trace.ts"
 import { show } from "#properties/harness/cli/show-trace.ts"
 import { readStored, runInputOf } from "#properties/harness/cli/stored.ts"
+import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
 import { helpOf } from "#properties/harness/docs/cli.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
@@ -45,7 +46,7 @@ describe("a program written against release 0.1.0", () => {
   })
   it.each(Object.entries(surface.json))("keeps the exit code and keys of %s", async (command, { exitCode, keys }) => {
     const [name, file, ...flags] = command.split(" ")
-    const out = name === "merge" ? ["--out", newDirectory()] : []
+    const out = name === "merge" || name === "judge" ? ["--out", newDirectory()] : []
     const { status, stdout } = await inProcess(name, release(file), ...flags, ...out, "--json")
     expect([status, missing(keys, pathsOf(JSON.parse(stdout)))]).toEqual([exitCode, []])
   })
@@ -98,6 +99,9 @@ describe("files of release 0.1.0", () => {
     expect(summary.broken).toMatchObject({ id: "informer.initial-list-fresh",
       property: "a reflector's copy holds all that was committed before it asked" })
     const held = JSON.parse((await inProcess("merge", release("held"), "--out", out, "--json")).stdout)
+    // That release counted no premises, and its charts were different.
+    const { charts, properties } = campaignDataIn(held.index)
+    expect([charts, properties.find(({ kind }) => kind === "always").count]).toEqual([undefined, undefined])
     const reached = Object.keys(held.sometimesById).filter((id) => held.sometimesById[id] > 0)
     expect([held.runs, reached.length > 10]).toEqual([2, true])
     expect(reached.map((id) => held.sometimes[releasedNames[id][0]]))
@@ -164,7 +168,7 @@ describe("files of the early shape", () => {
     ["ctl-19", 5, undefined], ["nod-02", 5, undefined]
   ])("judge reads %s through the migration, and says what it cannot check", async (name, exitCode, id) => {
     const { status, stdout } = await printedBy(() =>
-      runJudge({ files: [early(`${name}.ndjson.gz`)], flag: [], ahead: 5, rest: 1, json: true }))
+      runJudge({ files: [early(`${name}.ndjson.gz`)], flag: [], ahead: 5, rest: 1, json: true, out: newDirectory() }))
     const { found, inputs: [input], verdicts } = JSON.parse(stdout)
     const violated = verdicts.filter(({ kind, verdict }) => verdict === "broken" && kind !== "chart")
     expect([status, violated.map((one) => one.id)]).toEqual([exitCode, id === undefined ? [] : [id]])

@@ -15,7 +15,7 @@ import { type Breach, timestampOf, type Verdict } from "#properties/harness/chec
 import { historyIn, newFacts, readSnapshots } from "#properties/harness/read.ts"
 import type { Accounted } from "#properties/harness/read/account.ts"
 import { UnsortedLog } from "#properties/harness/read/formats/audit/timeline.ts"
-import { Segmenter } from "#properties/harness/read/segments.ts"
+import { Segmenter, type Sink } from "#properties/harness/read/segments.ts"
 import { parseFlagOverride, limitsOf } from "#properties/harness/read/flags.ts"
 import { BadInputFile } from "#properties/harness/read/observations.ts"
 import type { Facts, Shortfall } from "#properties/harness/read/facts.ts"
@@ -24,6 +24,7 @@ import { type Opened, openFiles, type Source, sourceOf } from "#properties/harne
 import { watchOrder } from "#properties/harness/read/streams.ts"
 import { storedId } from "#properties/harness/check/stored-id.ts"
 import { type Choice, select, type Selection } from "#properties/harness/check/selection.ts"
+import type { Header } from "#traces/format.ts"
 
 export interface Given extends Choice {
   readonly ahead_ms?: number
@@ -35,6 +36,8 @@ export interface Given extends Choice {
   /** Called after each batch of events, with the bytes read so far and the size of all regular files. */
   readonly onProgress?: (read: number, size: number) => void
 }
+
+type Reading = Given & { readonly sortsAudit: boolean }
 
 /** With the verdict of `conclusionOf`, this is the JSON output. */
 export interface Judged {
@@ -79,17 +82,23 @@ const checkTrace =
   return { metNeeds, partial: new Set(), ...broke === undefined ? {} : { recorded: storedId(broke) } }
 }
 
-const checkCluster = async (
-  sources: ReadonlyArray<Source>, facts: Facts, checker: ExternalChecker,
-  options: Given & { readonly sortsAudit: boolean }
-): Promise<InputCoverage> => {
-  const segments = new Segmenter(checker)
+const readClusterInto = async (
+  sources: ReadonlyArray<Source>, facts: Facts, sink: Sink, options: Reading
+): Promise<Segmenter> => {
+  const segments = new Segmenter(sink)
   for await (const batch of historyIn(sources, facts, options)) for (const one of batch) segments.onEvent(one)
   segments.end()
   await readSnapshots(sources, facts, (lists) => {
     for (const listed of lists) segments.onEvent(listed)
     segments.end()
   })
+  return segments
+}
+
+const checkCluster = async (
+  sources: ReadonlyArray<Source>, facts: Facts, checker: ExternalChecker, options: Reading
+): Promise<InputCoverage> => {
+  const segments = await readClusterInto(sources, facts, checker, options)
   facts.shortfalls.push(...segments.shortfalls.values())
   if (facts.audited !== undefined) {
     facts.notes.push(`requests were checked from ${timestampOf(facts.audited[0])} ` +
@@ -105,7 +114,7 @@ const checkCluster = async (
 
 const check = async (
   files: ReadonlyArray<Opened>, allowances: ReadonlyArray<Allowance>, { all, ids, isNarrowed }: Selection,
-  options: Given & { readonly sortsAudit: boolean }
+  options: Reading
 ): Promise<Judged> => {
   const facts = newFacts()
   const sources = files.map((opened) => sourceOf(opened, facts))
@@ -148,16 +157,40 @@ const check = async (
   }
 }
 
-/** `paths` may be files, directories, glob patterns or "-". Throws BadInput. */
-export const judgeFiles = async (paths: ReadonlyArray<string>, options: Given = {}): Promise<Judged> => {
+export interface Judgement {
+  readonly judged: Judged
+  /** The header of a trace, unless it is longer than the head of the file. */
+  readonly header: Header | undefined
+  /** Sends the same events to `sink`, without checking them. Rejects with BadInput. */
+  readonly readAgain: (sink: Sink) => Promise<unknown>
+}
+
+const readAgain = (files: ReadonlyArray<Opened>, sink: Sink, options: Reading): Promise<unknown> => {
+  const facts = newFacts()
+  const sources = files.map((opened) => sourceOf(opened, facts))
+  const trace = sources.find(({ form }) => form === "trace")
+  return trace ? readTraceInto(trace, facts, sink, () => {}) : readClusterInto(sources, facts, sink, options)
+}
+
+/** Like `judgeFiles`. With `keepsPipes`, a pipe too can be read again. */
+export const judgeInput = async (
+  paths: ReadonlyArray<string>, options: Given & { readonly keepsPipes?: boolean }
+): Promise<Judgement> => {
   const selection = select(allProperties, options, [watchOrder.id])
   const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id])
   const allowances = options.allow === undefined ? [] : readAllowances(options.allow, ids)
-  const files = await openFiles(paths)
+  const files = await openFiles(paths, options.keepsPipes)
+  const header = files.find(({ form }) => form === "trace")?.firstRecords[0]?.value as Header | undefined
+  const judge = async (reading: Reading): Promise<Judgement> => ({ header,
+    judged: await check(files, allowances, selection, reading), readAgain: (sink) => readAgain(files, sink, reading) })
   try {
-    return await check(files, allowances, selection, { ...options, sortsAudit: false })
+    return await judge({ ...options, sortsAudit: false })
   } catch (error) {
     if (!(error instanceof UnsortedLog) || files.some(({ input }) => !input.isRereadable)) throw error
-    return check(files, allowances, selection, { ...options, sortsAudit: true })
+    return judge({ ...options, sortsAudit: true })
   }
 }
+
+/** `paths` may be files, directories, glob patterns or "-". Throws BadInput. */
+export const judgeFiles = async (paths: ReadonlyArray<string>, options: Given = {}): Promise<Judged> =>
+  (await judgeInput(paths, options)).judged

@@ -15,6 +15,8 @@ export const flags = {
   history: optional(Flag.String("history"),
     "Check a Jepsen history (EDN, JSON or log) for linearizability, instead of a cluster's files"),
   initial: optional(Flag.String("initial"), "Value with which every register starts, for --history (default: nil)"),
+  out: defaulted(Flag.String("out"), "plimsoll-out",
+    "Directory for a page of each violated property, at most 10; created only for a violation"),
   verbose: toggle("verbose", "List every violation, file and property").pipe(Flag.withAlias("all")),
   json,
   junit: optional(Flag.String("junit"), "Also write the results to this file as JUnit XML")

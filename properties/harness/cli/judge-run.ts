@@ -33,25 +33,28 @@ const judgeHistoryFile = async (file: string, { initial, json, junit }: JudgeFla
 }
 
 const judgeClusterFiles = async (given: JudgeFlags): Promise<number> => {
-  const { ahead, allow, files, flag, json, junit, rest, verbose } = given
+  const { ahead, allow, files, flag, json, junit, out, rest, verbose } = given
   const { blameUser, loadChoice } = await import("#properties/harness/cli/user-properties.ts")
   const choice = await loadChoice(given)
-  const [{ judgeFiles }, { conclusionOf }, { reportOf }, { junitOfJudged }] = await Promise.all([
+  const [{ judgeInput }, { conclusionOf }, { reportOf }, { junitOfJudged }] = await Promise.all([
     import("#properties/harness/check/external.ts"), import("#properties/harness/check/external/conclusion.ts"),
     import("#properties/harness/cli/judge-table.ts"), import("#properties/harness/cli/judge-junit.ts")])
   const progress = new Progress()
   const megabytes = (bytes: number): string => count(Math.round(bytes / 1e6))
-  const judged = await judgeFiles(files, {
-    ...choice, flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow,
+  const judgement = await judgeInput(files, {
+    ...choice, flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow, keepsPipes: true,
     onProgress: (read, size) => progress.update(read > size ? 0 : read / size,
       `read ${megabytes(read)}${read > size ? "" : ` of ${megabytes(size)}`} MB`)
   }).finally(() => progress.clear())
+  const { judged } = judgement
   blameUser(judged.verdicts.flatMap(({ violations = [] }) => violations), choice)
   const conclusion = conclusionOf(judged)
   const { doubts, sentence, verdict } = conclusion
+  const pages = verdict === "held" || verdict === "unknown" ? new Map<string, string>()
+    : await (await import("#properties/harness/cli/judge-pages.ts")).writeJudgePages(judgement, out)
   console.log(json ? JSON.stringify({ verdict, sentence, doubts, ...judged, ...earlyKeys(judged),
-    verdicts: await withMerged(judged.verdicts) })
-    : reportOf(judged, conclusion, verbose))
+    verdicts: await withMerged(judged.verdicts), pages: Object.fromEntries(pages) })
+    : reportOf(judged, conclusion, verbose, pages))
   if (junit !== undefined) writeText(junit, junitOfJudged(judged, conclusion, `plimsoll judge ${files.join(" ")}`))
   return exitCodes[verdict]
 }

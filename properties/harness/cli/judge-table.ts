@@ -26,13 +26,18 @@ export const placeOf = ({ at, object, revision, where }: Breach): string =>
   [object, Number.isInteger(revision) ? `revision ${revision}` : undefined, at, where ?? "at the end of the input"]
     .filter((part) => part !== undefined).join(", ")
 
-const violated = ({ unknownCharts, verdicts }: Judged, isVerbose: boolean): Lines => [
-  ...unknownCharts.flatMap((breach) => [row("Violated", placeOf(breach), ...indented([breach.message])), ""]),
+/** The paths of the pages, by the id of the property or chart. */
+type Pages = ReadonlyMap<string, string>
+const pageRow = (page: string | undefined): Lines => page === undefined ? [] : [row("Page", page)]
+
+const violated = ({ unknownCharts, verdicts }: Judged, isVerbose: boolean, pages: Pages): Lines => [
+  ...unknownCharts.flatMap((breach) =>
+    [row("Violated", placeOf(breach), ...indented([breach.message])), ...pageRow(pages.get(breach.chart ?? "")), ""]),
   ...verdicts.flatMap(({ id, invariants, says, violations }) => violations === undefined ? [] : [
     ...section("Violated", [
       `${id}: ${plural(violations.length, "violation")}`, says + (isVerbose ? citedInLine(invariants) : ""),
       ...limited(violations, 3, isVerbose, (breach) => [placeOf(breach), ...indented([breach.message])])
-    ]), ""])
+    ]), ...pageRow(pages.get(id)), ""])
 ]
 
 const allowed = ({ unusedAllowances, verdicts }: Judged, isVerbose: boolean): Lines => [
@@ -91,8 +96,10 @@ const held = ({ lines, verdicts }: Judged, isVerbose: boolean): Lines => {
   ]
 }
 
-export const reportOf = (judged: Judged, { doubts, sentence, verdict }: Conclusion, isVerbose: boolean): string => [
-  ...violated(judged, isVerbose),
+export const reportOf = (
+  judged: Judged, { doubts, sentence, verdict }: Conclusion, isVerbose: boolean, pages: Pages = new Map()
+): string => [
+  ...violated(judged, isVerbose, pages),
   ...allowed(judged, isVerbose),
   ...section("Input", limited(judged.inputs.toSorted((a, b) => rankOf(a) - rankOf(b)), 8, isVerbose, inputLines)),
   ...section("Gaps", limited(judged.gaps, 4, isVerbose, ({ at, why }) => [`${at}: ${why}`])),

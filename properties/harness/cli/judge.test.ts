@@ -1,7 +1,8 @@
-import { readFileSync } from "node:fs"
+import { existsSync, readFileSync, statSync } from "node:fs"
 import { afterAll, describe, expect, it, vi } from "vitest"
 import { runJudge } from "#properties/harness/cli/judge-run.ts"
 import { exitCodes } from "#properties/harness/cli/outcome.ts"
+import { readShown } from "#properties/harness/cli/show-input.ts"
 import { audited, judged, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { releasedName } from "#properties/released-names.ts"
@@ -9,11 +10,12 @@ import { releasedName } from "#properties/released-names.ts"
 const scratch = new Scratch()
 afterAll(() => scratch.remove())
 
+const out = `${scratch.directory}/out`
 const run = async (files, flags = {}) => {
   const log = vi.spyOn(console, "log").mockImplementation(() => {})
   const junit = `${scratch.directory}/junit.xml`
   try {
-    const code = await runJudge({ files, flag: [], ahead: 5, rest: 1, junit, ...flags })
+    const code = await runJudge({ files, flag: [], ahead: 5, rest: 1, junit, out, ...flags })
     return { code, text: log.mock.calls.join("\n"), xml: readFileSync(junit, "utf8") }
   } finally {
     log.mockRestore()
@@ -47,6 +49,34 @@ describe("the text, the JSON, the JUnit and the exit code", () => {
     expect([code, json.code, JSON.parse(json.text).verdict]).toEqual([exitCodes[verdict], exitCodes[verdict], verdict])
     expect(text.split("\n").at(-1)).toContain(`${word}: ${JSON.parse(json.text).sentence}`)
     expect([/<failure /.test(xml), /<(?:failure|error) /.test(xml)]).toEqual([word === "violated", code !== 0])
+  })
+})
+
+describe("the pages", () => {
+  it("are private, one for each violated property, and a held input creates no directory", async () => {
+    const own = `${out}-2`
+    const held = await run([sample("audit-good.log")], { out: own, json: true })
+    expect([JSON.parse(held.text).pages, existsSync(own)]).toEqual([{}, false])
+    const { pages } = JSON.parse((await run([regressions("p")], { out: own, json: true })).text)
+    expect(pages).toEqual({ "pod.pod": `${own}/judge-pod.pod.html`,
+      "pod.phase-monotonic": `${own}/judge-pod.phase-monotonic.html` })
+    expect(statSync(pages["pod.pod"]).mode & 0o777).toBe(0o600)
+  })
+  it("that cannot be written cost a warning, and not the verdict", async () => {
+    const error = vi.spyOn(console, "error").mockImplementation(() => {})
+    const { code, text } = await run([regressions("p")], { out: scratch.write("a file") })
+    const warnings = error.mock.calls.join("\n")
+    error.mockRestore()
+    expect([code, text.includes("\nPage "), text]).toEqual([3, false, expect.stringContaining("violated: 2 viol")])
+    expect(warnings).toMatch(/warning: the page \S+judge-pod.pod.html was not written/)
+  })
+  it("of show open on the first violation, if there is one", async () => {
+    const { header, lines } = await readShown(regressions("p", "q"))
+    expect([header.broke.id, lines[header.broke.seq].event.revision, lines[0].at_ms]).toEqual(["pod.pod", 103, 0])
+    const own = packageFile("examples/own-trace.ndjson")
+    expect((await readShown(own)).header)
+      .toMatchObject({ ...JSON.parse(readFileSync(own, "utf8").split("\n")[0]), broke: { seq: 3 } })
+    expect((await readShown(sample("audit-good.log"))).header.broke).toBeUndefined()
   })
 })
 

@@ -55,9 +55,11 @@ it("an empty selection, and names with control characters, give valid JSON", asy
   }
 })
 
-it("--format is rejected with --json or --html", () => {
-  expect(() => show({ file, format: "itf", json: true })).toThrow("--format itf and --json each choose the output")
-  expect(() => show({ file, format: "mermaid", html: "a.html" })).toThrow("--format mermaid and --html each choose")
+it("--format is rejected with --json or --html", async () => {
+  await expect(show({ file, format: "itf", json: true }))
+    .rejects.toThrow("--format itf and --json each choose the output")
+  await expect(show({ file, format: "mermaid", html: "a.html" }))
+    .rejects.toThrow("--format mermaid and --html each choose")
 })
 
 it("an ITF document above the limit is refused before anything is printed", () => {

@@ -5,7 +5,8 @@ import { atLeast } from "#properties/harness/cli/flags.ts"
 import { BadInput } from "#properties/harness/cli/outcome.ts"
 import { checkFormat, type ExportFlags, showAs } from "#properties/harness/cli/show-export.ts"
 import { showPage } from "#properties/harness/cli/show-page.ts"
-import { readTrace, type StoredTrace } from "#properties/harness/cli/stored.ts"
+import { readShown } from "#properties/harness/cli/show-input.ts"
+import type { StoredTrace } from "#properties/harness/cli/stored.ts"
 import { plural, row } from "#properties/harness/cli/terminal.ts"
 import { describeViolation, violationText } from "#properties/harness/cli/violation.ts"
 import type { Names } from "#traces/names.ts"
@@ -38,15 +39,15 @@ const heading = ({ header: { broke, bug, simulator, version, why }, lines }: Sto
 const allEventsOf = ({ lines, relevant }: Why): ReadonlyArray<Line> =>
   [...new Set([...lines, ...relevant])].sort((a, b) => a.seq - b.seq)
 
-/** Returns the exit code. */
-export const show = (flags: ShowFlags): number => {
+/** Resolves to the exit code. */
+export const show = async (flags: ShowFlags): Promise<number> => {
   const { all, at, chart = "", file, html, json, last, why } = flags
   checkFormat(flags)
   atLeast("last", last, 0)
   if (html !== undefined && (chart !== "" || last !== undefined)) {
     throw new BadInput({ message: "--html takes no --chart or --last: the page has filters of its own" })
   }
-  const trace = readTrace(file)
+  const trace = await readShown(file)
   const { header } = trace
   if (at !== undefined && trace.lines[at] === undefined) {
     throw new BadInput({ message: `--at ${at}: the trace has ${trace.lines.length} events, numbered from 0` })

@@ -4,7 +4,8 @@ import { handler, json, optional, toggle } from "#properties/harness/cli/flags.t
 import type { ShowFlags } from "#properties/harness/cli/show-trace.ts"
 
 export const show = Command.make("show", {
-  file: Argument.String("file").pipe(Argument.withDescription("A trace; - reads standard input")),
+  file: Argument.String("file").pipe(Argument.withDescription(
+    "A trace, or a recording, audit log or kubectl output as judge takes it; - reads standard input")),
   why: toggle("why", "Print the 20 events that best explain the violation, or the event of --at"),
   all: toggle("all", "With --why, print every event that led to it"),
   at: optional(Flag.Int("at"), "Sequence number of the event to mark and explain (default: the violation)"),

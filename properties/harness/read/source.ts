@@ -59,10 +59,10 @@ const formOf = ({ head }: Input, records: ReadonlyArray<Parsed>, fileKind: FileK
 }
 
 /** Throws BadInput for a file of the wrong kind, unless it merely lies in a directory that has usable files. */
-export const openFiles = async (paths: ReadonlyArray<string>): Promise<ReadonlyArray<Opened>> => {
+export const openFiles = async (paths: ReadonlyArray<string>, keepsPipes = false): Promise<ReadonlyArray<Opened>> => {
   const files: Array<Opened> = []
   for (const { isInDirectory, path } of findFiles(paths)) {
-    const input = await openInput(path)
+    const input = await openInput(path, keepsPipes)
     const fileKind = fileKindOf(input.head)
     const records = fileKind === "binary" || fileKind === "archive" ? [] : firstRecordsOf(input)
     const form = formOf(input, records, fileKind)

@@ -189,11 +189,11 @@ export class ExternalChecker implements Sink {
     }
   }
   #recordDisagreement(disagreement: Disagreement, where: string): void {
-    const { chart, line, message } = disagreement
-    const breach = breachOf({ kind: "conformance", at_ms: line.at_ms, line, message }, where)
+    const { chart, line } = disagreement
+    const breach = breachOf({ ...disagreement, kind: "conformance", at_ms: line.at_ms }, where)
     const findings = this.#charts.get(chart)
     if (findings !== undefined) findings.add(breach, subjectOf(breach, disagreement))
-    else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, breach)
+    else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, { ...breach, chart })
   }
 
   #flushBatch(): void {

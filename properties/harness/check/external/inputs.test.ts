@@ -43,7 +43,8 @@ describe("the sample inputs", () => {
   })
   it("pods-five-columns.csv: holds, and says which times were assumed", async () => {
     const { input, note } = await workloadOf({ nodes: sample("nodes.csv"), pods: sample("pods-five-columns.csv") }, 1)
-    expect(note.join("\n")).toMatch(/2 pods on 1 node\n.*assumed that pods arrive in row order, 1 s apart, and run for 60 s/)
+    expect(note.join("\n"))
+      .toMatch(/2 pods on 1 node\n.*assumed that pods arrive in row order, 1 s apart, and run for 60 s/)
     expect(run(input, { properties })).toMatchObject({ verdict: "held", rested: true })
   })
   it.each([

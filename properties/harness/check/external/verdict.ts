@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
-import type { Broken } from "#properties/harness/check/violation.ts"
+import type { Broken, Owed } from "#properties/harness/check/violation.ts"
 
 /** One violation. */
 export interface Breach {
@@ -15,6 +15,10 @@ export interface Breach {
   /** "FILE:LINE" of the record. */
   readonly where?: string
   readonly seq?: number
+  /** For a missed deadline: what was due, and since when. */
+  readonly obligation?: Owed
+  /** The name of a chart that the model does not have. */
+  readonly chart?: string
   readonly message: string
 }
 export interface AllowedBreach extends Breach {
@@ -51,7 +55,7 @@ export interface Verdict extends Identity {
 export const timestampOf = (at_ms: number): string => new Date(epoch_ms + at_ms).toISOString()
 
 /** The object of an event about a committed object or a request. */
-const objectOf = ({ event }: Line): Pick<Breach, "object" | "revision"> => {
+export const objectOf = ({ event }: Line): Pick<Breach, "object" | "revision"> => {
   if (!("key" in event) || !("resource" in event)) return {}
   const resource = String(event.resource)
   return {
@@ -61,8 +65,10 @@ const objectOf = ({ event }: Line): Pick<Breach, "object" | "revision"> => {
 }
 
 export const breachOf = (
-  { at_ms, kind, line, message }: Pick<Broken, "kind" | "message" | "at_ms" | "line">, where: string | undefined
+  { at_ms, kind, line, message, obligation }: Pick<Broken, "kind" | "message" | "at_ms" | "line" | "obligation">,
+  where: string | undefined
 ): Breach => ({
   kind, at: timestampOf(at_ms), ...(line === undefined ? {} : objectOf(line)),
-  ...(where === undefined || where === "" ? {} : { where }), ...(line === undefined ? {} : { seq: line.seq }), message
+  ...(where === undefined || where === "" ? {} : { where }), ...(line === undefined ? {} : { seq: line.seq }), message,
+  ...(obligation === undefined ? {} : { obligation })
 })

@@ -3,13 +3,15 @@ import { createReadStream, statSync } from "node:fs"
 import { createGunzip } from "node:zlib"
 import { BadInput, cannotRead, errorCode, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { ChunkDecoder, isGzip } from "#properties/harness/read/files/encoding.ts"
+import { PipeCopy } from "#properties/harness/read/files/pipe-copy.ts"
+import { pipeText } from "#properties/harness/read/files/text.ts"
 
 export interface Input {
   /** The path, or "standard input". */
   readonly name: string
   /** The first 64 KiB of the text, for `fileKindOf`. */
   readonly head: string
-  /** False for a pipe, whose `chunks` can be called only once. */
+  /** False for a pipe, whose `chunks` can be called only once, or with `keepsPipe` again after its end. */
   readonly isRereadable: boolean
   /** True once `chunks` has found that the gzip data is cut short. The text before the cut is delivered. */
   readonly isCut: boolean
@@ -86,6 +88,8 @@ async function* gunzipped(bytes: Bytes, onCut: () => void): Bytes {
 }
 
 async function* textOf(path: string, progress: { read: number }, onCut: () => void): AsyncGenerator<string> {
+  const text = pipeText(path)
+  if (text !== undefined) return yield text
   try {
     const [magic, raw] = await peek(bytesOf(path, progress), 2)
     const [first, bytes] = await peek(isGzip(Buffer.concat(magic, 2)) ? gunzipped(raw, onCut) : raw, 4)
@@ -98,7 +102,7 @@ async function* textOf(path: string, progress: { read: number }, onCut: () => vo
 }
 
 /** Reads the head of the file. A regular file is closed again until `chunks` is called. Throws BadInput. */
-export const openInput = async (path: string): Promise<Input> => {
+export const openInput = async (path: string, keepsPipe = false): Promise<Input> => {
   const name = nameOf(path)
   let isCut = false
   const bytes = { size: 0, read: 0 }
@@ -110,13 +114,14 @@ export const openInput = async (path: string): Promise<Input> => {
     await opened.return(undefined)
     Object.assign(bytes, { size: statSync(path).size, read: 0 })
   }
-  let unread = isRereadable ? undefined : all
+  const copy = keepsPipe && !isRereadable ? new PipeCopy(name) : undefined
+  let unread = isRereadable ? undefined : copy?.write(all) ?? all
   return {
     // A copy, since a slice would keep the whole chunk alive for each of many files.
     name, head: structuredClone(first.join("").slice(0, headLength)), isRereadable, bytes,
     get isCut() { return isCut },
     chunks: () => {
-      const chunks = isRereadable ? read() : unread
+      const chunks = isRereadable ? read() : unread ?? copy?.read()
       if (chunks === undefined) throw new BadInput({ message: `${name} is a pipe and can be read only once` })
       unread = undefined
       return chunks

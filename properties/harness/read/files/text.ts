@@ -10,6 +10,9 @@ import { inputLimits, overLimit } from "#properties/harness/read/files/limits.ts
 /** The text of each pipe, by path. It is cached because a pipe can be read only once. */
 const pipeCache = new Map<string, string>()
 
+/** The text of a pipe that `readText` has read already. */
+export const pipeText = (path: string): string | undefined => pipeCache.get(path)
+
 const readChunk = (descriptor: number, into: Buffer): number => {
   for (;;) {
     try {
