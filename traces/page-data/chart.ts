@@ -27,4 +27,6 @@ export interface ChartDrawing {
   readonly transitions: ReadonlyArray<DrawnTransition>
   /** What each guard requires, by the guard's name. */
   readonly guards: Readonly<Record<string, string>>
+  /** The definitions of the terms that those texts use, such as "a valid update". */
+  readonly terms?: Readonly<Record<string, string>>
 }

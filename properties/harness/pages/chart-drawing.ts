@@ -1,12 +1,13 @@
 /** Converts a chart to the data from which the pages draw it. */
 import type { AnyStateMachine } from "xstate"
 import { Structure } from "#properties/harness/check/conformance/structure.ts"
-import { describeGuard } from "#properties/harness/pages/guard-descriptions.ts"
+import { describeGuard, describeTerms } from "#properties/harness/pages/guard-descriptions.ts"
 import type { ChartDrawing, DrawnState } from "#traces/page-data/chart.ts"
 
 export const chartDrawing = (name: string, machine: AnyStateMachine): ChartDrawing => {
   const { nodes, root, transitions } = new Structure(machine)
-  const guards = new Set(transitions.flatMap(({ guard }) => guard === undefined ? [] : [String(guard)]))
+  const guards = Object.fromEntries(transitions.flatMap(({ guard }) =>
+    guard === undefined ? [] : [[String(guard), describeGuard(name, String(guard)).requires]]))
   return {
     name, isParallel: root.state.type === "parallel",
     states: nodes.filter((node) => node !== root).map(({ parent, path, state }) => ({
@@ -17,6 +18,6 @@ export const chartDrawing = (name: string, machine: AnyStateMachine): ChartDrawi
       source: source.path, event: descriptor, ...target === undefined ? {} : { target: target.path },
       ...guard === undefined ? {} : { guard: String(guard) }
     })),
-    guards: Object.fromEntries([...guards].map((guard) => [guard, describeGuard(name, guard).requires]))
+    guards, terms: describeTerms(name, Object.values(guards))
   }
 }

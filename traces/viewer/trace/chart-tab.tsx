@@ -3,6 +3,7 @@ import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { ChartDrawing } from "#traces/page-data/chart.ts"
 import { Chart } from "#traces/viewer/chart/chart.tsx"
+import { prose } from "#traces/viewer/prose.tsx"
 import { type Current, ofKind } from "#traces/viewer/trace/store.ts"
 import type { View } from "#traces/viewer/trace/view.ts"
 
@@ -13,10 +14,6 @@ interface Step {
   /** The type of the event, if the chart rejected it. */
   readonly rejected?: string
 }
-
-/** A description from the model, with its backquoted parts as code. */
-const Prose = ({ text }: { text: string }): JSX.Element =>
-  <>{text.split("`").map((part, i) => i % 2 === 0 ? part : <code>{part}</code>)}</>
 
 const Explained = ({ chart, step }: { chart: ChartDrawing; step: Step }): JSX.Element => {
   const active: ReadonlyArray<string> = step.state.match(/\S+/g) ?? []
@@ -32,11 +29,15 @@ const Explained = ({ chart, step }: { chart: ChartDrawing; step: Step }): JSX.El
       {step.rejected !== undefined && refused.length === 0 &&
         <p><span class="badge bad">rejected</span> This state has no transition for <code>{step.rejected}</code>.</p>}
       {guardsOf(refused).map((guard) =>
-        <p><span class="badge bad">refused by {guard}</span> <Prose text={chart.guards[guard]!} /></p>)}
+        <p><span class="badge bad">refused by {guard}</span> {prose(chart.guards[guard]!)}</p>)}
+      {Object.entries(chart.terms ?? {})
+        .filter(([term]) => guardsOf(refused).some((guard) => chart.guards[guard]!.toLowerCase()
+          .includes(term.toLowerCase())))
+        .map(([term, definition]) => <p class="muted"><i>{term}</i>: {prose(definition)}</p>)}
       {described.length <= 3 && described.map(({ description, path }) =>
-        <p><span class="badge operation">{path}</span> <Prose text={description} /></p>)}
+        <p><span class="badge operation">{path}</span> {prose(description)}</p>)}
       {guardsOf(step.taken).map((guard) =>
-        <p class="muted"><span class="badge good">{guard} held</span> <Prose text={chart.guards[guard]!} /></p>)}
+        <p class="muted"><span class="badge good">{guard} held</span> {prose(chart.guards[guard]!)}</p>)}
     </div>
     <Chart chart={chart} active={active} taken={step.taken} refused={refused} />
   </>

@@ -65,6 +65,7 @@ export const EventList = ({ view }: { view: View }): JSX.Element => {
       <div role="presentation" style={{ height: `${shown.length * rowHeight}px` }}>
         {Array.from({ length: Math.max(0, end - first) }, (_, i) =>
           <EventRow key={shown[first + i]} place={first + i} view={view} />)}
+        {shown[place] !== row && <div class="between" style={{ top: `${(place + 1) * rowHeight}px` }} />}
       </div>
     </div>
     {afterwards !== undefined && <p class="afterwards">✗ {afterwards}</p>}

@@ -37,7 +37,8 @@ export const Header = ({ view }: { view: View }): JSX.Element => {
         {violation === undefined ? <h1>{title}</h1> : <>
           <h1><span class="badge bad">{violation.heading}</span> <code>{violation.id}</code></h1>
           <dl>
-            <dt>Property</dt><dd title={violation.invariants.join("\n")}>{violation.says}</dd>
+            {violation.says !== violation.id &&
+              <><dt>Property</dt><dd title={violation.invariants.join("\n")}>{violation.says}</dd></>}
             {violation.message !== "" && <><dt>Found</dt><dd class="found">{violation.message}</dd></>}
           </dl>
         </>}

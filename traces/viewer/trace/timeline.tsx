@@ -9,7 +9,7 @@ import { type Canvas, Cursor, laneHeight, Marks } from "#traces/viewer/trace/tim
 import type { View } from "#traces/viewer/trace/view.ts"
 
 type Range = readonly [number, number]
-const titlesWidth = 232
+const titlesWidth = 248
 const timeSpacing = 84
 
 /** The times of the listed events, as many as fit. */
