@@ -59,6 +59,8 @@ export interface PlayableVector {
 export interface SteppedChart {
   readonly start: Position
   readonly vectors: ReadonlyArray<PlayableVector>
+  /** What an example of an update changes in its object: "spec.replicas 3 → 5". Empty for other events. */
+  readonly changesIn: (example: Offer) => ReadonlyArray<string>
 }
 
 /** The global variables that the scripts of assets/ define. A page that is opened from a file cannot fetch data. */

@@ -29,7 +29,6 @@ it("searches, steps a chart and plays a vector, without errors and accessibly in
   await page.keyboard.press("/")
   await page.keyboard.type("may acquire elector")
   await shows("[aria-selected=true]", "mayAcquire")
-  expect(await accessibilityViolations(page)).toEqual([])
   await page.keyboard.press("Enter")
   await page.waitForURL(/components\/leader-election.html#guard-elector-mayAcquire$/)
 
@@ -58,7 +57,10 @@ it("searches, steps a chart and plays a vector, without errors and accessibly in
   for (let i = 0; i < count; i++) await press("Send")
   await shows(".stage .result", "was refused by isOverdue")
   await page.emulateMedia({ colorScheme: "dark" })
+  await page.locator("[role=combobox]").fill("elector.lost")
+  await shows("[aria-selected=true]", "elector.lost")
   expect(await accessibilityViolations(page)).toEqual([])
+  await page.keyboard.press("Escape")
   await press("Reset")
   await shows(".stage .result", "A new instance")
   expect(problems).toEqual([])

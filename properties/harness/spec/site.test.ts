@@ -1,13 +1,14 @@
 import { posix } from "node:path"
 import { describe, expect, it } from "vitest"
-import { specFiles } from "#properties/harness/spec.ts"
+import { indexPath } from "#properties/harness/spec.ts"
 import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
+import { dataFiles } from "#properties/harness/spec/data-files.ts"
 import { siteFiles } from "#properties/harness/spec/site.ts"
 import { steppedChart } from "#properties/harness/spec/site/stepping.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
 
 const spec = specification()
-const files = specFiles()
+const files = new Map([[indexPath, ""], ...dataFiles(spec), ...siteFiles(spec)])
 const pages = [...files].filter(([path]) => path.endsWith(".html"))
 const all = (text, pattern) => [...text.matchAll(pattern)].map((match) => match[1])
 const ids = new Map(pages.map(([path, text]) => [path, all(text, / id="([^"]*)"/g)]))

@@ -1,8 +1,8 @@
 /** The stepper's form: examples of the events that have a transition in the current state, and an editor for one. */
 import type { JSX } from "preact"
-import { useId, useState } from "preact/hooks"
+import { useEffect, useId, useRef, useState } from "preact/hooks"
 import type { ChartDrawing } from "#traces/page-data/chart.ts"
-import type { Example, Offer } from "#traces/page-data/site.ts"
+import type { Example, Offer, SteppedChart } from "#traces/page-data/site.ts"
 
 export interface EventFormProps {
   readonly chart: ChartDrawing
@@ -13,6 +13,7 @@ export interface EventFormProps {
   readonly playing: { readonly offers: ReadonlyArray<Offer>; readonly at: number } | undefined
   /** Returns a message if the offer is not an event. */
   readonly send: (offer: Offer) => string | undefined
+  readonly changesIn: SteppedChart["changesIn"]
 }
 
 interface Draft { readonly offer: Offer; readonly clock: string; readonly json: string; readonly error?: string }
@@ -47,13 +48,18 @@ const proposed = ({ examples, playing, taken }: EventFormProps): Offer | undefin
 }
 
 export const EventForm = (props: EventFormProps): JSX.Element => {
-  const { chart, examples, playing, send } = props
+  const { changesIn, chart, examples, playing, send } = props
   const group = useId()
   const proposal = proposed(props)
   // A draft lasts until the state or the proposal changes, so that a refused event can be corrected and sent again.
   const [edit, setEdit] = useState<{ examples: unknown; proposal: unknown; draft: Draft }>()
   const draft = edit?.examples === examples && edit.proposal === proposal ? edit.draft : proposal && draftOf(proposal)
   const setDraft = (next: Draft): void => setEdit({ examples, proposal, draft: next })
+  const list = useRef<HTMLDivElement>(null)
+  useEffect(() => {
+    const row = list.current?.querySelector(":checked")?.parentElement
+    if (row) list.current!.scrollTop = row.offsetTop - list.current!.clientHeight / 2
+  }, [examples, proposal])
   if (draft === undefined) return <p>No event has a transition in this state. Undo the last event, or reset.</p>
   const submit = (event: Event): void => {
     event.preventDefault()
@@ -65,9 +71,10 @@ export const EventForm = (props: EventFormProps): JSX.Element => {
     <label><input type="radio" name={group} checked={offer === draft.offer} onChange={() => setDraft(draftOf(offer))} />
       <span class="visually-hidden">{label}</span>{content}</label>
   const next = playing?.offers[playing.at]
+  const changes = draft.json === draftOf(draft.offer).json ? changesIn(draft.offer) : []
   return (
     <form onSubmit={submit} noValidate>
-      <div class="examples" role="radiogroup" aria-label="Events that have a transition in this state">
+      <div class="examples" ref={list} role="radiogroup" aria-label="Events that have a transition in this state">
         {playing && (next === undefined ? <p class="muted">The test vector has ended.</p>
           : choice(next, "", `Event ${playing.at + 1} of ${playing.offers.length} of the test vector`))}
         {examples.map((example, i) => <>
@@ -81,6 +88,7 @@ export const EventForm = (props: EventFormProps): JSX.Element => {
           onInput={({ currentTarget }) => setDraft({ ...draft, clock: currentTarget.value })} /></label>
       </div>
       {draft.error !== undefined && <p class="result refused" role="alert">{draft.error}</p>}
+      {changes.length > 0 && <p class="related">Changes: {changes.join(", ")}</p>}
       <textarea aria-label="The event as JSON" spellcheck={false} value={draft.json}
         onInput={({ currentTarget }) => setDraft({ ...draft, json: currentTarget.value })} />
       <p class="related">Actor <code>{draft.offer.actor}</code>, entity <code>{draft.offer.entity}</code></p>

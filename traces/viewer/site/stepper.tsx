@@ -122,7 +122,7 @@ export const Stepper = ({ chart, stepped }: { chart: ChartDrawing; stepped: Step
           <VectorChoice vectors={stepped.vectors} chosen={vector}
             choose={(chosen) => { setVector(chosen); setHistory([]) }} />
         </div>
-        <EventForm chart={chart} examples={examples} taken={taken} send={send}
+        <EventForm chart={chart} examples={examples} taken={taken} send={send} changesIn={stepped.changesIn}
           playing={vector && { offers: vector.offers, at: history.length }} />
       </div>
     </div>

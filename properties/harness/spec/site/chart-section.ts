@@ -86,8 +86,11 @@ const contextTable = (links: Links, chart: ChartSpec): Content => {
 
 /** How the trace names the chart's instances, if the notes of its events say so. */
 const recordedAs = (links: Links, chart: ChartSpec): Content => {
-  const notes = chart.events.map((type) => links.catalogue.events.get(type)!.recordedAs)
-  return sentence(notes.find((note) => note.includes(`"${chart.name}"`)) ?? "")
+  const notes = new Set(chart.events.filter((type) => !type.startsWith("process.") || chart.name === "hardware.process")
+    .map((type) => links.catalogue.events.get(type)!.recordedAs))
+  const isAbout = (note: string): boolean =>
+    note.includes(`"${chart.name}"`) || notes.size === 1 && !/chart "/i.test(note)
+  return sentence([...notes].find(isAbout) ?? "")
 }
 
 export const chartSection = (links: Links, chart: ChartSpec): Markup => {

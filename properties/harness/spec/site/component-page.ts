@@ -21,7 +21,8 @@ const eventRow = (links: Links, component: string, event: EventSpec): Markup => 
     ${description !== "" && html`<p>${prose(description)}</p>`}
     ${fields.length === 0 ? html`<p class="muted">No fields besides <code>type</code>.</p>`
       : html`<ul class="fields">${fields.map((field) => html`<li><code><b>${field.name}</b>${field.isOptional && "?"}:
-        ${field.type}</code> ${!description.includes(field.description) && prose(field.description)}</li>\n`)}</ul>`}
+        ${field.type}</code>${
+        !description.includes(field.description) && [" – ", prose(field.description)]}</li>\n`)}</ul>`}
     ${related("Charts", charts.filter((name) => isListed(catalogue.charts.get(name)!)).map((one) => links.chart(one)))}
     ${related("Properties", catalogue.subscribersOf(type).filter(isListed).map((one) => links.property(one.id)))}
     ${!isHome && related("All uses", [links.to(pageOf(event.component), id, event.component)])}</td></tr>\n`
@@ -32,24 +33,42 @@ const eventTable = (links: Links, component: ComponentSpec): Markup => {
     .toSorted((a, b) => Number(b.component === component.name) - Number(a.component === component.name))
   return table("events", ["Event", "Meaning and fields"], events.map((event, i) => [
     event.recordedAs !== events[i - 1]?.recordedAs &&
-      html`<tr class="group"><td colspan="2">${prose(event.recordedAs)}</td></tr>\n`,
+      html`<tr class="group"><td colspan="2">${sentence(event.recordedAs)}</td></tr>\n`,
     eventRow(links, component.name, event)
   ]))
 }
 
+/** A long duration in a larger unit: "5 min" for 300000 ms. */
+const inLargerUnit = ({ unit, value }: LimitSpec): Content => {
+  if (unit !== "ms" || typeof value !== "number" || value < 60_000 || value > 86_400_000) return false
+  const [name, size] = ([["h", 3_600_000], ["min", 60_000]] as const).find(([, one]) => value % one === 0) ?? []
+  return size !== undefined && html` <span class="muted">(${value / size} ${name})</span>`
+}
+
 const limitRow = (links: Links, limit: LimitSpec): Markup => {
-  const { description, isAssumed, name, source, unit, value } = limit
+  const { isAssumed, name, source, unit, value } = limit
+  // The source may be the end of the description.
+  const description = limit.description.replace(source, "").trim()
   const id = anchors.limit(limit.id)
   const guards = links.catalogue.specification.charts.filter(({ limits }) => limits.includes(limit.id))
     .flatMap((chart) => chart.guards.filter((guard) => limitsOf(chart, guard).includes(limit.id)).map((guard) =>
       links.inChart(chart.name, anchors.guard(chart.name, guard.name), `${shortName(chart.name)}: ${guard.name}`)))
   const others = links.catalogue.usersOf(limit.id).filter((user) => pageOf(user) !== links.page)
   return html`<tr id="${id}"><th scope="row">${permalink(id, html`<code>${name}</code>`)}</th>
-    <td><code>${JSON.stringify(value, undefined, 1)}</code> ${unit}</td>
+    <td><code>${JSON.stringify(value, undefined, 1)}</code> ${unit}${inLargerUnit(limit)}</td>
     <td>${description !== "" && html`<p>${prose(description)}</p>`}
     <p>${isAssumed && html`<span class="badge warn">assumed</span> `}${prose(source.replace(/^ASSUMED:? ?/, ""))}</p>
     ${related("Guards", guards)}
     ${related("Also in", others.map((user) => links.to(pageOf(user), id, user)))}</td></tr>\n`
+}
+
+const limitTable = (links: Links, component: ComponentSpec): Markup => {
+  const rows = (isOwn: boolean): ReadonlyArray<Markup> => component.limits
+    .filter((id) => id.startsWith(`${component.name}.`) === isOwn)
+    .map((id) => limitRow(links, links.catalogue.limits.get(id)!))
+  const [own, shared] = [rows(true), rows(false)]
+  return table("limits", ["Limit", "Value", "Meaning and source"], [own, own.length > 0 && shared.length > 0 &&
+    html`<tr class="group"><td colspan="3">Shared with other components</td></tr>\n`, shared])
 }
 
 const propertyKinds: Readonly<Record<PropertySpec["kind"], string>> = {
@@ -91,14 +110,14 @@ export const componentPage = (links: Links, component: ComponentSpec): string =>
   const section = (title: string, { length }: ReadonlyArray<unknown>, body: Content): ReadonlyArray<Section> =>
     length === 0 ? [] : [{ id: title.toLowerCase(), title: `${title} (${length})`, body }]
   const opening = html`<p class="lead">${prose(header.summary)}</p>
-    ${facts([...headerFacts(header), ["Model", html`<code>${file}</code>`]])}`
+    ${facts([["States", charts.length === 0 && sentence(header.states)], ...headerFacts(header),
+      ["Model", html`<code>${file}</code>`]])}`
   const parts = charts.map((chart) => ({ id: anchors.chart(chart), title: shortName(chart) }))
   return framed(links, name, opening, [
     ...section("Charts", charts, charts.map((chart) => chartSection(links, catalogue.charts.get(chart)!)))
       .map((one) => ({ ...one, parts })),
     ...section("Events", events, eventTable(links, component)),
-    ...section("Limits", limits, table("limits", ["Limit", "Value", "Meaning and source"],
-      limits.map((id) => limitRow(links, catalogue.limits.get(id)!)))),
+    ...section("Limits", limits, limitTable(links, component)),
     ...section("Properties", properties, propertyTable(links, properties.map((id) => catalogue.properties.get(id)!))),
     ...section("Invariants", invariants,
       invariantTable(links, catalogue.specification.invariants.filter(({ number }) => invariants.includes(number)))),

@@ -3,7 +3,7 @@ import { Schema } from "effect"
 import { charts } from "#model/cluster.ts"
 import { Event } from "#model/events.ts"
 import { compile, type Instance } from "#properties/harness/check/conformance/compile.ts"
-import { reasonOf } from "#properties/harness/check/conformance/failure-message.ts"
+import { changesOf, reasonOf } from "#properties/harness/check/conformance/failure-message.ts"
 import type { ChartVectors } from "#properties/harness/spec/chart-vectors.ts"
 import { examplesAt } from "#properties/harness/spec/site/examples.ts"
 import type { Offer, Outcome, PlayableVector, Position, SteppedChart } from "#traces/page-data/site.ts"
@@ -27,6 +27,12 @@ const schemaFault = (event: unknown): string | undefined => {
   }
 }
 
+const changesIn = ({ event }: Offer): ReadonlyArray<string> => {
+  const { object, previous } = event as { readonly object?: unknown; readonly previous?: unknown }
+  return object === undefined || previous === undefined ? []
+    : changesOf(previous, object).filter((change) => !change.startsWith("metadata.resourceVersion"))
+}
+
 const playable = ({ accepted, rejected }: ChartVectors): ReadonlyArray<PlayableVector> => [
   ...accepted.map(({ name, steps }) => ({ name, isRejected: false, offers: steps })),
   ...rejected.map(({ event, name, steps }) => ({ name, isRejected: true, offers: [...steps, event] }))
@@ -47,7 +53,9 @@ export const steppedChart = (stored: ChartVectors): SteppedChart => {
     const transitions = [...configuration.nodes].flatMap((node) => chart.structure.candidates(node, event.type))
     const reason = transitions.length === 0 ? `this state has no transition for ${event.type}`
       : reasonOf(stored.chart, chart.explain(configuration, event.type), context, event)
-    return { kind: "refused", transitions: transitions.map(({ index }) => index), reason }
+    const isDelivered = event.type.startsWith("process.") && stored.chart !== "hardware.process"
+    return { kind: "refused", transitions: transitions.map(({ index }) => index),
+      reason: isDelivered ? `${reason} (in a trace, a process event that a chart refuses is no failure)` : reason }
   }
 
   const positionOf = (instance: Instance, path: ReadonlyArray<Offer>): Position => {
@@ -68,5 +76,5 @@ export const steppedChart = (stored: ChartVectors): SteppedChart => {
     }
   }
 
-  return { start: positionOf(chart.start(), []), vectors }
+  return { start: positionOf(chart.start(), []), vectors, changesIn }
 }
