@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import type { Browser } from "playwright-core"
+import type { Operation } from "#model/events/operations.ts"
 import type { Line } from "#model/events.ts"
 import { launchBrowser, openPage } from "#properties/harness/bench/browser.ts"
 import { standardRun } from "#properties/harness/bench/cluster.ts"
@@ -12,9 +13,14 @@ import { Run } from "#properties/harness/run.ts"
 
 const events = 200_000
 
+/** The standard run, with a ReplicaSet scaled every five seconds so that the trace is not mostly heartbeats. */
 const recorded = (): ReadonlyArray<Line> => {
   const lines: Array<Line> = []
-  const input = { ...standardRun(11), safety_ms: 6 * 3_600_000 }
+  const standard = standardRun(11)
+  const scaled = Array.from({ length: 1_400 }, (_, i): Operation => ({ type: "replicaSet.scale", id: 1_000 + i,
+    at_ms: 30_000 + i * 5_000, name: `web-${i % 5}`, replicas: i % 2 === 0 ? 8 : 10 }))
+  const input = { ...standard, safety_ms: 2 * 3_600_000,
+    operations: [...standard.operations, ...scaled].sort((a, b) => a.at_ms - b.at_ms) }
   const run = new Run(input, { properties: [], record: (line) => void lines.push(line) })
   while (lines.length < events) if (!run.step()) throw new Error(`the run ended after ${lines.length} events`)
   return lines.slice(0, events)
