@@ -71,8 +71,9 @@ export class Names {
   /** Must receive every event in order, because names are assigned at creation. `ofRequests`: name requests too. */
   onEvent(line: Line, ofRequests = true): void {
     const { entity, event } = line
-    if (event.type === "object.created") this.#name(event.resource, event.object as Created)
-    else if (event.type === "container.created") this.#byUid.set(entity, `${this.of(event.podUid)}/${event.name}`)
+    if (event.type === "object.created" || (event.type === "object.seen" && !this.#byUid.has(entity))) {
+      this.#name(event.resource, event.object as Created)
+    } else if (event.type === "container.created") this.#byUid.set(entity, `${this.of(event.podUid)}/${event.name}`)
     else if (event.type === "sandbox.created") this.#byUid.set(entity, `${this.of(event.podUid)}/sandbox`)
     else if (ofRequests) {
       const description = requestText(line)

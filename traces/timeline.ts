@@ -40,7 +40,9 @@ export const explainedDetailsOf = ({ event }: Line, subject: string, names: Name
   const step = event.type === "operation.invoked" ? event.operation : event.type === "step.began" ? event.step
     : event.type === "fault.injected" || event.type === "fault.ended" ? event.fault : undefined
   if (step !== undefined) return stepDetails(step)
-  if (event.type === "object.created" || event.type === "object.deleted") return `revision ${event.revision}`
+  if (event.type === "object.created" || event.type === "object.seen" || event.type === "object.deleted") {
+    return `revision ${event.revision}`
+  }
   if (event.type === "object.updated" && event.previous !== undefined) {
     return `revision ${event.revision}: ${changesText(event.previous, event.object) || "only timestamps changed"}`
   }

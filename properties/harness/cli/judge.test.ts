@@ -77,6 +77,7 @@ describe("the pages", () => {
     expect((await readShown(own)).header)
       .toMatchObject({ ...JSON.parse(readFileSync(own, "utf8").split("\n")[0]), broke: { seq: 3 } })
     expect((await readShown(sample("audit-good.log"))).header.broke).toBeUndefined()
+    await expect(readShown(sample("audit-metadata-only.log"))).rejects.toThrow(/no event to show: .*RequestResponse/)
   })
 })
 

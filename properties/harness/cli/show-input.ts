@@ -2,6 +2,7 @@
 import { statSync } from "node:fs"
 import type { Bounds } from "#properties/harness/check/external/excerpts.ts"
 import { readTrace, type StoredTrace } from "#properties/harness/cli/stored.ts"
+import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { fileKindOf } from "#properties/harness/read/files/file-kind.ts"
 import { openInput } from "#properties/harness/read/files/input.ts"
 import { findFiles } from "#properties/harness/read/files/paths.ts"
@@ -25,7 +26,12 @@ export const readShown = async (file: string): Promise<StoredTrace> => {
   const [{ judgeInput }, { firstViolations, readJudgedTraces }] = await Promise.all([
     import("#properties/harness/check/external.ts"), import("#properties/harness/cli/judged-traces.ts")])
   const judgement = await judgeInput([file], { keepsPipes: true })
+  const { header, judged } = judgement
+  if (judged.lines === 0 && header === undefined) {
+    const { conclusionOf } = await import("#properties/harness/check/external/conclusion.ts")
+    throw new BadInput({ message: `${nameOf(file)} has no event to show: ${conclusionOf(judged).sentence}` })
+  }
   let shown: StoredTrace | undefined
-  await readJudgedTraces(judgement, firstViolations(judgement.judged).slice(0, 1), bounds, (trace) => { shown = trace })
+  await readJudgedTraces(judgement, firstViolations(judged).slice(0, 1), bounds, (trace) => { shown = trace })
   return shown!
 }

@@ -1,7 +1,9 @@
 /** The bounds on what `judge` keeps of its input for a page. */
 import { afterAll, expect, it } from "vitest"
 import { judgeInput } from "#properties/harness/check/external.ts"
+import { namesIn } from "#properties/harness/cli/explanation.ts"
 import { firstViolations, readJudgedTraces } from "#properties/harness/cli/judged-traces.ts"
+import { chartStepper } from "#properties/harness/pages/trace/chart-steps.ts"
 import { PipeCopy } from "#properties/harness/read/files/pipe-copy.ts"
 import { audited, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"
 
@@ -33,9 +35,21 @@ it("a page has the violation's gap-free segment, and show has all segments", asy
     { at: timeAt(20), resource: "pods", type: "LIST",
       object: { metadata: { resourceVersion: "200" }, items: [pod("p", 150, "Succeeded")] } },
     { at: timeAt(21), resource: "pods", type: "MODIFIED", object: pod("p", 201, "Running") }]
-  const namesIn = ([{ header, lines }]) => [lines.map(({ event }) => event.object.metadata.name), header.broke.seq]
-  expect(namesIn(await tracesOf(records))).toEqual([["p", "p"], 1])
-  expect(namesIn(await tracesOf(records, { endsAtGaps: false }))).toEqual([["gone", "gone", "p", "p"], 3])
+  const podsIn = ([{ header, lines }]) => [lines.map(({ event }) => event.object.metadata.name), header.broke.seq]
+  expect(podsIn(await tracesOf(records))).toEqual([["p", "p"], 1])
+  expect(podsIn(await tracesOf(records, { endsAtGaps: false }))).toEqual([["gone", "gone", "p", "p"], 3])
+})
+
+it("an object that is listed again after a gap keeps its name, and its chart accepts it", async () => {
+  const uid = "9d04cdf0-3687-44a9-a8eb-dac111e7e8e1"
+  const [list, change] =
+    recorded([pod("p", 99, "Running", { uid })], [{ object: pod("p", 101, "Running", { uid }) }]).slice(1)
+  const again = { ...list, at: timeAt(9),
+    object: { metadata: { resourceVersion: "200" }, items: [pod("p", 150, "Succeeded", { uid })] } }
+  const [{ lines }] = await tracesOf([{ recording: 1 }, list, change, again], { endsAtGaps: false })
+  const [seen, step] = [lines.filter(({ event }) => event.type === "object.seen"), chartStepper()]
+  expect(seen.map((line) => [step(line).isRejected, namesIn(lines).about(line)]))
+    .toEqual([[false, "pods/shop/p"], [false, "pods/shop/p"]])
 })
 
 it("the values of Secrets are left out", async () => {

@@ -15,6 +15,8 @@ export const chartStepper = (): (line: Line) => ChartStep => {
   const conformance = new Conformance({ charts })
   return (line) => {
     if (!Object.hasOwn(charts, line.chart)) return { state: line.state, taken: [], isRejected: false }
+    // A recording observes an object again after changes that it missed.
+    if (line.event.type === "object.seen") conformance.forget(line.actor, line.chart, line.entity)
     try {
       let disagreement = conformance.line(line)
       // An overdue obligation is reported once, in place of the event's step.
