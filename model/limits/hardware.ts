@@ -53,7 +53,7 @@ export const carrierFound_ms_max = 20_000 // ASSUMED
 export const migrationPause_ms_min = 100 // ASSUMED
 export const migrationPause_ms_max = 10_000 // ASSUMED: mostly below a second; longer where much memory is written
 /** The notice before a spot instance is reclaimed: Google and Azure, then Amazon. */
-export const spotNotices_ms: ReadonlyArray<number> = [30_000, 120_000]
+export const spotNotices_ms: ReadonlyArray<number> = [30_000, 120_000] // the providers' notices for spot instances
 
 // Network: one-way latencies, distributed as min + (max - min) × u³, so mostly near the minimum.
 export const latency_us_min = 100 // ASSUMED: within one site

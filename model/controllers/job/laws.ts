@@ -94,7 +94,7 @@ export const outcomeRules: Rules<[job: Job]> = [
   ["it has conditions of both success and failure", (job) =>
     !(hasTrueCondition(job, "SuccessCriteriaMet")
       && (hasTrueCondition(job, "FailureTarget") || hasTrueCondition(job, "Failed")))],
-  ["status.completionTime must be set exactly when it is Complete", (job) =>
+  ["it has only one of status.completionTime and the Complete condition", (job) =>
     hasTrueCondition(job, "Complete") === (job.status.completionTime !== undefined)],
   ["status.completionTime is before status.startTime", ({ status: { completionTime, startTime } }) =>
     completionTime === undefined || startTime === undefined || !(millisOf(completionTime) < millisOf(startTime))],

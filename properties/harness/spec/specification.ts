@@ -12,7 +12,7 @@ import type { Property } from "#properties/property.ts"
 import { isSource, needsOf, sources } from "#properties/required-events.ts"
 
 const units: ReadonlyArray<readonly [RegExp, string]> =
-  [[/_per_s(_|$)/, "per second"], [/_ms(_|$)/, "ms"], [/_s(_|$)/, "s"], [/_bytes(_|$)/, "bytes"]]
+  [[/_per_s(_|$)/, "per second"], [/_us(_|$)/, "µs"], [/_ms(_|$)/, "ms"], [/_s(_|$)/, "s"], [/_bytes(_|$)/, "bytes"]]
 
 const limitSpec = (limit: SourceNotes["limits"][number]): LimitSpec => {
   const { doc, file, name, note, value } = limit

@@ -5,6 +5,7 @@ import type { ChartDrawing } from "#traces/page-data/chart.ts"
 import type { Offer, Outcome, PlayableVector, Position, SteppedChart } from "#traces/page-data/site.ts"
 import { Chart } from "#traces/viewer/chart/chart.tsx"
 import { EventForm } from "#traces/viewer/site/event-form.tsx"
+import { prose } from "#traces/viewer/prose.tsx"
 
 /** An event that was sent, and the position after it, which a refusal does not change. */
 interface Sent {
@@ -14,10 +15,6 @@ interface Sent {
 }
 
 const typeOf = ({ event }: Offer): string => (event as { readonly type: string }).type
-
-/** Text in which backticks enclose code. */
-const prose = (text: string): ReadonlyArray<JSX.Element | string> =>
-  text.split("`").map((part, i) => i % 2 === 0 ? part : <code>{part}</code>)
 
 const guardsOf = (chart: ChartDrawing, transitions: ReadonlyArray<number>): ReadonlyArray<string> =>
   [...new Set(transitions.flatMap((index) => chart.transitions[index]!.guard ?? []))]
