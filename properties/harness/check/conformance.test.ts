@@ -52,7 +52,7 @@ describe("an event", () => {
     line(0, "test.lease", "lease.taken", "held", { by: "a" })
     expect(line(14_999, "test.lease", "lease.taken", "held", { by: "b" })).toMatchObject({ why: "refused",
       stateBefore: "held", allowed: ["lease.renewed", "lease.taken", "lease.released"],
-      message: 'event 1: chart test.lease (p/1 x) rejects lease.taken in state "held": ' +
+      message: 'event 1: chart test.lease (p/1 x) rejects lease.taken in state "held" (guard expired): ' +
         'its guard "expired" is false; chart context: ' +
         "holder a, at_ms 0, duration_ms 15000; event: by b, clock_ms 14999" })
     expect(line(15_000, "test.lease", "lease.lost", "held")).toMatchObject({ message: expect.stringContaining(

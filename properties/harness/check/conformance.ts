@@ -203,10 +203,12 @@ export class Conformance {
     const guards = checker.chart.explain(configuration, event.type)
     const envelope = { seq: line.seq, at_ms: line.at_ms, clock_ms, actor: line.actor, entity: line.entity }
     const state = show(configuration.value)
+    const names = [...new Set(guards)]
     const what = guards.length === 0
       ? `has no transition for ${event.type} in state ${state}; it accepts ${
         checker.chart.allowed(configuration).join(", ") || "no event"}`
-      : `rejects ${event.type} in state ${state}: ${reasonOf(checker.name, guards, context, { ...envelope, ...event })}`
+      : `rejects ${event.type} in state ${state} (${names.length === 1 ? "guard" : "guards"} ${names.join(", ")}): ${
+        reasonOf(checker.name, guards, context, { ...envelope, ...event })}`
     return this.#disagreement(line, checker, instance, "refused", configuration,
       what + describeContextAndEvent(context, event, clock_ms))
   }

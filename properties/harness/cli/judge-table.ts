@@ -76,7 +76,7 @@ const skipped = ({ verdicts }: Judged, isVerbose: boolean): Lines => {
   const resourceOf = ({ lacks = "" }: Verdict): string | undefined => /^changes of (.+)/.exec(lacks)?.[1]
   const resources = [...new Set(all.flatMap((one) => resourceOf(one) ?? []))].sort().join(", ")
   const reasonOf = (one: Verdict): string | undefined => isVerbose ? one.reason
-    : isInternal(one) ? "only a trace has the events that they need"
+    : isInternal(one) ? "the input lacks the internal events that they need"
       : resourceOf(one) === undefined ? one.reason : `the input does not have all ${resources}`
   return [...groupBy(all, reasonOf)].sort(([, a], [, b]) => b.length - a.length)
     .flatMap(([reason, group]) => [...wrapped(`${properties(group.length)}: ${reason}`), ...listed(group, isVerbose)])

@@ -1,7 +1,7 @@
 /** Converts a chart to the data from which the pages draw it. */
 import type { AnyStateMachine } from "xstate"
 import { Structure } from "#properties/harness/check/conformance/structure.ts"
-import { describeGuard, describeTerms } from "#properties/harness/pages/guard-descriptions.ts"
+import { describeGuard, describeTerms } from "#properties/harness/check/guard-descriptions.ts"
 import type { ChartDrawing, DrawnState } from "#traces/page-data/chart.ts"
 
 export const chartDrawing = (name: string, machine: AnyStateMachine): ChartDrawing => {

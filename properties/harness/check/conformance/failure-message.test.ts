@@ -7,7 +7,7 @@ import { generateRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { compile, type Instance } from "#properties/harness/check/conformance/compile.ts"
 import {
-  changesOf, reasonOf, describeContextAndEvent, wordsOf
+  changesOf, reasonOf, describeContextAndEvent
 } from "#properties/harness/check/conformance/failure-message.ts"
 import { draws, sampleEvent } from "#properties/testing/sample-events.ts"
 
@@ -92,8 +92,13 @@ describe("a conformance failure", () => {
   it("falls back to the guards' sentences if no reason applies", () => {
     expect(reasonOf("hardware.machine", ["becameUp", "becameDown", "jumps"], {}, {}))
       .toBe("the network card is already in that state; the clock jumps by 0 ms")
-    expect(wordsOf("isNextEntry")).toBe("is next entry")
     expect(reasonOf("a chart of the user's own", ["isHeld"], {}, {})).toBe('its guard "is held" is false')
+    expect(reasonOf("a chart of the user's own", ["isHeld", "isFree"], {}, {})).toBe("each of its guards is false")
+  })
+  it("gives the guards' descriptions if they have no sentence", () => {
+    expect(reasonOf("api-server.object", ["isSeenLive", "isSeenTerminating"], {}, {})).toBe(
+      "isSeenLive requires: The event is a valid observation of a live object; " +
+      "isSeenTerminating requires: The event is a valid observation of an object that is not live")
   })
   it("shows small differing fields, never a whole object", () => {
     expect(describeContextAndEvent(raft, recovered, 5)).toBe("; chart context: appliedEver 12; " +

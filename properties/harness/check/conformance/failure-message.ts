@@ -9,9 +9,7 @@ import type { Explained } from "#model/api-server/rules.ts"
 import { charts } from "#model/cluster.ts"
 import { refusals, type Reasons } from "#model/guard-messages.ts"
 import { sentences } from "#model/guard-messages/sentences.ts"
-
-/** "isNextEntry" as "is next entry". */
-export const wordsOf = (guard: string): string => guard.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+import { requirementOf, wordsOf } from "#properties/harness/check/guard-descriptions.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -29,9 +27,21 @@ const checkGenericUpdate = (context: unknown, event: Fields): string | undefined
   return changes.spec && changes.status ? "one write changes both its spec and its status" : undefined
 }
 
+/** What the guards require. The guards of a user's own chart have no descriptions. */
+const requirementsOf = (chart: string, guards: ReadonlyArray<string>): string => {
+  const required = [...new Set(guards)].flatMap((guard) => {
+    const text = requirementOf(chart, guard)
+    return text === undefined ? [] : [`${guard} requires: ${text.replace(/\.$/, "")}`]
+  })
+  if (required.length > 0) return required.join("; ")
+  if (guards.length === 0) return "no transition of this state accepts it"
+  return guards.length === 1 ? `its guard "${wordsOf(guards[0]!)}" is false` : "each of its guards is false"
+}
+
 /**
  * The cause for which none of these guards held. In order of preference: a reason of model/guard-messages.ts, the
- * answer of a guard that explains itself (model/api-server/rules.ts), the guards' sentences, a rule for all objects.
+ * answer of a guard that explains itself (model/api-server/rules.ts), the guards' sentences, a rule for all objects,
+ * the guards' descriptions.
  */
 export const reasonOf = (chart: string, guards: ReadonlyArray<string>, context: unknown, event: Fields): string => {
   const candidates = [...new Set(guards.flatMap((guard): Reasons => refusals[chart]?.[guard] ?? []))]
@@ -45,7 +55,7 @@ export const reasonOf = (chart: string, guards: ReadonlyArray<string>, context: 
   const guardSentences = [...new Set(guards.flatMap((guard) => sentences[chart]?.[guard] ?? []))]
   if (guardSentences.length > 0) return guardSentences.join("; ")
   return (candidates.length > 0 ? attempt(() => checkGenericUpdate(context, event)) : undefined)
-    ?? (guards.length === 1 ? `its guard "${wordsOf(guards[0]!)}" is false` : "no transition of this state accepts it")
+    ?? requirementsOf(chart, guards)
 }
 
 const stringLength_max = 60

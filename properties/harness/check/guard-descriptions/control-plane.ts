@@ -1,5 +1,5 @@
 /** Describes the guards and actions of the scheduler, the controller managers, and the controllers' own charts. */
-import { type ByChart, copies, each, stamps } from "#properties/harness/pages/guard-descriptions/texts.ts"
+import { type ByChart, copies, each, stamps } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 const isNotRunning = "The controller starts once: context.running does not contain event.controller."
 const run = "Appends event.controller to context.running."

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { compile } from "#properties/harness/check/conformance/compile.ts"
-import { chartTexts, describeGuard, describeTerms } from "#properties/harness/pages/guard-descriptions.ts"
+import { chartTexts, describeGuard, describeTerms } from "#properties/harness/check/guard-descriptions.ts"
 import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
 

@@ -1,5 +1,5 @@
 /** Describes the guards and actions of the client, informers, work queues, leader election and controller syncs. */
-import { type ByChart, copies, stamps } from "#properties/harness/pages/guard-descriptions/texts.ts"
+import { type ByChart, copies, stamps } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 const isBackedOff = "the back-off is over: event.clock_ms + clockGrain_ms ≥ context.notBefore_ms"
 const isNotOlder = "event.resourceVersion ≥ context.resourceVersion"
@@ -72,7 +72,8 @@ export const clientLibraries: ByChart = {
   "leader-election.elector": {
     guards: {
       mayAcquire: `${isOwn}. If event.how is "expired", the instance has run for a whole lease duration:
-        event.clock_ms + clockGrain_ms ≥ context.startedAt_ms + context.limits.leaseDuration_ms.`,
+        event.clock_ms + clockGrain_ms ≥ context.startedAt_ms + context.limits.leaseDuration_ms. This chart does not see
+        the Lease, so the Lease's chart and the properties check the time since its last change.`,
       followsLastSuccess: `The renewal began after the last success: event.clock_ms − event.took_ms + clockGrain_ms ≥
         context.succeededAt_ms.`,
       isOverdue: `${isOwn}, and the renew deadline has passed: event.clock_ms + clockGrain_ms ≥

@@ -1,7 +1,7 @@
 /** Describes what the charts of committed objects share: the rules for every kind, and the guards of a deletion. */
 import { resources } from "#model/kinds.ts"
 import { generationsOf, observedResources } from "#model/observed.ts"
-import { type ChartTexts, each, type Texts } from "#properties/harness/pages/guard-descriptions/texts.ts"
+import { type ChartTexts, each, type Texts } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 const counting = (generations: string): string => [...new Set([...resources, ...observedResources])]
   .filter((resource) => generationsOf(resource) === generations).join(", ")

@@ -1,5 +1,5 @@
 /** Describes the guards and actions of the container runtime, the kubelet and kube-proxy. */
-import { type ByChart, copies, each, stamps } from "#properties/harness/pages/guard-descriptions/texts.ts"
+import { type ByChart, copies, each, stamps } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 const isPast = (field: string): string => `event.${field} ≤ event.clock_ms + 1`
 const reportIsDue = `either event.changed is true or the periodic report may be due: event.clock_ms ≥

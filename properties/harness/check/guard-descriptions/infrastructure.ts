@@ -1,5 +1,5 @@
 /** Describes the guards and actions of machines, the network, storage and the cloud. */
-import { type ByChart, copies, each, stamps } from "#properties/harness/pages/guard-descriptions/texts.ts"
+import { type ByChart, copies, each, stamps } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 const lasted = (bounds: string): string =>
   `event.clock_ms − context.since_ms is within the bounds context.limits.${bounds}, with a tolerance of 2 ms`

@@ -4,14 +4,13 @@ import { charts } from "#model/cluster.ts"
 import { refusals } from "#model/guard-messages.ts"
 import { sentences } from "#model/guard-messages/sentences.ts"
 import { ownValue } from "#model/objects/own.ts"
-import { wordsOf } from "#properties/harness/check/conformance/failure-message.ts"
-import { clientLibraries } from "#properties/harness/pages/guard-descriptions/client-libraries.ts"
-import { controlPlane } from "#properties/harness/pages/guard-descriptions/control-plane.ts"
-import { infrastructure } from "#properties/harness/pages/guard-descriptions/infrastructure.ts"
-import { node } from "#properties/harness/pages/guard-descriptions/node.ts"
-import { objects } from "#properties/harness/pages/guard-descriptions/objects.ts"
-import { store } from "#properties/harness/pages/guard-descriptions/store.ts"
-import type { ByChart } from "#properties/harness/pages/guard-descriptions/texts.ts"
+import { clientLibraries } from "#properties/harness/check/guard-descriptions/client-libraries.ts"
+import { controlPlane } from "#properties/harness/check/guard-descriptions/control-plane.ts"
+import { infrastructure } from "#properties/harness/check/guard-descriptions/infrastructure.ts"
+import { node } from "#properties/harness/check/guard-descriptions/node.ts"
+import { objects } from "#properties/harness/check/guard-descriptions/objects.ts"
+import { store } from "#properties/harness/check/guard-descriptions/store.ts"
+import type { ByChart } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 export const chartTexts: ByChart =
   { ...infrastructure, ...store, ...clientLibraries, ...controlPlane, ...node, ...objects }
@@ -23,6 +22,13 @@ export interface GuardDescription {
   readonly rejectsWhen: ReadonlyArray<string>
 }
 
+/** "isNextEntry" as "is next entry". */
+export const wordsOf = (guard: string): string => guard.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+
+/** The description of a guard as one line of plain text. Undefined for a guard of a user's own chart. */
+export const requirementOf = (chart: string, guard: string): string | undefined =>
+  ownValue(ownValue(chartTexts, chart)?.guards, guard)?.replace(/\s+/g, " ")
+
 /** Joins the lines, and puts backticks around each identifier that is not within quotes. */
 const formatted = (text: string): string => text.replace(/\s+/g, " ")
   .replace(/"[^"]*"|\b[a-z]+(?:[A-Z_]\w*|\.[a-zA-Z]\w*)+/g, (word) => word.startsWith("\"") ? word : `\`${word}\``)
@@ -30,7 +36,7 @@ const formatted = (text: string): string => text.replace(/\s+/g, " ")
 /** A guard of a user's own chart is described by its name. */
 export const describeGuard = (chart: string, guard: string): GuardDescription => {
   const implementation = ownValue(charts, chart)?.implementations.guards[guard] as Partial<Explained<never>> | undefined
-  const requires = ownValue(ownValue(chartTexts, chart)?.guards, guard)
+  const requires = requirementOf(chart, guard)
   return {
     requires: requires === undefined ? wordsOf(guard) : formatted(requires),
     rejectsWhen: [...new Set([...(ownValue(ownValue(refusals, chart), guard) ?? []).map(([says]) => says),

@@ -1,5 +1,5 @@
 /** Describes the guards and actions of etcd and of the API server's requests. */
-import { type ByChart, copies, stamps } from "#properties/harness/pages/guard-descriptions/texts.ts"
+import { type ByChart, copies, stamps } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 const isQuiet = `event.term equals context.term, and the election timeout is over: event.clock_ms −
   context.quietSince_ms ≥ context.limits.electionTimeout_ms.`

@@ -2,8 +2,8 @@
 import { countRules, creationRules, outcomeRules, specRules, statusRules } from "#model/controllers/job/laws.ts"
 import {
   graceIsOver, objectChart, objectTerms, remember, stagedChart
-} from "#properties/harness/pages/guard-descriptions/object-rules.ts"
-import { type ByChart, each } from "#properties/harness/pages/guard-descriptions/texts.ts"
+} from "#properties/harness/check/guard-descriptions/object-rules.ts"
+import { type ByChart, each } from "#properties/harness/check/guard-descriptions/texts.ts"
 
 const noneOf = (...rules: ReadonlyArray<readonly [string, unknown]>): string =>
   `none of these is true: ${rules.map(([cause]) => cause).join("; ")}.`
