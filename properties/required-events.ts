@@ -71,6 +71,10 @@ const bySubject: Readonly<Record<string, Source>> = {
   idleNode: "controllers"
 }
 
+/** The prefixes of the event types that come from a source, such as "machine.". */
+export const prefixesOf = (source: Source): ReadonlyArray<string> =>
+  Object.keys(bySubject).filter((subject) => bySubject[subject] === source).map((subject) => `${subject}.`)
+
 /** Of "pods.updated", "object.", "elector.lost": the resource, or the source that emits the event. */
 export const sourceOf = (event: string): Need => {
   const resource = event.replace(/\.(created|updated|deleted)?$/, "")

@@ -22,7 +22,7 @@ const delivered = { events: number, digest: number }
 
 export const ApiServerEvent = [
   // Ground truth, actor "etcd": one event per object and revision, from the first member that applied it. Entity: the
-  // uid. Chart: that of the object's kind (kinds.ts).
+  // uid. Chart: that of the object's kind, such as "leader-election.lease", or else "api-server.object".
   /** An object was committed for the first time, at `revision`. `key` is "/registry/<resource>/<namespace>/<name>". */
   Schema.Struct({ type: Schema.tag("object.created"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject }),
@@ -32,7 +32,7 @@ export const ApiServerEvent = [
   /** A new version of the object was committed at `revision`. `previous` is the version that it replaced. */
   Schema.Struct({ type: Schema.tag("object.updated"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject, previous: StoredObject }),
-  /** `object`: the last state; its resourceVersion is that of the deletion. */
+  /** The object was removed at `revision`. `object` is its last state, with the resourceVersion of the deletion. */
   Schema.Struct({ type: Schema.tag("object.deleted"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject }),
 

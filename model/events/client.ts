@@ -57,9 +57,12 @@ export const ClientEvent = [
   Schema.Struct({ type: Schema.tag("retry.forgotten") }),
 
   // Chart "leader-election.elector", entity: the Lease's name. The actor is the process that competes.
-  /** The instance begins to compete, before its first request. */
+  /** The instance begins to compete, before its first request. If it ends as a standby, it records nothing more. */
   Schema.Struct({ type: Schema.tag("elector.started"),
-    /** The holderIdentity that it writes. It is unique to this start of the process. */
+    /**
+     * The holderIdentity that it writes: the line's actor, "_", and a suffix without "_" that is unique to this start
+     * of the process. Properties find a holder's process by this form.
+     */
     identity: Schema.String }),
   /** A write of the Lease with this identity as holder has succeeded, and the instance begins to act as leader. */
   Schema.Struct({ type: Schema.tag("elector.acquired"), identity: Schema.String,
@@ -73,13 +76,22 @@ export const ClientEvent = [
     transitions: Schema.Number,
     /** The duration of the successful attempt. */
     took_ms: Schema.Number }),
-  /** A renewal failed after a success. Further failures in a row are not recorded. The instance still leads. */
+  /**
+   * A renewal failed after a success. Further failures in a row are not recorded. The instance still leads, even if it
+   * read another holder: it is lost only at the renew deadline.
+   */
   Schema.Struct({ type: Schema.tag("elector.renewFailed") }),
-  /** A renewal succeeded. It must be recorded after a failure, and may be omitted otherwise. */
+  /**
+   * A renewal succeeded. It must be recorded after a failure, or if it took longer than slowRenewal_ms. It may be
+   * omitted otherwise, but the chart counts the renew deadline from the last recorded success.
+   */
   Schema.Struct({ type: Schema.tag("elector.renewed"),
     /** The duration of the successful attempt. */
     took_ms: Schema.Number }),
-  /** The renew deadline has passed. The instance tries to release the Lease, and acts as leader until it is lost. */
+  /**
+   * The renew deadline has passed. The instance tries to release the Lease, and acts as leader until it is lost. An
+   * instance that does not try records only elector.lost.
+   */
   Schema.Struct({ type: Schema.tag("elector.gaveUp"), identity: Schema.String }),
   /** No renewal succeeded within the renew deadline. The instance stops acting as leader, and its process exits. */
   Schema.Struct({ type: Schema.tag("elector.lost"), identity: Schema.String }),

@@ -11,6 +11,7 @@ import { writeExport } from "#properties/harness/cli/spec-directory.ts"
 import { packageFile, version } from "#properties/harness/package-files.ts"
 import { specFiles } from "#properties/harness/spec.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 
 const files = specFiles()
 const data = (path: string) => JSON.parse(files.get(`data/${path}`)!)
@@ -28,7 +29,7 @@ describe("the specification", () => {
     const listed = (key: "charts" | "events" | "limits" | "properties") =>
       new Set(spec.components.flatMap((component) => component[key]))
     expect(listed("charts")).toEqual(new Set(Object.keys(charts)))
-    expect(listed("properties")).toEqual(new Set(properties.map(({ id }) => id)))
+    expect(listed("properties")).toEqual(new Set([...properties, ...recordedOnly].map(({ id }) => id)))
     expect(listed("events")).toEqual(new Set(spec.events.map(({ type }) => type)))
     expect(listed("limits").size).toBe(spec.limits.length)
     expect(spec.components.flatMap(({ deviations }) => deviations))
@@ -53,7 +54,9 @@ describe("the specification", () => {
     expect(spec.charts.find(({ name }) => name === "kubelet.probe")).toMatchObject({ file: "model/kubelet/probe.ts",
       contextDescriptions: { resumed_ms: "When this kubelet last resumed from a pause." } })
     expect(spec.properties.find(({ id }) => id === "leader-election.takeover-needs-expiry"))
-      .toMatchObject({ invariants: [106], exemptions: [{ name: "changed-before-trace" }] })
+      .toMatchObject({ invariants: [106], exemptions: [{ name: "changed-before-trace" }], isJudgeOnly: false,
+        needs: [{ name: "leases" }, { name: "times" }, { events: expect.arrayContaining(["machine."]) }] })
+    expect(spec.properties.find(({ id }) => id === "leader-election.writer-holds-lease")!.isJudgeOnly).toBe(true)
   })
 })
 

@@ -133,7 +133,7 @@ it("getting started works in a project, and so does the library's example", asyn
   await succeed("npx plimsoll check --properties my-properties.ts --runs 2 --no-examples", project)
 })
 
-it.each(["model-checking", "trace-format"])("the commands of docs/%s.md print what it shows", async (page) => {
+it.each(["model-checking", "own-implementation"])("the commands of docs/%s.md print what it shows", async (page) => {
   const blocks = blocksOf(`docs/${page}.md`).filter(({ lang }) => lang === "console")
   expect(blocks).not.toEqual([])
   for (const block of blocks) await runBlock(block, checkout)

@@ -70,7 +70,7 @@ describe("the manual", () => {
   it.each([
     ["examples/vitest/cluster.test.ts", "getting-started"], ["examples/scope/scope.ts", "getting-started"],
     ["examples/scenario/lost-node.scenario.yaml", "scenarios"], ["examples/scenario/scenario.test.ts", "library"],
-    ["examples/scope/lock.ts", "model-checking"], ["examples/own-trace.ndjson", "trace-format"]
+    ["examples/scope/lock.ts", "model-checking"], ["examples/own-trace.ndjson", "own-implementation"]
   ])("shows %s as it is", (file, page) => {
     expect(read(`docs/${page}.md`)).toContain(read(file))
   })

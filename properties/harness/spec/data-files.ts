@@ -9,8 +9,11 @@ import type { Specification } from "#properties/harness/spec/shape.ts"
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`
 
-/** The pages of the manual that explain the files. Their links would lead nowhere, so only the words stay. */
-const readme = (): string => ["specification", "test-vectors", "trace-format"].map((page) =>
+/** The pages of the manual that explain the files. */
+const readmePages = ["specification", "test-vectors", "trace-format", "own-implementation"]
+
+/** The pages' links would lead nowhere, so only the words stay. */
+const readme = (): string => readmePages.map((page) =>
   readFileSync(packageFile(`docs/${page}.md`), "utf8").replace(/\[([^\]]+)\]\((?!https:)[^)]+\)/g, "$1")).join("\n")
 
 /** By path from the output directory. */

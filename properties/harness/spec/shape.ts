@@ -164,12 +164,19 @@ export interface PropertySpec {
   /** The prefixes of the event types and the resources that it subscribes to. Empty if it receives every event. */
   readonly subscribesTo: ReadonlyArray<string>
   /** What an input must contain, or the property is skipped: a source of events, or a resource. */
-  readonly needs: ReadonlyArray<{ readonly name: string; readonly description: string }>
+  readonly needs: ReadonlyArray<{
+    readonly name: string
+    readonly description: string
+    /** An event with one of these prefixes meets the need. Empty for a resource, and for what every trace has. */
+    readonly events: ReadonlyArray<string>
+  }>
   /** The named exemptions of a declared property. A property with its own monitor may have others. */
   readonly exemptions: ReadonlyArray<{ readonly name: string; readonly atMost_ms?: number }>
   readonly aliases: ReadonlyArray<string>
   /** True if it is never checked on the trace of another implementation. */
   readonly isSimulatorOnly: boolean
+  /** True if `judge` checks it but a campaign does not. */
+  readonly isJudgeOnly: boolean
 }
 
 export interface InvariantSpec {

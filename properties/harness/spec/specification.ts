@@ -9,7 +9,8 @@ import { eventSpecs } from "#properties/harness/spec/events.ts"
 import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
 import { headerOf, limitId, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
 import type { Property } from "#properties/property.ts"
-import { isSource, needsOf, sources } from "#properties/required-events.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
+import { isSource, needsOf, prefixesOf, sources } from "#properties/required-events.ts"
 
 const units: ReadonlyArray<readonly [RegExp, string]> =
   [[/_per_s(_|$)/, "per second"], [/_us(_|$)/, "µs"], [/_ms(_|$)/, "ms"], [/_s(_|$)/, "s"], [/_bytes(_|$)/, "bytes"]]
@@ -24,10 +25,13 @@ const limitSpec = (limit: SourceNotes["limits"][number]): LimitSpec => {
 const propertySpec = (property: Property): PropertySpec => ({
   id: property.id, component: property.id.split(".")[0]!, says: property.says, kind: property.kind,
   invariants: property.invariants, subscribesTo: property.hears ?? [],
-  needs: needsOf(property).map((name) => ({ name, description: isSource(name) ? sources[name] : `committed ${name}` })),
+  needs: needsOf(property).map((name) => isSource(name)
+    ? { name, description: sources[name], events: prefixesOf(name) }
+    : { name, description: `committed ${name}`, events: [] }),
   exemptions: (property.exemptions ?? []).map(({ atMost_ms, name }) =>
     ({ name, ...atMost_ms !== undefined && { atMost_ms } })),
-  aliases: property.aliases ?? [], isSimulatorOnly: property.isOurs === true
+  aliases: property.aliases ?? [], isSimulatorOnly: property.isOurs === true,
+  isJudgeOnly: recordedOnly.includes(property)
 })
 
 const invariantSpecs = (properties: ReadonlyArray<PropertySpec>): ReadonlyArray<InvariantSpec> =>
@@ -45,7 +49,7 @@ export const specification = (): Specification => {
   const events = eventSpecs(charts)
   const limits = notes.limits.map(limitSpec)
   const limitUsers = notes.limits.map(({ file, users }) => [file, ...users].map((one) => componentOfFile(one, names)))
-  const properties = allProperties.map(propertySpec)
+  const properties = [...allProperties, ...recordedOnly].map(propertySpec)
   const allDeviations = deviations()
   const components = listed.map((component) => {
     const isOwn = (one: { readonly component: string }): boolean => one.component === component.name

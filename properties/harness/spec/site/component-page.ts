@@ -79,21 +79,24 @@ const propertyKinds: Readonly<Record<PropertySpec["kind"], string>> = {
 }
 
 const propertyRow = (links: Links, property: PropertySpec): Markup => {
-  const { exemptions, invariants, isSimulatorOnly, needs, says, subscribesTo } = property
+  const { exemptions, invariants, isJudgeOnly, isSimulatorOnly, needs, says, subscribesTo } = property
   const id = anchors.property(property.id)
   const subscriptions = subscribesTo.map((prefix) => {
     const [first] = links.catalogue.eventsOf(prefix)
     const text = prefix.replace(/\.$/, ".*")
     return first === undefined ? html`<code>${text}</code>` : links.event(first.type, text)
   })
+  const needed = needs.map(({ description, events }) =>
+    events.length === 0 ? description : `${description} (${events.map((prefix) => `${prefix}*`).join(", ")})`)
   return html`<tr id="${id}"><th scope="row">${permalink(id, html`<code>${property.id}</code>`)}</th><td>
-    <p>${sentence(says)} ${isSimulatorOnly && html`<span class="badge">simulator only</span>`}</p>
+    <p>${sentence(says)} ${isSimulatorOnly && html`<span class="badge">simulator only</span>`}${
+      isJudgeOnly && html`<span class="badge">judge only</span>`}</p>
     ${exemptions.length > 0 && html`<p>Exemptions: ${joined(exemptions.map(({ atMost_ms, name }) =>
       [prose(name), atMost_ms !== undefined && ` (at most ${atMost_ms} ms)`]), "; ")}.</p>`}
     ${related("Checks", invariants.map((number) => links.invariant(number)))}
     <details class="related"><summary>Inputs</summary>
     <p>Events: ${subscriptions.length === 0 ? "all" : joined(subscriptions)}</p>
-    ${needs.length > 0 && html`<p>Skipped unless the trace has: ${needs.map((one) => one.description).join("; ")}</p>`}
+    ${needs.length > 0 && html`<p>Skipped unless the trace has: ${needed.join("; ")}</p>`}
     </details></td></tr>\n`
 }
 
