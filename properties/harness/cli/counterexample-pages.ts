@@ -1,11 +1,12 @@
 /** Writes a page for each counterexample of `model-check`. */
 import { join } from "node:path"
 import type { Scope } from "#model/cluster/scope.ts"
-import { BadInput, fileNameOf, writeText } from "#properties/harness/cli/outcome.ts"
+import { fileNameOf, writeText } from "#properties/harness/cli/outcome.ts"
+import { writePage } from "#properties/harness/cli/write-pages.ts"
 import { counterexamplePage } from "#properties/harness/pages/counterexample-page.ts"
 import type { Verdict } from "#properties/harness/search.ts"
 
-/** Adds `page` to the verdicts with a counterexample. If a page cannot be written, this says so on standard error. */
+/** Adds `page` to the verdicts with a counterexample. */
 export const withPages = (
   scope: Scope, verdicts: ReadonlyArray<Verdict>, out: string
 ): ReadonlyArray<Verdict & { readonly page?: string }> => {
@@ -14,15 +15,9 @@ export const withPages = (
     if (verdict.counterexample === undefined) return verdict
     const plain = fileNameOf(verdict.id.startsWith(`${scope.name}.`) ? verdict.id : `${scope.name}.${verdict.id}`)
     const name = plain === "" || names.has(plain) ? `${plain}-${i + 1}` : plain
-    const page = join(out, `${name}.html`)
     names.add(name)
-    try {
-      writeText(page, counterexamplePage(scope, verdict, verdict.counterexample))
-      return { ...verdict, page }
-    } catch (error) {
-      if (!(error instanceof BadInput)) throw error
-      console.error(`plimsoll: ${error.message}`)
-      return verdict
-    }
+    const page = writePage(join(out, `${name}.html`), (path) =>
+      writeText(path, counterexamplePage(scope, verdict, verdict.counterexample!)))
+    return page === undefined ? verdict : { ...verdict, page }
   })
 }

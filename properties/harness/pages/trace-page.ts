@@ -53,8 +53,8 @@ const follow = (lines: ReadonlyArray<Line>, { lines: held, to }: Excerpt, rowOf:
   return { rows, history, names }
 }
 
-const notesOf = ({ file, header: { bug, shrunk }, lines }: ShownTrace): ReadonlyArray<string> => [
-  ...file === undefined ? [] : [file], `${count(lines.length)} events`,
+const notesOf = ({ file, header: { bug, shrunk, why: title }, lines }: ShownTrace): ReadonlyArray<string> => [
+  ...file === undefined || title.includes(file) ? [] : [file], `${count(lines.length)} events`,
   ...bug === undefined ? [] : [`planted bug ${bug}`],
   ...shrunk === undefined ? []
     : [`shrunk from ${count(shrunk.operations[0])} operations and ${count(shrunk.faults[0])} faults`]

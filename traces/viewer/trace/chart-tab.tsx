@@ -29,7 +29,7 @@ const Explained = ({ chart, step }: { chart: ChartDrawing; step: Step }): JSX.El
       {step.rejected !== undefined && refused.length === 0 &&
         <p><span class="badge bad">rejected</span> This state has no transition for <code>{step.rejected}</code>.</p>}
       {guardsOf(refused).map((guard) =>
-        <p><span class="badge bad">refused by {guard}</span> {prose(chart.guards[guard]!)}</p>)}
+        <p><span class="badge bad">refused by {guard}</span> It requires: {prose(chart.guards[guard]!)}</p>)}
       {Object.entries(chart.terms ?? {})
         .filter(([term]) => guardsOf(refused).some((guard) => chart.guards[guard]!.toLowerCase()
           .includes(term.toLowerCase())))

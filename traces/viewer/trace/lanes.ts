@@ -56,12 +56,15 @@ const labelled_max = 8
 
 /** The lanes of the run, then those of the actors with a listed event or a deadline, machine by machine. */
 export const lanesOf = (store: Store, shown: ReadonlyArray<number>, axis: Axis): ReadonlyArray<Lane> => {
-  const { machines, spans } = store.index
+  const { machines, objects, spans } = store.index
   const machineOf = new Map(machines)
   const rowsByActor = new Map<string, Array<number>>()
   for (const { actor, kind } of spans) if (kind === "deadline") rowsByActor.set(actor!, [])
+  // A recording has no machines and little else than commits, so each resource gets a lane.
+  const resourceOf = (row: number): string | undefined =>
+    machines.length > 0 ? undefined : objects[store.objectOfRow.get(row) ?? -1]?.resource
   for (const row of shown) {
-    const actor = store.actor(row)
+    const actor = resourceOf(row) ?? store.actor(row)
     if (!rowsByActor.has(actor)) rowsByActor.set(actor, [])
     rowsByActor.get(actor)!.push(row)
   }

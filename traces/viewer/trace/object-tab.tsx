@@ -14,13 +14,12 @@ export const ObjectTab = ({ view }: { view: View }): JSX.Element => {
   const [isWhole, setWhole] = useState(false)
   const options = useObjectOptions(view)
   const currentItem = useRef<HTMLLIElement>(null)
-  const { versions = [] } = store.index.objects[object] ?? {}
+  const { versions } = store.index.objects[object]!
   const current = lastUpTo(versions, row, (version) => version.row)
   useLayoutEffect(() => {
     const item = currentItem.current
     item?.closest("[role=tabpanel]")!.scrollTo(0, item.offsetTop - 140)
   }, [object, current])
-  if (versions.length === 0) return <p class="muted">The trace has no committed objects.</p>
   const first = Math.max(0, current - neighbours_max)
   const valueOf = (i: number): unknown => versions[i] === undefined ||
     store.text("type", versions[i].row) === "object.deleted" ? undefined : store.object(versions[i].row)

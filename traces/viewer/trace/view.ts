@@ -24,8 +24,10 @@ export interface View {
   readonly showObject: (object: number) => void
 }
 
-export const tabsOf = ({ index }: Store): ReadonlyArray<Tab> =>
-  index.isTimed ? ["cluster", "caches", "object", "chart", "event"] : ["cluster", "chart", "event"]
+export const tabsOf = ({ index: { objects, parts } }: Store): ReadonlyArray<Tab> => [
+  "cluster", ...parts.some(([first]) => first![1]?.kind === "cache") ? ["caches" as const] : [],
+  ...objects.length > 0 ? ["object" as const] : [], "chart", "event"
+]
 
 /** Browsers limit how often a page may change its address. */
 const addressDelay_ms = 200
@@ -33,7 +35,7 @@ const addressDelay_ms = 200
 export const useView = (store: Store): View => {
   const { columns, objects, opening } = store.index
   const [row, setRow] = useState(opening.row)
-  const [tab, setTab] = useState(opening.tab)
+  const [tab, setTab] = useState(() => tabsOf(store).includes(opening.tab) ? opening.tab : "cluster")
   const [filter, replaceFilter] = useState(() => initialFilter(store))
   const [object, setObject] = useState(() =>
     store.objectOfRow.get(opening.marked) ?? opening.objects[0] ?? Math.min(0, objects.length - 1))

@@ -73,7 +73,8 @@ export const openingOf = (
   const named = objectsNamedIn(text, objectsIn(lines))
   const objects = named.flatMap(({ uid }) => history.objectByUid.get(uid) ?? [])
   const opening: Opening = {
-    marked, row: Math.max(0, rowOf(focus?.seq)), tab: at === undefined ? "cluster" : "event", objects,
+    marked, row: focus === undefined ? Math.max(0, rows.length - 1) : rowOf(focus.seq),
+    tab: at === undefined ? "cluster" : "event", objects,
     actors: explained?.actors ?? [], key: rowsOf(explained?.relevant),
     past: rowsOf(explained && [...explained.lines, ...explained.relevant])
   }
