@@ -62,6 +62,10 @@ export interface Topology {
   readonly workers: ReadonlyArray<WorkerConfig>
   /** If present, the processes etcd/i are endpoints of one store without raft. */
   readonly store?: "abstract"
+  /** If false, a scheduler or controller manager that has a single instance runs with --leader-elect=false. */
+  readonly leaderElect?: boolean
+  /** The controllers that are not started, as with --controllers=*,-NAME, and "kube-proxy" if it is not installed. */
+  readonly disabled?: ReadonlyArray<string>
   /** The interval at which the API servers compact etcd. */
   readonly etcdCompaction_ms?: number
   /** Overrides the maximum number of endpoints per EndpointSlice. */
@@ -148,6 +152,8 @@ const addStore = (world: World, members: ReadonlyArray<string>, { store }: Topol
   }
 }
 
+const elects = ({ leaderElect = true }: Topology, instances: number): boolean => leaderElect || instances > 1
+
 const addControlPlane = (world: World, topology: Topology, parts: Parts): void => {
   const members = times(topology.etcds).map((i) => `etcd/${i}`)
   const { hasStorage = false } = topology
@@ -170,7 +176,8 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   world.addBalancer("api-server", times(topology.apiServers).map((i) => `api-server/${i}`))
   for (const i of times(topology.schedulers)) {
     const spreadsByDefault = topology.programs !== undefined
-    const program = scheduler.program({ hasStorage, spreadsByDefault }, parts.scheduler)
+    const leaderElect = elects(topology, topology.schedulers)
+    const program = scheduler.program({ hasStorage, leaderElect, spreadsByDefault }, parts.scheduler)
     world.addProcess({ name: `scheduler/${i}`, machine: `cp-${i}`, program })
   }
   const controllers = [
@@ -182,7 +189,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     garbageCollector.controller(parts.garbageCollector, served),
     deployment.controller(parts.deployment), disruption.controller(parts.disruption),
     ttlAfterFinished.controller(parts.ttlAfterFinished), resourceQuota.controller(parts.resourceQuota, served)
-  ]
+  ].filter(({ name }) => topology.disabled?.includes(name) !== true)
   if (served.includes("statefulsets")) controllers.push(statefulSet.controller(parts.statefulSet))
   if (served.includes("daemonsets")) controllers.push(daemonSet.controller(parts.daemonSet))
   if (hasStorage) {
@@ -195,6 +202,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   }
   const { controllerRequests_per_s: rate_per_s } = topology
   const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }
+  const leaderElect = elects(topology, topology.controllerManagers)
   for (const i of times(topology.controllerManagers)) {
     if (hasStorage) {
       const program = storage.program(parts.storage, topology.hasStorageClasses)
@@ -202,7 +210,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     }
     world.addProcess({
       name: `controller-manager/${i}`, machine: `cp-${i}`,
-      program: controllerManager.program({ controllers, ...limitConfig }, parts.controllerManager)
+      program: controllerManager.program({ controllers, leaderElect, ...limitConfig }, parts.controllerManager)
     })
   }
 }
@@ -212,7 +220,7 @@ const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd
 
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { cloud, hasStorage = false, programs }: Topology
+  { cloud, disabled = [], hasStorage = false, programs }: Topology
 ): void => {
   const isOfCloud = cloud !== undefined
   world.addMachine({
@@ -226,6 +234,7 @@ const addWorker = (
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
   const agent = kubelet.program({ node: name, programs }, parts.kubelet)
   world.addProcess({ name: `kubelet/${name}`, machine: name, program: agent })
+  if (disabled.includes("kube-proxy")) return
   world.addProcess({ name: `kube-proxy/${name}`, machine: name, program: kubeProxy.program(parts.kubeProxy) })
 }
 

@@ -17,6 +17,8 @@ export interface Config {
   readonly controllers: ReadonlyArray<Controller>
   /** The rate limit of each controller's client: --kube-api-qps and --kube-api-burst. */
   readonly rateLimit?: RateLimit
+  /** --leader-elect (default: true). */
+  readonly leaderElect?: boolean
 }
 
 export interface Parts {

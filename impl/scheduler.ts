@@ -41,6 +41,8 @@ export interface Config {
   readonly hasStorage?: boolean
   /** Whether pods without topology spread constraints get the default ones. */
   readonly spreadsByDefault?: boolean
+  /** --leader-elect (default: true). */
+  readonly leaderElect?: boolean
 }
 
 /** The state and services of a running scheduler. */
@@ -225,7 +227,7 @@ const lead = Effect.fnUntraced(function*(scheduler: Instance, untilReady: Effect
 })
 
 export const program = (
-  { hasStorage = false, spreadsByDefault = false }: Config = {}, parts?: Partial<Parts>
+  { hasStorage = false, leaderElect = true, spreadsByDefault = false }: Config = {}, parts?: Partial<Parts>
 ): Effect.Effect<never, never, Process | Network | Journal | Draws> =>
   Effect.gen(function*() {
     const process = yield* Process
@@ -273,14 +275,15 @@ export const program = (
             (pod, feasible, snapshot) => allParts.best(allParts.plugins, pod, feasible, snapshot),
             (pod, among) => allParts.tieBreak(draws, pod, among))
         }
-        // A standby runs its informers too, so its cache is warm when it becomes the leader.
-        return yield* runElected("kube-scheduler", Effect.gen(function*() {
+        const run = Effect.gen(function*() {
           yield* nodes.synced
           yield* pods.synced
           yield* budgets.synced
           if (cache.volumes !== undefined) yield* cache.volumes.synced
           return yield* lead(scheduler, untilReady)
-        }), true, allParts.hasLeaseLeft)
+        })
+        // A standby runs its informers too, so its cache is warm when it becomes the leader.
+        return yield* leaderElect ? runElected("kube-scheduler", run, true, allParts.hasLeaseLeft) : run
       }),
       Client, client)
   })

@@ -1,6 +1,6 @@
 /**
  * kube-controller-manager: the process that hosts controllers. Two instances run, and only the leader runs the
- * controllers.
+ * controllers. A single instance with --leader-elect=false leaves standby at once.
  *
  * States: process: unheard, starting, standby, leading, ended (initial: unheard).
  * Time:   none; see leader-election for the lease.

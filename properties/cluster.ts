@@ -7,6 +7,7 @@ import { ownWrites } from "#properties/cluster/own-writes.ts"
 import { properties as processes } from "#properties/cluster/processes.ts"
 import { properties as machineLoss } from "#properties/cluster/machine-loss.ts"
 import { committed } from "#properties/history.ts"
+import { unelectedOf } from "#properties/history/processes.ts"
 import { always, satisfied, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
 import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
 import { elected_ms, reconnected_ms } from "#properties/history/bounds.ts"
@@ -26,7 +27,7 @@ const coreWorks = () => {
   let workers: ReadonlyArray<string> = []
   let frozen: ReadonlyArray<string> = []
   let hasBegun = false
-  const leaders = ["kube-scheduler", "kube-controller-manager"]
+  let leaders = ["kube-scheduler", "kube-controller-manager"]
   const open = new Map<string, Obligation>()
   const owe = ({ at_ms, seq }: Line, entity: string) =>
     open.set(entity, { entity, detail: "the Lease was not renewed", since_ms: at_ms, seq, within_ms: coreWorks_ms })
@@ -38,6 +39,8 @@ const coreWorks = () => {
       const { event } = line
       if (event.type === "run.started") {
         workers = event.workers
+        const unelected = [...unelectedOf(event).values()]
+        leaders = leaders.filter((lease) => !unelected.includes(lease))
         if (event.cloud !== undefined) leaders.push("cloud-controller-manager")
       } else if (event.type === "machine.vanished") {
         workers = workers.filter((name) => name !== line.entity)

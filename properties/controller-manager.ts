@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import { controllers } from "#properties/controllers.ts"
 import { elected_ms, reconnected_ms, slack_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
+import { ofElectors } from "#properties/leader-election/unelected.ts"
 import { atOnce, keyed } from "#properties/order.ts"
 import { processOf as processAt, startOf } from "#properties/order/keys.ts"
 import {
@@ -64,9 +65,9 @@ const leaderElected = (): { line: (line: Line) => number | void; open: () => Ite
 const ends = ["process.crashed", "process.stopped"]
 
 export const properties: ReadonlyArray<Property> = [
-  always("controller-manager.leader-holds-lease",
+  ofElectors(always("controller-manager.leader-holds-lease",
     "a controller manager leads only after it was committed as the Lease's holder", [106],
-    leadsAsHolder("kube-system/kube-controller-manager"), ["controllerManager.led"]),
+    leadsAsHolder("kube-system/kube-controller-manager"), ["controllerManager.led"])),
   leadsTo("controller-manager.leader-elected", "some controller manager eventually becomes leader",
     [105], leaderElected, ["controllerManager.", ...ends]),
   atOnce({ id: "controller-manager.starts-as-standby",
@@ -74,11 +75,11 @@ export const properties: ReadonlyArray<Property> = [
     home: processAt,
     first: startOf("controller-manager"),
     second: keyed("controllerManager.started", ({ incarnation }) => String(incarnation)) }),
-  atOnce({ id: "controller-manager.leads-on-lease-acquired",
+  ofElectors(atOnce({ id: "controller-manager.leads-on-lease-acquired",
     says: "a controller manager becomes leader exactly when it acquires the Lease",
     first: keyed("elector.acquired", (_event, { actor, entity }) =>
       actor.startsWith("controller-manager/") ? entity : undefined),
-    second: keyed("controllerManager.led") }),
+    second: keyed("controllerManager.led") })),
   ...Object.keys(controllers).map((controller) => atOnce({
     id: `controller-manager.starts-${controller}`,
     says: `a controller manager starts ${controller} exactly when it becomes leader`,

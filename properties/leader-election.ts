@@ -7,6 +7,7 @@ import { elected_ms, reconnected_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
 import { processOf } from "#properties/leader-election/electors.ts"
 import { overlap } from "#properties/leader-election/overlap.ts"
+import { ofElectors } from "#properties/leader-election/unelected.ts"
 import { atOnce, keyed } from "#properties/order.ts"
 import { itself } from "#properties/order/keys.ts"
 import { always, satisfied, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
@@ -71,12 +72,13 @@ export const properties: ReadonlyArray<Property> = [
   always("leader-election.holder-matches-lease",
     "an instance that reports holding a Lease matches its committed holderIdentity and leaseTransitions", [],
     matchesLease, ["leases.created", "leases.updated", "elector.acquired"]),
-  atOnce({ id: "leader-election.standby-competes", says: "a standby process starts competing for its Lease immediately",
+  ofElectors(atOnce({ id: "leader-election.standby-competes",
+    says: "a standby process starts competing for its Lease immediately",
     first: { ...keyed("controllerManager.started", itself), ...keyed("schedulerProcess.started", itself),
       ...keyed("cloudManager.started", itself) },
     // A storage driver emits no start event first.
     second: keyed("elector.started", (event, line) =>
-      line.actor.startsWith("csi-driver/") ? undefined : itself(event, line)) }),
+      line.actor.startsWith("csi-driver/") ? undefined : itself(event, line)) })),
   sometimes({ id: "leader-election.expired-lease-taken-over", says: "an instance takes over an expired Lease",
     each: "elector.acquired", while: ({ how }) => how === "expired" }),
   sometimes({ id: "leader-election.lease-released", says: "a leader releases its Lease when it stops",

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { isChange, History } from "#properties/history.ts"
 import type { LeadsTo, Obligation } from "#properties/property.ts"
@@ -29,7 +29,7 @@ it("an obligation names the event that opened it and an actor that exists", { ti
   const named = new Map<string, boolean>()
   for (const index of [0, 1, 2]) {
     lines.length = 0
-    run(generateRun(4, index), { properties: [], record: (line) => lines.push(line) })
+    run(generateWholeRun(4, index), { properties: [], record: (line) => lines.push(line) })
     const actors = new Set(lines.map(({ actor }) => actor))
     const history = new History()
     const promises = properties.filter((property): property is LeadsTo => property.kind === "leadsTo")

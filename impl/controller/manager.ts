@@ -26,14 +26,16 @@ export interface Manager {
   /** In the order in which they start. */
   readonly controllers: ReadonlyArray<Controller>
   readonly rateLimit?: RateLimit
+  /** If false, the controllers start at once and no Lease is used. */
+  readonly leaderElect?: boolean
   readonly informers: Effect.Effect<Informers["Service"], never, Client | Process | Journal | Draws>
   readonly onStartedLeading: () => void
   readonly onControllerStarted: (controller: string) => void
 }
 
-export const runManager = (
-  { controllers, informers, onStartedLeading, name, rateLimit = defaultRateLimit, onControllerStarted }: Manager
-): Effect.Effect<never, never, Process | Network | Journal | Draws> => Effect.gen(function*() {
+export const runManager = ({
+  controllers, informers, leaderElect = true, onStartedLeading, name, rateLimit = defaultRateLimit, onControllerStarted
+}: Manager): Effect.Effect<never, never, Process | Network | Journal | Draws> => Effect.gen(function*() {
   const process = yield* Process
   const lead = Effect.gen(function*() {
     const client = yield* Client
@@ -48,5 +50,6 @@ export const runManager = (
     yield* Effect.provideService(all, Informers, yield* informers)
     return yield* Effect.never
   })
-  return yield* Effect.provideService(runElected(name, lead, false), Client, yield* makeClient(name))
+  const main = leaderElect ? runElected(name, lead, false) : lead
+  return yield* Effect.provideService(main, Client, yield* makeClient(name))
 })

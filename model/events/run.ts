@@ -13,6 +13,13 @@ const Cloud = Schema.Struct({
   quota: Schema.Number
 })
 
+/** The components that a run may leave out: controllers, by their names in --controllers, and kube-proxy. */
+export const optionalComponents = [
+  "deployment-controller", "disruption-controller", "endpointslice-controller", "garbage-collector-controller",
+  "job-controller", "namespace-controller", "resourcequota-controller", "ttl-after-finished-controller", "kube-proxy"
+] as const
+export type OptionalComponent = typeof optionalComponents[number]
+
 /** Events of actor "world": charts "run.phase" (entity "run"), "run.fault" and "run.operation" (entity: the id). */
 export const RunEvent = [
   /** The first event of a run: its topology. */
@@ -21,6 +28,10 @@ export const RunEvent = [
     workers: Schema.Array(Schema.String), zones: Schema.Record(Schema.String, Schema.String),
     /** Present if the processes etcd/i are endpoints of the abstract store, which records no events of raft. */
     store: Schema.optionalKey(Schema.Literal("abstract")),
+    /** False if a scheduler or controller manager that has a single instance runs with --leader-elect=false. */
+    leaderElect: Schema.optionalKey(Schema.Boolean),
+    /** The components that are not started, if any. */
+    disabled: Schema.optionalKey(Schema.Array(Schema.Literals(optionalComponents))),
     /** --max-endpoints-per-slice, if it is not the default. */
     endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
     /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */

@@ -5,9 +5,9 @@ const Amounts = Schema.Record(Schema.String, Schema.Number)
 
 export const SchedulerEvent = [
   // Chart "scheduler.process", entity: "kube-scheduler".
-  /** The process started, and competes for the Lease. */
+  /** The process started. It competes for the Lease, unless it runs with --leader-elect=false. */
   Schema.Struct({ type: Schema.tag("schedulerProcess.started"), incarnation: Schema.Number }),
-  /** The scheduler has acquired the Lease and begins to pop pods. */
+  /** The scheduler has acquired the Lease or needs none, and begins to pop pods. */
   Schema.Struct({ type: Schema.tag("schedulerProcess.led") }),
 
   // Chart "scheduler.queuePod", entity: pod uid.

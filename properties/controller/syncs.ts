@@ -128,7 +128,10 @@ const hasTrigger = (controller: Controller) => (history: History) => {
   return (line: Line): MonitorResult => {
     const { actor, at_ms, entity, event } = line
     if (!history.faultFree.isSinceStart) return undefined
-    if (event.type === "controllerManager.controllerStarted") listed_ms = at_ms
+    // Without an election, controllers may start before any API server answers their first lists.
+    const isFirstList = event.type === "reflector.listed" && actor.startsWith("controller-manager/")
+      && (entity === of || entity === owns) && history.informers.last(actor, entity)?.by === "initial"
+    if (isFirstList || event.type === "controllerManager.controllerStarted") listed_ms = at_ms
     if (isChange(event)) {
       const versions = [event.object, ...event.type === "object.updated" ? [event.previous] : []] as Array<ApiObject>
       if (event.resource === of) changed_ms.set(keyOf(versions[0]!), at_ms)
@@ -142,7 +145,9 @@ const hasTrigger = (controller: Controller) => (history: History) => {
     const expected = event.type === "sync.ended" ? waits.since(actor, entity) : undefined
     arm(key, expected && expected.at_ms + expectationsTimeout_ms)
     if (event.type !== "key.added") return undefined
-    return at_ms - Math.max(changed_ms.get(key) ?? -Infinity, listed_ms) <= observed_ms
+    // The handlers of a list run before it is reported.
+    const isListing = [of, owns].some((resource) => history.informers.last(actor, resource) === undefined)
+    return isListing || at_ms - Math.max(changed_ms.get(key) ?? -Infinity, listed_ms) <= observed_ms
       || [...timers.get(key) ?? []].some((timer_ms) => Math.abs(at_ms - timer_ms) <= observed_ms) ? satisfied
       : `${actor} enqueued ${key} without a change or a timer`
   }
@@ -150,9 +155,10 @@ const hasTrigger = (controller: Controller) => (history: History) => {
 
 export const noSpuriousSync = (controller: Controller): Always => {
   const { component, name, of, owns } = controller
-  return needing([of, owns, "controllers", "queues", "faults"], always(`${component}.no-spurious-sync`,
+  return needing([of, owns, "controllers", "informers", "queues", "faults"], always(`${component}.no-spurious-sync`,
     `before any fault, ${name} is synced only after it or one of its ${kinds[owns].kind}s changed, or a timer fired`,
     [107],
     hasTrigger(controller),
-    [`${of}.`, `${owns}.`, "key.added", "retry.postponed", "sync.ended", "controllerManager.controllerStarted"]))
+    [`${of}.`, `${owns}.`, "key.added", "retry.postponed", "sync.ended", "controllerManager.controllerStarted",
+      "reflector.listed"]))
 }

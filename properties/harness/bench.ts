@@ -2,13 +2,21 @@
  * npm run bench. Ratios within one run are comparable; absolute numbers depend on the machine. Times are the CPU time
  * of the main thread (bench/measured.ts).
  *
- * Usage: npm run bench [-- --json] [-- --only kernel|cluster|traffic|size|answers|decisions|judge|search|viewer]
+ * Usage: npm run bench -- [--json] [--only NAME] [--base DIR]
+ * NAME is a key of `benches`. DIR is a checkout of another release, with which `campaign` compares this one.
  */
 import "#properties/harness/run/v8.ts"
+import { existsSync } from "node:fs"
+import { campaignBench, mainOf } from "#properties/harness/bench/campaign.ts"
 import type { Measured } from "#properties/harness/bench/measured.ts"
 
 const args = process.argv.slice(2)
 const asJson = args.includes("--json")
+const base = args.includes("--base") ? args[args.indexOf("--base") + 1] ?? "" : undefined
+if (base !== undefined && (base === "" || !existsSync(mainOf(base)))) {
+  console.error(`bench: --base ${base}: expected a checkout of Plimsoll, with properties/main.ts`)
+  process.exit(64)
+}
 
 /** Each benchmark is imported only when it runs, so that its modules do not slow the others down. */
 const print = (line: string): void => {
@@ -17,6 +25,7 @@ const print = (line: string): void => {
 const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> = {
   kernel: async () => (await import("#properties/harness/bench/kernel.ts")).kernelBench(),
   cluster: async () => (await import("#properties/harness/bench/cluster.ts")).clusterBench(),
+  campaign: async () => campaignBench(base),
   traffic: async () => (await import("#properties/harness/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(),
   answers: async () => (await import("#properties/harness/bench/api-responses.ts")).answersBench(print),

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { generateRun } from "#properties/harness/generators.ts"
 import { faultKinds } from "#properties/harness/generators/faults.ts"
 import { focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
-import { Feedback, features } from "#properties/harness/generators/swarm.ts"
+import { Feedback, features, largeOnly } from "#properties/harness/generators/swarm.ts"
 import { machineOf } from "#properties/faults.ts"
 import {
   frozenAfter, validFaults, survivable, survivableCore
@@ -11,7 +11,9 @@ import {
 import { controlPlane, decodeRunInput, RunInput } from "#properties/harness/generators/run-input.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 
-const runs = Array.from({ length: 150 }, (_, i) => generateRun(7, i))
+const mixed = Array.from({ length: 100 }, (_, i) => generateRun(7, i))
+const large = Array.from({ length: 150 }, (_, i) => generateRun(7, i, { weights: largeOnly }))
+const runs = [...mixed, ...large]
 
 describe("arbitraries", () => {
   it("generates runs that survive a round trip through JSON", () => {
@@ -26,7 +28,8 @@ describe("arbitraries", () => {
 
   it("generates every kind of operation and fault, in order of time, with distinct ids", () => {
     // Some operations belong to one focus area, which 150 runs may hardly visit.
-    const focused = focusAreaNames.flatMap((area) => [0, 1].map((i) => generateRun(7, i, { weights: onlyAbout(area) })))
+    const focused = focusAreaNames.flatMap((area) =>
+      [0, 1].map((i) => generateRun(7, i, { weights: new Map([...onlyAbout(area), ...largeOnly]) })))
     const operations = new Set([...runs, ...focused].flatMap((run) => run.operations.map(({ type }) => type)))
     const faults = new Set(runs.flatMap((run) => run.faults.map(({ type }) => type)))
     expect([...operations].sort()).toEqual(Object.keys(operationKinds).sort())
@@ -59,10 +62,18 @@ describe("arbitraries", () => {
     }
   })
 
-  it("generates long lists of operations and faults on average", () => {
+  it("generates long lists of operations and faults in large runs", () => {
     const mean = (numbers: ReadonlyArray<number>) => numbers.reduce((a, b) => a + b, 0) / numbers.length
-    expect(mean(runs.map(({ operations }) => operations.length))).toBeGreaterThan(20)
-    expect(mean(runs.map(({ faults }) => faults.length))).toBeGreaterThan(8)
+    expect(mean(large.map(({ operations }) => operations.length))).toBeGreaterThan(20)
+    expect(mean(large.map(({ faults }) => faults.length))).toBeGreaterThan(8)
+  })
+
+  it("generates mostly small runs, and disables components only in those", () => {
+    const small = mixed.filter(({ swarm }) => swarm.includes("run:small"))
+    expect(small.length).toBeGreaterThan(0.75 * mixed.length)
+    expect(small.every(({ topology }) => topology.workers.length <= 3)).toBe(true)
+    expect(small.filter(({ topology }) => topology.disabled !== undefined).length).toBeGreaterThan(small.length / 2)
+    expect(large.filter(({ topology }) => topology.disabled !== undefined)).toEqual([])
   })
 })
 

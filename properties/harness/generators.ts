@@ -8,7 +8,6 @@
 import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import { Chance } from "#impl/sim/draws.ts"
 import { programRules } from "#properties/harness/generators/unknown-images.ts"
 import { watchDelays, deafNodes } from "#properties/harness/generators/watch-delay-scenarios.ts"
@@ -20,7 +19,9 @@ import { setResources } from "#properties/harness/generators/operations/sets.ts"
 import { moment, placed } from "#properties/harness/generators/fault-timing.ts"
 import { interruptedAtRareEvent, halfDone, scenario } from "#properties/harness/generators/scenarios.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
-import { features, swarm, type Weights } from "#properties/harness/generators/swarm.ts"
+import { sizeIn, small, takesVolumes } from "#properties/harness/generators/sizes.ts"
+import { features, largeOnly, swarm, type Weights } from "#properties/harness/generators/swarm.ts"
+import { trimmed } from "#properties/harness/generators/trimmed.ts"
 import { variation } from "#properties/harness/generators/variations.ts"
 import { validFaults, survivable } from "#properties/harness/generators/fault-constraints.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
@@ -36,9 +37,7 @@ const worker = (i: number, areas: number, on: Swarm): fc.Arbitrary<Worker> =>
       pods: fc.constantFrom("10", "20", "110")
   }).map(({ zone, ...capacity }) => ({ name: `worker-${i + 1}`, zone, capacity }))
 
-const fewWorkers = 4
 const absent = fc.constant(undefined)
-const manyWorkers = 10
 
 const resourcesOf = (on: Swarm): ReadonlyArray<string> | undefined => {
   const resources = [...on.has("run:openKinds") ? openResources : [], ...setResources(on),
@@ -47,22 +46,20 @@ const resourcesOf = (on: Swarm): ReadonlyArray<string> | undefined => {
   return resources.length === 0 ? undefined : resources
 }
 
-export const topology = (on: Swarm): fc.Arbitrary<Topology> =>
+export const topology = (on: Swarm, size = sizeIn(on)): fc.Arbitrary<Topology> =>
   fc.record({
-    etcds: fc.constantFrom(3, 3, 3, 3, 1, 5),
-    apiServers: fc.constantFrom(2, 2, 2, 1, 3),
-    schedulers: fc.constantFrom(2, 2, 1),
-    controllerManagers: fc.constantFrom(2, 2, 1),
+    etcds: size.etcds,
+    apiServers: size.apiServers,
+    schedulers: size.instances,
+    controllerManagers: size.instances,
     etcdCompaction_ms: on.has("run:compactions") ? fc.constantFrom(10_000, 30_000, 60_000) : absent,
     // No run has 100 pods behind one Service, so a small limit is needed to fill, empty and rebalance slices.
     endpointsPerSlice_max: on.has("run:services") ? fc.constantFrom(undefined, undefined, undefined, 2, 3) : absent,
     programs: on.has(about("programs")) ? fc.constant(programRules) : absent,
     hasStorage: on.has("run:storage") ? fc.constant(true) : absent,
     resources: fc.constant(resourcesOf(on)),
-    workers: fc.oneof({ weight: 1, arbitrary: fc.constant(1) },
-      { weight: 5, arbitrary: fc.integer({ min: 2, max: on.has("run:manyWorkers") ? manyWorkers : fewWorkers }) })
-      .chain((n) => fc.integer({ min: 1, max: zones.length }).chain((areas) =>
-        fc.tuple(...Array.from({ length: n }, (_, i) => worker(i, areas, on))))),
+    workers: size.workers.chain((n) => fc.integer({ min: 1, max: zones.length }).chain((areas) =>
+      fc.tuple(...Array.from({ length: n }, (_, i) => worker(i, areas, on))))),
     cloud: on.has("run:cloud")
       ? fc.record({ more: fc.integer({ min: 1, max: 4 }), spare: fc.nat(6), isElastic: fc.boolean() }) : absent
   }).map(({ cloud, ...drawn }) => defined(cloud === undefined ? drawn : { ...drawn, ...cloudOf(drawn.workers, cloud) }))
@@ -88,20 +85,6 @@ const cloudOf = (
   }
 }
 
-/** True of long runs about volumes. They must last until volumes are force-detached from unresponsive nodes. */
-const takesVolumes = (on: Swarm): boolean => on.has("run:longRun") && on.has(about("volumes"))
-const takingVolumes_ms = unmountTimeout_ms + 90_000 // ASSUMED: the time for a pod to start and be deleted.
-/**
- * The length of the safety phase. Short runs find more per second. Runs with lost nodes last until the controllers
- * react, runs about CronJobs and autoscalers span several of their periods, and long runs reach the default eviction
- * time and the longest back-offs.
- */
-const safety = (on: Swarm): fc.Arbitrary<number> =>
-  on.has("run:longRun") ? logUniform(takesVolumes(on) ? takingVolumes_ms : 300_000, 1_000_000)
-  : on.has("scenario:lostNode") || on.has("scenario:zoneOutage") ? logUniform(100_000, 360_000)
-  : on.has(about("cronjobs")) || on.has(about("autoscalers")) ? logUniform(100_000, 300_000)
-  : logUniform(30_000, 300_000)
-
 /** Covers the slowest boot (180 s for a reboot with a stop timeout), plus the recovery that run.ts allows. */
 export const core_ms = 320_000 // ASSUMED
 /** Covers the default eviction time (50 s + 300 s), back-offs (5 min) and rate limits. */
@@ -117,11 +100,10 @@ export interface Options {
   readonly faults?: number
 }
 
-const halfDone_max = 3
-const faultFreeStart_ms = 20_000 // ASSUMED: the time to elect leaders and start the first pods.
 const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safety_ms: number, maxFaults: number) => {
   const none: fc.Arbitrary<ReadonlyArray<Fault>> = fc.constant([])
   if (!on.has("run:faults")) return none
+  const { faultFreeStart_ms, interruptions } = sizeIn(on)
   const targets = targetsOf(drawn, on)
   const singleFaults = single(targets, on)
   const scenarioFaults = scenario(targets, on)
@@ -135,7 +117,7 @@ const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safe
     scenarioFaults === undefined ? none
       : placed({ ...placing, group: scenarioFaults, maxLength: Math.ceil(maxFaults / 3) }),
     on.has("run:halfDone")
-      ? placed({ ...placing, group: halfDone(targets), maxLength: Math.min(maxFaults, halfDone_max) }) : none,
+      ? placed({ ...placing, group: halfDone(targets), maxLength: Math.min(maxFaults, interruptions) }) : none,
     on.has("run:cutOff")
       ? placed({ ...placing, group: interruptedAtRareEvent(), minLength: 1, maxLength: 1, waits: true }) : none,
     on.has("run:blindSpots")
@@ -147,11 +129,10 @@ const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safe
   })
 }
 
-const contested_max = 100_000 // ASSUMED: a run of ten minutes has a few hundred thousand contested steps.
 /** Deviations from FIFO task order, spread over the whole run or over its first part. */
 const choices = (on: Swarm): fc.Arbitrary<ReadonlyArray<number>> =>
   on.has("run:choices")
-    ? logUniform(1_000, contested_max).chain((within) =>
+    ? logUniform(1_000, sizeIn(on).contested).chain((within) =>
       fc.array(fc.tuple(fc.nat(within), fc.integer({ min: 1, max: 15 })), { maxLength: 400, size: "max" }))
       .map((drawn) => [...new Map(drawn).entries()].sort(([a], [b]) => a - b).map(([step, which]) => step * 16 + which))
     : fc.constant([])
@@ -166,10 +147,11 @@ const losses = (on: Swarm, { cloud, workers }: Topology): fc.Arbitrary<ReadonlyA
       machine: fc.constantFrom(...workers.map(({ name }) => name))
     }), { maxLength: losses_max, size: "max" })
 
-const newInput = (on: Swarm, options: Options): fc.Arbitrary<RunInput> =>
-  fc.tuple(fc.nat(0x7fff_ffff), topology(on), safety(on)).chain(([seed, drawn, safety_ms]) =>
-    operations(on, drawn, safety_ms, options.operations ?? 60).chain((ops) =>
-      fc.tuple(faultsOf(on, drawn, timesOf(ops), safety_ms, options.faults ?? 25), choices(on), losses(on, drawn))
+const newInput = (on: Swarm, options: Options, size = sizeIn(on)): fc.Arbitrary<RunInput> =>
+  fc.tuple(fc.nat(0x7fff_ffff), topology(on), size.safety_ms).chain(([seed, drawn, safety_ms]) =>
+    operations(on, drawn, safety_ms, options.operations ?? size.operations).chain((ops) =>
+      fc.tuple(faultsOf(on, drawn, timesOf(ops), safety_ms, options.faults ?? size.faults), choices(on),
+        losses(on, drawn))
         .map(([faults, order, coreFaults]) => ({
           seed, topology: drawn, swarm: [...on], operations: ops, persistentUsers: on.has("run:persistentUsers"),
           faults, ...defined({ coreFaults }), choices: order, safety_ms, ...phasesOf(drawn)
@@ -185,13 +167,14 @@ const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.ma
 
 /** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
-  swarm(options.weights).chain((on) => newInput(on, options))
+  swarm(options.weights).chain((on) => newInput(on, options).map(trimmed))
 
+const everyKind: Swarm = new Set([...features.keys()].filter((feature) => feature !== small))
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */
 export const generateFaults = (
   seed: number, topology: Topology, operationTimes: ReadonlyArray<number>, safety_ms: number, maxFaults: number
 ): ReadonlyArray<Fault> =>
-  fc.sample(fc.noBias(faultsOf(new Set(features.keys()), topology, operationTimes, safety_ms, maxFaults)),
+  fc.sample(fc.noBias(faultsOf(everyKind, topology, operationTimes, safety_ms, maxFaults)),
     { seed, numRuns: 1 })[0]!
 
 /** The value that the campaign with this seed generates for run `index`. */
@@ -202,8 +185,12 @@ export const nth = <T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number):
 export const generateRun = (seed: number, index: number, options: Options = {}): RunInput =>
   nth(generatedInput(options), seed, index)
 
+/** Like `generateRun`, but always large, and with every election, component and phase. */
+export const generateWholeRun = (seed: number, index: number, options: Options = {}): RunInput =>
+  nth(swarm(new Map([...options.weights ?? [], ...largeOnly])).chain((on) => newInput(on, options)), seed, index)
+
 /** The nth variation of a corpus entry. It does not depend on other entries or on feedback. */
 export const generateVariation = (seed: number, { input, name }: Example, nth: number): RunInput =>
-  fc.sample(fc.noBias(swarm().chain((on) => variationOf(on, input))), {
+  fc.sample(fc.noBias(swarm(largeOnly).chain((on) => variationOf(on, input))), {
     seed: new Chance(seed).stream("campaign/variation", `${name} ${nth}`).next() | 0, numRuns: 1
   })[0]!

@@ -4,7 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { properties } from "#properties/all.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateRun, generateWholeRun } from "#properties/harness/generators.ts"
 import { features, type Weights } from "#properties/harness/generators/swarm.ts"
 import { campaign } from "#properties/harness/campaign.ts"
 import { run, type Options } from "#properties/harness/run.ts"
@@ -14,7 +14,7 @@ import { recorded, reduce } from "#properties/harness/shrink/counterexample.ts"
 import { always, eventually, leadsTo } from "#properties/property.ts"
 
 const short = (index: number, seed = 3) => {
-  const input = generateRun(seed, index)
+  const input = generateWholeRun(seed, index)
   const safety_ms = Math.min(input.safety_ms, 60_000)
   const within = <T extends { readonly at_ms: number }>(items: ReadonlyArray<T>) =>
     items.filter(({ at_ms }) => at_ms <= safety_ms)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { sizeOf, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { shrink, type Failure } from "#properties/harness/shrink.ts"
 
@@ -9,7 +9,7 @@ const clock = () => {
 }
 const big = (wanted: (input: RunInput) => boolean): RunInput => {
   for (let i = 0; ; i++) {
-    const input = generateRun(11, i)
+    const input = generateWholeRun(11, i)
     if (wanted(input)) return input
   }
 }
@@ -70,7 +70,7 @@ describe("shrink", () => {
   })
 
   it("returns an input that does not fail again unchanged, and reports that", () => {
-    const input = generateRun(1, 1)
+    const input = generateWholeRun(1, 1)
     expect(shrink(input, () => undefined, { budget_ms: 10, now_ms: clock() }))
       .toEqual({ input, executions: 1, isMinimal: false, repeats: false })
   })

@@ -1,15 +1,20 @@
 /**
  * Tracks the holder of each leader election Lease, with its acquire and renew times, from committed objects alone. The
  * holder may differ from the process that believes it is the leader.
+ *
+ * A single instance with --leader-elect=false has no Lease. Each of its incarnations counts as a holder from its first
+ * list, which shows like an acquisition that it has reached the API server, until it exits.
  */
 import type { Line } from "#model/events.ts"
 import type { Lease } from "#model/objects/lease.ts"
+import { unelectedOf } from "#properties/history/processes.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 
 export interface Holder {
   readonly identity: string
   /** When it acquired the Lease, or when it was first observed if it held the Lease at the start of the trace. */
   readonly since_ms: number
+  /** Infinity, like the duration, for an instance without leader election. */
   readonly renewed_ms: number
   readonly duration_ms: number
   /** The number of earlier holders; at least 1 if the Lease existed at the start of the trace. */
@@ -28,17 +33,24 @@ interface Held {
 }
 
 export class Holders {
-  readonly hears = ["object.created", "object.seen", "object.updated", "object.deleted"] as const
+  readonly hears = ["object.created", "object.seen", "object.updated", "object.deleted", "run.started",
+    "reflector.listed", "process.crashed", "process.stopped"] as const
   readonly #moment: Moment
   /** By Lease name, newest last. `settle` drops the entries that can no longer be queried. */
   readonly #byLease = new Map<string, Array<Held>>()
   readonly #last = new Map<string, Holder>()
+  #unelected: ReadonlyMap<string, string> = new Map()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  onEvent({ at_ms, event, seq }: Line): void {
+  onEvent({ actor, at_ms, event, seq }: Line): void {
+    if (event.type === "run.started") this.#unelected = unelectedOf(event)
+    else if (event.type === "reflector.listed") this.#beginUnelected(actor, at_ms, seq)
+    else if (event.type === "process.crashed" || event.type === "process.stopped") {
+      this.#byLease.get(this.#unelected.get(event.process) ?? "")?.push({ seq, holder: undefined })
+    }
     if (!("object" in event) || event.resource !== "leases") return
     const { metadata: { name }, spec } = event.object as Lease
     if (!elections.has(name)) return
@@ -55,6 +67,17 @@ export class Holders {
         : last.predecessors + 1 }
     this.#last.set(name, holder)
     all.push({ seq, holder })
+  }
+  #beginUnelected(identity: string, since_ms: number, seq: number): void {
+    const name = this.#unelected.get(identity)
+    if (name === undefined) return
+    const all = this.#byLease.get(name) ?? []
+    if (all.at(-1)?.holder !== undefined) return
+    const predecessors = (this.#last.get(name)?.predecessors ?? -1) + 1
+    const holder: Holder =
+      { identity, since_ms, renewed_ms: Infinity, duration_ms: Infinity, predecessors, isSuccessor: predecessors > 0 }
+    this.#last.set(name, holder)
+    this.#byLease.set(name, [...all, { seq, holder }])
   }
   settle(): void {
     for (const all of this.#byLease.values()) all.splice(0, all.length - 1)

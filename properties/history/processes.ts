@@ -1,5 +1,8 @@
-/** Tracks which processes are running and which one leads each election. */
-import type { Line } from "#model/events.ts"
+/**
+ * Tracks which processes are running and which one leads each election. A single instance that runs with
+ * --leader-elect=false leads from each start until it exits.
+ */
+import type { EventOf, Line } from "#model/events.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import { begin, end, type Period } from "#properties/history/periods.ts"
@@ -18,12 +21,21 @@ export interface Leader {
   readonly since_ms: number
 }
 
+/** The processes that run without leader election, each with the name of the Lease that it would use otherwise. */
+export const unelectedOf = (
+  { controllerManagers, leaderElect, schedulers }: Extract<EventOf<"run">, { readonly type: "run.started" }>
+): ReadonlyMap<string, string> => new Map(leaderElect !== false ? [] : [
+  ...schedulers === 1 ? [["scheduler/0", "kube-scheduler"] as const] : [],
+  ...controllerManagers === 1 ? [["controller-manager/0", "kube-controller-manager"] as const] : []
+])
+
 export class Processes {
-  readonly hears = ["process.started", "process.resumed", "process.paused", "process.crashed", "process.stopped",
-    "elector.acquired", "elector.lost", "elector.stopped"] as const
+  readonly hears = ["run.started", "process.started", "process.resumed", "process.paused", "process.crashed",
+    "process.stopped", "elector.acquired", "elector.lost", "elector.stopped"] as const
   readonly #moment: Moment
   readonly #processes = new Map<string, ValueHistory<Process | undefined>>()
   readonly #leaders = new Map<string, ValueHistory<Leader | undefined>>()
+  #unelected: ReadonlyMap<string, string> = new Map()
 
   constructor(moment: Moment) {
     this.#moment = moment
@@ -31,9 +43,18 @@ export class Processes {
 
   onEvent({ actor, at_ms, entity, event, seq }: Line): void {
     switch (event.type) {
-      case "process.started":
+      case "run.started":
+        this.#unelected = unelectedOf(event)
+        return
+      case "process.started": {
+        const election = this.#unelected.get(event.process)
+        if (election !== undefined) {
+          historyOf(this.#leaders, election).set(seq, { actor: event.process, since_ms: at_ms })
+        }
+        return this.#become(event.process, "running", at_ms, seq, true)
+      }
       case "process.resumed":
-        return this.#become(event.process, "running", at_ms, seq, event.type === "process.started")
+        return this.#become(event.process, "running", at_ms, seq)
       case "process.paused":
         return this.#become(event.process, "paused", at_ms, seq)
       case "process.crashed":
@@ -85,6 +106,10 @@ export class Processes {
     const all = this.#processes.get(name)?.until(this.#moment) ?? []
     return all.flatMap((one, i) =>
       one!.state === state ? { from_ms: one!.since_ms, to_ms: all[i + 1]?.since_ms ?? Infinity } : [])
+  }
+  /** True if the process runs with --leader-elect=false. */
+  isUnelected(name: string): boolean {
+    return this.#unelected.has(name)
   }
   /** The last process to acquire the Lease, unless it has since lost it, stopped its elector or exited. */
   leaderOf(election: string): Leader | undefined {

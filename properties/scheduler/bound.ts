@@ -62,6 +62,9 @@ const bindsToFeasibleNode = (history: History) => {
     }
     if (name === "" || nodeOf(change.previous) !== "") return undefined
     if (!hasDefaultScheduler(pod)) return undefined
+    // Without an election there is no Lease, and a restart is the change of leader.
+    const holder = history.holders.of("kube-scheduler", line.at_ms)
+    if (holder?.duration_ms === Infinity && holder.isSuccessor) unclearUntil_ms = holder.since_ms + handover_ms
     // A new leader may not know the old leader's bindings yet, but it knows the node.
     const exemption = line.at_ms < unclearUntil_ms ? { name: "leader-changed" }
       : bypassed.has(name) ? { name: "scheduler-bypassed" } : undefined

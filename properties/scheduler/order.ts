@@ -2,6 +2,7 @@
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { committed } from "#properties/history.ts"
+import { ofElectors } from "#properties/leader-election/unelected.ts"
 import { after, atOnce, keyed } from "#properties/order.ts"
 import {
   anywhere, boundAsCommitted, itself, onNode, processOf, registered, startOf
@@ -44,9 +45,9 @@ const leading: ReadonlyArray<Property> = [
     says: "a scheduler enters standby as soon as its process starts, with that process's incarnation number",
     home: processOf,
     first: startOf("scheduler"), second: keyed("schedulerProcess.started", ({ incarnation }) => String(incarnation)) }),
-  after({ id: "scheduler.leads-after-lease-acquired",
+  ofElectors(after({ id: "scheduler.leads-after-lease-acquired",
     says: "a scheduler becomes leader only after it acquires the Lease, once per acquisition", spends: true,
-    first: keyed("elector.acquired"), second: keyed("schedulerProcess.led") }),
+    first: keyed("elector.acquired"), second: keyed("schedulerProcess.led") })),
   after({ id: "scheduler.pops-only-while-leading", says: "a scheduler pops pods from its queue only while it is leader",
     first: keyed("schedulerProcess.led", itself), second: keyed("schedulingQueue.popped", itself) })
 ]

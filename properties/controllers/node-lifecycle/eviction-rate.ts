@@ -34,7 +34,10 @@ const isRateLimited = (history: History) => {
     now.nodes.all().some((node) => isCounted(node) && labelledZone(node) === zone)
   return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
-    if (event.type === "elector.acquired" && entity === "kube-controller-manager") {
+    const isNewLeader = event.type === "elector.acquired" ? entity === "kube-controller-manager"
+      : event.type === "process.started" && event.process.startsWith("controller-manager/")
+        && history.processes.isUnelected(event.process)
+    if (isNewLeader) {
       for (const bucket of buckets.values()) bucket.tokens = Math.max(bucket.tokens, 0) + 1
     }
     const change = committed(line, "nodes")
@@ -80,7 +83,7 @@ const withZones = <T>(check: (line: Line, history: History, zones: Zones) => T) 
 export const evictionRate: ReadonlyArray<Property> = [
   always("node-lifecycle.taint-rate-limited",
     "nodes get their first NoExecute taint no faster than their zone's eviction rate", [73], isRateLimited,
-    ["nodes.", "elector.acquired", "fault.injected"]),
+    ["nodes.", "elector.acquired", "process.started", "fault.injected"]),
   always("node-lifecycle.no-taints-in-full-disruption",
     "the node controller taints no node once it has observed that every zone is fully disrupted", [74],
     withZones((line, history, zones): MonitorResult => {

@@ -11,7 +11,7 @@ import type { Line } from "#model/events.ts"
 import type { Moment } from "#model/events/moment.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { leaseDuration_ms } from "#model/limits.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
@@ -64,8 +64,8 @@ export const faultFree = (input: RunInput): RunInput => {
     safety_ms: firstOperation_ms + (operations.length + 1) * operationGap_ms }
 }
 export const generateFaultFree = (seed: number, index: number): RunInput => {
-  const generated =
-    generateRun(seed, index, { weights: index % volumeRunEvery === volumeRunEvery - 1 ? volumeWeights : weights })
+  const generated = generateWholeRun(seed, index,
+    { weights: index % volumeRunEvery === volumeRunEvery - 1 ? volumeWeights : weights })
   return faultFree({ ...generated, operations: limitRepeats(generated.operations) })
 }
 

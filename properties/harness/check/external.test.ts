@@ -142,11 +142,12 @@ describe("a real Kubernetes", () => {
 
 describe("the events of another implementation", () => {
   it("are checked without states and without an input", async () => {
-    const { generateRun } = await import("#properties/harness/generators.ts")
+    const { generateWholeRun } = await import("#properties/harness/generators.ts")
     const { run } = await import("#properties/harness/run.ts")
     const { properties } = await import("#properties/all.ts")
     const told: Array<object> = []
-    run(generateRun(31, 4, { operations: 15, faults: 0 }), { properties, record: ({ state: _state, ...line }) => {
+    const input = generateWholeRun(31, 4, { operations: 15, faults: 0 })
+    run(input, { properties, record: ({ state: _state, ...line }) => {
       told.push(line)
     } })
     const header = { plimsoll: "trace", format: 1, version: "0.1.0", why: "somebody else's" }

@@ -8,6 +8,7 @@
 import type { Line } from "#model/events.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
+import { leftOutBy } from "#properties/harness/check/left-out.ts"
 import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
 import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/violation.ts"
 import { scheduledWork } from "#properties/history/scheduled-work.ts"
@@ -53,8 +54,9 @@ export class Monitors {
   readonly undecided: Array<string> = []
   readonly #history: History
   readonly #all: ReadonlyArray<Monitor>
-  readonly #leadsTo: ReadonlyArray<Monitor>
-  readonly #eventually: ReadonlyArray<Monitor>
+  #leadsTo: ReadonlyArray<Monitor>
+  #eventually: ReadonlyArray<Monitor>
+  #leftOut: ReadonlySet<string> = new Set()
   readonly #subscriptions = new Subscriptions<Monitor>()
   readonly #keepsGoing: boolean
 
@@ -87,8 +89,10 @@ export class Monitors {
     if (this.#all.length === 0) return []
     this.#history.settle()
     for (let i = 0; i < lines.length; i++) {
+      const { event } = lines[i]!
+      if (event.type === "run.started" && event.disabled !== undefined) this.#leaveOut(leftOutBy(event.disabled))
       this.#history.onEvent(lines[i]!)
-      this.#subscriptions.route(lines[i]!.event, i)
+      this.#subscriptions.route(event, i)
     }
     const found: Array<readonly [index: number, broken: BrokenAt]> = []
     for (const group of this.#subscriptions.groups) {
@@ -98,6 +102,14 @@ export class Monitors {
     }
     if (lines.length > 0) this.#history.asOf(lines[lines.length - 1]!)
     return found.sort((a, b) => a[1].line.seq - b[1].line.seq || a[0] - b[0]).map(([, broken]) => broken)
+  }
+
+  #leaveOut(ids: ReadonlySet<string>): void {
+    this.#leftOut = ids
+    const isKept = ({ property }: Monitor): boolean => !ids.has(property.id)
+    for (const monitor of this.#all) monitor.isDone ||= !isKept(monitor)
+    this.#leadsTo = this.#leadsTo.filter(isKept)
+    this.#eventually = this.#eventually.filter(isKept)
   }
 
   #feed(
@@ -235,12 +247,13 @@ export class Monitors {
     return this.#all.map(({ cases }) => cases)
   }
 
-  /** Omits `sometimes` properties. */
+  /** Omits `sometimes` properties, and those of components that the run did not start. */
   get cases(): CaseCounts {
     return Object.fromEntries(this.#all.flatMap(({ cases, exempted, property: { id, kind } }) => {
       const unchecked = [...exempted.values()].reduce((a, b) => a + b, 0)
       const premises = kind === "leadsTo" ? Math.max(cases, unchecked) : cases + unchecked
-      return kind === "sometimes" ? [] : [[id, { premises, exempted: Object.fromEntries(exempted) }]]
+      return kind === "sometimes" || this.#leftOut.has(id) ? []
+        : [[id, { premises, exempted: Object.fromEntries(exempted) }]]
     }))
   }
 }

@@ -8,7 +8,7 @@ import { BadInput, exitCodes } from "#properties/harness/cli/outcome.ts"
 import { readTrace } from "#properties/harness/cli/stored.ts"
 import type { TeethFlags } from "#properties/harness/cli/teeth-flags.ts"
 import { percent } from "#properties/harness/cli/terminal.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { mutationTest, type MutationResult } from "#properties/harness/strength/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
 
@@ -38,7 +38,8 @@ const generated = ({ runs, seed }: TeethFlags): ReadonlyArray<ReadonlyArray<Line
   const { options } = judging()
   const traces: Array<ReadonlyArray<Line>> = []
   for (let index = 0; traces.length < runs && index < runs * 5; index++) {
-    const { result, text } = record(generateRun(seed, index, { operations: 20, faults: 8 }), options, { why: "teeth" })
+    const input = generateWholeRun(seed, index, { operations: 20, faults: 8 })
+    const { result, text } = record(input, options, { why: "teeth" })
     if (result.verdict === "held") traces.push(decodeTrace(text, `run ${index}`).lines)
   }
   return traces

@@ -6,6 +6,7 @@ import { id, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import { sequences } from "#properties/harness/generators/operation-sequences.ts"
 import { about, inProportion, isBeginning } from "#properties/harness/generators/focus-areas.ts"
+import { sizeIn } from "#properties/harness/generators/sizes.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
 import { withServices } from "#properties/harness/generators/operations/service-create.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
@@ -91,7 +92,9 @@ const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> =>
   const own = (Object.keys(operationKinds) as Array<Operation["type"]>)
     .filter((kind) => isOn(kind) && isBeginning(kind, scene.on))
   const service = (["service.create"] as const).filter((kind) => isOn(kind) && scene.on.has(withServices))
-  return fc.tuple(uniqueOperations(usual, 5), uniqueOperations(own, 4), uniqueOperations(service, 1)).map((all) => {
+  const { initialObjects: most } = sizeIn(scene.on)
+  const groups = [uniqueOperations(usual, most), uniqueOperations(own, Math.min(most, 4)), uniqueOperations(service, 1)]
+  return fc.tuple(...groups).map((all) => {
     const generated = all.flat()
     const set = generated.find(({ type }) => type === "replicaSet.create")
     const claim = generated.find(({ type }) => type === "claim.create")
@@ -103,9 +106,8 @@ const beginnings = (scene: Scene): fc.Arbitrary<ReadonlyArray<OperationBody>> =>
       : body)
   })
 }
-const beginning_ms = 15_000 // ASSUMED: while the cluster elects its leaders and just after.
 
-/** The length of an operation sequence. Runs with a lower bound on operations get none. */
+/** The length of an operation sequence. Runs that the caller bounds to fewer operations get none. */
 const sequenceLength = 20
 export const operations = (
   on: Swarm, topology: Topology, safety_ms: number, maxLength: number
@@ -126,7 +128,8 @@ export const operations = (
   const early = beginnings(scene).chain((first) => fc.tuple(...first.map((body) =>
     fc.record({ ...timing, body: fc.constant(body), burst: fc.constant(false), answers: never }))))
   const later = fc.array(one, { minLength: 1, maxLength, size: "max" })
-  const longer = maxLength < sequenceLength ? fc.constant([]) : sequences(scene, safety_ms)
+  const size = sizeIn(on)
+  const longer = maxLength < Math.min(sequenceLength, size.operations) ? fc.constant([]) : sequences(scene, safety_ms)
   return fc.tuple(early, later, longer).map(([first, drawn, sequenceOperations]) => {
     let previous = firstOperation_ms
     const seen = new Set<number>()
@@ -142,7 +145,7 @@ export const operations = (
       const trigger = triggers === undefined ? {} : withTrigger(body, triggers, generated)
       generated.push({ ...body, id, at_ms: previous, ...trigger } as Operation)
     }
-    for (const each of first) add(each, beginning_ms)
+    for (const each of first) add(each, size.beginning_ms)
     for (const each of drawn) add(each, safety_ms)
     for (const each of sequenceOperations) if (!seen.has(each.id) && each.at_ms <= safety_ms) generated.push(each)
     return generated.sort((a, b) => a.at_ms - b.at_ms)

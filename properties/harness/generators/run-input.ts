@@ -9,6 +9,7 @@ import { builtInResources } from "#model/kinds/catalogue.ts"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
+import { optionalComponents } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 
@@ -41,6 +42,10 @@ export const Topology = Schema.Struct({
   workers: Schema.Array(Worker),
   /** If present, the processes etcd/i are endpoints of the abstract store, which has no raft. See docs/simulator.md. */
   store: Schema.optionalKey(Schema.Literal("abstract")),
+  /** If false, a scheduler or controller manager that has a single instance runs with --leader-elect=false. */
+  leaderElect: Schema.optionalKey(Schema.Boolean),
+  /** The components that are not started, as with --controllers=*,-NAME. Their properties are not checked. */
+  disabled: Schema.optionalKey(Schema.Array(Schema.Literals(optionalComponents))),
   /** --etcd-compaction-interval of the API servers, if it is not the default. */
   etcdCompaction_ms: Schema.optionalKey(Schema.Number),
   /** --max-endpoints-per-slice of the controller-managers, if it is not the default. */
@@ -82,6 +87,8 @@ export const RunInput = Schema.Struct({
    * it.
    */
   healed_ms: Schema.Number,
+  /** If true, the core phase is skipped when it would leave nothing faulty, since it would repeat the healed phase. */
+  endsEarly: Schema.optionalKey(Schema.Boolean),
   /**
    * Set when a missed deadline is shrunk: the later phases do not end for quiescence before this time. In the original
    * run other monitors may have kept it going, and shrinking runs only the violated one.
@@ -118,7 +125,8 @@ export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArr
   for (const [component, count] of groups) {
     for (let i = 0; i < count; i++) on.get(`cp-${i}`)!.push(`${component}/${i}`)
   }
-  for (const { name } of topology.workers) on.set(name, [...onWorkers.map((one) => `${one}/${name}`)])
+  const started = onWorkers.filter((one) => one !== "kube-proxy" || topology.disabled?.includes(one) !== true)
+  for (const { name } of topology.workers) on.set(name, started.map((one) => `${one}/${name}`))
   return on
 }
 

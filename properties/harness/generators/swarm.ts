@@ -8,6 +8,7 @@ import { programKinds } from "#properties/harness/generators/pod-spec.ts"
 import {
   about, isFeatureOf, likelihoodIn, likelihoodOf, focusAreaNames, type FocusArea
 } from "#properties/harness/generators/focus-areas.ts"
+import { costlyInSmallRuns, small, smallShare } from "#properties/harness/generators/sizes.ts"
 import type { Swarm } from "#properties/harness/generators/run-input.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 
@@ -58,11 +59,14 @@ export const features: ReadonlyMap<string, number> = new Map<string, number>([
   ["run:openKinds", 0.1],
   /** Small nodes and large pods, so that few pods fit on a node. */
   ["run:scarcity", 0.1],
-  ...focusAreaNames.map((area) => [about(area), likelihoodOf(area)] as const)
+  ...focusAreaNames.map((area) => [about(area), likelihoodOf(area)] as const),
+  [small, smallShare]
 ])
 
 /** Probabilities by option. Absent options have the probability in `features`. */
 export type Weights = ReadonlyMap<string, number>
+/** Weights that give no small run. */
+export const largeOnly: Weights = new Map([[small, 0]])
 
 const precision = 10_000
 /** One of these is always on, because nothing happens without pods. */
@@ -83,20 +87,28 @@ const focus = (on: Set<string>, order: ReadonlyArray<string>, area: FocusArea | 
   }
 }
 
+const drawnFeatures = [...features.keys()].filter((feature) => feature !== small)
+
 export const swarm = (weights: Weights = new Map()): fc.Arbitrary<Swarm> =>
   fc.tuple(
-    fc.tuple(...[...features.keys()].map(() => fc.nat(precision - 1))),
+    fc.tuple(...drawnFeatures.map(() => fc.nat(precision - 1))),
     fc.constantFrom(...creates),
     fc.shuffledSubarray(scenarioKinds.map((kind) => `scenario:${kind}`), { minLength: scenarioKinds.length }),
     fc.shuffledSubarray([...focusAreaNames], { minLength: focusAreaNames.length })
   ).map(([drawn, create, order, areas]) => {
-    const draws = new Map([...features.keys()].map((feature, i) => [feature, drawn[i]!]))
-    const isOn = (feature: string, likelihood = weights.get(feature) ?? features.get(feature)!): boolean =>
-      draws.get(feature)! < precision * likelihood
-    const area = areas.find((one) => isOn(about(one)))
+    const draws = new Map(drawnFeatures.map((feature, i) => [feature, drawn[i]!]))
+    // The sum is uniform, and independent of each draw. So the share of small runs does not affect the large ones.
+    draws.set(small, drawn.reduce((sum, draw) => sum + draw) % precision)
+    const isDrawn = (feature: string, likelihood = weights.get(feature) ?? features.get(feature)!, factor = 1) =>
+      draws.get(feature)! < precision * likelihood * factor
+    const area = areas.find((one) => isDrawn(about(one)))
+    const isSmall = isDrawn(small)
+    const isOn = (feature: string, likelihood: number | undefined): boolean => isDrawn(feature, likelihood,
+      isSmall && (area === undefined || !isFeatureOf(area, feature)) ? costlyInSmallRuns.get(feature) : 1)
     const on = new Set([...features.keys()].filter((feature) => feature.startsWith("about:")
       ? area !== undefined && feature === about(area)
       : isOn(feature, area === undefined ? undefined : likelihoodIn(area, feature))))
+    if (isSmall) on.add("run:focused")
     if (on.has("run:focused")) focus(on, order, area)
     if (!creates.some((kind) => on.has(kind))) on.add(create)
     if (!programKinds.some((kind) => on.has(`program:${kind}`))) on.add("program:server")
@@ -133,6 +145,8 @@ export class Feedback {
     this.#add(this.#all, 1, score)
     const mean = this.#all.sum / this.#all.runs
     for (const [feature, base] of features) {
+      // A large run always takes more transitions than a small one, at a cost that the score does not include.
+      if (feature === small) continue
       const withFeature = this.#with.get(feature)!
       this.#add(withFeature, present.has(feature) ? 1 : 0, score)
       const others: Tally = { runs: this.#all.runs - withFeature.runs, sum: this.#all.sum - withFeature.sum }

@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest"
 import type { Parts } from "#impl/cluster.ts"
 import { Journal } from "#impl/journal.ts"
 import { Network } from "#impl/ports.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { Run } from "#properties/harness/run.ts"
 import { campaign } from "#properties/harness/campaign.ts"
 
-const input = { ...generateRun(3, 0), safety_ms: 60_000, operations: [], faults: [] }
+const input = { ...generateWholeRun(3, 0), safety_ms: 60_000, operations: [], faults: [] }
 /** The first controller manager to lead runs `endless` instead of starting its informers. */
 const leading = (endless: Effect.Effect<never, never, Journal>): Parts =>
   ({ controllerManager: { informers: endless } })

@@ -9,9 +9,17 @@ export class RunObservations {
   readonly down = new Set<string>()
   /** Machines that no longer exist. */
   readonly gone = new Set<string>()
+  /** Processes that have exited and not started again. */
+  readonly exited = new Set<string>()
 
   onEvent({ actor, event }: Line): void {
     switch (event.type) {
+      case "process.crashed": case "process.stopped":
+        this.exited.add(event.process)
+        break
+      case "process.started":
+        this.exited.delete(event.process)
+        break
       case "machine.powerLost": case "machine.panicked": case "machine.hung": case "machine.reset":
       case "machine.poweredOff":
         this.down.add(machineOf(actor))

@@ -81,9 +81,6 @@ export class Phases {
   }
 
   #beginCore(now_ms: number): void {
-    this.phase = "core"
-    this.#healed_ms = this.#began_ms = now_ms
-    this.ends_ms = now_ms + this.#input.core_ms
     const world = this.#world
     const { topology } = this.#input
     const members = controlPlane(topology).slice(0, topology.etcds)
@@ -93,6 +90,10 @@ export class Phases {
     this.#coreLostMember = (members.length - out.size) * 2 <= members.length
     // This includes the machines that were added during the run.
     world.heal([...world.machines.keys()].filter((name) => !frozen.includes(name)))
+    if (this.#skipsCore(frozen)) return this.#beginHealed(now_ms)
+    this.phase = "core"
+    this.#healed_ms = this.#began_ms = now_ms
+    this.ends_ms = now_ms + this.#input.core_ms
     world.wrote("run.phase", "run", { type: "phase.began", phase: "core", frozen }, "core")
     for (const fault of this.#input.coreFaults ?? []) {
       const at_ms = now_ms + fault.at_ms
@@ -101,6 +102,17 @@ export class Phases {
         world.at(at_ms, () => this.phase === "core" && world.inject({ ...fault, at_ms }))
       }
     }
+  }
+
+  /**
+   * True if healing the core has healed everything. The healed phase then starts from the same state, checks every
+   * deadline of the core phase, and also waits for quiescence.
+   */
+  #skipsCore(frozen: ReadonlyArray<string>): boolean {
+    const { coreFaults = [], endsEarly = false, healed_ms } = this.#input
+    const { down, exited } = this.noted
+    return endsEarly && healed_ms > 0 && coreFaults.length === 0 && this.#world.faultsInForce.length === 0
+      && ![...down, ...[...exited].map(machineOf)].some((machine) => frozen.includes(machine))
   }
 
   #beginHealed(now_ms: number): void {

@@ -65,6 +65,8 @@ export class Workload {
       controllerManagers: topology.controllerManagers, workers: workers.map(({ name }) => name),
       zones: Object.fromEntries(workers.map(({ name, zone }) => [name, zone])),
       ...(topology.store === undefined ? {} : { store: topology.store }),
+      ...(topology.leaderElect === undefined ? {} : { leaderElect: topology.leaderElect }),
+      ...(topology.disabled === undefined ? {} : { disabled: topology.disabled }),
       ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
       ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
       ...(topology.resources === undefined ? {} : { resources: topology.resources }),

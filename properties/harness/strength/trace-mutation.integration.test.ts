@@ -3,7 +3,7 @@ import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { judging, record } from "#properties/harness/cli/checks.ts"
 import { mutationTest, type Score } from "#properties/harness/strength/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
@@ -11,7 +11,7 @@ import { decodeTrace } from "#traces/format.ts"
 /** The trace of the seed's first small run that held. */
 const honestTrace = (seed: number): ReadonlyArray<Line> => {
   for (let index = 0; index < 10; index++) {
-    const input = generateRun(seed, index, { operations: 8, faults: 4 })
+    const input = generateWholeRun(seed, index, { operations: 8, faults: 4 })
     const { result, text } = record(input, judging().options, { why: "teeth" })
     if (result.verdict === "held") return decodeTrace(text, `run ${index}`).lines
   }

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { foreignCharts } from "#model/controllers.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { Twins, walk } from "#properties/testing/against-xstate.ts"
 import { compile } from "#properties/harness/check/conformance/compile.ts"
@@ -85,7 +85,7 @@ describe("a compiled chart agrees with XState on simulated runs", () => {
     const parted: Array<string> = []
     for (const index of [0, 1, 2, 3, 4, 5]) {
       twins.begin()
-      run(generateRun(7, index), { properties: [], record: (line) => {
+      run(generateWholeRun(7, index), { properties: [], record: (line) => {
         const said = twins.line(line)
         if (said !== undefined && parted.length < 3) parted.push(said)
       } })

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { refusals } from "#model/guard-messages.ts"
 import { sentences } from "#model/guard-messages/sentences.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { compile, type Instance } from "#properties/harness/check/conformance/compile.ts"
 import {
@@ -44,7 +44,7 @@ describe("reasons", () => {
     const wrong: Array<string> = []
     for (const index of [0, 1]) {
       const instances = new Map<string, Instance>()
-      run(generateRun(7, index), { properties: [], record: ({ actor, chart, entity, event, ...rest }) => {
+      run(generateWholeRun(7, index), { properties: [], record: ({ actor, chart, entity, event, ...rest }) => {
         if (refusals[chart] === undefined) return
         const key = `${actor} ${chart} ${entity}`
         const table = compile(charts[chart]!)

@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { compile, type Instance } from "#properties/harness/check/conformance/compile.ts"
-import { generateRun } from "#properties/harness/generators.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
 import { examples } from "#properties/harness/generators/corpus.ts"
 import { focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import { run } from "#properties/harness/run.ts"
@@ -92,9 +92,9 @@ class Collector {
 
 const collect = (): Harvest => {
   const collector = new Collector()
-  const generated = [...Array.from({ length: runsWithoutFocus }, (_, index) => generateRun(1, index)),
+  const generated = [...Array.from({ length: runsWithoutFocus }, (_, index) => generateWholeRun(1, index)),
     ...focusAreaNames.flatMap((area, seed) => Array.from({ length: runsPerFocusArea }, (_, index) =>
-      generateRun(seed, index, { weights: onlyAbout(area) })))]
+      generateWholeRun(seed, index, { weights: onlyAbout(area) })))]
   for (const input of [...examples().map((one) => one.input), ...generated]) {
     collector.begin()
     run(input, { properties: [], record: (line) => collector.line(line) })

@@ -1,0 +1,56 @@
+/** Removes from a generated run the leader elections, the components and the waiting that it does not need. */
+import { Chance } from "#impl/sim/draws.ts"
+import type { Fault } from "#model/events/faults.ts"
+import { type OptionalComponent, optionalComponents } from "#model/events/run.ts"
+import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { isAboutLeaders, small } from "#properties/harness/generators/sizes.ts"
+
+const collector = "garbage-collector-controller"
+/** The optional components that act on an operation's objects, by its type. The first match counts. */
+const needs: ReadonlyArray<readonly [RegExp, ReadonlyArray<OptionalComponent>]> = [
+  [/^(pod|pods|manifest|source|settings|reader|account)\./, []],
+  [/^(replicaSet\.(create|scale|update)|node\.(cordon|uncordon|drain|label|avoid|taint))$/, []],
+  [/^(replicaSet|dependent|node|nodes|statefulSet|daemonSet|claim|writer|volumes)\./, [collector]],
+  [/^(job|cronJob)\./, ["job-controller", "ttl-after-finished-controller", collector]],
+  [/^(deployment|autoscaler|load)\./, ["deployment-controller", collector]],
+  [/^(service|slice|traffic)\./, ["endpointslice-controller", "kube-proxy", collector]],
+  [/^namespace\./, ["namespace-controller", collector]],
+  [/^budget\./, ["disruption-controller"]],
+  [/^(quota|range)\./, ["resourcequota-controller"]]
+]
+
+/** Disables the components that would have nothing to do. An operation that `needs` does not list keeps them all. */
+export const withoutIdleComponents = (input: RunInput): RunInput => {
+  const needed = new Set(input.operations.flatMap(({ type }) =>
+    needs.find(([types]) => types.test(type))?.[1] ?? optionalComponents))
+  // A cloud deletes Nodes, which own their Leases and mirror pods.
+  if (input.topology.cloud !== undefined) needed.add(collector)
+  const disabled = optionalComponents.filter((component) => !needed.has(component))
+  if (disabled.length === 0) return input
+  const topology = { ...input.topology, disabled }
+  return { ...input, topology, faults: validFaults(input.faults, topology) }
+}
+
+/** Turns off the elections of single instances. A trigger on an acquisition becomes one on the start of work. */
+export const withoutElections = (input: RunInput): RunInput => {
+  const { controllerManagers, schedulers } = input.topology
+  if (controllerManagers > 1 && schedulers > 1) return input
+  const retargeted = (fault: Fault): Fault => {
+    const { upon } = fault
+    const event = upon?.event !== "elector.acquired" ? undefined
+      : schedulers === 1 && upon.actor.startsWith("scheduler") ? "schedulerProcess.led"
+      : controllerManagers === 1 && upon.actor.startsWith("controller-manager") ? "controllerManager.led" : undefined
+    return event === undefined ? fault : { ...fault, upon: { ...upon!, event } }
+  }
+  return { ...input, topology: { ...input.topology, leaderElect: false }, faults: input.faults.map(retargeted) }
+}
+
+const electingShare = 0.1 // ASSUMED: a single instance that loses its Lease restarts, which is worth testing too.
+
+export const trimmed = (input: RunInput): RunInput => {
+  const on = new Set(input.swarm)
+  const elects = isAboutLeaders(on) || new Chance(input.seed).stream("generators/elects", "").unit() < electingShare
+  const kept = elects ? input : withoutElections(input)
+  return { ...on.has(small) ? withoutIdleComponents(kept) : kept, endsEarly: true }
+}
