@@ -92,6 +92,8 @@ export interface Connection {
   readonly handle: (handler: ConnectionHandler) => void
   /** `kind` keys the frame's random draws: "get pods/default/a", "watch pods". Does nothing on a closed connection. */
   readonly send: (frame: object, kind: string) => void
+  /** True if this request needs a connection of its own, and that is refused. Ask once, before sending it. */
+  refuses?(frame: object): boolean
   readonly close: () => void
 }
 

@@ -102,6 +102,7 @@ export class Transport {
   }
 
   #send(call: Call, connection: Connection): void {
+    if (connection.refuses?.(call.frame) === true) return this.#finish(call, unsent)
     call.isSent = true
     call.onSent?.()
     connection.send(call.frame, call.kind)

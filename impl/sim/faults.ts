@@ -21,6 +21,7 @@ import { partitionEffects } from "#impl/sim/faults/network-partition.ts"
 import { nicEffects } from "#impl/sim/faults/nic.ts"
 import { processEffects } from "#impl/sim/faults/process.ts"
 import { registryEffects } from "#impl/sim/faults/registry.ts"
+import { requestEffects } from "#impl/sim/faults/requests.ts"
 import { runtimeEffects } from "#impl/sim/faults/runtime.ts"
 import { vmEffects } from "#impl/sim/faults/virtual-machine.ts"
 import { watchEffects } from "#impl/sim/faults/watches.ts"
@@ -29,7 +30,8 @@ import { lasting, type Fault, type FaultOf } from "#model/events/faults.ts"
 const effects: FaultEffects = {
   ...processEffects, ...powerEffects, ...partEffects, ...pressureEffects, ...partitionEffects,
   ...linkEffects, ...connectionEffects, ...nicEffects, ...balancerEffects, ...diskEffects, ...clockEffects,
-  ...registryEffects, ...containerEffects, ...runtimeEffects, ...watchEffects, ...vmEffects, ...cloudEffects
+  ...registryEffects, ...containerEffects, ...runtimeEffects, ...watchEffects, ...vmEffects, ...cloudEffects,
+  ...requestEffects
 }
 const effectOf = (fault: Fault): FaultEffect<Fault> => effects[fault.type] as FaultEffect<Fault>
 
@@ -67,7 +69,14 @@ export class Faults {
     return this.#active.map(({ fault }) => fault)
   }
 
+  /** Injects the fault, or arms it if it waits for something that it acts on. */
   begin(fault: Fault): void {
+    const { arm } = effectOf(fault)
+    if (arm === undefined) this.#inject(fault)
+    else arm(fault, this.#targets, (resolved) => this.#inject(resolved))
+  }
+
+  #inject(fault: Fault): void {
     const { kernel } = this.#world
     const cause = kernel.cause
     if (!lasting.has(fault.type)) {
@@ -94,6 +103,7 @@ export class Faults {
   heal(machines?: ReadonlyArray<string>): void {
     const healthy = new Set(machines ?? this.#machines.keys())
     let changesLinks = false
+    this.#world.network.requests.disarm()
     for (const active of this.#active) {
       const affected = this.#affectedMachines(active.fault)
       for (const name of affected) if (healthy.has(name)) active.healed.add(name)

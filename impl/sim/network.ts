@@ -10,6 +10,7 @@ import type { Kernel } from "#impl/sim/kernel.ts"
 import { End, type Hold, type Wire } from "#impl/sim/network/connection.ts"
 import { Dial } from "#impl/sim/network/dial.ts"
 import { Link, Path } from "#impl/sim/network/link.ts"
+import { RequestFaults } from "#impl/sim/network/request-faults.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import * as limits from "#model/limits/hardware.ts"
 
@@ -34,6 +35,7 @@ export interface NetworkParts {
 }
 
 export class SimNetwork {
+  readonly requests: RequestFaults
   readonly #kernel: Kernel
   readonly #chance: Chance
   readonly #parts: NetworkParts
@@ -52,7 +54,9 @@ export class SimNetwork {
     this.#chance = chance
     this.#freeze = freeze
     this.#parts = parts
+    this.requests = new RequestFaults(kernel)
     this.#wire = {
+      interceptor: this.requests,
       answers: parts.answers,
       freeze: freeze ? deepFreeze : undefined,
       isHeld: (process, frame, kind) => this.#holds.size > 0 && this.#holds.get(process)?.(frame, kind) === true,

@@ -25,6 +25,7 @@ import { partitionFaults } from "#model/events/faults/network-partition.ts"
 import { nicFaults } from "#model/events/faults/nic.ts"
 import { processFaults } from "#model/events/faults/process.ts"
 import { registryFaults } from "#model/events/faults/registry.ts"
+import { requestFaults } from "#model/events/faults/requests.ts"
 import { runtimeFaults } from "#model/events/faults/runtime.ts"
 import { vmFaults } from "#model/events/faults/virtual-machine.ts"
 import { watchFaults } from "#model/events/faults/watches.ts"
@@ -32,7 +33,7 @@ import { watchFaults } from "#model/events/faults/watches.ts"
 const kinds = [
   ...processFaults, ...powerFaults, ...partFaults, ...pressureFaults, ...partitionFaults, ...linkFaults,
   ...connectionFaults, ...nicFaults, ...balancerFaults, ...diskFaults, ...clockFaults, ...registryFaults,
-  ...containerFaults, ...runtimeFaults, ...watchFaults, ...vmFaults, ...cloudFaults
+  ...containerFaults, ...runtimeFaults, ...watchFaults, ...vmFaults, ...cloudFaults, ...requestFaults
 ] as const
 export const Fault = Schema.Union(kinds)
 export type Fault = typeof Fault.Type

@@ -66,6 +66,8 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
   }
   /** By object: when a component without a watch last wrote it. */
   const writtenStale_ms = new Map<string, number>()
+  /** By fault: the process whose writes another client now precedes with its own. That client is a user who acts. */
+  const contended = new Map<number, string>()
   const countWrite = (actor: string, object: string): void => {
     const name = `${componentOf(actor)} ${object}`
     let writers = written.get(name)
@@ -81,7 +83,11 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       return undefined
     }
     if (event.type === "operation.invoked" || event.type === "step.began") operations++
-    else if (event.type === "process.crashed" || event.type === "process.stopped") {
+    else if (event.type === "fault.ended") contended.delete(event.fault.id)
+    else if (event.type === "fault.injected") {
+      const { fault } = event
+      if (fault.type === "request.fail" && fault.outcome === "conflict") contended.set(fault.id, fault.process)
+    } else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const memory of [buckets, sent]) memory.forget(event.process)
     } else if (event.type === "preemption.ended" && event.hasFailed) {
       for (const [, bucket] of buckets.of(actor)) bucket.tokens++
@@ -89,6 +95,7 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       const object = sent.take(actor, entity)
       if (object === undefined) return undefined
       if (event.revision !== undefined) countWrite(actor, object)
+      else if (event.code === 409 && [...contended.values()].includes(actor)) buckets.get(actor, object)!.tokens++
       else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
         buckets.get(actor, object)!.tokens += 1 - conflictOverNode
       }
@@ -115,6 +122,5 @@ export const hotLoops: ReadonlyArray<Property> = [
   always("cluster.no-hot-loop",
     `a component writes one object at most ${perMinute} times a minute, unless users act or other objects change`,
     [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "step.began", "object.",
-      "process.crashed",
-      "process.stopped", "preemption.ended"])
+      "fault.injected", "fault.ended", "process.crashed", "process.stopped", "preemption.ended"])
 ]

@@ -17,6 +17,8 @@ interface Batch {
   readonly at_ms: number
   readonly size: number
   sent: number
+  /** Requests that were made at once too, but whose connection was refused. */
+  refused: number
 }
 
 /** The number of requests, including reads, that a client had sent at some time. Requests are numbered. */
@@ -56,8 +58,9 @@ export const batchIsConcurrent = ({ faultFree }: Pick<History, "faultFree">): (l
     // Only controller managers plan batches.
     if (!actor.includes("controller-manager/")) return undefined
     const batch = batches.get(actor)
-    const isResponse = event.type === "sync.wrote" || event.type === "sync.failed"
+    const isResponse = event.type === "sync.wrote" || (event.type === "sync.failed" && event.reason !== "unreachable")
     if (event.type === "request.postponed") retries.set(actor, (retries.get(actor) ?? 0) + 1)
+    if (event.type === "request.unreached" && batch?.at_ms === at_ms) batch.refused++
     if (event.type === "request.sent") {
       const number = Number(entity.slice(entity.indexOf(".") + 1))
       const recentRequests = spend(actor, at_ms, number + (retries.get(actor) ?? 0))
@@ -74,10 +77,10 @@ export const batchIsConcurrent = ({ faultFree }: Pick<History, "faultFree">): (l
     if (isOver) batches.delete(actor)
     const size = event.type === "sync.batchStarted" ? event.size
       : event.type === "sync.planned" && !event.acts ? event.deletes.length : 0
-    if (size > 1) batches.set(actor, { entity, at_ms, size, sent: 0 })
+    if (size > 1) batches.set(actor, { entity, at_ms, size, sent: 0, refused: 0 })
     // No request in that instant means that the client has no connection.
     if (!isOver || batch.sent === 0) return undefined
-    return batch.sent >= batch.size ? satisfied : !faultFree.doClocksAgree ? clockSkew
+    return batch.sent + batch.refused >= batch.size ? satisfied : !faultFree.doClocksAgree ? clockSkew
       : `${actor} sent ${batch.sent} concurrent requests for ${batch.entity}, expected the batch of ${batch.size}`
   }
 }

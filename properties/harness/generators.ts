@@ -21,6 +21,7 @@ import { interruptedAtRareEvent, halfDone, scenario } from "#properties/harness/
 import { about } from "#properties/harness/generators/focus-areas.ts"
 import { sizeIn, small, takesVolumes } from "#properties/harness/generators/sizes.ts"
 import { features, largeOnly, swarm, type Weights } from "#properties/harness/generators/swarm.ts"
+import { sometimesWithRequestFaults } from "#properties/harness/generators/request-faults.ts"
 import { trimmed } from "#properties/harness/generators/trimmed.ts"
 import { variation } from "#properties/harness/generators/variations.ts"
 import { validFaults, survivable } from "#properties/harness/generators/fault-constraints.ts"
@@ -91,7 +92,9 @@ export const core_ms = 320_000 // ASSUMED
 export const healed_ms = 1_500_000 // ASSUMED
 /** With a cloud, the core phase must also cover the replacement of lost machines by the autoscaler. */
 const coreWithCloud_ms = 800_000 // ASSUMED
-const phasesOf = ({ cloud }: Topology) => ({ core_ms: cloud === undefined ? core_ms : coreWithCloud_ms, healed_ms })
+/** The lengths of the later phases of a complete run. */
+export const phasesOf = ({ cloud }: Topology): Pick<RunInput, "core_ms" | "healed_ms"> =>
+  ({ core_ms: cloud === undefined ? core_ms : coreWithCloud_ms, healed_ms })
 
 export interface Options {
   readonly weights?: Weights
@@ -167,7 +170,7 @@ const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.ma
 
 /** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
-  swarm(options.weights).chain((on) => newInput(on, options).map(trimmed))
+  swarm(options.weights).chain((on) => newInput(on, options).map(sometimesWithRequestFaults).map(trimmed))
 
 const everyKind: Swarm = new Set([...features.keys()].filter((feature) => feature !== small))
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */
@@ -190,7 +193,7 @@ export const generateWholeRun = (seed: number, index: number, options: Options =
   nth(swarm(new Map([...options.weights ?? [], ...largeOnly])).chain((on) => newInput(on, options)), seed, index)
 
 /** The nth variation of a corpus entry. It does not depend on other entries or on feedback. */
-export const generateVariation = (seed: number, { input, name }: Example, nth: number): RunInput =>
+export const generateVariation = (seed: number, { input, name }: Omit<Example, "isHint">, nth: number): RunInput =>
   fc.sample(fc.noBias(swarm(largeOnly).chain((on) => variationOf(on, input))), {
     seed: new Chance(seed).stream("campaign/variation", `${name} ${nth}`).next() | 0, numRuns: 1
   })[0]!

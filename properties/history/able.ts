@@ -10,6 +10,7 @@
  * A recording shows no processes. There a component counts as able unless its election's Lease has no holder.
  */
 import type { Line } from "#model/events.ts"
+import { requestHeld_ms } from "#properties/faults.ts"
 import { reconnected_ms } from "#properties/history/bounds.ts"
 import type { Election, Holders } from "#properties/history/holders.ts"
 import type { Informers } from "#properties/history/informers.ts"
@@ -42,6 +43,8 @@ export class Able {
   readonly #disconnected: Array<Period> = []
   /** The machines that have lost power and not booted since. */
   readonly #down = new Set<string>()
+  /** A stalled request delays a write as a pause of its process does. */
+  readonly #stalls: Array<Period & { readonly process: string }> = []
   #hasProcesses = false
 
   constructor(moment: Now, sources: Sources) {
@@ -55,6 +58,10 @@ export class Able {
     if (event.type === "run.started") this.#hasProcesses = true
     else if (event.type === "fault.injected") {
       if (!isFaulty) this.#disconnected.push({ from_ms: at_ms, to_ms: Infinity })
+      const { fault } = event
+      if ("process" in fault && requestHeld_ms(fault) > 0) {
+        this.#stalls.push({ process: fault.process, from_ms: at_ms, to_ms: at_ms + requestHeld_ms(fault) })
+      }
     } else if (event.type === "phase.began") {
       if (isFaulty && event.phase === "healed") last.to_ms = at_ms + reconnected_ms
     } else if (event.type !== "machine.unitsStarted") this.#down.add(entity)
@@ -102,9 +109,10 @@ export class Able {
     }
   }
 
-  /** The longest pause of a process of these components between the two times. */
+  /** The longest pause or stalled request of a process of these components between the two times. */
   longestPause_ms(components: ReadonlyArray<string>, from_ms: number, to_ms: number): number {
     const pauses = components.flatMap((one) => [...this.#sources.processes.of(one)]).flatMap(([, one]) => one.pauses)
+      .concat(this.#stalls.filter(({ process }) => components.some((one) => process.startsWith(`${one}/`))))
     return Math.max(0, ...pauses.map((pause) => Math.min(pause.to_ms, to_ms) - Math.max(pause.from_ms, from_ms)))
   }
 

@@ -4,6 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
+import { requestHeld_ms } from "#properties/faults.ts"
 import { caughtUp_ms, elected_ms } from "#properties/history/bounds.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
@@ -30,7 +31,7 @@ export class ControlPlane {
   readonly #paused = new Map<string, Period>()
   /**
    * The pauses of etcd members, API servers and both kinds of controller manager, each of which can hold a request
-   * until it resumes. They may extend past the current event.
+   * until it resumes, and the stalls of their single requests. They may extend past the current event.
    */
   readonly pauses: Array<Period> = []
 
@@ -40,6 +41,7 @@ export class ControlPlane {
 
   onEvent({ at_ms, event, seq }: Line): void {
     if (event.type === "fault.injected" || event.type === "fault.ended") {
+      if (event.type === "fault.injected") this.#noteStall(event.fault, at_ms)
       if (!concernsControl(event.fault)) return
       if (event.type === "fault.ended") this.#active.delete(event.fault.id)
       else if (!momentary.has(event.fault.type)) this.#active.add(event.fault.id)
@@ -49,6 +51,12 @@ export class ControlPlane {
       if (!isRestart || !isControl(event.process)) return
     }
     this.#faultFreeSince_ms.set(seq, this.#active.size > 0 ? Infinity : at_ms)
+  }
+
+  #noteStall(fault: Fault, at_ms: number): void {
+    if ("process" in fault && requestHeld_ms(fault) > 0 && isControl(fault.process.replace(/^cloud-/, ""))) {
+      this.pauses.push({ from_ms: at_ms, to_ms: at_ms + requestHeld_ms(fault) })
+    }
   }
 
   #notePause(process: string, isPaused: boolean, at_ms: number): void {

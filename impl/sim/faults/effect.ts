@@ -29,6 +29,8 @@ export interface Condition {
 export interface FaultEffect<F extends Fault> {
   /** Updates the fault's targets to match the active faults. Called when the fault begins and when it ends. */
   readonly apply: (fault: F, targets: Targets) => void
+  /** Defers the injection until `begin` is called, with the fault's target resolved. Healing cancels the wait. */
+  readonly arm?: (fault: F, targets: Targets, begin: (fault: F) => void) => void
   /** The fault's contribution to the condition of a link. */
   readonly onLink?: (fault: F, link: Link, targets: Pick<Targets, "machineOf">) => Partial<Condition>
   /** True if the fault degrades a link without cutting it completely. Healing any machine ends such a fault. */

@@ -18,8 +18,17 @@ import * as limits from "#model/limits/hardware.ts"
 /** Selects the frames to withhold from a process, given the `kind` they were sent with. */
 export type Hold = (frame: object, kind: string) => boolean
 
+/** Lets faults act on single frames. */
+export interface Interceptor {
+  readonly isUsed: boolean
+  readonly refuses: (end: End, frame: object) => boolean
+  /** Returns true if it has taken over the frame, which is then not sent. */
+  readonly takes: (end: End, frame: object, kind: string) => boolean
+}
+
 /** The network operations that a connection end depends on. */
 export interface Wire {
+  readonly interceptor: Interceptor
   /** Whether the machine responds to packets. */
   readonly answers: (machine: string) => boolean
   readonly freeze: ((frame: object) => void) | undefined
@@ -72,6 +81,16 @@ export class End implements Connection, LinkListener {
   }
 
   readonly send = (frame: object, kind: string): void => {
+    const { interceptor } = this.#wire
+    if (!interceptor.isUsed || (this.isOpen && !interceptor.takes(this, frame, kind))) this.post(frame, kind)
+  }
+
+  refuses(frame: object): boolean {
+    return this.#wire.interceptor.isUsed && this.#wire.interceptor.refuses(this, frame)
+  }
+
+  /** Sends the frame past the interceptor. */
+  post(frame: object, kind: string): void {
     if (!this.isOpen) return
     this.#wire.freeze?.(frame)
     this.#post(frame, undefined, kind)

@@ -32,6 +32,7 @@ const exists = (fault: Fault, machines: ReadonlySet<string>, processes: Readonly
     if ("process" in fault && isComponent(fault.process)) return true
     if ("machine" in fault && fault.machine === actor) return true
   }
+  if (fault.type === "request.fail" && (isComponent(fault.process) || /^user(\/\d+)?$/.test(fault.process))) return true
   if ("process" in fault) return processes.has(fault.process)
   if ("backend" in fault) return processes.has(fault.backend)
   if ("from" in fault && (fault.from.length === 0 || fault.to.length === 0)) return false

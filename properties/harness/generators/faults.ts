@@ -17,6 +17,7 @@ import { partitionKinds } from "#properties/harness/generators/faults/network-pa
 import { nicKinds } from "#properties/harness/generators/faults/nic.ts"
 import { processKinds } from "#properties/harness/generators/faults/process.ts"
 import { registryKinds } from "#properties/harness/generators/faults/registry.ts"
+import { requestKinds } from "#properties/harness/generators/faults/requests.ts"
 import { runtimeKinds } from "#properties/harness/generators/faults/runtime.ts"
 import { vmKinds } from "#properties/harness/generators/faults/virtual-machine.ts"
 import { watchKinds } from "#properties/harness/generators/faults/watches.ts"
@@ -27,7 +28,7 @@ import type { Swarm, Topology } from "#properties/harness/generators/run-input.t
 export const faultKinds: FaultKinds = {
   ...processKinds, ...powerKinds, ...partKinds, ...pressureKinds, ...partitionKinds, ...linkKinds,
   ...connectionKinds, ...nicKinds, ...balancerKinds, ...diskKinds, ...clockKinds, ...registryKinds,
-  ...containerKinds, ...runtimeKinds, ...watchKinds, ...vmKinds, ...cloudKinds
+  ...containerKinds, ...runtimeKinds, ...watchKinds, ...vmKinds, ...cloudKinds, ...requestKinds
 }
 const kindOf = (fault: Fault): FaultKind<Fault> => faultKinds[fault.type] as unknown as FaultKind<Fault>
 
@@ -38,7 +39,7 @@ export const isPossible = (kind: Fault["type"], topology: Topology): boolean =>
 export const single = (targets: Targets, on: Swarm): fc.Arbitrary<ReadonlyArray<Placed>> | undefined => {
   const enabled = (Object.keys(faultKinds) as Array<Fault["type"]>)
     .filter((kind) => on.has(`fault:${kind}`) && isPossible(kind, targets.topology))
-    .map((kind) => faultKinds[kind].generate(targets))
+    .flatMap((kind): ReadonlyArray<fc.Arbitrary<object>> => [faultKinds[kind].generate?.(targets) ?? []].flat())
   if (enabled.length === 0) return undefined
   return fc.oneof(...enabled).map((body) => [{ ...body, after_ms: 0 } as Placed])
 }

@@ -15,7 +15,8 @@ export type FaultBody = Body<Fault>
 export interface FaultKind<F extends Fault> {
   /** The probability that the kind is enabled in a run, if it is below the default. */
   readonly likelihood?: number
-  readonly generate: (targets: Targets) => fc.Arbitrary<Body<F>>
+  /** Absent for a kind that is aimed at a run's operations, and so has no swarm option of its own. */
+  readonly generate?: (targets: Targets) => fc.Arbitrary<Body<F>>
   /** Shrink candidates for this kind, most aggressive first. faults.ts adds those that apply to all kinds. */
   readonly simpler?: (fault: F) => ReadonlyArray<F>
   /** Restricts the fault to these machines. Without it, the fault is dropped with any of its machines. */
