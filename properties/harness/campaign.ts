@@ -3,9 +3,10 @@
  *
  * A campaign with a number of runs is reproducible: each generated run depends only on the seed, its index and the
  * weights of its epoch, which come from the coverage of earlier epochs. The corpus runs first, and its variations run
- * in between. They have no index and give no feedback, so a new corpus entry changes no generated run. A failure does
- * not end the campaign, so that the other runs show how often it occurs and what else fails. This file prints nothing:
- * runs and progress go to callbacks, and the summary is data.
+ * in between. They have no index and give no feedback, so a new corpus entry changes no generated run. Inputs that
+ * reach new (fault, state) pairs join the corpus (campaign/kept-inputs.ts). A failure does not end the campaign, so
+ * that the other runs show how often it occurs and what else fails. This file prints nothing: runs and progress go to
+ * callbacks, and the summary is data.
  */
 import { setImmediate } from "node:timers/promises"
 import { generateVariation, nth, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
@@ -16,6 +17,8 @@ import { Run, type Broken, type Options } from "#properties/harness/run.ts"
 import { runInput } from "#properties/harness/campaign/arbitrary.ts"
 import { digest, digestInAnotherProcess } from "#properties/harness/run/digest.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
+import { type KeptInput, KeptInputs } from "#properties/harness/campaign/kept-inputs.ts"
+import { Pairs } from "#properties/harness/campaign/pairs.ts"
 import { Memory } from "#properties/harness/campaign/memory.ts"
 import { nameOf, Tally, type Ran, type Summary } from "#properties/harness/campaign/tally.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -46,6 +49,12 @@ export interface CampaignOptions extends Options {
   readonly inputs?: Iterable<RunInput>
   /** The corpus, with its own run options so that its coverage does not affect the feedback. */
   readonly examples?: { readonly all: ReadonlyArray<Example>; readonly options: Options }
+  /** Keeps and varies the inputs that reach new pairs, starting from `loaded`. `save` receives each new one. */
+  readonly kept?: {
+    readonly options: Options
+    readonly loaded?: ReadonlyArray<KeptInput>
+    readonly save?: (entry: KeptInput) => void
+  }
   /** The campaign's chart coverage, which steers the generator. */
   readonly coverage?: { readonly reached: number; readonly rarity: () => number }
   readonly progress?: (progress: Progress) => void
@@ -65,6 +74,8 @@ export interface Progress {
 
 /** One variation follows every this many generated runs. The number is odd, so that two workers share them. */
 const variationEvery = 19 // ASSUMED: about one run in twenty.
+/** A variation of a kept input follows every this many of a worker's generated runs. */
+const keptEvery = 4 // ASSUMED
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
 const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
@@ -72,20 +83,22 @@ const overtime_ms = 30_000 // ASSUMED: a run takes about a second, except for re
 
 /** The number of runs that one worker makes of a campaign: generated runs, corpus entries and variations. */
 export const plannedRuns = (
-  { every, first }: Required<Pick<CampaignOptions, "every" | "first">>, runs: number, corpus: number
+  { every, first }: Required<Pick<CampaignOptions, "every" | "first">>, runs: number, corpus: number,
+  keeps = false
 ): number => {
   const share = (total: number): number => Math.max(0, Math.ceil((total - first) / every))
   // Which of the worker's runs a variation follows repeats after `variationEvery` of them.
   const variations = Array.from({ length: corpus === 0 ? 0 : variationEvery }, (_, count) => count)
     .filter((count) => (first + count * every + 1) % variationEvery === 0)
     .reduce((sum, count) => sum + Math.max(0, Math.ceil((share(runs) - count) / variationEvery)), 0)
-  return share(runs) + share(corpus) + variations
+  return share(runs) + share(corpus) + variations + (keeps ? Math.floor(share(runs) / keptEvery) : 0)
 }
 
 class Campaign {
   readonly #options: CampaignOptions
   readonly #feedback = new Feedback()
   readonly #tally: Tally
+  readonly #kept: KeptInputs | undefined
   readonly #memory: Pick<Memory, "isFull">
   /** The weights of the current epoch. */
   #weights: Weights
@@ -97,6 +110,7 @@ class Campaign {
   constructor(options: CampaignOptions) {
     this.#options = options
     this.#weights = this.#feedback.frozen()
+    this.#kept = options.kept && new KeptInputs(options.seed, options.kept.loaded)
     this.#memory = options.memory ?? new Memory()
     this.#tally = new Tally({
       seed: options.seed, isGiven: options.inputs !== undefined,
@@ -122,6 +136,7 @@ class Campaign {
         nth(runInput({ ...this.#options.generate, weights: this.#weights }), this.#options.seed, index)
       if (!await this.#runOne(input, { kind: "numbered", run: index }, this.#options)) break
       this.#learn(input)
+      if ((count + 1) % keptEvery === 0) await this.#varyKept(index)
       const variationIndex = (index + 1) / variationEvery - 1
       const entry = corpusEntries.length === 0 || !Number.isInteger(variationIndex) ? undefined
         : corpusEntries[variationIndex % corpusEntries.length]!
@@ -133,6 +148,23 @@ class Campaign {
     }
     if (this.#options.signal?.aborted === true) this.#tally.aborted()
     return this.#tally.summary()
+  }
+
+  async #varyKept(index: number): Promise<void> {
+    const made = this.#shouldContinue(0) ? this.#kept?.variation(index) : undefined
+    if (made === undefined) return
+    await this.#runOne(made.input, { kind: "variation", run: index + 1, example: made.name },
+      this.#options.kept!.options)
+  }
+
+  /** The input of a violation is not kept, because its variations would mostly find that violation again. */
+  #keep(input: RunInput, { broken, example, kind, run }: Ran, pairs: Pairs): void {
+    if (broken !== undefined || input.script !== undefined) return
+    const { kept, seed } = this.#options
+    const name = kind === "example" ? example!
+      : `${kind === "numbered" ? `run ${run + 1}` : `a variation after run ${run}`} of seed ${seed}`
+    const entry = this.#kept!.add(name, input, pairs)
+    if (entry !== undefined) kept!.save?.(entry)
   }
 
   #shouldContinue(count: number): boolean {
@@ -148,7 +180,11 @@ class Campaign {
   /** Returns false if the run was interrupted, which makes the campaign inconclusive. */
   async #runOne(input: RunInput, which: Pick<Ran, "kind" | "run" | "example">, options: Options): Promise<boolean> {
     const began_ms = performance.now()
-    const run = new Run(input, options)
+    const pairs = this.#kept && new Pairs()
+    const run = new Run(input, pairs === undefined ? options : { ...options, record: (line) => {
+      pairs.onEvent(line)
+      options.record?.(line)
+    } })
     while (run.step()) {
       if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
       const stopReason = await this.#yield(run)
@@ -165,6 +201,7 @@ class Campaign {
       ...(broken === undefined ? {} : { broken, input })
     }
     this.#tally.add(ran)
+    if (pairs !== undefined) this.#keep(input, ran, pairs)
     this.#options.each?.(ran, run.cases())
     return true
   }

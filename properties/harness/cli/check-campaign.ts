@@ -35,7 +35,7 @@ const validateManifestFlags = (given: CheckFlags): void => {
   const hasManifests = given.filename.length > 0
   const misplaced = (hasManifests
     ? ["bug", "about", "shard", "selfCheck", "nodes", "pods", "machines", "podsMax", "speedup", "asJobs",
-      "crashEachWrite", "input"] as const
+      "crashEachWrite", "input", "corpus"] as const
     : ["namespace", "cluster", "faults", "expect", "allProperties"] as const).find((key) => isGiven(given[key]))
   if (misplaced === undefined) return
   const problem = hasManifests ? "cannot be combined with -f" : "needs -f FILE"
@@ -55,6 +55,10 @@ const validate = (given: CheckFlags): void => {
   }
   if (isSelective(given) && given.crashEachWrite !== undefined) {
     throw new BadInput({ message: "--properties, --only and --skip cannot be combined with --crash-each-write" })
+  }
+  const fixed = (["bug", "crashEachWrite", "nodes", "pods"] as const).find((key) => isGiven(given[key]))
+  if (given.corpus !== undefined && fixed !== undefined) {
+    throw new BadInput({ message: `--corpus and ${flagName(fixed)} cannot be combined` })
   }
   atLeast("runs", given.runs, given.filename.length > 0 ? 0 : 1)
   atLeast("minutes", given.minutes, 0.001)
@@ -109,8 +113,9 @@ const runCampaign = async (plan: Plan, workers: ReadonlyArray<Worker>, input: Ru
     loadWorker(), import("#properties/harness/campaign.ts"), import("#properties/harness/generators/corpus.ts")])
   const { runs } = plan
   const corpus = plan.examples ? examples().length : 0
-  const progress = new CampaignProgress(plan,
-    runs === undefined ? undefined : workers.reduce((sum, worker) => sum + plannedRuns(worker, runs, corpus), 0))
+  const keeps = plan.examples || plan.corpus !== undefined
+  const progress = new CampaignProgress(plan, runs === undefined ? undefined
+    : workers.reduce((sum, worker) => sum + plannedRuns(worker, runs, corpus, keeps), 0))
   const onReport = (report: Report, worker: Worker): void => progress.add(report, worker)
   return untilSignal(async ({ signal }) => {
     const controls = { signal, lastRun: () => progress.lastRun }
@@ -121,6 +126,14 @@ const runCampaign = async (plan: Plan, workers: ReadonlyArray<Worker>, input: Ru
     progress.clear()
     return { failedWorkers, isStopped: signal.aborted }
   })
+}
+
+/** Opens the directory of --corpus, and reports the files in it that are no entries. */
+const corpusIn = async (directory: string) => {
+  const { corpusNote, loadCorpus, openCorpus } = await import("#properties/harness/cli/corpus-directory.ts")
+  const corpus = openCorpus(directory)
+  const loaded = loadCorpus(corpus, (message) => console.error(message)).length
+  return { corpus, note: () => ["Corpus", corpusNote(corpus, loaded)] as const }
 }
 
 /** Resolves to the exit code. */
@@ -146,7 +159,8 @@ export const check = async (given: CheckFlags): Promise<number> => {
     return crashEachWrite({ ...given, controller: given.crashEachWrite, seed, runs: given.runs ?? 1 })
   }
   const workload = await workloadOf(given, seed)
-  const plan = planOf(given, seed, bug, workload !== undefined)
+  const kept = given.corpus === undefined ? undefined : await corpusIn(given.corpus)
+  const plan = { ...planOf(given, seed, bug, workload !== undefined), ...kept && { corpus: kept.corpus } }
   const workers = workersOf(given, plan)
   const [{ loadChoice }, { judging }] = await Promise.all([
     import("#properties/harness/cli/user-properties.ts"), import("#properties/harness/cli/checks.ts")])
@@ -161,6 +175,7 @@ export const check = async (given: CheckFlags): Promise<number> => {
   const { failedWorkers, isStopped } = await runCampaign(plan, workers, workload?.input)
   const { conclude } = await import("#properties/harness/cli/conclude.ts")
   const campaign = readShares(plan, workers, { failedWorkers, isStopped })
-  conclude(campaign, { ...given, choice, note: workload?.note, command: commandText(["check"], { ...given, seed }) })
+  const note = workload?.note ?? kept?.note()
+  conclude(campaign, { ...given, choice, note, command: commandText(["check"], { ...given, seed }) })
   return exitCodes[campaign.summary.verdict]
 }

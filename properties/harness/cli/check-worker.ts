@@ -1,5 +1,6 @@
 /** One worker's part of a campaign. The worker writes its results to a file, and reports its progress. */
 import { judging } from "#properties/harness/cli/checks.ts"
+import { loadCorpus, saveEntry } from "#properties/harness/cli/corpus-directory.ts"
 import { Writer } from "#properties/harness/cli/results.ts"
 import type { Controls, Plan, Worker } from "#properties/harness/cli/workers.ts"
 import { examples } from "#properties/harness/generators/corpus.ts"
@@ -37,6 +38,9 @@ export const work = async (
     ...(runs === undefined ? {} : { runs: Math.ceil((runs - worker.first) / worker.every) }),
     ...(input === undefined ? {} : { inputs: [input] }),
     ...(plan.examples ? { examples: { all: examples(), options: corpus.options } } : {}),
+    ...(plan.corpus !== undefined ? { kept: {
+      options: corpus.options, loaded: loadCorpus(plan.corpus), save: (entry) => saveEntry(plan.corpus!, entry)
+    } } : plan.examples ? { kept: { options: corpus.options } } : {}),
     epoch: (run, weights) => writer.epoch(run, weights),
     progress: ({ virtual_ms }) => report({ type: "progress", virtual_ms }),
     each: (ran, cases) => {

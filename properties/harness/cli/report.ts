@@ -43,10 +43,11 @@ const listRow = (label: string, lead: string, items: ReadonlyArray<string>, isLi
 /** The first rows of the summary. */
 export const runFacts = (summary: Summary, properties: ReadonlyArray<Property>): ReadonlyArray<Fact> => {
   const { examples, failures, lines, rested, runs, seed, variations, virtual_ms, wall_ms } = summary
+  const isOnlyGenerated = examples + variations === 0
   return [
-    ["Runs", `${count(runs + examples + variations)} (seed ${seed})` + (examples === 0 ? ""
+    ["Runs", `${count(runs + examples + variations)} (seed ${seed})` + (isOnlyGenerated ? ""
       : `: ${count(runs)} generated, ${count(examples)} from the corpus, ${plural(variations, "variation")}`)],
-    ["Quiescence", `reached in ${count(rested)} of ${plural(runs, examples === 0 ? "run" : "generated run")}` +
+    ["Quiescence", `reached in ${count(rested)} of ${plural(runs, isOnlyGenerated ? "run" : "generated run")}` +
       (rested === runs ? ""
         : `; ${count(runs - rested)} hit ${failures.length === 0 ? "" : "a violation or "}the time limit first`)],
     ["Simulated", `${duration(virtual_ms)} in ${duration(wall_ms)} of worker time ` +

@@ -16,6 +16,8 @@ export interface Plan {
   readonly runs: number | undefined
   readonly minutes: number | undefined
   readonly examples: boolean
+  /** The directory of --corpus, and the generation that this campaign adds to it. */
+  readonly corpus?: { readonly directory: string; readonly generation: number }
   readonly about: FocusArea | undefined
   readonly bug: string | undefined
   readonly selfCheck: boolean
