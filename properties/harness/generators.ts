@@ -170,7 +170,7 @@ const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.ma
 
 /** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
-  swarm(options.weights).chain((on) => newInput(on, options).map(sometimesWithRequestFaults).map(trimmed))
+  swarm(options.weights).chain((on) => newInput(on, options).map(trimmed).map(sometimesWithRequestFaults))
 
 const everyKind: Swarm = new Set([...features.keys()].filter((feature) => feature !== small))
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */

@@ -42,6 +42,11 @@ describe("a variation at a rare state", () => {
     expect(given).not.toEqual(input)
     expect(pairsOf({ ...given, safety_ms: Math.min(given.safety_ms, 8_000) }).sightings.get(key)).toEqual(sighting)
   })
+  it("starts a disabled component that an added operation needs", () => {
+    const topology = { ...input.topology, disabled: ["garbage-collector-controller", "job-controller"] }
+    const state = { ...sighting, input: { ...input, topology }, began: pairs.began }
+    expect(nth(pressures["object re-created"](state), 1, 0).topology.disabled).toEqual(["job-controller"])
+  })
   it("holds it or presses on it", () => {
     const { duration_ms: _, ...endless } = pause
     expect(varied("faults frozen").faults).toEqual([endless])

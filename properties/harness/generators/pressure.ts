@@ -12,7 +12,8 @@ import { validFaults } from "#properties/harness/generators/fault-constraints.ts
 import { restart_ms } from "#properties/harness/generators/faults/kind.ts"
 import { id, logUniform } from "#properties/harness/generators/numbers.ts"
 import { requestFault } from "#properties/harness/generators/request-faults.ts"
-import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
+import { withoutIdleComponents } from "#properties/harness/generators/trimmed.ts"
 
 type Times = Readonly<Record<string, number>>
 /** A state that a run of the input reached in its safety phase. */
@@ -59,6 +60,14 @@ const freeze: Variation = (state) => hold_ms.map((more_ms) => {
 /** The run goes on to its later phases, so no later event repairs by chance what the state has left behind. */
 const quiet: Variation = (state) => logUniform(1, 10_000).map((more_ms) => upTo(state, more_ms))
 
+/** Starts the disabled components that the added operations need. That can shift the run before the state. */
+const withComponentsFor = (operations: ReadonlyArray<Operation>, input: RunInput): Topology => {
+  const { disabled, ...topology } = input.topology
+  if (disabled === undefined || operations.length === 0) return input.topology
+  const idle = withoutIdleComponents({ ...input, topology, operations }).topology.disabled ?? []
+  return { ...topology, disabled: disabled.filter((component) => idle.includes(component)) }
+}
+
 const after_ms = 30_000 // ASSUMED: the time for an added step to take effect.
 /** Adds steps at the state. In half of the variations nothing else follows them. */
 const adding = (
@@ -67,7 +76,8 @@ const adding = (
   fc.tuple(fc.boolean(), fc.oneof(fc.constant(1), logUniform(1, 2_000)).chain((by_ms) => steps(state.at_ms + by_ms)))
     .map(([isLast, { faults = [], operations = [] }]) => {
       const base = isLast ? upTo(state, after_ms) : state.input
-      return { ...base, safety_ms: Math.max(base.safety_ms, state.at_ms + after_ms),
+      const topology = withComponentsFor(operations, base)
+      return { ...base, topology, safety_ms: Math.max(base.safety_ms, state.at_ms + after_ms),
         faults: validFaults([...base.faults, ...faults], base.topology),
         operations: [...base.operations, ...operations].sort((a, b) => a.at_ms - b.at_ms) }
     })

@@ -93,7 +93,8 @@ export const requestFault = (aim: Aim, at_ms: number): fc.Arbitrary<Fault> =>
   }).map((drawn): Fault => ({ type: "request.fail", at_ms, ...aim, outcome, ...drawn })))
 
 const faultsFor = ({ faults, operations, safety_ms, topology }: RunInput): fc.Arbitrary<Fault> => {
-  const exists = ({ process }: Aim): boolean => process === "csi-driver" ? topology.hasStorage === true
+  const exists = ({ process, resource }: Aim): boolean => process === "csi-driver" ? topology.hasStorage === true
+    : resource === "leases" && topology.leaderElect === false ? process === "kubelet" || process === "api-server"
     : process !== "cloud-controller-manager" || topology.cloud !== undefined
   const oneOf = (all: ReadonlyArray<Aim>, at_ms: number): fc.Arbitrary<Fault> =>
     fc.constantFrom(...all.filter(exists)).chain((aim) => requestFault(aim, at_ms))
