@@ -81,14 +81,15 @@ const mostlyOne = (several: number, oneIn: number): fc.Arbitrary<number> =>
 
 /** All numbers are ASSUMED. */
 const smallSize = (on: Swarm): Size => ({
-  etcds: hasScenario(on, ofMembers) ? fc.constant(3) : mostlyOne(3, 12),
+  etcds: on.has(about("elections")) ? fc.constantFrom(3, 5)
+    : hasScenario(on, ofMembers) ? fc.constantFrom(3, 3, 3, 3, 5) : mostlyOne(3, 12),
   apiServers: hasScenario(on, ofServers) ? fc.constant(2) : mostlyOne(2, 8),
   instances: mostlyOne(2, isAboutLeaders(on) ? 2 : 10),
   workers: losesNodes(on) || ofNodes.some((area) => on.has(about(area))) ? fc.constantFrom(2, 2, 3)
     : fc.constantFrom(1, 1, 2),
   safety_ms: on.has("run:longRun") ? logUniform(takesVolumes(on) ? takingVolumes_ms : 300_000, 600_000)
     : losesNodes(on) || isPeriodic(on) ? logUniform(70_000, 150_000) : logUniform(15_000, 60_000),
-  operations: 12, initialObjects: 2, faults: 6, interruptions: 1,
+  operations: 12, initialObjects: 2, faults: 9, interruptions: 1,
   beginning_ms: 6_000, faultFreeStart_ms: 8_000, contested: 10_000
 })
 
