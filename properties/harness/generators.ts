@@ -9,6 +9,7 @@ import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { Chance } from "#impl/sim/draws.ts"
+import { withGeneratedStore } from "#properties/harness/generators/abstract-store.ts"
 import { programRules } from "#properties/harness/generators/unknown-images.ts"
 import { watchDelays, deafNodes } from "#properties/harness/generators/watch-delay-scenarios.ts"
 import { single } from "#properties/harness/generators/faults.ts"
@@ -171,6 +172,7 @@ const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.ma
 /** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
   swarm(options.weights).chain((on) => newInput(on, options).map(trimmed).map(sometimesWithRequestFaults))
+    .map(withGeneratedStore)
 
 const everyKind: Swarm = new Set([...features.keys()].filter((feature) => feature !== small))
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */
@@ -188,7 +190,7 @@ export const nth = <T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number):
 export const generateRun = (seed: number, index: number, options: Options = {}): RunInput =>
   nth(generatedInput(options), seed, index)
 
-/** Like `generateRun`, but always large, and with every election, component and phase. */
+/** Like `generateRun`, but always large, and with raft and every election, component and phase. */
 export const generateWholeRun = (seed: number, index: number, options: Options = {}): RunInput =>
   nth(swarm(new Map([...options.weights ?? [], ...largeOnly])).chain((on) => newInput(on, options)), seed, index)
 

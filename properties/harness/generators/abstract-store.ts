@@ -1,6 +1,8 @@
-/** Replaces a run's etcd by the abstract store. */
+/** Replaces a run's etcd by the abstract store, and chooses the generated runs in which that happens. */
 import type { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
+import { Chance } from "#impl/sim/draws.ts"
+import { about } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 const isOfRaft = /^(raft|vote|entry|member|wal|snapshot|log)\./
@@ -19,3 +21,11 @@ export const withAbstractStore = (input: RunInput): RunInput => ({
   ...input, topology: { ...input.topology, store: "abstract" },
   operations: input.operations.flatMap(withoutRaft), faults: input.faults.flatMap(withoutRaft)
 })
+
+/** The other runs keep raft under every workload. */
+const abstractShare = 0.85 // ASSUMED
+
+/** The choice is a hash of the run's seed, so it changes no other part of the input. */
+export const withGeneratedStore = (input: RunInput): RunInput =>
+  input.swarm.includes(about("elections")) || new Chance(input.seed).stream("swarm", "store").unit() >= abstractShare
+    ? input : withAbstractStore({ ...input, swarm: [...input.swarm, "run:abstractStore"] })
