@@ -7,7 +7,7 @@
  * stays behind and its requests wait; later it rejects requests and cancels its watches, as a member without a leader
  * does.
  * Deviates: The abstract store holds no elections, so it is available whenever a majority of its endpoints is
- * connected. It ignores disks that fail or are replaced.
+ * connected, and in the first second without one it may still commit. It ignores disks that fail or are replaced.
  */
 import { Effect } from "effect"
 import { Journal } from "#impl/journal.ts"
@@ -103,18 +103,23 @@ class Endpoint {
     })
   }
 
-  /** A write that waits for a majority may commit after its timeout, but not after a later write. */
+  /**
+   * Without a majority, half of the writes commit and stay unanswered, as if only the way back were cut. The others
+   * wait, and may commit after their timeout, but not after a later write.
+   */
   #write(request: Request, reach: Reach | undefined, respond: (response: Response) => void): void {
     const key = request.type === "txn" ? request.success[0]?.key ?? "" : "compact"
     if (reach !== undefined && reach.loss > 0 && this.#draws.unit("abstract-store/loss", key) < reach.loss) return
-    this.#later(reach, key, (isOvertaken) => {
+    const commit: Step = (isOvertaken) => {
       if (isOvertaken) return
       const response = this.#store.execute(request, this.#journal)
       this.#later(reach, key, () => {
         this.#view.advance()
         respond(response)
       })
-    })
+    }
+    if (reach === undefined && this.#draws.below("abstract-store/unanswered", key, 2) === 0) commit(false)
+    else this.#later(reach, key, commit)
   }
 
   /** Runs the step after a delay, as soon as the endpoint reaches a majority. `identity` keys the delay's draw. */

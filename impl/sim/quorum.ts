@@ -1,6 +1,7 @@
 /** Tells an endpoint of the abstract store what the active faults would do to an etcd member in its place. */
 import type { Quorum, Reach } from "#impl/ports/etcd.ts"
 import type { SimNetwork } from "#impl/sim/network.ts"
+import type { Link } from "#impl/sim/network/link.ts"
 import type { SimProcess } from "#impl/sim/process.ts"
 import { slowSync_us_min } from "#model/limits/hardware.ts"
 
@@ -11,6 +12,27 @@ const worse = (a: Reach, b: Reach): Reach => a === unhindered ? b : b === unhind
   : { delay_ms: Math.max(a.delay_ms, b.delay_ms), loss: Math.max(a.loss, b.loss) }
 const bestFirst = (a: Reach, b: Reach): number => a.delay_ms - b.delay_ms || a.loss - b.loss
 
+/** One member's links to another, or to itself. */
+interface Peer {
+  readonly from: SimProcess
+  readonly to: SimProcess
+  readonly out: Link
+  readonly back: Link
+}
+
+const reachOf = ({ back, from, out, to }: Peer): Reach | undefined => {
+  if (!works(to) || out.blocked || back.blocked) return undefined
+  const delay_ms = Math.max(out.extra_us, back.extra_us) / 1_000 + Math.max(sync_ms(from), sync_ms(to))
+  return delay_ms === 0 && out.loss === 0 ? unhindered : { delay_ms, loss: out.loss }
+}
+
+/** The worst of the best majority of these peers. */
+const majorityOf = (peers: ReadonlyArray<Peer>): Reach | undefined => {
+  let free = 0
+  for (const peer of peers) if (reachOf(peer) === unhindered && ++free * 2 > peers.length) return unhindered
+  return peers.flatMap((peer) => reachOf(peer) ?? []).sort(bestFirst)[peers.length >> 1]
+}
+
 /**
  * A member can work if it is connected in both directions to a majority, or to a member that is and so could lead. It
  * is as slow as the slowest link or disk that it needs.
@@ -18,32 +40,23 @@ const bestFirst = (a: Reach, b: Reach): number => a.delay_ms - b.delay_ms || a.l
 export const quorumOf = (
   network: SimNetwork, processes: ReadonlyMap<string, SimProcess>, names: ReadonlyArray<string>
 ): Quorum => {
-  const between = (a: SimProcess, b: SimProcess): Reach | undefined => {
-    if (!works(b)) return undefined
-    const out = network.link(a.machine.name, b.machine.name)
-    const back = network.link(b.machine.name, a.machine.name)
-    if (out.blocked || back.blocked) return undefined
-    const delay_ms = Math.max(out.extra_us, back.extra_us) / 1_000 + Math.max(sync_ms(a), sync_ms(b))
-    return delay_ms === 0 && out.loss === 0 ? unhindered : { delay_ms, loss: out.loss }
-  }
-  const asLeader = (leader: SimProcess): Reach | undefined => {
-    const reached: Array<Reach> = []
-    let free = 0
-    for (const name of names) {
-      const reach = between(leader, processes.get(name)!)
-      if (reach === unhindered && ++free * 2 > names.length) return reach
-      if (reach !== undefined) reached.push(reach)
+  const byName = new Map<string, ReadonlyArray<Peer>>()
+  const peersOf = (name: string): ReadonlyArray<Peer> => {
+    if (!byName.has(name)) {
+      const from = processes.get(name)!
+      byName.set(name, names.map((other) => processes.get(other)!).map((to) => ({ from, to,
+        out: network.link(from.machine.name, to.machine.name), back: network.link(to.machine.name, from.machine.name)
+      })))
     }
-    return reached.sort(bestFirst)[names.length >> 1]
+    return byName.get(name)!
   }
   return (name) => {
-    const member = processes.get(name)!
-    const direct = asLeader(member)
+    const peers = peersOf(name)
+    const direct = majorityOf(peers)
     if (direct !== undefined) return direct
-    for (const other of names) {
-      const leader = processes.get(other)!
-      const toLeader = between(member, leader)
-      const onward = toLeader && asLeader(leader)
+    for (const peer of peers) {
+      const toLeader = reachOf(peer)
+      const onward = toLeader && majorityOf(peersOf(peer.to.name))
       if (onward !== undefined) return worse(toLeader!, onward)
     }
     return undefined

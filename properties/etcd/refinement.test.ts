@@ -1,4 +1,4 @@
-/** Raft refines the abstract store: under faults, a client of the real etcd sees only what the abstract store allows. */
+/** Raft refines the abstract store: under faults, a client of etcd sees only what the abstract store allows. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type * as etcd from "#impl/etcd.ts"
@@ -24,7 +24,8 @@ const faultOf = (members: number) => fc.tuple(fc.nat(members - 1), fc.nat(member
       { type: "network.partition", from: others, to: [machine], oneWay, duration_ms },
       { type: "network.loss", from: machine, to: `cp-${j}`, probability: 0.4, duration_ms },
       { type: "network.slow", from: machine, to: `cp-${j}`, latency_ms: 600, duration_ms },
-      { type: "network.reset", from: machine, to: "client" }, { type: "disk.fail", machine, state: "slow", duration_ms })
+      { type: "network.reset", from: machine, to: "client" },
+      { type: "disk.fail", machine, state: "slow", duration_ms })
   })
 
 const stepsOf = (members: number, at_ms: fc.Arbitrary<number>, length: number) => fc.array(fc.record({
