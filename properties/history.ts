@@ -167,7 +167,7 @@ export class History {
   /** Makes all later queries answer as of this event. */
   asOf(line: Line): void {
     this.#now.seq = line.seq
-    this.#now.line = line
+    this.#now.at_ms = line.at_ms
   }
 
   /**

@@ -48,9 +48,12 @@ export const inServedVersion = ({ group, kind }: Form, given: object, isPatch = 
 
 const unknownField = (path: string): string => `unknown field "${path}"`
 
-/** Decodes the body. Unknown fields are ignored, warned about or rejected, according to fieldValidation. */
+/**
+ * Decodes the body. Unknown fields are ignored, warned about or rejected, according to fieldValidation. The parts that
+ * the body shares with `stored`, a version in canonical form, are not decoded again.
+ */
 export const bodyOf = <O = ApiObject>(
-  form: Form, body: unknown, validation: FieldValidation = "Warn"
+  form: Form, body: unknown, validation: FieldValidation = "Warn", stored?: object
 ): Body<O> => {
   const { kind, schema, version } = form
   if (typeof body !== "object" || body === null || Array.isArray(body)) {
@@ -60,7 +63,7 @@ export const bodyOf = <O = ApiObject>(
   const given = inServedVersion(form, body)
   const typeError = checkType(form, given)
   if (typeError !== undefined) return reject(badRequest(typeError))
-  const { object, unknown, wrong } = form.decode?.(given) ?? decodeBody(schema, given)
+  const { object, unknown, wrong } = form.decode?.(given) ?? decodeBody(schema, given, stored)
   const messagePrefix = `${kind} in version "${version}" cannot be handled as a ${kind}`
   if (wrong !== undefined) return reject(badRequest(`${messagePrefix}: ${wrong}`))
   if (unknown.length > 0 && validation === "Strict") {

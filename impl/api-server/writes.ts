@@ -190,7 +190,10 @@ export const update = (context: ServerContext, request: RequestOf<"update">, dea
   const served = context.catalogue.of(resource, request.object)
   const { strategy } = served
   if (!hasPart(served, part)) return fail(noSuchPath)
-  const body = bodyOf(served.kind, request.object, fieldValidation)
+  const key = keyFor(resource, namespace, name)
+  // A renewal keeps the metadata. Only a Lease is known to be canonical as stored, since the server adds nothing to it.
+  const stored = resource === "leases" ? context.cachers.leases.cache.get(key) : undefined
+  const body = bodyOf(served.kind, request.object, fieldValidation, stored)
   if (body.type === "refused") return fail(body.status)
   const { name: bodyName = "", resourceVersion = "", uid = "" } = body.object.metadata
   if (bodyName !== name) {
@@ -198,7 +201,6 @@ export const update = (context: ServerContext, request: RequestOf<"update">, dea
   }
   const mismatch = checkNamespace(served, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
-  const key = keyFor(resource, namespace, name)
   const given = defaulted(served, body.object)
   const make: Make = (existing) => {
     if (existing !== undefined) return context.parts.checkPreconditions(resource, existing, { uid }, key) ?? given

@@ -39,14 +39,20 @@ const parsedOf = (text: string): Parsed | undefined => {
   return parseCache.get(text)
 }
 
+const values = new Map<string, number>()
+
 /**
  * The value of a quantity: "1.5" → 1.5, "500m" → 0.5, "64Mi" → 67108864.
  * Throws a TypeError that names the text when it is no quantity.
  */
 export const quantity = (text: string): number => {
+  const before = values.get(text)
+  if (before !== undefined) return before
   const parsed = parsedOf(text)
   if (parsed === undefined) throw new TypeError(`"${text}" is not a Kubernetes quantity`)
-  return Number(parsed.nano / nanoPerUnit) + Number(parsed.nano % nanoPerUnit) / 1e9
+  const value = Number(parsed.nano / nanoPerUnit) + Number(parsed.nano % nanoPerUnit) / 1e9
+  values.set(text, value)
+  return value
 }
 
 const amounts = new Map<string, number>()

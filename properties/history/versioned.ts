@@ -14,16 +14,15 @@ export interface Moment {
   unlisted?: ReadonlySet<string> | undefined
 }
 
-/** The event being processed. It is set once per monitor and event, so its time is read only on demand. */
+/**
+ * The event being processed. It is set once per monitor and event, so it holds only numbers: storing a reference to a
+ * new event in this old object would cost a write barrier each time.
+ */
 export class Now implements Moment {
   seq = -1
   revision = Infinity
   unlisted: ReadonlySet<string> | undefined = undefined
-  line: { readonly at_ms: number } = { at_ms: 0 }
-
-  get at_ms(): number {
-    return this.line.at_ms
-  }
+  at_ms = 0
 }
 
 /** As of the last event received. */

@@ -68,6 +68,7 @@ export class NodeFaults {
   }
   /** The resource pressure that is injected now. */
   pressure(machine: string, resource: string): "hard" | "soft" | undefined {
+    if (this.of(machine).length === 0) return undefined
     const active = this.of(machine).flatMap(({ fault, to_ms }) =>
       fault.type === "machine.pressure" && fault.resource === resource && to_ms === Infinity ? fault : [])
     return active.length === 0 ? undefined : active.every(({ isSoft }) => isSoft) ? "soft" : "hard"

@@ -40,6 +40,7 @@ export const metaForCreate = (given: GivenMeta, owned: Owned): ObjectMeta => {
 
 /** The metadata of an update. The server's fields keep their values, also if the client omits them. */
 export const metaForUpdate = (existing: ObjectMeta, given: GivenMeta): ObjectMeta => {
+  if (given === existing) return existing
   const { deletionGracePeriodSeconds = existing.deletionGracePeriodSeconds, deletionTimestamp, generation: _generation,
     managedFields: _managed, namespace: _namespace, selfLink: _self, uid = existing.uid, ...rest } = given
   const { creationTimestamp, generation, name, resourceVersion } = existing
