@@ -9,6 +9,7 @@ import type { Line } from "#model/events.ts"
 import { driverRetry_ms_max, storageTimeout_ms, volumesPerNode_max } from "#model/limits/storage.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -84,10 +85,18 @@ class Claimers {
     const one = this.#now.persistentvolumes.named(volume)
     return one !== undefined && hasDeletionTimestamp(one)
   }
-  #hasCapacity(node: string): boolean {
-    let others = 0
-    for (const pod of this.pods.values()) if (nodeOf(pod) === node) others++
-    return others < volumesPerNode_max
+  /**
+   * The attach limit counts distinct volumes (nodevolumelimits/csi.go, v1.36), including those of the pods that are
+   * nominated for the node and have no lower priority (RunFilterPluginsWithNominatedPods).
+   */
+  #hasCapacity(node: string, pod: Pod): boolean {
+    const claims = new Set(claimsOf(pod))
+    for (const other of this.pods.values()) {
+      const isNominated = nodeOf(other) === "" && other.status.nominatedNodeName === node &&
+        (other.spec.priority ?? 0) >= (pod.spec.priority ?? 0)
+      if (nodeOf(other) === node || isNominated) for (const key of claimsOf(other)) claims.add(key)
+    }
+    return claims.size <= volumesPerNode_max
   }
   shouldRun(pod: Pod): boolean {
     if (hasDeletionTimestamp(pod) || isOver(pod) || pod.status.phase !== "Pending" || !this.#canHave(pod)) return false
@@ -103,7 +112,7 @@ class Claimers {
     if (!hasDefaultScheduler(pod)) return false
     const zones = zonesOf({ now: this.#now }, pod)
     // A WaitForFirstConsumer claim may already have a selected node, which may be full by now.
-    return this.#now.nodes.all().every(({ metadata: { name } }) => this.#hasCapacity(name))
+    return this.#now.nodes.all().every(({ metadata: { name } }) => this.#hasCapacity(name, pod))
       && this.#now.nodes.all().some((node) => isInZones(node, zones) && this.#bound.takes(node.metadata.name, pod))
   }
 }
