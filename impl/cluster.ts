@@ -68,6 +68,10 @@ export interface Topology {
   readonly disabled?: ReadonlyArray<string>
   /** The interval at which the API servers compact etcd. */
   readonly etcdCompaction_ms?: number
+  /** The number of applied entries after which an etcd member takes a snapshot. Absent: it keeps its whole log. */
+  readonly etcdSnapshotCount?: number
+  /** The number of entries before its snapshot that a member keeps for slow followers. */
+  readonly etcdSnapshotCatchUpEntries?: number
   /** Overrides the maximum number of endpoints per EndpointSlice. */
   readonly endpointsPerSlice_max?: number
   /** Overrides each controller's client QPS and burst. */
@@ -145,10 +149,12 @@ const controlPlaneCapacity = { cpu: "8", memory: "32Gi", pods: "0" }
  */
 const disabledAdmissionPlugins = ["Priority"] as const
 
-const addStore = (world: World, members: ReadonlyArray<string>, { store }: Topology, parts: Parts): void => {
+const addStore = (world: World, members: ReadonlyArray<string>, topology: Topology, parts: Parts): void => {
+  const { etcdSnapshotCatchUpEntries: catchUpEntries, etcdSnapshotCount: snapshotCount, store } = topology
   const endpoint = store && abstractEndpoint.program(new AbstractStore(parts.etcd), world.quorum(members))
   for (const [i, id] of members.entries()) {
-    world.addProcess({ name: id, machine: `cp-${i}`, program: endpoint ?? etcd.program({ members, id }, parts.etcd) })
+    const program = endpoint ?? etcd.program({ members, id, snapshotCount, catchUpEntries }, parts.etcd)
+    world.addProcess({ name: id, machine: `cp-${i}`, program })
   }
 }
 

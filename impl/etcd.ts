@@ -3,22 +3,24 @@
  * model/etcd.ts.
  *
  * Files: raft.ts (state), step.ts (messages), election.ts, replication.ts, log.ts; wal.ts (durability), mvcc.ts (the
- * store and compaction), wal-replay-cache.ts (fast restarts), watch.ts, member.ts (disk, network and clock), server.ts
- * (clients). Snapshots, leases and membership changes are not implemented.
+ * store and compaction), snapshot.ts and snapshot-file.ts, wal-replay-cache.ts (fast restarts), watch.ts, member.ts
+ * (disk, network and clock), server.ts (clients). Leases and membership changes are not implemented.
  */
 import { Effect } from "effect"
 import { Journal } from "#impl/journal.ts"
 import { Disk, Draws, Network, Process } from "#impl/ports.ts"
 import { SmallMap } from "#model/objects/small-map.ts"
-import { bootstrapQuery_ms, proposalsRemembered_max } from "#model/limits/etcd.ts"
+import { bootstrapQuery_ms, proposalsRemembered_max, snapshotCatchUp_entries } from "#model/limits/etcd.ts"
 import * as Log from "#impl/etcd/log.ts"
 import { applyEntry, drain, persist, receive, recordPersisted, type Member } from "#impl/etcd/member.ts"
-import type { Message } from "#impl/etcd/messages.ts"
+import type { Message, Snapshot } from "#impl/etcd/messages.ts"
 import * as Mvcc from "#impl/etcd/mvcc.ts"
 import * as Raft from "#impl/etcd/raft.ts"
 import { Recent } from "#impl/etcd/recent.ts"
 import * as ReplayCache from "#impl/etcd/wal-replay-cache.ts"
 import * as Server from "#impl/etcd/server.ts"
+import { contentOf, defaultSnapshotParts, type SnapshotParts } from "#impl/etcd/snapshot.ts"
+import * as SnapshotFile from "#impl/etcd/snapshot-file.ts"
 import { defaultRaftParts } from "#impl/etcd/step.ts"
 import * as Wal from "#impl/etcd/wal.ts"
 import * as Watch from "#impl/etcd/watch.ts"
@@ -27,14 +29,19 @@ export interface Config {
   /** The process names of all members, including this one. */
   readonly members: ReadonlyArray<string>
   readonly id: string
+  /** --snapshot-count. Without it the member takes no snapshots and keeps its whole log. */
+  readonly snapshotCount?: number | undefined
+  /** --snapshot-catchup-entries, if it is not the default. */
+  readonly catchUpEntries?: number | undefined
 }
 
 /** Override points for planted bugs. Each is a place where a real store had a bug. */
-export interface Parts extends Raft.RaftParts {
+export interface Parts extends Raft.RaftParts, SnapshotParts {
   readonly apply: Member["apply"]
   readonly watchStart: Watch.WatchStart
 }
-export const defaultParts: Parts = { ...defaultRaftParts, apply: Mvcc.txn, watchStart: Watch.watchStart }
+export const defaultParts: Parts =
+  { ...defaultRaftParts, ...defaultSnapshotParts, apply: Mvcc.txn, watchStart: Watch.watchStart }
 
 type World = Process | Network | Disk | Draws | Journal
 
@@ -56,12 +63,13 @@ export const program = (config: Config, parts: Partial<Parts> = {}): Effect.Effe
   })))
 
 interface Recovered {
+  readonly snapshot: Snapshot | undefined
   readonly state: Wal.Replayed
   readonly lastChecksum: number
   readonly replayCache: ReplayCache.ReplayCache | undefined
 }
 
-/** Reads the WAL or creates a new one. Never returns if this member's data is lost. */
+/** Reads the WAL and its snapshot, or creates a new WAL. Never returns if this member's data is lost. */
 const recover = (config: Config) => Effect.gen(function* () {
   const disk = yield* Disk
   const journal = yield* Journal
@@ -69,9 +77,13 @@ const recover = (config: Config) => Effect.gen(function* () {
   const file = yield* disk.read(Wal.file)
   const found = ReplayCache.read(file)
   if (found.isCorrupt) return yield* stayOut("corrupt")
+  const { base, released } = found.state
+  const snapshot = base.index === 0 ? undefined : yield* SnapshotFile.load(disk, base.index)
+  if (base.index > 0 && snapshot === undefined) return yield* stayOut("corrupt")
+  const records = released + found.records
   // A torn first record is not a truncation: wal.Create writes it in a temporary directory and renames that.
   if (found.torn > 0 && found.records > 0) {
-    const truncated = { type: "wal.truncated", records: found.records, cut: found.torn } as const
+    const truncated = { type: "wal.truncated", records, cut: found.torn } as const
     journal.wrote("etcd.member", name, truncated, "torn")
   }
   // Replayed records must be durable before the member acts on them.
@@ -85,13 +97,17 @@ const recover = (config: Config) => Effect.gen(function* () {
       { type: "member.bootstrapped", members: config.members, isUnknownToPeers: incarnation > 1 }, "running")
     const { replayCache } = ReplayCache.read(yield* disk.read(Wal.file))
     const recovered: Recovered =
-      { replayCache, state: Wal.nothing, lastChecksum: Wal.checksum(found.lastChecksum, record) }
+      { replayCache, snapshot, state: Wal.nothing, lastChecksum: Wal.checksum(found.lastChecksum, record) }
     return recovered
   }
   const { replayCache, state } = found
-  journal.wrote("etcd.member", name, { type: "member.recovered", lastIndex: state.entries.length,
-    records: found.records }, "running")
-  const recovered: Recovered = { replayCache, state, lastChecksum: found.lastChecksum }
+  if (snapshot !== undefined) {
+    journal.wrote("etcd.snapshot", name, { type: "snapshot.loaded", ...contentOf(snapshot) }, "current")
+    journal.wrote("etcd.disk", name, { type: "wal.began", ...base, found: true }, "read")
+  }
+  journal.wrote("etcd.member", name,
+    { type: "member.recovered", lastIndex: base.index + state.entries.length, records }, "running")
+  const recovered: Recovered = { replayCache, snapshot, state, lastChecksum: found.lastChecksum }
   return recovered
 })
 
@@ -140,26 +156,30 @@ const isKnownToPeers = (config: Config) => Effect.gen(function* () {
   return yield* result.await
 })
 
-const makeMember = (config: Config, parts: Parts, { replayCache, state }: Recovered) => Effect.gen(function* () {
+const makeMember = (config: Config, parts: Parts, recovered: Recovered) => Effect.gen(function* () {
+  const { snapshot, state } = recovered
+  const replayCache = config.snapshotCount === undefined ? recovered.replayCache : undefined
   const process = yield* Process
   const journal = yield* Journal
   const draws = yield* Draws
   const before = ReplayCache.appliedOf(replayCache, state)
-  const store = before?.store ?? Mvcc.make()
-  const raft = Raft.make(config.id, config.members, { ...state.hardState, entries: state.entries },
+  const store = before?.store ?? (snapshot === undefined ? Mvcc.make() : Mvcc.copyOf(snapshot.store))
+  const raft = Raft.make(config.id, config.members, { ...state.hardState, base: state.base, entries: state.entries },
     process.monotonic_ms(), (n) => draws.below("etcd/electionTimeout", config.id, n), parts)
   const member: Member = {
     process, journal, raft, store, network: yield* Network, apply: parts.apply,
     hub: { store, journal, watchStart: parts.watchStart, byPrefix: new Map() },
-    replayCache, applied: before?.entry.index ?? 0, appliedTerm: before?.entry.term ?? 0,
-    appliedProposals: before?.proposals ?? new Recent(proposalsRemembered_max), waiters: new SmallMap(),
-    onRead: () => {}, onApplied: () => {},
+    replayCache, applied: (before?.entry ?? state.base).index, appliedTerm: (before?.entry ?? state.base).term,
+    appliedProposals: before?.proposals ?? Recent.of(snapshot?.proposals ?? [], proposalsRemembered_max),
+    snapshots: { parts, disk: yield* Disk, count: config.snapshotCount ?? Infinity, current: snapshot, stage: "current",
+      catchUpEntries: config.catchUpEntries ?? snapshotCatchUp_entries, compactsFrom_ms: -Infinity },
+    waiters: new SmallMap(), onRead: () => {}, onApplied: () => {},
     journalledRole: "follower", wake: process.mailbox<true>(), isPersisting: false,
     timer: undefined, timerDue_ms: 0, leaderlessTimer: undefined
   }
   // Rebuild the store from the committed log. One `raft.recovered` event stands for all these entries.
-  while (member.applied < raft.commit) applyEntry(member, raft.log.entries[member.applied]!)
-  const entry = raft.log.entries[member.applied - 1]
+  while (member.applied < raft.commit) applyEntry(member, Log.entryAt(raft.log, member.applied + 1))
+  const entry = raft.log.entries[member.applied - state.base.index - 1]
   if (entry !== undefined) ReplayCache.remember(replayCache, { entry, proposals: member.appliedProposals, store })
   journal.wrote("etcd.raft", process.name, { type: "raft.recovered", term: raft.term, vote: raft.vote,
     lastIndex: Log.lastIndex(raft.log), applied: member.applied, appliedTerm: member.appliedTerm,

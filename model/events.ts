@@ -13,6 +13,7 @@ import { ControllerManagerEvent } from "#model/events/controller-manager.ts"
 import { SyncEvent } from "#model/events/controller.ts"
 import { ControllerEvent } from "#model/events/controllers.ts"
 import { EtcdEvent } from "#model/events/etcd.ts"
+import { EtcdSnapshotEvent } from "#model/events/etcd-snapshot.ts"
 import { HardwareEvent } from "#model/events/hardware.ts"
 import { KubeProxyEvent } from "#model/events/kube-proxy.ts"
 import { KubeletEvent } from "#model/events/kubelet.ts"
@@ -26,7 +27,8 @@ import type { ApiObject } from "#model/kinds.ts"
 export const Event = Schema.Union([
   ...RunEvent, ...HardwareEvent, ...EtcdEvent, ...ApiServerEvent, ...ClientEvent, ...SchedulerEvent,
   ...ControllerManagerEvent, ...SyncEvent, ...ControllerEvent, ...KubeletEvent, ...NodeNetworkEvent,
-  ...KubeProxyEvent, ...CloudProviderEvent, ...CloudControllerManagerEvent, ...StorageEvent, ...StepEvent
+  ...KubeProxyEvent, ...CloudProviderEvent, ...CloudControllerManagerEvent, ...StorageEvent, ...StepEvent,
+  ...EtcdSnapshotEvent
 ])
 export type Event = typeof Event.Type
 

@@ -49,7 +49,14 @@ interface Client {
   readonly heard: Array<ServerFrame>
 }
 
-const start = (seed: number, options: { readonly freeze?: boolean; readonly parts?: Partial<etcd.Parts> } = {}) => {
+interface Options {
+  readonly freeze?: boolean
+  readonly parts?: Partial<etcd.Parts>
+  readonly config?: Partial<etcd.Config>
+  readonly listen?: (line: Line) => void
+}
+
+const start = (seed: number, options: Options = {}) => {
   const lines: Array<Line> = []
   const { onEvent, refused } = judge()
   const broken: Array<string> = []
@@ -62,11 +69,13 @@ const start = (seed: number, options: { readonly freeze?: boolean; readonly part
     listen: (line) => {
       lines.push(line)
       onEvent(line)
+      options.listen?.(line)
       for (const { message, property } of monitors.onEvent([line])) broken.push(`${property}: ${message}`)
     } })
   members.forEach((name, i) => {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: {}, labels: {} })
-    world.addProcess({ name, machine: `cp-${i}`, program: etcd.program({ members, id: name }, options.parts) })
+    const program = etcd.program({ members, id: name, ...options.config }, options.parts)
+    world.addProcess({ name, machine: `cp-${i}`, program })
   })
   world.addMachine({ name: "worker-1", role: "worker", capacity: {}, labels: {} })
   const heard: Array<ServerFrame> = []
@@ -170,7 +179,8 @@ describe("faults", () => {
     { type: "clock.rate", machine: "cp-1", rate: 1.1, duration_ms: 9_000 }
   ]
   it.each([1, 2, 3, 4, 5, 6, 7, 8])("with seed %i no property is violated and the cluster recovers", (seed) => {
-    const { broken, client, lines, refused, world } = start(seed)
+    const config = seed % 2 === 0 ? { snapshotCount: 3, catchUpEntries: 2 } : {}
+    const { broken, client, lines, refused, world } = start(seed, { config })
     const answered: Array<Response> = []
     for (let i = 0; i < 150; i++) {
       world.at(3_000 + i * 400, () =>
@@ -211,4 +221,75 @@ describe("faults", () => {
     expect(answer).toMatchObject({ type: "txn", revision: 3 })
     expect(refused).toEqual([])
   })
+})
+
+describe("snapshots", () => {
+  /** A follower with a watch is cut off for two seconds, during which the leader acknowledges 20 writes. */
+  const lagging = (options: Options, meanwhile?: Request) => {
+    const cluster = start(4, { config: { snapshotCount: 4, catchUpEntries: 2 }, freeze: true, ...options })
+    const { client, lines, world } = cluster
+    world.run(4_000)
+    const leader = lines.findLast(({ event }) => event.type === "raft.elected")!.actor
+    const follower = members.find((member) => member !== leader)!
+    const machine = (member: string) => member.replace("etcd/", "cp-")
+    client.frame(follower, { type: "watch", id: 1, prefix: "/k/", startRevision: 0 })
+    world.inject(fault({ type: "network.partition", at_ms: 4_100, duration_ms: 2_000, from: [machine(follower)],
+      to: members.filter((member) => member !== follower).map(machine), oneWay: false }))
+    const acknowledged: Array<string> = []
+    for (let i = 0; i < 20; i++) {
+      world.at(4_050 + i * 100, () => client.ask(leader, put(`/k/${i}`, {}), ({ type }) => {
+        if (type === "txn") acknowledged.push(`/k/${i}`)
+      }))
+    }
+    if (meanwhile !== undefined) world.at(5_700, () => client.ask(leader, meanwhile, () => {}))
+    return { ...cluster, acknowledged, follower, machine }
+  }
+  const typesAt = (lines: ReadonlyArray<Line>, actor: string) =>
+    lines.filter((line) => line.actor === actor).map(({ event }) => event.type)
+
+  it("catch up a follower, whose watch gets every revision once", () => {
+    const { broken, client, follower, lines, refused, world } = lagging({})
+    world.run(8_000)
+    expect(typesAt(lines, follower)).toContain("snapshot.installed")
+    expect(client.heard.flatMap((frame) => frame.type === "watchEvents" ? frame.events : [])
+      .map(({ kv }) => kv.modRevision)).toEqual(Array.from({ length: 20 }, (_, i) => i + 2))
+    // 21 entries: a snapshot after every fifth, and two entries kept before it.
+    const compactions = lines.flatMap(({ event }) => event.type === "snapshot.logCompacted" ? [event.index] : [])
+    expect([...new Set(compactions)]).toEqual([3, 8, 13, 18])
+    expect([...world.panics, ...refused, ...broken]).toEqual([])
+  })
+  it("cancel a watch whose next revision the snapshot no longer has", () => {
+    const { broken, client, refused, world } = lagging({}, { type: "compact", revision: 10 })
+    world.run(8_000)
+    expect(client.heard.filter(({ type }) => type === "watchCanceled"))
+      .toMatchObject([{ reason: "compacted", compactRevision: 10 }])
+    expect([...world.panics, ...refused, ...broken]).toEqual([])
+  })
+
+  const stages = ["taken", "saved", "walReleased", "logCompacted", "sent", "received", "installed"]
+  it.each(stages.flatMap((stage) => [[stage, "process.crash"], [stage, "machine.powerLoss"]]))(
+    "lose no acknowledged write if snapshot.%s is followed by %s", (stage, type) => {
+      let victim: string | undefined
+      const { acknowledged, broken, client, lines, machine, refused, world } = lagging({ listen: (line) => {
+        // Waits for the end of the partition, where it can, so that a majority remains until then.
+        if (line.event.type !== `snapshot.${stage}` || line.at_ms < 5_800 || victim !== undefined) return
+        victim = line.actor
+        world.inject(fault({ id: 2, type, ...type === "process.crash" ? { process: victim, restart_ms: 100 }
+          : { machine: machine(victim), duration_ms: 100 } }))
+      } })
+      const restarts = () => typesAt(lines, victim ?? "").filter((one) => one === "raft.recovered").length - 1
+      let now_ms = 0
+      while (restarts() < 1 && now_ms < 300_000) world.run(now_ms += 10_000)
+      expect(restarts()).toBe(1)
+      world.run(now_ms += 45_000) // The client notices a dead connection only by its keep-alive.
+      const found: Array<ReadonlyArray<string>> = []
+      for (const member of members) {
+        client.ask(member, { type: "range", key: "/k/", prefix: true },
+          (response) => found.push(response.type === "range" ? response.kvs.map(({ key }) => key) : []))
+      }
+      world.run(now_ms + 1_000)
+      expect(acknowledged.length).toBeGreaterThan(15)
+      expect(found).toEqual(members.map(() => expect.arrayContaining(acknowledged)))
+      expect([...world.panics, ...refused, ...broken]).toEqual([])
+    })
 })

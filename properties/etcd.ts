@@ -13,6 +13,7 @@ import { properties as lease } from "#properties/etcd/lease.ts"
 import { members } from "#properties/etcd/members.ts"
 import { notifications } from "#properties/etcd/notifications.ts"
 import { order } from "#properties/etcd/order.ts"
+import { snapshots } from "#properties/etcd/snapshots.ts"
 import { elects_ms, properties as pace } from "#properties/etcd/latency.ts"
 import {
   always, satisfied, eventually, leadsTo, sometimes, type Obligation, type Property
@@ -335,5 +336,5 @@ const reached: ReadonlyArray<Property> = [
 
 export const properties: ReadonlyArray<Property> = [
   ...revisions, ...raft, ...durable, ...watch, ...healthy, ...pace, ...lease, ...progress, ...notifications, ...order,
-  ...members, ...reached
+  ...members, ...snapshots, ...reached
 ]

@@ -56,6 +56,7 @@ const bySubject: Readonly<Record<string, Source>> = {
   volume: "storage", directory: "storage", files: "storage",
   container: "runtimes", sandbox: "runtimes", runtime: "runtimes", containers: "runtimes",
   raft: "raft", vote: "raft", entry: "raft", member: "raft", wal: "raft", etcdWatch: "raft", kv: "raft",
+  snapshot: "raft",
   elector: "elections", reflector: "informers", key: "queues", retry: "queues",
   schedulerProcess: "scheduler", schedulingQueue: "scheduler", schedulerCache: "scheduler", schedulerNode: "scheduler",
   scheduling: "scheduler", podBinding: "scheduler", podNomination: "scheduler", preemption: "scheduler",

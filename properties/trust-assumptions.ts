@@ -21,7 +21,7 @@ const ofManager = [...ofFramework, "controllerManager."]
 
 /** By the component that properties are filed under: the events of the component under test. */
 export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
-  etcd: ["raft.", "vote.", "entry.", "member.", "wal.", "etcdWatch."],
+  etcd: ["raft.", "vote.", "entry.", "member.", "wal.", "etcdWatch.", "snapshot."],
   "api-server": ["apiServer.", "watchCache.", "serverWatch.", "read.", "write.", "finalizers.", "kv."],
   client: ["request."],
   informer: ["reflector."],

@@ -12,11 +12,13 @@ type VoteRequest = Message & { readonly type: "vote" | "preVote" }
 
 /**
  * When `tick` next has work to do; may be earlier than needed, never later. As in etcd, the election timer is suspended
- * while the term or vote is being persisted. `synced` restarts it.
+ * while the term or vote is being persisted, and `synced` restarts it. A member that is saving its leader's snapshot
+ * does not campaign either (`promotable` in raft.go).
  */
 export const nextTick_ms = (raft: Raft): number => raft.role === "leader"
   ? Math.min(raft.heartbeatDue_ms, raft.quorumCheckDue_ms)
-  : raft.hardStateIsUnsynced ? Infinity : raft.quietSince_ms + raft.electionTimeout_ms
+  : raft.hardStateIsUnsynced || raft.log.persisted < raft.log.base.index ? Infinity
+  : raft.quietSince_ms + raft.electionTimeout_ms
 
 export const tick = (raft: Raft, now_ms: number): void => {
   if (raft.role === "leader") tickLeader(raft, now_ms)

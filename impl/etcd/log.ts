@@ -1,13 +1,17 @@
 /**
  * The in-memory raft log, and the index up to which it is durable. Spec: model/etcd.ts.
  *
- * The log is kept whole, because there are no snapshots.
+ * The log begins after `base`. A snapshot covers the entries up to there.
  */
-import type { Entry } from "#impl/etcd/messages.ts"
+import type { Entry, Position, Snapshot } from "#impl/etcd/messages.ts"
 
 export interface Log {
-  /** entries[i] has index i + 1. */
+  /** The last entry that was compacted. */
+  base: Position
+  /** entries[i] has index base.index + i + 1. */
   readonly entries: Array<Entry>
+  /** The leader's snapshot at `base`, until it is handed to the disk. */
+  unstableSnapshot: Snapshot | undefined
   /** Everything up to here is durable. */
   persisted: number
   /** The first entry that was not yet handed to the disk. */
@@ -18,19 +22,29 @@ export interface Log {
   acceptedIn: Array<number>
 }
 
-export const make = (entries: ReadonlyArray<Entry>, term = 0): Log =>
-  ({ entries: [...entries], persisted: entries.length, unstableFrom: entries.length + 1, term, acceptedIn: [] })
+/** The base of a log that was never compacted. */
+export const origin: Position = { index: 0, term: 0 }
 
-export const lastIndex = (log: Log): number => log.entries.length
+export const make = (entries: ReadonlyArray<Entry>, term = 0, base = origin): Log => {
+  const persisted = base.index + entries.length
+  return { base, entries: [...entries], unstableSnapshot: undefined, persisted, unstableFrom: persisted + 1, term,
+    acceptedIn: [] }
+}
 
-/** The term of an entry: 0 before the first, -1 beyond the last. */
+export const lastIndex = (log: Log): number => log.base.index + log.entries.length
+
+/** The entry at an index that is in the log. */
+export const entryAt = (log: Log, index: number): Entry => log.entries[index - log.base.index - 1]!
+
+/** The term of an entry: -1 before the base and beyond the last. */
 export const termAt = (log: Log, index: number): number =>
-  index === 0 ? 0 : index > log.entries.length ? -1 : log.entries[index - 1]!.term
+  index === log.base.index ? log.base.term
+    : index < log.base.index || index > lastIndex(log) ? -1 : entryAt(log, index).term
 
-export const lastTerm = (log: Log): number => termAt(log, log.entries.length)
+export const lastTerm = (log: Log): number => termAt(log, lastIndex(log))
 
 export const slice = (log: Log, from: number, count: number): ReadonlyArray<Entry> =>
-  log.entries.slice(from - 1, from - 1 + count)
+  log.entries.slice(from - log.base.index - 1, from - log.base.index - 1 + count)
 
 /** Raft §5.4.1: the log whose last entry has the later term, or else the longer log, is the more up to date. */
 export const isUpToDate = (log: Log, index: number, term: number): boolean => {
@@ -45,7 +59,7 @@ export const append = (log: Log, entry: Entry): void => {
 
 /** Drops every entry from `index` on. */
 export const truncateFrom = (log: Log, index: number): void => {
-  log.entries.length = index - 1
+  log.entries.length = index - log.base.index - 1
   log.persisted = Math.min(log.persisted, index - 1)
   log.acceptedIn.length = Math.max(0, index - log.unstableFrom)
   log.unstableFrom = Math.min(log.unstableFrom, index)
@@ -71,18 +85,38 @@ export const conflictHint = (log: Log, index: number, term: number): number => {
   return at
 }
 
+/** Drops the entries up to `index`, which must be applied. */
+export const compact = (log: Log, index: number): void => {
+  const base = { index, term: termAt(log, index) }
+  log.entries.splice(0, index - log.base.index)
+  log.base = base
+}
+
+/** Replaces the whole log with a leader's snapshot. Only the entries up to `commit` are known to agree with it. */
+export const restore = (log: Log, snapshot: Snapshot, commit: number): void => {
+  log.base = { index: snapshot.index, term: snapshot.term }
+  log.entries.length = 0
+  log.unstableSnapshot = snapshot
+  log.persisted = Math.min(log.persisted, commit)
+  log.unstableFrom = snapshot.index + 1
+  log.acceptedIn = []
+}
+
 export interface Unstable {
+  /** If present, it replaces the log on disk, and the entries follow it. */
+  readonly snapshot: Snapshot | undefined
   readonly entries: ReadonlyArray<Entry>
   readonly acceptedIn: ReadonlyArray<number>
 }
 
 /** Takes the entries that must be written to disk next. */
 export const takeUnstable = (log: Log): Unstable => {
-  const { acceptedIn } = log
-  const entries = log.entries.slice(log.unstableFrom - 1)
-  log.unstableFrom = log.entries.length + 1
+  const { acceptedIn, unstableSnapshot: snapshot } = log
+  const entries = log.entries.slice(log.unstableFrom - log.base.index - 1)
+  log.unstableSnapshot = undefined
+  log.unstableFrom = lastIndex(log) + 1
   log.acceptedIn = []
-  return { entries, acceptedIn }
+  return { snapshot, entries, acceptedIn }
 }
 
 /** Marks the log durable up to this entry, unless the entry was truncated during the write. */

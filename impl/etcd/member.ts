@@ -5,38 +5,25 @@
  * on durability wait for `persist`, which writes everything pending as one record and one sync per round.
  */
 import { Effect } from "effect"
-import type { Journal } from "#impl/journal.ts"
-import type { Mailbox, Network, Process, Timer } from "#impl/ports.ts"
+import type { DiskFailed, Mailbox, Timer } from "#impl/ports.ts"
 import type { Response } from "#impl/ports/etcd.ts"
 import type { SmallMap } from "#model/objects/small-map.ts"
 import { noLeaderWatchCancel_ms } from "#model/limits/etcd.ts"
 import { nextTick_ms, tick } from "#impl/etcd/election.ts"
+import * as Log from "#impl/etcd/log.ts"
 import type { Command, Entry, Message, Outbound } from "#impl/etcd/messages.ts"
 import * as Mvcc from "#impl/etcd/mvcc.ts"
-import type { Recent } from "#impl/etcd/recent.ts"
 import { checkpoint_entries, type ReplayCache, remember } from "#impl/etcd/wal-replay-cache.ts"
-import { needsSync, takeBatch, type Fact, type Raft, type Role } from "#impl/etcd/raft.ts"
+import { needsSync, takeBatch, type Batch, type Fact, type Raft, type Role } from "#impl/etcd/raft.ts"
+import * as Snapshot from "#impl/etcd/snapshot.ts"
 import { step, synced } from "#impl/etcd/step.ts"
 import type { Wal } from "#impl/etcd/wal.ts"
 import * as Watch from "#impl/etcd/watch.ts"
 
-export interface Member {
-  readonly process: Process["Service"]
-  readonly network: Network["Service"]
-  readonly journal: Journal["Service"]
-  readonly raft: Raft
-  readonly store: Mvcc.Store
-  readonly hub: Watch.Hub
+export interface Member extends Snapshot.Owner {
   /** Applies a transaction. It must depend only on the store and the command, or members diverge. */
   readonly apply: (store: Mvcc.Store, transaction: Extract<Command, { readonly type: "txn" }>) => Response
   readonly replayCache: ReplayCache | undefined
-  applied: number
-  appliedTerm: number
-  /**
-   * Ids of the most recently applied proposals, so that a duplicated datagram does not take effect twice. The set is
-   * the same on every member, since all apply the same entries.
-   */
-  readonly appliedProposals: Recent
   /** Callbacks for proposals from this member's clients, called when the proposal is applied. */
   readonly waiters: SmallMap<string, (response: Response) => void>
   /** Called when a read is confirmed, and after entries are applied. */
@@ -69,14 +56,19 @@ export const drain = (member: Member): void => {
   const { raft } = member
   flushFacts(member)
   flushMessages(member)
-  if (!member.isPersisting && hasPersistentWork(raft)) {
-    member.isPersisting = true
-    member.wake.send(true)
-  }
+  if (hasPersistentWork(raft)) wake(member)
   applyCommitted(member)
+  if (Snapshot.isDue(member)) wake(member)
+  if (raft.snapshotRequests.length > 0) Snapshot.sendRequested(member)
   if (raft.readStates.length > 0) for (const { id, index } of raft.readStates.splice(0)) member.onRead(id, index)
   watchLeader(member)
   arm(member)
+}
+
+const wake = (member: Member): void => {
+  if (member.isPersisting) return
+  member.isPersisting = true
+  member.wake.send(true)
 }
 
 const flushFacts = (member: Member): void => {
@@ -123,21 +115,29 @@ const deliver = (member: Member, messages: ReadonlyArray<Outbound>): void => {
 const hasPersistentWork = (raft: Raft): boolean =>
   needsSync(raft) || raft.outboxAfterSync.length > 0 || raft.factsAfterSync.length > 0
 
+const save = (member: Member, wal: Wal, batch: Batch): Effect.Effect<void, DiskFailed> => batch.snapshot === undefined
+  ? wal.save({ type: "save", hardState: batch.hardState, entries: batch.entries })
+  : Snapshot.receive(member, wal, batch.snapshot, batch)
+
 /** The member's only fiber, which waits for the disk. Never returns; a failed write exits, as etcd panics. */
 export const persist = (member: Member, wal: Wal): Effect.Effect<never> => Effect.gen(function* () {
   for (;;) {
     yield* member.wake.take
-    while (hasPersistentWork(member.raft)) {
+    for (;;) {
+      if (Snapshot.isDue(member)) {
+        yield* Effect.catch(Snapshot.take(member, wal), (failure) => fail(member, failure.reason))
+      } else if (!hasPersistentWork(member.raft)) break
       const hasData = needsSync(member.raft)
       const batch = takeBatch(member.raft)
-      if (hasData) {
-        yield* Effect.catch(wal.save({ type: "save", hardState: batch.hardState, entries: batch.entries }),
-          (failure) => fail(member, failure.reason))
-      }
+      if (hasData) yield* Effect.catch(save(member, wal, batch), (failure) => fail(member, failure.reason))
       synced(member.raft, batch, member.process.monotonic_ms())
       journalFacts(member, batch.facts)
       flushDurableFacts(member)
       recordPersisted(member, batch.entries, batch.acceptedIn)
+      if (batch.snapshot !== undefined) {
+        Snapshot.install(member, batch.snapshot, member.journalledRole)
+        member.onApplied()
+      }
       deliver(member, batch.messages)
       drain(member)
     }
@@ -168,9 +168,10 @@ const fail = (member: Member, reason: string): Effect.Effect<never> => Effect.su
 const applyCommitted = (member: Member): void => {
   const { log } = member.raft
   const end = Math.min(member.raft.commit, log.persisted)
-  if (member.applied >= end) return
+  // A log that begins after the applied entries waits for its snapshot to be installed.
+  if (member.applied >= end || member.applied < log.base.index) return
   while (member.applied < end) {
-    const entry = log.entries[member.applied]!
+    const entry = Log.entryAt(log, member.applied + 1)
     const response = applyEntry(member, entry)
     member.journal.wrote("etcd.raft", member.process.name, { type: "entry.applied", index: entry.index,
       term: entry.term, revision: member.store.revision, proposal: entry.proposal }, member.journalledRole)

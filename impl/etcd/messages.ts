@@ -5,6 +5,7 @@
  * heartbeat object serves every follower.
  */
 import type { Request } from "#impl/ports/etcd.ts"
+import type { Store } from "#impl/etcd/mvcc.ts"
 
 export type Command = Extract<Request, { readonly type: "txn" | "compact" }>
 
@@ -16,11 +17,23 @@ export interface Entry {
   readonly command: Command | undefined
 }
 
+/** The index and term of an entry. */
+export type Position = Pick<Entry, "index" | "term">
+
+/** The state machine as of an entry. It never changes, so members and disks share it. */
+export interface Snapshot extends Position {
+  readonly store: Store
+  /** The ids of the most recently applied proposals, oldest first. */
+  readonly proposals: ReadonlyArray<string>
+}
+
 export type Message =
   /** A pre-vote asks about `term` without raising any member's term. */
   | { readonly type: "preVote" | "vote"; readonly term: number; readonly lastIndex: number; readonly lastTerm: number }
   | { readonly type: "preVoteResponse" | "voteResponse"; readonly term: number; readonly granted: boolean }
   | Append
+  /** For a follower whose next entry is compacted. It responds as to an append. */
+  | { readonly type: "snapshot"; readonly term: number; readonly snapshot: Snapshot }
   /** Accepted: `index` is the last entry known to match. Rejected: `hintIndex` is where the logs may still agree. */
   | { readonly type: "appendResponse"; readonly term: number; readonly index: number; readonly rejected: boolean
       readonly hintIndex: number; readonly hintTerm: number }

@@ -4,8 +4,8 @@
  * Versions are stored per key and changes per revision. Live keys are also kept in one sorted array, so that a prefix
  * range is a slice. Clients can compact the history, and it is also bounded: every `historyRevisions_max` revisions the
  * older half is dropped. That depends only on the revision, so all members compact at the same point.
- * Deviates: Members keep the store in memory and rebuild it from the log. There is no backend database and there are no
- * snapshots.
+ * Deviates: Members keep the store in memory and rebuild it from a snapshot and the log after it. There is no backend
+ * database.
  */
 import type { StoreChange } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
@@ -44,6 +44,9 @@ export const copyOf = (store: Store): Store => ({
   ...store, live: [...store.live], revisions: [...store.revisions],
   versions: new Map(Array.from(store.versions, ([key, versions]) => [key, [...versions]]))
 })
+
+/** Replaces the store's content with a copy of another's. */
+export const restore = (store: Store, from: Store): void => void Object.assign(store, copyOf(from))
 
 const none: ReadonlyArray<KeyValue> = []
 /** What a delete event carries instead of a value. */
@@ -84,6 +87,9 @@ const rangeLatest = (store: Store, key: string, prefix: boolean): ReadonlyArray<
   }
   return kvs
 }
+
+/** The keys that exist now. */
+export const all = (store: Store): ReadonlyArray<KeyValue> => rangeLatest(store, "", true)
 
 const rangeAt = (store: Store, key: string, prefix: boolean, revision: number): ReadonlyArray<KeyValue> => {
   const keys = prefix ? [...store.versions.keys()].filter((name) => name.startsWith(key)).sort() : [key]

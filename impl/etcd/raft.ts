@@ -9,9 +9,10 @@
 import type { EventOf } from "#model/events.ts"
 import type { StateOf } from "#impl/journal.ts"
 import type { charts } from "#model/etcd.ts"
-import { electionTimeout_ms, entriesPerMessage_max, heartbeat_ms } from "#model/limits/etcd.ts"
+import { electionTimeout_ms, entriesPerMessage_max, heartbeat_ms, proposalsRemembered_max } from "#model/limits/etcd.ts"
 import * as Log from "#impl/etcd/log.ts"
-import type { Append, Entry, HardState, Message, Outbound } from "#impl/etcd/messages.ts"
+import type { Append, Entry, HardState, Message, Outbound, Position } from "#impl/etcd/messages.ts"
+import { Recent } from "#impl/etcd/recent.ts"
 
 export type Role = Exclude<StateOf<(typeof charts)["etcd.raft"]>, "down">
 
@@ -38,6 +39,8 @@ export interface Progress {
   replicating: boolean
   /** A probe is in flight. The leader waits for its response or for the next heartbeat response. */
   paused: boolean
+  /** The index of the snapshot in flight, during which the leader sends no appends; 0 for none. */
+  pendingSnapshot: number
   recentlyActive: boolean
   /** The latest read that this follower's heartbeat responses have confirmed. */
   readAck: number
@@ -82,8 +85,8 @@ export interface Raft {
   reads: Array<PendingRead>
   earlyReads: Array<{ readonly from: string; readonly id: number }>
   readSequence: number
-  /** Proposals that this leader has appended, so that a duplicated datagram does not become two entries. */
-  readonly proposed: Set<string>
+  /** The latest proposals that this leader appended, so that a duplicated datagram does not become two entries. */
+  readonly proposed: Recent
 
   // Outputs, collected by the caller.
   /** The term or vote changed and is not durable yet. */
@@ -93,6 +96,8 @@ export interface Raft {
   outbox: Array<Outbound>
   /** Messages to send once the current state is durable. */
   outboxAfterSync: Array<Outbound>
+  /** The followers to which the caller must send a snapshot. */
+  readonly snapshotRequests: Array<string>
   facts: Array<Fact>
   factsAfterSync: Array<Fact>
   /** This member's confirmed reads. Each is served once `index` is applied. */
@@ -100,6 +105,8 @@ export interface Raft {
 }
 
 export interface Recovered extends HardState {
+  /** The snapshot that the entries follow, if any. */
+  readonly base?: Position
   readonly entries: ReadonlyArray<Entry>
 }
 
@@ -109,12 +116,13 @@ export const make = (
 ): Raft => {
   const raft: Raft = {
     id, members, peers: members.filter((member) => member !== id), parts, random,
-    log: Log.make(recovered.entries, recovered.term),
+    log: Log.make(recovered.entries, recovered.term, recovered.base),
     entriesPerMessage_max: perMessage_max, role: "follower", term: recovered.term, vote: recovered.vote, leader: "",
     commit: recovered.commit,
     votes: new Map(), progress: new Map(), quietSince_ms: now_ms, electionTimeout_ms, heartbeatDue_ms: 0,
-    quorumCheckDue_ms: 0, reads: [], earlyReads: [], readSequence: 0, proposed: new Set(), hardStateIsUnsynced: false,
-    hardStateIsDirty: false, outbox: [], outboxAfterSync: [], facts: [], factsAfterSync: [], readStates: []
+    quorumCheckDue_ms: 0, reads: [], earlyReads: [], readSequence: 0, proposed: new Recent(proposalsRemembered_max),
+    hardStateIsUnsynced: false, hardStateIsDirty: false, outbox: [], outboxAfterSync: [], snapshotRequests: [],
+    facts: [], factsAfterSync: [], readStates: []
   }
   resetElectionTimer(raft, now_ms)
   return raft
@@ -154,6 +162,7 @@ export const setTermAndVote = (raft: Raft, term: number, vote: string): void => 
 const leaveRole = (raft: Raft): void => {
   raft.votes.clear()
   raft.proposed.clear()
+  raft.snapshotRequests.length = 0
   raft.reads = []
   raft.earlyReads = []
 }
@@ -201,14 +210,14 @@ export interface Batch extends Log.Unstable {
 }
 
 export const needsSync = (raft: Raft): boolean =>
-  raft.hardStateIsDirty || raft.log.unstableFrom <= Log.lastIndex(raft.log)
+  raft.hardStateIsDirty || raft.log.unstableFrom <= Log.lastIndex(raft.log) || raft.log.unstableSnapshot !== undefined
 
 export const takeBatch = (raft: Raft): Batch => {
-  const { acceptedIn, entries } = Log.takeUnstable(raft.log)
+  const { acceptedIn, entries, snapshot } = Log.takeUnstable(raft.log)
   const batch: Batch = {
     hardState: { term: raft.term, vote: raft.vote, commit: raft.commit },
     hardStateChanged: raft.hardStateIsDirty,
-    entries, acceptedIn, lastIndex: Log.lastIndex(raft.log), lastTerm: Log.lastTerm(raft.log),
+    snapshot, entries, acceptedIn, lastIndex: Log.lastIndex(raft.log), lastTerm: Log.lastTerm(raft.log),
     messages: raft.outboxAfterSync, facts: raft.factsAfterSync
   }
   raft.hardStateIsDirty = false

@@ -11,6 +11,21 @@ export class Recent {
   constructor(max: number) {
     this.#max = max
   }
+  /** A set of these distinct ids, oldest first. */
+  static of(ids: ReadonlyArray<string>, max: number): Recent {
+    const recent = new Recent(max)
+    for (const id of ids) recent.add(id)
+    return recent
+  }
+  /** The ids, oldest first. */
+  ids(): ReadonlyArray<string> {
+    return this.#ring.slice(this.#next).concat(this.#ring.slice(0, this.#next))
+  }
+  clear(): void {
+    this.#ids.clear()
+    this.#ring.length = 0
+    this.#next = 0
+  }
   copy(): Recent {
     const copy = new Recent(this.#max)
     for (const id of this.#ids) copy.#ids.add(id)

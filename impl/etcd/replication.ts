@@ -12,7 +12,7 @@ export const becomeLeader = (raft: Raft, voters: ReadonlyArray<string>, now_ms: 
   raft.leader = raft.id
   for (const peer of raft.peers) {
     raft.progress.set(peer, { match: 0, next: Log.lastIndex(raft.log) + 1, replicating: false, paused: false,
-      recentlyActive: true, readAck: 0 })
+      pendingSnapshot: 0, recentlyActive: true, readAck: 0 })
   }
   raft.heartbeatDue_ms = now_ms + heartbeat_ms
   raft.quorumCheckDue_ms = now_ms + electionTimeout_ms
@@ -40,9 +40,29 @@ const broadcastAppend = (raft: Raft): void => {
 const isPaused = (raft: Raft, progress: Progress): boolean => progress.replicating
   ? progress.next - progress.match > appendsInFlight_max * raft.entriesPerMessage_max : progress.paused
 
+/** The caller sends its store as of its last applied entry, and raises `pendingSnapshot` to that index. */
+const requestSnapshot = (raft: Raft, peer: string, progress: Progress): void => {
+  progress.replicating = false
+  progress.pendingSnapshot = raft.log.base.index
+  raft.snapshotRequests.push(peer)
+}
+
+/** The follower has not acknowledged the snapshot in time. A probe after the next heartbeat shows whether it has it. */
+export const reportSnapshot = (raft: Raft, peer: string, index: number): void => {
+  const progress = raft.progress.get(peer)
+  if (raft.role !== "leader" || progress?.pendingSnapshot !== index) return
+  progress.pendingSnapshot = 0
+  progress.next = Math.max(progress.match, index) + 1
+  progress.paused = true
+}
+
 /** `evenIfEmpty`: send even without entries, to find out where the follower's log ends. */
 const maybeSendAppend = (raft: Raft, peer: string, progress: Progress, evenIfEmpty: boolean): void => {
-  if (isPaused(raft, progress)) return
+  if (progress.pendingSnapshot > 0 || isPaused(raft, progress)) return
+  if (progress.next <= raft.log.base.index) {
+    if (progress.recentlyActive) requestSnapshot(raft, peer, progress)
+    return
+  }
   const entries = Log.slice(raft.log, progress.next, raft.entriesPerMessage_max)
   if (entries.length === 0 && !evenIfEmpty) return
   const prevIndex = progress.next - 1
@@ -121,7 +141,7 @@ export const stepAppendResponse = (
   if (message.rejected) {
     // Ignore a rejection that is older than the current progress.
     const isStale = progress.replicating ? message.index <= progress.match : message.index !== progress.next - 1
-    if (isStale) return
+    if (isStale || progress.pendingSnapshot > 0) return
     const hint = Log.conflictHint(raft.log, message.hintIndex, message.hintTerm)
     progress.next = Math.max(Math.min(message.index, hint + 1), progress.match + 1)
     progress.replicating = false
@@ -132,7 +152,8 @@ export const stepAppendResponse = (
   const advanced = message.index > progress.match
   if (advanced) progress.match = message.index
   if (progress.next <= progress.match) progress.next = progress.match + 1
-  if (!progress.replicating && (advanced || message.index === progress.match)) {
+  if (progress.match >= raft.log.base.index) progress.pendingSnapshot = 0
+  if (!progress.replicating && progress.pendingSnapshot === 0 && (advanced || message.index === progress.match)) {
     progress.replicating = true
     progress.paused = false
     progress.next = progress.match + 1

@@ -1,6 +1,6 @@
 /** Handles one raft message: compares terms, then dispatches by role. Spec: model/etcd.ts, chart etcd.raft. */
 import * as Log from "#impl/etcd/log.ts"
-import type { Append, Message } from "#impl/etcd/messages.ts"
+import type { Append, Message, Snapshot } from "#impl/etcd/messages.ts"
 import { electionTimeout_ms, heartbeat_ms } from "#model/limits/etcd.ts"
 import {
   becomeFollower, isQuorum, resetElectionTimer, send, type Batch, type Raft, type RaftParts
@@ -52,7 +52,7 @@ const enterLaterTerm = (raft: Raft, from: string, message: MessageWithTerm, now_
   if ((message.type === "vote" || message.type === "preVote") && isInLease(raft, now_ms)) return false
   // Neither a pre-vote nor its grant, which carries the requested term, raises the term.
   if (message.type === "preVote" || (message.type === "preVoteResponse" && message.granted)) return true
-  const isFromLeader = message.type === "append" || message.type === "heartbeat"
+  const isFromLeader = message.type === "append" || message.type === "heartbeat" || message.type === "snapshot"
   becomeFollower(raft, message.term, isFromLeader ? from : "", now_ms)
   return true
 }
@@ -60,7 +60,7 @@ const enterLaterTerm = (raft: Raft, from: string, message: MessageWithTerm, now_
 const respondToEarlierTerm = (raft: Raft, from: string, message: MessageWithTerm): void => {
   if (message.type === "append" || message.type === "heartbeat") {
     // Informs the stale leader of the later term. Otherwise a member that returned with it would be ignored forever.
-    send(raft, from, { type: "appendResponse", term: raft.term, index: 0, rejected: false, hintIndex: 0, hintTerm: 0 })
+    acknowledge(raft, from, 0)
   } else if (message.type === "preVote") {
     send(raft, from, { type: "preVoteResponse", term: raft.term, granted: false })
   }
@@ -79,6 +79,9 @@ const stepInTerm = (raft: Raft, from: string, message: MessageWithTerm, now_ms: 
     case "append":
       if (!follow(raft, from, now_ms)) return
       stepAppend(raft, from, message)
+      return
+    case "snapshot":
+      if (follow(raft, from, now_ms)) stepSnapshot(raft, from, message.snapshot)
       return
     case "heartbeat":
       if (!follow(raft, from, now_ms)) return
@@ -102,7 +105,24 @@ const follow = (raft: Raft, from: string, now_ms: number): boolean => {
   return true
 }
 
+const acknowledge = (raft: Raft, to: string, index: number): void =>
+  send(raft, to, { type: "appendResponse", term: raft.term, index, rejected: false, hintIndex: 0, hintTerm: 0 })
+
+/** A log that has the snapshot's last entry is kept, because the member may have acknowledged the entries after it. */
+const stepSnapshot = (raft: Raft, from: string, snapshot: Snapshot): void => {
+  if (snapshot.index > raft.commit) {
+    if (Log.termAt(raft.log, snapshot.index) !== snapshot.term) Log.restore(raft.log, snapshot, raft.commit)
+    raft.commit = snapshot.index
+  }
+  acknowledge(raft, from, raft.commit)
+}
+
 const stepAppend = (raft: Raft, from: string, message: Append): void => {
+  // Compacted entries are committed, so they match the leader's.
+  if (message.prevIndex < raft.log.base.index) {
+    acknowledge(raft, from, raft.commit)
+    return
+  }
   if (Log.termAt(raft.log, message.prevIndex) !== message.prevTerm) {
     const hintIndex = Log.conflictHint(raft.log, message.prevIndex, message.prevTerm)
     send(raft, from, { type: "appendResponse", term: raft.term, index: message.prevIndex, rejected: true, hintIndex,
@@ -112,8 +132,7 @@ const stepAppend = (raft: Raft, from: string, message: Append): void => {
   raft.parts.acceptEntries(raft, message)
   const matched = raft.parts.ackIndex(raft, message)
   raft.commit = Math.max(raft.commit, Math.min(message.commit, matched))
-  send(raft, from, { type: "appendResponse", term: raft.term, index: matched, rejected: false, hintIndex: 0,
-    hintTerm: 0 })
+  acknowledge(raft, from, matched)
 }
 
 /** Called when the batch is durable. The member's own votes and acknowledgements count from now on. */

@@ -1,8 +1,7 @@
 /**
  * etcd/wal-replay-cache: caches the result of a member's last WAL replay, and periodic checkpoints of its store, so
- * that a restart reads only the new records. It is pure memoization: the same records give the same state. Real etcd
- * keeps its store on disk and replaces the start of its log with snapshots. Without this cache, a member of a large
- * cluster would replay millions of entries at every restart.
+ * that a restart reads only the new records. It is pure memoization: the same records give the same state. Without
+ * it, a member that takes no snapshots would replay its whole log at every restart. The others need no checkpoints.
  */
 import type { DiskRecord } from "#impl/ports.ts"
 import type { Entry } from "#impl/etcd/messages.ts"

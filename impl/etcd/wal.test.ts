@@ -18,7 +18,7 @@ describe("write-ahead log", () => {
   it("replays: a later entry replaces the one at its index and all after it", () => {
     const found = verify(records)
     expect(found).toMatchObject({ torn: 0, isCorrupt: false, records: { length: 4 } })
-    expect(replay(found.records)).toEqual({ hardState: { term: 2, vote: "etcd/1", commit: 1 },
+    expect(replay(found.records)).toMatchObject({ hardState: { term: 2, vote: "etcd/1", commit: 1 },
       entries: [entry(1, 1), entry(2, 2)] })
   })
   it.each([["its data", { ...records[3]!, data: undefined }], ["its checksum", { ...records[3]!, checksum: 7 }],

@@ -3,17 +3,23 @@
  *
  * Each record is one batch and one sync, so only the last record can be torn. It was never acknowledged and is skipped.
  * Damage anywhere else means that acknowledged state is lost, and the member must not participate again.
+ * Deviates: One atomic rewrite records a snapshot in the WAL and releases the entries before it. etcd appends a record,
+ * and later deletes whole 64 MB segments.
  */
 import { Effect } from "effect"
 import { recordHeader_bytes, valueSize_bytes } from "#model/limits/etcd.ts"
 import type { Disk, DiskFailed, DiskRecord } from "#impl/ports.ts"
-import type { Entry, HardState } from "#impl/etcd/messages.ts"
+import { origin } from "#impl/etcd/log.ts"
+import type { Entry, HardState, Position } from "#impl/etcd/messages.ts"
 
 export const file = "etcd/wal"
 
 export type WalRecord =
   | { readonly type: "metadata"; readonly member: string; readonly members: ReadonlyArray<string> }
   | { readonly type: "save"; readonly hardState: HardState; readonly entries: ReadonlyArray<Entry> }
+  /** The first record of a released WAL. It names the snapshot, and stands for `released` earlier records too. */
+  | { readonly type: "snapshot"; readonly base: Position; readonly released: number; readonly hardState: HardState
+      readonly entries: ReadonlyArray<Entry> }
 
 const mix = (hash: number, value: number): number => Math.imul(hash ^ value, 0x01000193) >>> 0
 
@@ -31,7 +37,8 @@ const mixEntry = (hash: number, entry: Entry): number =>
 export const checksum = (previous: number, record: WalRecord): number => {
   if (record.type === "metadata") return record.members.reduce(mixText, mixText(previous, record.member))
   const { commit, term, vote } = record.hardState
-  return record.entries.reduce(mixEntry, mixText(mix(mix(previous, term), commit), vote))
+  const start = record.type === "snapshot" ? mix(mix(previous, record.base.index), record.base.term) : previous
+  return record.entries.reduce(mixEntry, mixText(mix(mix(start, term), commit), vote))
 }
 
 /** 2166136261 is FNV's offset basis. */
@@ -81,35 +88,47 @@ export const verify = (records: ReadonlyArray<DiskRecord>, initialChecksum = see
 }
 
 export interface Replayed {
+  /** The snapshot that the entries follow. */
+  readonly base: Position
+  /** The number of records that were released. */
+  readonly released: number
   readonly hardState: HardState
   readonly entries: ReadonlyArray<Entry>
 }
 
-export const nothing: Replayed = { hardState: { term: 0, vote: "", commit: 0 }, entries: [] }
+export const nothing: Replayed = { base: origin, released: 0, hardState: { term: 0, vote: "", commit: 0 }, entries: [] }
 
 /** Replays records on top of `before`. An entry replaces the one at its index and all entries after it. */
 export const replay = (records: ReadonlyArray<DiskRecord>, before = nothing): Replayed => {
-  let { hardState } = before
+  let { base, hardState, released } = before
   const entries = [...before.entries]
   for (const { data } of records) {
     const record = data as WalRecord
-    if (record.type !== "save") continue
+    if (record.type === "metadata") continue
+    if (record.type === "snapshot") ({ base, released } = record)
     hardState = record.hardState
     for (const entry of record.entries) {
-      entries.length = Math.min(entries.length, entry.index - 1)
+      entries.length = Math.min(entries.length, entry.index - base.index - 1)
       entries.push(entry)
     }
   }
-  return { hardState, entries }
+  return { base, released, hardState, entries }
 }
 
 export interface Wal {
   /** Appends one record and makes it durable. */
   readonly save: (record: WalRecord) => Effect.Effect<void, DiskFailed>
+  /**
+   * Durably drops the entries up to a saved snapshot. `instead`: the state that follows a leader's snapshot, which
+   * replaces the later entries too.
+   */
+  readonly release: (
+    base: Position, instead?: Pick<Replayed, "hardState" | "entries">
+  ) => Effect.Effect<void, DiskFailed>
 }
 
 const size_bytes = (record: WalRecord): number =>
-  recordHeader_bytes + (record.type === "save" ? record.entries.length * valueSize_bytes : 0)
+  recordHeader_bytes + (record.type === "metadata" ? 0 : record.entries.length * valueSize_bytes)
 
 export const open = (disk: Disk["Service"], lastChecksum: number): Wal => {
   let previous = lastChecksum
@@ -118,6 +137,18 @@ export const open = (disk: Disk["Service"], lastChecksum: number): Wal => {
       previous = checksum(previous, record)
       const append = disk.append(file, { data: record, checksum: previous }, size_bytes(record))
       return Effect.andThen(append, disk.sync(file))
+    }),
+    release: (base, instead) => Effect.flatMap(disk.read(file), (stored) => {
+      const { records } = verify(stored)
+      const found = replay(records)
+      const { entries, hardState } = instead ?? found
+      // The commit index is saved only with entries, so it may be behind what was applied.
+      const record: WalRecord = { type: "snapshot", base, released: found.released + records.length,
+        hardState: { ...hardState, commit: Math.max(hardState.commit, base.index) },
+        entries: entries.filter(({ index }) => index > base.index) }
+      previous = checksum(seed, record)
+      const replace = disk.replace(file, [{ data: record, checksum: previous }], size_bytes(record))
+      return Effect.andThen(replace, disk.sync(file))
     })
   }
 }

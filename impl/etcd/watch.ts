@@ -66,7 +66,7 @@ export const open = (
   const watches = hub.byPrefix.get(prefix)
   if (watches === undefined) hub.byPrefix.set(prefix, new Set([watch]))
   else watches.add(watch)
-  catchUp(hub, watch)
+  catchUp(hub, watch, start)
 }
 
 const none: ReadonlyArray<WatchEvent> = []
@@ -78,11 +78,11 @@ const eventsWithPrefix = ({ events }: Revision, prefix: string): ReadonlyArray<W
 const recordSent = (hub: Hub, watch: Watch, revision: number, events: ReadonlyArray<WatchEvent>): void =>
   record(hub, watch, { type: "etcdWatch.sent", revision, keys: events.map((event) => event.kv.key) }, "live")
 
-/** Sends the existing history in one frame. */
-const catchUp = (hub: Hub, watch: Watch): void => {
-  if (watch.start > hub.store.revision) return
+/** Sends the existing history from revision `from` on, in one frame. */
+const catchUp = (hub: Hub, watch: Watch, from: number): void => {
+  if (from > hub.store.revision) return
   const all: Array<WatchEvent> = []
-  for (const revision of since(hub.store, watch.start)) {
+  for (const revision of since(hub.store, from)) {
     const events = eventsWithPrefix(revision, watch.prefix)
     if (events.length === 0) continue
     recordSent(hub, watch, revision.revision, events)
@@ -136,6 +136,21 @@ const cancel = (hub: Hub, watch: Watch, reason: "compacted" | "noLeader"): void 
 /** Cancels all watches. A member that has long had no leader may be partitioned, and its watches may be stale. */
 export const cancelAll = (hub: Hub): void => {
   for (const watches of hub.byPrefix.values()) for (const watch of watches) cancel(hub, watch, "noLeader")
+}
+
+/** Computes the next revision of a watch that has been sent everything up to `sent`. An override point. */
+export type WatchResume = (start: number, sent: number) => number
+export const watchResume: WatchResume = (start, sent) => Math.max(start, sent + 1)
+
+/** After a snapshot replaced the store at revision `before`: sends each watch what it missed, if that is still kept. */
+export const resumeAll = (hub: Hub, before: number, resume: WatchResume): void => {
+  for (const watches of hub.byPrefix.values()) {
+    for (const watch of watches) {
+      const next = resume(watch.start, before)
+      if (next < hub.store.compactRevision) cancel(hub, watch, "compacted")
+      else catchUp(hub, watch, next)
+    }
+  }
 }
 
 export const close = (hub: Hub, client: Client, id: number, sendsResponse: boolean): void => {

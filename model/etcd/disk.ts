@@ -11,14 +11,15 @@ import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
 type Persisted = Extract<EventOf<"entry">, { readonly type: "entry.persisted" }>
+type Began = Extract<EventOf<"wal">, { readonly type: "wal.began" }>
 export interface Context {
-  /** The last entry, and its term. */
+  /** The last entry, and its term; 0 for the term if a snapshot covers that entry. */
   readonly last: number
   readonly lastTerm: number
   /** The term in which this incarnation accepted the last entry; 0 if the entry was read from disk at startup. */
   readonly acceptedIn: number
 }
-export type Event = Judged<Persisted | EventOf<"process">>
+export type Event = Judged<Persisted | Began | EventOf<"process">>
 interface Args { readonly context: Context; readonly event: Event }
 
 const { take, when } = typed<Context, Event>()
@@ -40,12 +41,15 @@ const machine = setup({
       acceptedIn(args.event) >= args.context.acceptedIn,
     /** A leader never retracts entries that it sent; only a leader of a later term overwrites them. */
     isConflict: when("entry.persisted", (context, event) => isValidRange(event) && event.found !== true &&
-      event.from <= context.last && acceptedIn(event) > context.acceptedIn)
+      event.from <= context.last && acceptedIn(event) > context.acceptedIn),
+    /** After start-up, only a leader's snapshot replaces the log. */
+    isReceived: when("wal.began", (_context, { found }) => found !== true)
   },
   actions: {
     hold: assign(take("entry.persisted", (_context, event) => ({
       last: event.to, lastTerm: event.term, acceptedIn: event.found === true ? 0 : acceptedIn(event)
     }))),
+    rebase: assign(take("wal.began", (_context, { index }) => ({ last: index, lastTerm: 0 }))),
     forget: assign({ last: 0, lastTerm: 0, acceptedIn: 0 })
   }
 })
@@ -62,17 +66,22 @@ export const chart = machine.createMachine({
   states: {
     unread: {
       description: "The member has not reported the content of its log since it started.",
-      on: { ...ended, "entry.persisted": { guard: "isFirst", target: "read", actions: "hold" } }
+      on: {
+        ...ended,
+        "entry.persisted": { guard: "isFirst", target: "read", actions: "hold" },
+        "wal.began": { target: "read", actions: "rebase" }
+      }
     },
     read: {
-      description: "The persisted log is known. Entries are appended, or overwritten after a conflict.",
+      description: "The persisted log is known. Entries are appended, overwritten, or replaced by a snapshot.",
       on: {
         ...ended,
         "entry.persisted": [
           { guard: "isFound", actions: "hold" },
           { guard: "isNext", actions: "hold" },
           { guard: "isConflict", actions: "hold" }
-        ]
+        ],
+        "wal.began": { guard: "isReceived", actions: "rebase" }
       }
     }
   }

@@ -29,7 +29,8 @@ export interface Context {
   readonly quietSince_ms: number
 }
 
-export type Event = Judged<EventOf<"raft" | "vote" | "entry"> | EventOf<"process">>
+type Installed = Extract<EventOf<"snapshot">, { readonly type: "snapshot.installed" }>
+export type Event = Judged<EventOf<"raft" | "vote" | "entry" | "process"> | Installed>
 interface Args { readonly context: Context; readonly event: Event }
 
 const { take, when } = typed<Context, Event>()
@@ -72,7 +73,11 @@ const machine = setup({
     /** Committed entries are applied in order, in every role. */
     isNextEntry: when("entry.applied", (context, { index, proposal, revision, term }) =>
       index === context.applied + 1 && term >= context.appliedTerm && term <= context.term &&
-      (revision === context.revision || (proposal !== "" && revision === context.revision + 1)))
+      (revision === context.revision || (proposal !== "" && revision === context.revision + 1))),
+    /** A snapshot stands for entries that the member has not applied. Each of them makes at most one revision. */
+    isAhead: when("snapshot.installed", (context, { index, revision, term }) =>
+      index > context.applied && term >= context.appliedTerm && term <= context.term &&
+      revision >= context.revision && revision - context.revision <= index - context.applied)
   },
   actions: {
     recover: assign(take("raft.recovered", (context, event) => {
@@ -91,6 +96,8 @@ const machine = setup({
     vote: assign(take("vote.granted", (_context, { candidate, clock_ms }) =>
       ({ vote: candidate, quietSince_ms: clock_ms }))),
     apply: assign(take("entry.applied", (context, { index, revision, term }) =>
+      ({ applied: index, appliedTerm: term, appliedEver: Math.max(context.appliedEver, index), revision }))),
+    install: assign(take("snapshot.installed", (context, { index, revision, term }) =>
       ({ applied: index, appliedTerm: term, appliedEver: Math.max(context.appliedEver, index), revision })))
   }
 })
@@ -117,6 +124,8 @@ export const chart = machine.createMachine({
       description: "The member accepts entries from a leader, or waits for one.",
       on: {
         ...whileUp,
+        // Only a follower accepts a snapshot, and it does not campaign before it has installed it (`promotable`).
+        "snapshot.installed": { guard: "isAhead", actions: "install" },
         "raft.electionTimedOut": { guard: "electionIsDue", target: "preCandidate", actions: "restartClock" },
         "raft.followed": [laterTerm, { guard: "isFreshLeader", actions: "follow" }],
         "vote.granted": { guard: "hasItsVoteLeft", actions: "vote" }

@@ -46,7 +46,7 @@ export const EtcdEvent = [
    */
   Schema.Struct({ type: Schema.tag("member.bootstrapped"), members: Schema.Array(text),
     isUnknownToPeers: Schema.Boolean }),
-  /** The member replayed its write-ahead log. */
+  /** The member replayed its write-ahead log. `records` includes those that it has released after a snapshot. */
   Schema.Struct({ type: Schema.tag("member.recovered"), lastIndex: number, records: number }),
   /** An existing member's data is missing ("empty") or damaged ("corrupt"), so it must not participate again. */
   Schema.Struct({ type: Schema.tag("member.dataLost"), reason: Schema.Literals(["empty", "corrupt"]) }),

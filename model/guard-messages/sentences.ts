@@ -115,7 +115,18 @@ const bySentence: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<
     "the member steps down in a term other than its current one, or before an election timeout has passed":
       ["quorumIsGone"],
     "the member follows itself, or the term is not higher than its own": ["isLaterTerm"],
-    "the leader is empty or the member itself, or the term differs or already has a known leader": ["isFreshLeader"]
+    "the leader is empty or the member itself, or the term differs or already has a known leader": ["isFreshLeader"],
+    "the snapshot is not ahead of the applied entries, or its term or revision cannot follow theirs": ["isAhead"]
+  },
+  "etcd.disk": { "the member reports the snapshot from its start-up after it has reported its log": ["isReceived"] },
+  "etcd.snapshot": {
+    "the snapshot covers no entry, or the member runs without the snapshot for which it released its WAL": ["isFirst"],
+    "the snapshot is not newer than the one for which the member released its WAL": ["isNewer"],
+    "the loaded snapshot is older than the start of the WAL, or was never saved": ["isNamedByWal"],
+    "the saved snapshot is not the one that was taken or received": ["isPending"],
+    "the WAL is released up to another index than that of the saved snapshot": ["isSaved"],
+    "the log is compacted beyond the member's snapshot, or no further than before": ["isCovered"],
+    "the member sends a snapshot to itself, or one older than its log or than the last that it sent": ["reachesLog"]
   },
   "etcd.member": {
     "the member bootstraps although its peers know it or it lost its data, or it is not in the member list": ["isNew"],

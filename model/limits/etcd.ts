@@ -14,3 +14,7 @@ export const proposalsRemembered_max = 10_000 // ASSUMED: longer than any datagr
 export const bootstrapQuery_ms = 1_000 // ASSUMED: pause between asking the peers whether they know an empty member
 export const recordHeader_bytes = 64 // ASSUMED: size of a record of the log without its values
 export const valueSize_bytes = 1_024 // ASSUMED: a typical object; sizes only count against the disk's capacity
+export const snapshotCount_entries = 10_000 // DefaultSnapshotCount; ET/server/etcdserver/server.go, 3.6
+export const snapshotCatchUp_entries = 5_000 // DefaultSnapshotCatchUpEntries; same
+export const compactionPause_ms = 30_000 // releaseDelayAfterSnapshot; same
+export const snapshotResponse_ms = 5_000 // snapResponseReadTimeout; ET/server/…/rafthttp/snapshot_sender.go, 3.6

@@ -37,6 +37,9 @@ class Disks {
       case "entry.persisted":
         this.#persisted(actor, event)
         return undefined
+      case "wal.began":
+        if (event.found !== true) this.#replaced(actor, event.index)
+        return undefined
       case "entry.applied": {
         const isFirst = event.index > this.#committed
         if (isFirst) this.#committed = event.index
@@ -65,6 +68,14 @@ class Disks {
     if (isOther) disk.length = to + 1
   }
 
+  /** A received snapshot replaces the whole log. The entries that it covers were checked when first applied. */
+  #replaced(actor: string, index: number): void {
+    const disk = this.#disks.get(actor) ?? []
+    while (disk.length <= index) disk.push(0)
+    disk.length = index + 1
+    this.#disks.set(actor, disk)
+  }
+
   #isMajority(has: (disk: Disk) => boolean): boolean {
     let count = 0
     for (const disk of this.#disks.values()) if (has(disk)) count++
@@ -87,7 +98,7 @@ class Disks {
     return false
   }
 }
-const hears = ["entry.", "raft.recovered", "member.dataLost"]
+const hears = ["entry.", "raft.recovered", "member.dataLost", "wal.began"]
 
 export const durable: ReadonlyArray<Property> = [
   always("etcd.applied-entry-on-majority", "an entry that an etcd member applies is on the disks of a majority",

@@ -141,7 +141,7 @@ export class Watches {
   }
 }
 
-export const memberEvents = ["run.started", "process.", "raft.", "entry.applied", "phase.began"]
+export const memberEvents = ["run.started", "process.", "raft.", "entry.applied", "snapshot.installed", "phase.began"]
 
 /** Which members run, on which machines, and which of them an active fault blocks. */
 export class Members {
@@ -186,6 +186,7 @@ export class Members {
         if (this.paused.delete(event.process)) this.since = line
         return
       case "entry.applied":
+      case "snapshot.installed":
         this.applied.set(actor, event.index)
         return
       case "phase.began":

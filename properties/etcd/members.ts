@@ -65,6 +65,11 @@ class Members {
         member.applied = event.revision
         member.sent = undefined
         return event.revision === applied ? undefined : this.#unsent(member, actor)
+      case "snapshot.installed":
+        // The watches have missed the revisions in between (watchableStore.Restore).
+        member.applied = event.revision
+        for (const watch of watches.values()) watch.isSynced = false
+        return undefined
       case "etcdWatch.opened":
         if (event.revision !== applied) {
           return `${actor} opened a watch at revision ${event.revision} but has applied ${applied}`
@@ -118,5 +123,6 @@ export const members: ReadonlyArray<Property> = [
       const etcd = new Members()
       return (line) => etcd.onEvent(line) ?? (line.event.type.startsWith("etcdWatch.") ? satisfied : undefined)
     },
-    ["entry.applied", "etcdWatch.", "raft.recovered", "object.", "history.", "process.crashed", "process.stopped"])
+    ["entry.applied", "etcdWatch.", "raft.recovered", "object.", "history.", "process.crashed", "process.stopped",
+      "snapshot.installed"])
 ]

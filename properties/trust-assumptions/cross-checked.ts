@@ -16,6 +16,10 @@ export const stated: ReadonlyArray<string> = [
   "etcd.watch-no-duplicates",
   "etcd.wal-recovered-at-start",
   "etcd.reported-revision-applied",
+  "etcd.snapshot-matches-committed-state",
+  "etcd.compaction-covered-by-snapshot",
+  "etcd.snapshot-survives-restart",
+  "etcd.applied-index-monotonic",
   // api-server
   "api-server.starts-with-process",
   "api-server.write-handled-on-arrival",

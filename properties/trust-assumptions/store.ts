@@ -24,6 +24,7 @@ export const words: Words = {
     "etcd.apply-prompt": dataLost,
     "etcd.majority-elects-leader": comeBack,
     "etcd.leader-commits-own-term": comeBack,
+    "etcd.lagging-member-caught-up": comeBack,
     "etcd.dead-leader-replaced": comeBack,
     "etcd.uncommitted-write-times-out":
       "that a member has recovered: every etcd request must get a response or time out in any case",

@@ -6,6 +6,7 @@
  * Deviates: In an openb workload a share of a GPU takes a whole one, since extended resources are integers. Each node
  * holds 110 pods, the kubelet's default. Nodes are assigned to three zones in turn, since the table names none.
  */
+import { snapshotCount_entries } from "#model/limits/etcd.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { containerOf } from "#model/objects/programs.ts"
@@ -181,7 +182,8 @@ export const openb = (nodes: Table, pods: Table, options: Options): Workload => 
     id: i, name, at_ms: firstArrival_ms + Math.round((created_s - first_s) * 1000 / speedup),
     ...options.asJobs === true ? { type: "job.create", spec: { template: { spec } } } : { type: "pod.create", spec }
   })).sort((a, b) => a.at_ms - b.at_ms)
-  const topology: Topology = { etcds: 3, apiServers: 2, schedulers: 2, controllerManagers: 2, workers }
+  const topology: Topology = { etcds: 3, apiServers: 2, schedulers: 2, controllerManagers: 2, workers,
+    etcdSnapshotCount: snapshotCount_entries }
   const safety_ms = operations.at(-1)!.at_ms + tail_ms
   const limit = Math.min(faults_max, Math.max(faults_min, Math.round(safety_ms / faultEvery_ms)))
   const faults = options.faults === false ? []

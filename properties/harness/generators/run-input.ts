@@ -48,6 +48,10 @@ export const Topology = Schema.Struct({
   disabled: Schema.optionalKey(Schema.Array(Schema.Literals(optionalComponents))),
   /** --etcd-compaction-interval of the API servers, if it is not the default. */
   etcdCompaction_ms: Schema.optionalKey(Schema.Number),
+  /** --snapshot-count of the etcd members. Without it they take no snapshots and keep their whole logs. */
+  etcdSnapshotCount: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
+  /** --snapshot-catchup-entries of the etcd members, if it is not the default. */
+  etcdSnapshotCatchUpEntries: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
   /** --max-endpoints-per-slice of the controller-managers, if it is not the default. */
   endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
   /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */

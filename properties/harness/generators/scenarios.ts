@@ -249,7 +249,7 @@ interface Interruption {
   readonly gone_ms: number
 }
 /** `who` is a process, or a component; the latter means the instance that recorded the triggering event. */
-const faultOf = ({ who, how, gone_ms }: Interruption): object =>
+export const faultOf = ({ who, how, gone_ms }: Interruption): object =>
   how === "pause" ? { type: "process.pause", process: who, duration_ms: gone_ms }
   : how === "power" ? { type: "machine.powerLoss", machine: who, duration_ms: gone_ms }
   : how === "panic" ? { type: "machine.kernelPanic", machine: who }

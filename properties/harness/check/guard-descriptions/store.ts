@@ -5,6 +5,8 @@ const isQuiet = `event.term equals context.term, and the election timeout is ove
   context.quietSince_ms ≥ context.limits.electionTimeout_ms.`
 const namesLeader = "event.term equals context.term, and event.leader is neither empty nor event.actor"
 const forgetsLeader = `Sets context.leader to "", and context.quietSince_ms to event.clock_ms.`
+const applies = `Sets context.applied to event.index, context.appliedTerm to event.term, and context.revision to
+  event.revision. Raises context.appliedEver to event.index.`
 const isOwnCache = "event.resource equals event.entity, and event.revision ≥ context.revision"
 
 export const store: ByChart = {
@@ -26,7 +28,9 @@ export const store: ByChart = {
       isFreshLeader: `${namesLeader}. context.leader is empty.`,
       hasItsVoteLeft: "event.term equals context.term, context.vote is empty, and event.candidate is not event.actor.",
       isNextEntry: `event.index is context.applied + 1, and event.term is between context.appliedTerm and context.term.
-        event.revision equals context.revision, or is one more and event.proposal is not empty.`
+        event.revision equals context.revision, or is one more and event.proposal is not empty.`,
+      isAhead: `event.index exceeds context.applied, and event.term is between context.appliedTerm and context.term.
+        event.revision − context.revision is between 0 and event.index − context.applied.`
     },
     actions: {
       recover: `${copies("term", "vote", "members", "applied", "appliedTerm", "revision")} Raises context.appliedEver
@@ -37,8 +41,7 @@ export const store: ByChart = {
       enterTerm: `${copies("term", "leader")} Sets context.vote to "". ${stamps("quietSince_ms")}`,
       follow: `${copies("leader")} ${stamps("quietSince_ms")}`,
       vote: `Sets context.vote to event.candidate. ${stamps("quietSince_ms")}`,
-      apply: `Sets context.applied to event.index, context.appliedTerm to event.term, and context.revision to
-        event.revision. Raises context.appliedEver to event.index.`
+      apply: applies, install: applies
     }
   },
   "etcd.disk": {
@@ -53,11 +56,33 @@ export const store: ByChart = {
       isNext: `The entries are a valid range that is appended: event.found is not true, event.from is context.last + 1,
         and the accepting term is at least context.acceptedIn.`,
       isConflict: `The entries are a valid range that a later leader overwrites: event.found is not true, event.from ≤
-        context.last, and the accepting term exceeds context.acceptedIn.`
+        context.last, and the accepting term exceeds context.acceptedIn.`,
+      isReceived: "event.found is not true."
     },
     actions: {
       hold: `Sets context.last to event.to, context.lastTerm to event.term, and context.acceptedIn to 0 if event.found
-        is true, and otherwise to the accepting term.`
+        is true, and otherwise to the accepting term.`,
+      rebase: "Sets context.last to event.index, and context.lastTerm to 0."
+    }
+  },
+  "etcd.snapshot": {
+    guards: {
+      isFirst: "context.released is 0, and event.index exceeds it.",
+      isNewer: "event.index exceeds context.released.",
+      isNamedByWal: "event.index is at least 1 and context.released, and equals context.released or context.saved.",
+      isPending: "event.index equals context.pending.",
+      isSaved: "event.index equals context.saved.",
+      isCovered: "event.index exceeds context.compacted, and is at most context.released.",
+      reachesLog: "event.to is not event.actor, and event.index is at least context.compacted and context.sent."
+    },
+    actions: {
+      load: "Sets context.released and context.compacted to event.index.",
+      begin: "Sets context.pending to event.index.",
+      replaceLog: "Sets context.pending and context.compacted to event.index.",
+      save: "Sets context.saved to event.index.",
+      release: "Sets context.released to event.index.",
+      send: "Sets context.sent to event.index.",
+      compact: "Sets context.compacted to event.index."
     }
   },
   "etcd.member": {

@@ -1,7 +1,24 @@
 /** Planted bugs of etcd. */
 import { mayVote } from "#impl/etcd/election.ts"
+import type { Store } from "#impl/etcd/mvcc.ts"
 import { answerRead } from "#impl/etcd/replication.ts"
+import { defaultSnapshotParts } from "#impl/etcd/snapshot.ts"
+import { write } from "#impl/etcd/snapshot-file.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
+
+/** Takes the last transaction out of a copy of the store. */
+const dropLastRevision = (store: Store): void => {
+  const last = store.revisions.pop()
+  if (last === undefined) return
+  store.revision--
+  for (const { kv: { key }, previous } of last.events) {
+    store.versions.delete(key)
+    if (previous !== undefined) store.versions.set(key, [{ revision: previous.modRevision, kv: previous }])
+  }
+  const keys = [...store.versions].filter(([, versions]) => versions.at(-1)!.kv !== undefined).map(([key]) => key)
+  store.live.length = 0
+  for (const key of keys.sort()) store.live.push(key)
+}
 
 export const bugs: ReadonlyArray<Bug> = [{
   id: "ETCD-18",
@@ -34,4 +51,45 @@ export const bugs: ReadonlyArray<Bug> = [{
         mayVote(raft, from, message) || (raft.role === "follower" && raft.vote === raft.id && raft.leader === "")
     }
   }
+}, {
+  id: "ETCD-01",
+  about: "elections",
+  source: "etcd-io/etcd#13766",
+  mechanism: "the applied index is saved without the last entry's transaction, so recovery skips that entry",
+  violates: ["S-SMS", "S-DURABLE"],
+  names: ["etcd.snapshot-matches-committed-state"],
+  parts: {
+    etcd: {
+      snapshotOf: (state) => {
+        const snapshot = defaultSnapshotParts.snapshotOf(state)
+        dropLastRevision(snapshot.store)
+        return snapshot
+      }
+    }
+  }
+}, {
+  id: "ETCD-06",
+  about: "elections",
+  source: "etcd-io/etcd#15271",
+  mechanism: "after a member is caught up by a snapshot, its open watches deliver old revisions again",
+  violates: ["W-ORD", "W-UNIQ"],
+  names: [3, 4],
+  charts: ["etcd.watch"],
+  parts: { etcd: { watchResume: (start) => start } }
+}, {
+  id: "SNAP-01",
+  about: "elections",
+  source: "Ongaro's thesis 5.1; the order of SaveSnap and Release in etcd's server/etcdserver/server.go",
+  mechanism: "the WAL is released before the snapshot file is synced, so a power loss leaves the member with neither",
+  violates: ["S-DURABLE"],
+  names: ["etcd.data-loss-needs-fault", "etcd.snapshot-survives-restart"],
+  parts: { etcd: { saveSnapshots: write } }
+}, {
+  id: "SNAP-02",
+  about: "elections",
+  source: "the contract of ReportSnapshot in etcd-io/raft node.go",
+  mechanism: "the loss of a snapshot in transit is not reported to raft, so the leader never sends that follower more",
+  violates: ["L-LEAD"],
+  names: ["etcd.lagging-member-caught-up", "etcd.members-caught-up"],
+  parts: { etcd: { reportSnapshot: () => {} } }
 }]
