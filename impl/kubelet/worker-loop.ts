@@ -138,7 +138,9 @@ export class WorkerLoop {
     this.#prober.observeAll(worker)
     if (worker.pending !== undefined || !hasFailed) return this.wake(worker)
     this.#reporter.report(worker)
-    this.#retryIn(worker, limits.syncErrorBackOff_ms)
+    const { isConnected, networkIsReady } = this.#on.runtime
+    const lacksNetwork = isConnected && !networkIsReady
+    this.#retryIn(worker, lacksNetwork ? limits.networkNotReadyBackOff_ms : limits.syncErrorBackOff_ms)
   }
   /** Syncs again after the back-off or the resync period, whichever is shorter, plus jitter (completeWork). */
   #retryIn(worker: Worker, backOff_ms: number): void {

@@ -10,6 +10,7 @@ export const registrationRetryBase_ms = 100 // registerWithAPIServer, doubled up
 export const registrationRetry_max_ms = 7_000 // same
 export const podResync_ms = 60_000 // syncFrequency; kubelet/apis/config/v1beta1, v1.36
 export const syncErrorBackOff_ms = 10_000 // backOffPeriod, jitter 0.5; kubelet.go, v1.36
+export const networkNotReadyBackOff_ms = 1_000 // backOffOnTransientErrorPeriod; pod_workers.go, v1.36
 export const syncErrorJitter = 0.5 // workerBackOffPeriodJitterFactor; pod_workers.go, v1.36
 export const crashLoopBackOff_ms = 10_000 // initialBackOff of containers; kubelet.go, v1.36
 export const crashLoopBackOff_max_ms = 300_000 // MaxContainerBackOff; kubelet.go, v1.36
