@@ -38,6 +38,13 @@ const frameTime = (action: string): string => `(async () => {
   return times.sort((a, b) => b - a)[5]
 })()`
 
+/** From the start of the navigation, so without the start of a browser tab, to the frame after the first screen. */
+const timeToFirstScreen = `(async () => {
+  while (!document.querySelector("[role=option][aria-selected=true]")) await new Promise(requestAnimationFrame)
+  await new Promise(requestAnimationFrame)
+  return performance.now()
+})()`
+
 const timed_ms = async (task: () => Promise<unknown>): Promise<number> => {
   const began_ms = performance.now()
   await task()
@@ -48,16 +55,12 @@ const measure = async (browser: Browser, lines: ReadonlyArray<Line>, file: strin
   const at = lines.findLast(({ chart }) => chart === "pod.pod")!.seq
   const write_ms = await timed_ms(async () => writeFileSync(file, tracePage({ header: { why: "bench" }, lines, at })))
   const openings: Array<number> = []
-  const open = async () => {
-    const opened = await openPage(browser, file)
-    await opened.page.waitForSelector("[role=option][aria-selected=true]", { state: "visible" })
-    return opened
-  }
   for (let i = 0; i < 3; i++) {
-    openings.push(await timed_ms(open))
-    await browser.contexts().at(-1)!.close()
+    const { page } = await openPage(browser, file)
+    openings.push(await page.evaluate<number>(timeToFirstScreen))
+    await page.close()
   }
-  const { page, problems } = await open()
+  const { page, problems } = await openPage(browser, file)
   await page.getByRole("button", { name: "All", exact: true }).click()
   await page.getByLabel("Heartbeats").check()
   await page.getByRole("tab", { name: "Cluster" }).click()

@@ -1,7 +1,7 @@
 /** The trace viewer. properties/harness/pages/trace-page.ts builds its data. */
 import { type JSX, render } from "preact"
 import type { TraceIndex } from "#traces/page-data/trace.ts"
-import { readBlock } from "#traces/viewer/blocks.ts"
+import { readLargeBlock } from "#traces/viewer/blocks.ts"
 import { EventList } from "#traces/viewer/trace/event-list.tsx"
 import { Header } from "#traces/viewer/trace/header.tsx"
 import { Inspector } from "#traces/viewer/trace/inspector.tsx"
@@ -27,4 +27,5 @@ const Viewer = ({ store }: { store: Store }): JSX.Element => {
   </>
 }
 
-render(<Viewer store={new Store(readBlock<TraceIndex>("index"))} />, document.getElementById("app")!)
+void readLargeBlock<TraceIndex>("index")
+  .then((index) => render(<Viewer store={new Store(index)} />, document.getElementById("app")!))
