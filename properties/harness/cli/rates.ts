@@ -6,7 +6,7 @@ import { Progress } from "#properties/harness/cli/progress.ts"
 
 const flags = {
   seed: defaulted(Flag.Int("seed"), 1_000_003, "Seed of the campaign"),
-  runs: defaulted(Flag.Int("runs"), 200, "Number of runs, all in one process"),
+  runs: defaulted(Flag.Int("runs"), 600, "Number of runs, all in one process"),
   json
 }
 
