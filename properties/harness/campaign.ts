@@ -9,12 +9,11 @@
  * callbacks, and the summary is data.
  */
 import { setImmediate } from "node:timers/promises"
-import { generateVariation, nth, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
+import { generateRun, generateVariation, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
 import { onlyAbout, type FocusArea } from "#properties/harness/generators/focus-areas.ts"
 import { Feedback, type Weights } from "#properties/harness/generators/swarm.ts"
 import { Run, type Broken, type Options } from "#properties/harness/run.ts"
-import { runInput } from "#properties/harness/campaign/arbitrary.ts"
 import { digest, digestInAnotherProcess } from "#properties/harness/run/digest.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { type KeptInput, KeptInputs } from "#properties/harness/campaign/kept-inputs.ts"
@@ -133,7 +132,7 @@ class Campaign {
       if (next?.done === true) break
       if (givenInputs === undefined && count % (this.#options.epoch_runs ?? epoch_runs) === 0) this.#beginEpoch(index)
       const input = next?.value ??
-        nth(runInput({ ...this.#options.generate, weights: this.#weights }), this.#options.seed, index)
+        generateRun(this.#options.seed, index, { ...this.#options.generate, weights: this.#weights })
       if (!await this.#runOne(input, { kind: "numbered", run: index }, this.#options)) break
       this.#learn(input)
       if ((count + 1) % keptEvery === 0) await this.#varyKept(index)

@@ -11,9 +11,14 @@ it("the cluster satisfies its properties", () => {
 })
 
 describe("runInput", () => {
-  it("generates the same inputs as a campaign", () => {
-    const seed = (7 ^ Math.imul(4, 0x9e37_79b1)) | 0
-    expect(fc.sample(runInput(), { seed, numRuns: 1 })).toEqual([generateRun(7, 3)])
+  it("generates the same inputs as a campaign, with every component started", () => {
+    const ofCampaign = Array.from({ length: 8 }, (_, index) => generateRun(7, index))
+    expect(ofCampaign.some(({ topology }) => topology.disabled !== undefined)).toBe(true)
+    for (const [index, input] of ofCampaign.entries()) {
+      const seed = (7 ^ Math.imul(index + 1, 0x9e37_79b1)) | 0
+      expect(fc.sample(runInput(), { seed, numRuns: 1 }))
+        .toEqual([{ ...input, topology: { ...input.topology, disabled: undefined } }])
+    }
   })
 
   const noDeletion = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>

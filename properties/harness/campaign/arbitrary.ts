@@ -7,7 +7,7 @@
  * remembers which property an input violated and when, and checks a candidate for that property only. So runs are cut
  * at the violation and shrink to one failure. With another predicate they shrink too, but more slowly.
  *
- * `plimsoll check` uses the same arbitrary.
+ * `plimsoll check` generates the same inputs, but does not start the components that a small run leaves idle.
  */
 import * as fc from "fast-check"
 import { generatedInput, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
@@ -85,12 +85,18 @@ class Origin {
   }
 }
 
+/** A caller may add operations to an input, so no component that they could need is left out. */
+const withAllComponents = (input: RunInput): RunInput => {
+  const { disabled: _, ...topology } = input.topology
+  return { ...input, topology }
+}
+
 class RunInputs extends fc.Arbitrary<RunInput> {
   readonly #drawn: fc.Arbitrary<RunInput>
 
   constructor(options: GeneratorOptions) {
     super()
-    this.#drawn = generatedInput(options)
+    this.#drawn = generatedInput(options).map(withAllComponents)
   }
 
   /** Ignores the bias, which would make every second length or time the minimum or the maximum. */
