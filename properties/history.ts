@@ -109,7 +109,7 @@ export class History {
     return this.faultFree
   }
 
-  /** The simulated time of the current event. */
+  /** The simulated time of the current event, or of the current check at quiescence. */
   get at_ms(): number {
     return this.#now.at_ms
   }
@@ -162,6 +162,11 @@ export class History {
     } finally {
       this.#now.unlisted = undefined
     }
+  }
+
+  /** Lets time pass after the current event. A cluster without Leases has no event while it is idle. */
+  advanceTo(at_ms: number): void {
+    this.#now.at_ms = Math.max(this.#now.at_ms, at_ms)
   }
 
   /** Makes all later queries answer as of this event. */

@@ -147,8 +147,8 @@ const followsAnyPod = (line: Line): boolean => {
     : pod.type === "object.updated" && pod.object.spec.nodeName === undefined
 }
 
-const becomesQuiescent = ({ programs }: History) => {
-  let now_ms = 0
+const becomesQuiescent = (history: History) => {
+  const { programs } = history
   let exemptUntil_ms = -1
   let last: { readonly at_ms: number; readonly what: string } | undefined
   const selfChanging = new Set<string>()
@@ -197,12 +197,12 @@ const becomesQuiescent = ({ programs }: History) => {
   }
   return {
     line: (line: Line) => {
-      now_ms = line.at_ms
       if (line.event.type === "run.started") hasGroups = line.event.cloud !== undefined
       if (!isExempt(line)) last = { at_ms: line.at_ms, what: whatOf(line) }
     },
-    holds: () => last === undefined || now_ms - last.at_ms >= quiet_ms ? satisfied
-      : `${last.what} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(now_ms - last.at_ms)} ms before the end`
+    holds: () => last === undefined || history.at_ms - last.at_ms >= quiet_ms ? satisfied
+      : `${last.what} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(history.at_ms - last.at_ms)} ms ` +
+        "before the end"
   }
 }
 

@@ -208,6 +208,7 @@ export class Monitors {
 
   /** The first `eventually` property that does not hold now. */
   firstViolationAtQuiescence(now_ms: number): Broken | undefined {
+    this.#history.advanceTo(now_ms)
     const unlisted = scheduledWork(this.#history)
     for (const monitor of this.#eventually) {
       const broken = unlisted.size === 0 ? this.#evaluate(monitor, now_ms)
