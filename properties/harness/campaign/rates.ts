@@ -12,7 +12,7 @@ import { packageFile } from "#properties/harness/package-files.ts"
 export interface Rates {
   readonly seed: number
   readonly runs: number
-  /** The id of a `sometimes` property → runs that reached it; only those that some run reached. */
+  /** The id of a `sometimes` property → runs that reached it. A property that is newer has no entry. */
   readonly reached: Readonly<Record<string, number>>
 }
 
@@ -22,7 +22,7 @@ const measured = JSON.parse(readFileSync(ratesFile, "utf8")) as Rates
 // ASSUMED: with some 150 `sometimes` properties, about one false alarm in ten long campaigns at most.
 const missedByChance = 1e-3
 const z = 2.576 // For a two-sided 99% interval.
-/** The bound for a `sometimes` property that is new, or that no measured run reached. */
+/** The bound for a `sometimes` property that is newer than the measurement. */
 // ASSUMED: a property with a rate of 1 in 300 is reached in 99.9% of such campaigns.
 export const runsWithoutRate = 2_000
 
@@ -35,7 +35,8 @@ const wilsonLowerBound = (reached: number, runs: number): number => {
 
 /** The number of generated runs after which the property must have been reached. */
 export const requiredAfter = (id: string, { reached, runs }: Rates = measured): number => {
-  const times = reached[id] ?? 0
-  if (times === 0) return runsWithoutRate
+  if (reached[id] === undefined) return runsWithoutRate
+  // A property that no measured run reached is at least as rare as one that a single run reached.
+  const times = Math.max(1, reached[id])
   return Math.ceil(Math.log(missedByChance) / Math.log1p(-wilsonLowerBound(times, runs)))
 }

@@ -57,6 +57,8 @@ describe("rates", () => {
     expect(seldom).toBeLessThan(400)
     expect(requiredAfter("hardly", rates)).toBeGreaterThan(5_000)
     expect(requiredAfter("new", rates)).toBe(runsWithoutRate)
+    const rare = { ...rates, reached: { never: 0, once: 1 } }
+    expect(requiredAfter("never", rare)).toBe(requiredAfter("once", rare))
   })
   it("were measured for most sometimes properties (npm run rates)", () => {
     const sometimes = properties.filter(({ kind }) => kind === "sometimes")

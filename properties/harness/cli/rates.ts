@@ -22,9 +22,10 @@ const run = async ({ json: isJson, runs, seed }: Values<typeof flags>): Promise<
   const summary = await campaign({ ...options, seed, runs, coverage,
     progress: ({ run: done }) => progress.update(done / runs, `${done} of ${runs} runs`) })
   progress.clear()
-  const reached = [...summary.sometimes].filter(([, n]) => n > 0).toSorted(([a], [b]) => a < b ? -1 : 1)
+  const counts = [...summary.sometimes].toSorted(([a], [b]) => a < b ? -1 : 1)
+  const reached = counts.filter(([, n]) => n > 0)
   const rates = { seed, runs: summary.runs, reached: Object.fromEntries(reached) }
-  writeText(ratesFile, `${JSON.stringify(rates, null, 2)}\n`)
+  writeText(ratesFile, `${JSON.stringify({ ...rates, reached: Object.fromEntries(counts) }, null, 2)}\n`)
   console.log(isJson ? JSON.stringify({ ...rates, never: summary.never }) : [
     `${summary.runs} runs reached ${reached.length} of ${summary.sometimes.size} "sometimes" properties. The rarest:`,
     ...reached.toSorted(([, a], [, b]) => a - b).slice(0, 10)
