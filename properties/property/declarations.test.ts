@@ -117,7 +117,7 @@ describe("leadsTo", () => {
   it("with `by` counts no time in which the informer was stale or the connection may have been dead", () => {
     const stale = [...started, new Commits().put(1_000, "pods", pod("Pending")), reflector(21_000, "reported", 2)]
     expect(due_s(starts({ by: kubelet }), stale)).toBe(31)
-    const healed = [...pending(), [2_000, "run", { type: "fault.injected" }],
+    const healed = [...pending(), [2_000, "run", { type: "fault.injected", fault: { type: "network.reset" } }],
       [3_000, "run", { type: "phase.began", phase: "healed" }]]
     expect(due_s(starts({ by: kubelet }), healed, 3_000)).toBe(13 + reconnected_ms / 1_000)
   })
