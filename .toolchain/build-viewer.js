@@ -17,6 +17,8 @@ const libraries = {
 }
 
 export const buildViewer = async () => {
+  // Under any other value Vite builds for development, with the paths of the source files.
+  process.env.NODE_ENV = "production"
   rmSync(outDir, { recursive: true, force: true })
   mkdirSync(outDir, { recursive: true })
   for (const entry of globSync("traces/viewer/*/main.tsx")) {
