@@ -62,7 +62,7 @@ export const report = (result: Catch, shrinks: boolean): string => {
     : [`run ${found.run}, ${cpu}${shrinking}`, `${found.broken.kind}: ${found.broken.id}`, found.broken.message]
   const side = sideEffect === undefined ? [] : [`side effect in run ${sideEffect.run}: ${sideEffect.id}${unexpected}`]
   const alarms = falseAlarms.length === 0 ? [] : [`false alarms in the same runs without the bug: ${alarmsOf(result)}`]
-  const head = `${passes(result, shrinks) ? "found " : "MISSED"}  ${bug.padEnd(10)}`
+  const head = `${passes(result, shrinks) ? "found " : "MISSED"}  ${bug.padEnd(9)} `
   return head + [...lines, ...side, ...alarms].join(`\n${" ".repeat(head.length)}`)
 }
 

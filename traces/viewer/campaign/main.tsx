@@ -47,7 +47,7 @@ const sectionsOf = (data: CampaignData): ReadonlyArray<Section> => {
       body: <Bars counts={operations} label="Operations by outcome" empty="No operation was performed." /> },
     { id: "properties", title: "Properties", body: <Properties properties={properties} />,
       figure: `${number(others.length)} checked` + (sometimes.length === 0 ? ""
-        : `\n${reached.length} of ${sometimes.length} situations reached`) }
+        : `\n${reached.length} of ${sometimes.length} "sometimes" reached`) }
   ]
   return sections.filter((section) => section !== false)
 }

@@ -47,7 +47,7 @@ export const Properties = ({ properties }: { properties: ReadonlyArray<CountedPr
   return <>
     <p class="muted">
       A property whose premise was never true checked nothing. An exempted case had a true premise and was not checked.
-      {properties.some(({ kind }) => kind === "sometimes") && " A sometimes property names a situation that runs " +
+      {properties.some(({ kind }) => kind === "sometimes") && " A sometimes property names a condition that runs " +
         "should reach; it is missed if a campaign of this length must reach it and did not."}
     </p>
     <div class="filters">
