@@ -1,6 +1,6 @@
 /**
  * Searches for a planted bug in several worker processes. The first worker that finds it shrinks it and the others are
- * stopped. The same runs are then repeated without the bug, to detect false alarms.
+ * stopped. A run with a violation is repeated without the bug, to detect false alarms.
  */
 import { spawn, type ChildProcess } from "node:child_process"
 import {
@@ -8,6 +8,8 @@ import {
 } from "#properties/harness/strength/bug-search.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 import { judging, record } from "#properties/harness/cli/checks.ts"
+import { examples } from "#properties/harness/generators/corpus.ts"
+import type { CampaignOptions } from "#properties/harness/campaign.ts"
 import { writeText } from "#properties/harness/cli/outcome.ts"
 import { encodeRegression, regressionFormat } from "#traces/regression.ts"
 import { sizeOf, type Size } from "#properties/harness/cli/report.ts"
@@ -20,6 +22,8 @@ export interface BugSearchOptions {
   readonly shrinkSeconds: number
   readonly out: string
   readonly jobs: number
+  /** Searches as `check --bug` does: only in the focus area that the catalogue names, and without the corpus. */
+  readonly hint?: boolean
 }
 
 /** The result of one worker. */
@@ -28,9 +32,11 @@ interface Report {
   /** The CPU seconds of the search, without shrinking. */
   readonly seconds: number
   readonly sideEffect?: SideEffect | undefined
+  readonly alarms?: ReadonlyArray<Alarm>
   /** Absent if the bug caused no violation within the budget. Without `isNamed` it is a side effect. */
   readonly found?: {
     readonly run: number
+    readonly name: string
     readonly broken: Omit<Broken, "line">
     readonly isNamed: boolean
     readonly before: Size
@@ -38,9 +44,9 @@ interface Report {
     readonly shrinkSeconds: number
   }
 }
-export interface Catch extends Report {
+export interface Catch extends Omit<Report, "alarms"> {
   readonly bug: string
-  /** Violations in the same runs with no bug planted. Each is a defect of Plimsoll. */
+  /** Violations that the same inputs show with no bug planted. Each is a defect of Plimsoll. */
   readonly falseAlarms: ReadonlyArray<string>
 }
 
@@ -60,7 +66,7 @@ const shrinkAndSave = (bug: Bug, { found, ...rest }: Search, options: BugSearchO
   const shrinkSeconds = (performance.now() - began) / 1000
   const [before, after] = [sizeOf(found.input), sizeOf(shrunkInput)]
   const { line: _, ...broken } = found.broken
-  const { isNamed, run } = found
+  const { isNamed, name, run } = found
   const step = (dimension: keyof Size): [number, number] => [before[dimension], after[dimension]]
   const commonFields = {
     bug: bug.id, shrunk: { operations: step("operations"), faults: step("faults"), choices: step("choices") }
@@ -72,39 +78,63 @@ const shrinkAndSave = (bug: Bug, { found, ...rest }: Search, options: BugSearchO
   const { id, invariants, kind } = broken
   writeText(`${file}.json`, encodeRegression({
     plimsoll: "bug", format: regressionFormat, ...commonFields, why: bug.mechanism,
-    found: `seed ${options.seed}, run ${run}`,
+    found: `seed ${options.seed}, ${name}`,
     broke: { kind, id, invariants }, reaches: [], input: shrunkInput
   }))
   return { ...rest, found: {
-    run, isNamed, before, after, shrinkSeconds, broken: { ...broken, message: broken.message.split("\n")[0]! }
+    run, name, isNamed, before, after, shrinkSeconds, broken: { ...broken, message: broken.message.split("\n")[0]! }
   } }
+}
+
+/** The campaign of a default `check`, with its corpus and its feedback, in a cluster that has the bug. */
+const campaignWith = ({ about, parts }: Bug, { hint, seed }: BugSearchOptions, share: Share): CampaignOptions => {
+  const { coverage, options } = judging(parts)
+  if (hint === true) return { ...options, ...share, seed, ...about === undefined ? {} : { about } }
+  const corpus = judging(parts).options
+  return {
+    ...options, ...share, seed, coverage, examples: { all: examples(), options: corpus }, kept: { options: corpus }
+  }
 }
 
 /**
  * The body of a worker process, for the shard "FIRST/EVERY". It prints its progress as `Message`s, and its
- * result at the end. With `healthyRuns` it repeats that many runs without the bug and prints their violations instead.
+ * result at the end. With `healthyRuns` it makes that many runs without the bug and prints their violations instead.
  */
-export const work = (bug: Bug, options: BugSearchOptions, shard: string, healthyRuns: number | undefined): void => {
+export const work = async (
+  bug: Bug, options: BugSearchOptions, shard: string, healthyRuns: number | undefined
+): Promise<void> => {
   const [first, every] = shard.split("/").map(Number) as [number, number]
   const share: Share = { first, every }
   if (healthyRuns !== undefined) {
-    process.stdout.write(JSON.stringify(alarms(bug, options.seed, judging().options, healthyRuns, share)))
+    process.stdout.write(JSON.stringify(alarms(options.seed, judging().options, healthyRuns, share)))
     return
   }
   let said_s = 0
-  const result = search(bug, options.seed, judging().options, options.findSeconds, share, (runs, seconds) => {
-    if (seconds - said_s < progressEvery_s) return
-    said_s = seconds
-    say({ progress: { runs, seconds } })
+  const result = await search(bug, {
+    campaign: campaignWith(bug, options, share), healthy: judging().options, find_s: options.findSeconds,
+    onProgress: (runs, seconds) => {
+      if (seconds - said_s < progressEvery_s) return
+      said_s = seconds
+      say({ progress: { runs, seconds } })
+    }
   })
   const { found, runs, seconds } = result
   say({ progress: { runs, seconds }, isFound: found?.isNamed === true })
   say({ report: shrinkAndSave(bug, result, options) })
 }
 
+/** The search of a worker that ended early is incomplete, so it must not count as a miss. */
+class WorkerEnded extends Error {
+  readonly isInterrupt: boolean
+  constructor(signal: NodeJS.Signals | null, code: number | null) {
+    super(`a worker process ${signal === null ? `exited with code ${code}` : `was ended by ${signal}`}`)
+    this.isInterrupt = signal === "SIGINT" || signal === "SIGTERM" || code === 130
+  }
+}
+
 interface Child {
   readonly process: ChildProcess
-  /** Its output, apart from the messages, or undefined if a signal ended it. */
+  /** Its output, apart from the messages, or undefined if this process has ended it. */
   readonly text: Promise<string | undefined>
 }
 const start = (args: ReadonlyArray<string>, onMessage?: (message: Message) => void): Child => {
@@ -123,16 +153,17 @@ const start = (args: ReadonlyArray<string>, onMessage?: (message: Message) => vo
     text: new Promise((resolve, reject) => {
       child.on("error", reject)
       child.on("close", (code, signal) => {
-        if (signal !== null) resolve(undefined)
+        if (child.killed) resolve(undefined)
         else if (code === 0) resolve(text)
-        else reject(new Error(`a worker process exited with code ${code}`))
+        else reject(new WorkerEnded(signal, code))
       })
     })
   }
 }
 
+const textOf = ({ broke, run }: Alarm): string => `run ${run}: ${broke}`
 type Alarms = (runs: number) => Promise<ReadonlyArray<string>>
-/** Caches the false alarms, so that bugs with the same focus area repeat each run only once. */
+/** Caches the false alarms, so that the bugs of a combined search repeat each run only once. */
 const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
   const found: Array<Alarm> = []
   let checkedRuns = 0
@@ -142,7 +173,7 @@ const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
     const all = await Promise.all(children.map((child) => child.text))
     found.push(...all.flatMap((text) => JSON.parse(text!) as ReadonlyArray<Alarm>))
     checkedRuns = Math.max(checkedRuns, runs)
-    return found.filter(({ run }) => run <= runs).map(({ broke, run }) => `run ${run}: ${broke}`)
+    return found.filter(({ run }) => run <= runs).map(textOf)
   }
 }
 
@@ -156,33 +187,41 @@ export const joined = (reports: ReadonlyArray<Report>): Report => {
   return { runs: named?.run ?? sum("runs"), seconds: sum("seconds"), sideEffect, ...found && { found } }
 }
 
-const searchOne = async (bug: Bug, options: BugSearchOptions, alarms: Alarms): Promise<Catch> => {
+const searchOne = async (bug: Bug, options: BugSearchOptions): Promise<Catch> => {
   const { jobs, seed } = options
   let finder: Child | undefined
   const used: Array<Report> = Array.from({ length: jobs }, () => ({ runs: 0, seconds: 0 }))
   const children: Array<Child> = Array.from({ length: jobs }, (_, first) => start(
     ["--only", bug.id, "--seed", String(seed), "--find-seconds", String(options.findSeconds / jobs),
-      "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, "--share", `${first}/${jobs}`],
+      "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, "--share", `${first}/${jobs}`,
+      ...options.hint === true ? ["--hint"] : []],
     (message) => {
       used[first] = "report" in message ? message.report : message.progress
       if (finder !== undefined || "report" in message || message.isFound !== true) return
       finder = children[first]!
       for (const child of children) if (child !== finder) child.process.kill()
     }))
-  await Promise.all(children.map((child) => child.text))
-  const total = joined(used)
-  return { ...total, bug: bug.id, falseAlarms: await alarms(total.runs) }
+  try {
+    await Promise.all(children.map((child) => child.text))
+  } finally {
+    for (const child of children) child.process.kill()
+  }
+  const falseAlarms = used.flatMap((one) => one.alarms ?? []).toSorted((a, b) => a.run - b.run).map(textOf)
+  return { ...joined(used), bug: bug.id, falseAlarms }
 }
 
-/** Searches for one bug after the other, and calls `onResult` after each. */
+/** Searches for one bug after the other, and calls `onResult` after each search that was completed. */
 export const searchEach = async (
   bugs: ReadonlyArray<Bug>, options: BugSearchOptions, onResult: (bug: Bug, one: Catch) => void
 ): Promise<void> => {
-  const alarms = new Map<Bug["about"], Alarms>()
   for (const bug of bugs) {
-    const own = alarms.get(bug.about) ?? alarmsOf(options, bug)
-    alarms.set(bug.about, own)
-    onResult(bug, await searchOne(bug, options, own))
+    try {
+      onResult(bug, await searchOne(bug, options))
+    } catch (error) {
+      if (!(error instanceof WorkerEnded)) throw error
+      console.error(`${bug.id} was not measured: ${error.message}`)
+      if (error.isInterrupt) return
+    }
   }
 }
 

@@ -1,7 +1,6 @@
 /** The three tables of a track record such as docs/bugs-found.md: planted bugs, Sieve's classes and regressions. */
-import { existsSync } from "node:fs"
 import { basename, dirname, relative, resolve, sep } from "node:path"
-import { readText, writeText } from "#properties/harness/cli/outcome.ts"
+import { editFile } from "#properties/harness/cli/edit-file.ts"
 import { regressions } from "#properties/harness/cli/regressions.ts"
 import { keyOf, type Row, rowsIn, type Section, withRows } from "#properties/harness/cli/track-record.ts"
 import { decodeRunInput, sizeOf } from "#properties/harness/generators/run-input.ts"
@@ -89,15 +88,10 @@ export const refreshed = (text: string, record: string): string => {
   return withRegressions(withClasses, record)
 }
 
-const textOf = (record: string): string => existsSync(record) ? readText(record) : ""
-const save = (record: string, section: Section, row: Row): void =>
-  writeText(record, withRows(textOf(record), section, [row]))
-
 /** Writes one row into the file `record`, which is created if it does not exist. */
-export const saveBugRow = (record: string, bug: Bug, results: Row): void => {
-  const text = textOf(record)
+export const saveBugRow = (record: string, bug: Bug, results: Row): void => editFile(record, (text) => {
   const inUnit = results.map((cell, i) => i === 2 && isHalved(text) ? (Number(cell) / 2).toFixed(1) : cell)
-  save(record, bugSectionIn(text), bugRow(bug, inUnit, record))
-}
+  return withRows(text, bugSectionIn(text), [bugRow(bug, inUnit, record)])
+})
 export const saveClassRow = (record: string, defect: Defect, results: Row): void =>
-  save(record, classSection, classRow(defect, results))
+  editFile(record, (text) => withRows(text, classSection, [classRow(defect, results)]))

@@ -22,6 +22,7 @@ const flags = {
     Flag.withDescription("Markdown file whose tables receive the results, such as docs/bugs-found.md")),
   keep: toggle("keep", "Update the regressions, descriptions and ids in --markdown FILE, without searching"),
   classes: toggle("classes", "Use one defect of each of Sieve's classes per controller instead of the planted bugs"),
+  hint: toggle("hint", "Search each bug only in its own focus area, instead of with a default campaign"),
   together: toggle("together", "Plant all bugs that replace different parts at once, which is faster"),
   jobs: Flag.Int("jobs").pipe(Flag.withDescription("Number of processes (default: one per core)"), Flag.optional),
   share: Flag.String("share").pipe(
@@ -32,10 +33,12 @@ const flags = {
 }
 type Given = Command.Command.Config.Infer<typeof flags>
 
-const validate = ({ findSeconds, jobs, keep, list, markdown, shrinkSeconds }: Given): void => {
+const validate = (given: Given): void => {
+  const { classes, findSeconds, hint, jobs, keep, list, markdown, shrinkSeconds, together } = given
   const mistakes: ReadonlyArray<readonly [boolean, string]> = [
     [keep && Option.isNone(markdown), "--keep needs --markdown FILE, the file to update"],
     [list && Option.isSome(markdown), "--list writes no file; remove --markdown"],
+    [hint && (together || classes), `--hint and ${together ? "--together" : "--classes"} cannot be combined`],
     [Option.exists(jobs, (n) => n < 1), `--jobs ${Option.getOrUndefined(jobs)}: must be at least 1`],
     [findSeconds < 0, `--find-seconds ${findSeconds}: must not be negative`],
     [shrinkSeconds < 0, `--shrink-seconds ${shrinkSeconds}: must not be negative`]
@@ -73,7 +76,7 @@ const run = async (given: Given): Promise<boolean> => {
     else if (Option.isNone(given.share)) return searchBugs(chosen, options)
     else {
       const { work } = await import("#properties/harness/cli/bug-search-workers.ts")
-      work(chosen[0]!, options, given.share.value, Option.getOrUndefined(given.healthy))
+      await work(chosen[0]!, options, given.share.value, Option.getOrUndefined(given.healthy))
     }
   }
   return true

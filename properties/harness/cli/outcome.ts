@@ -33,7 +33,7 @@ export const probeDirectory = (directory: string): void => {
   try {
     mkdirSync(directory, { recursive: true })
     writeFileSync(`${directory}/.plimsoll`, "")
-    rmSync(`${directory}/.plimsoll`)
+    rmSync(`${directory}/.plimsoll`, { force: true })
   } catch (error) {
     throw new BadInput({
       message: `cannot write to ${directory}: ${describeFileError(error)}; choose another with --out DIR` })

@@ -46,8 +46,9 @@ const alarmsOf = ({ falseAlarms }: Catch): string =>
 const cells = (result: Catch, shrinks: boolean): Row => {
   const { found, runs } = result
   const [seconds, alarms] = [result.seconds.toFixed(1), alarmsOf(result) || "none"]
-  return found === undefined ? ["not found", String(runs), seconds, "", alarms]
-    : [`\`${found.broken.id}\`${found.isNamed ? "" : unexpected}`, String(found.run), seconds,
+  const miss = `not found${found === undefined ? "" : `; side effect: \`${found.broken.id}\``}`
+  return found?.isNamed !== true ? [miss, String(runs), seconds, "", alarms]
+    : [`\`${found.broken.id}\``, String(found.run), seconds,
       `${total(found.before)}${shrinks ? ` → ${total(found.after)}` : ""}`, alarms]
 }
 
@@ -92,7 +93,7 @@ export const searchBugs = async (chosen: ReadonlyArray<Bug>, options: SearchOpti
     if (!json) console.log(report(result, shrinks))
     if (markdown !== undefined) saveBugRow(markdown, bug, cells(result, shrinks))
   })
-  const isComplete = results.every((result) => passes(result, shrinks))
+  const isComplete = results.length === chosen.length && results.every((result) => passes(result, shrinks))
   console.log(json ? JSON.stringify(results.map((result) => ({ ...result, outcome: outcomeOf(result) })))
     : `\n${coloured(isComplete ? "held" : "safety", summaryOf(results, shrinks))}`)
   return isComplete

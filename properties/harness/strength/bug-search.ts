@@ -1,11 +1,12 @@
 /**
- * Searches for one planted bug. It generates runs until one violates a property that the catalogue names for the bug,
- * and runs the same inputs without the bug, where all must hold. Several processes can share a search, each taking
- * every n-th run.
+ * Searches for one planted bug with a campaign, until a run violates a property that the catalogue names for the bug.
+ * A violation counts only if its input holds without the bug. Several processes can share a search, as the workers of a
+ * campaign do.
  */
 import type { Parts } from "#impl/cluster.ts"
 import { generateRun } from "#properties/harness/generators.ts"
-import { onlyAbout } from "#properties/harness/generators/focus-areas.ts"
+import { campaign, type CampaignOptions } from "#properties/harness/campaign.ts"
+import { nameOf, type Ran } from "#properties/harness/campaign/tally.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 import { Run, run, type Broken, type Options } from "#properties/harness/run.ts"
 import { reduce } from "#properties/harness/shrink/counterexample.ts"
@@ -29,13 +30,11 @@ export interface Share {
 }
 const alone: Share = { first: 0, every: 1 }
 
-/** The input of run `index` in a search with this seed. */
-const searchRun = ({ about }: Bug, seed: number, index: number): RunInput =>
-  generateRun(seed, index, about === undefined ? {} : { weights: onlyAbout(about) })
-
 export interface Detection {
   /** The run's number from 1, as a single process would count it. */
   readonly run: number
+  /** What the campaign calls the run, such as "run 7" or the name of a corpus entry. */
+  readonly name: string
   readonly input: RunInput
   readonly broken: Broken
   /** Whether the catalogue names the violated property for this bug. */
@@ -46,12 +45,18 @@ export interface SideEffect {
   readonly run: number
   readonly id: string
 }
+/** A violation that also occurs without the bug. Each is a defect of Plimsoll. */
+export interface Alarm {
+  readonly run: number
+  readonly broke: string
+}
 export interface Search {
   /** The violation of a named property, or else the first side effect. */
   readonly found: Detection | undefined
   readonly sideEffect?: SideEffect | undefined
+  readonly alarms?: ReadonlyArray<Alarm>
   readonly runs: number
-  /** CPU time. */
+  /** CPU time, without the runs that have no bug planted. */
   readonly seconds: number
 }
 
@@ -60,45 +65,64 @@ export const isNamed = ({ charts = [], names }: Bug, broken: Broken): boolean =>
   names.some((name) => typeof name === "number" ? broken.invariants.includes(name) : broken.id === name)
   || charts.some((prefix) => broken.property.startsWith(prefix))
 
-/** Called between two slices of a run with the runs begun and the CPU seconds used so far. */
-export type OnProgress = (runs: number, seconds: number) => void
+const alarmOf = (number: number, { kind, property }: Broken): Alarm => ({ run: number, broke: `${kind} ${property}` })
+
+export interface SearchPlan {
+  /** The campaign, with the bug planted in all its runs. */
+  readonly campaign: CampaignOptions
+  /** The options of a run without the bug. */
+  readonly healthy: Options
+  readonly find_s: number
+  /** Called from time to time with the runs finished and the CPU seconds used so far. */
+  readonly onProgress?: (runs: number, seconds: number) => void
+}
+
+/** The first violation in the whole run of a property that the catalogue names, as long as `hasTime` allows. */
+const namedIn = (bug: Bug, input: RunInput, healthy: Options, hasTime: () => boolean): Broken | undefined => {
+  const one = new Run(input, { ...healthy, parts: bug.parts, collect: true })
+  const named = (): Broken | undefined => one.result().all.find((broken) => isNamed(bug, broken))
+  while (hasTime() && one.step() && named() === undefined) { /* The run does the work. */ }
+  return named()
+}
 
 /**
  * Searches until `find_s` CPU seconds are used, even in the middle of a run. A run's first violation may be a distant
  * consequence of the bug, so the run and the search continue until a named property is violated.
  */
-export const search = (
-  bug: Bug, seed: number, options: Options, find_s: number, share: Share = alone, onProgress?: OnProgress
-): Search => {
-  const planted: Options = { ...options, parts: bug.parts }
-  const seconds = stopwatch()
-  let runs = 0
-  const violationsOf = (input: RunInput, given: Options): ReadonlyArray<Broken> => {
-    const one = new Run(input, given)
-    for (let now_s = 0; now_s < find_s && one.step();) {
-      now_s = seconds()
-      onProgress?.(runs, now_s)
-      if (given.collect === true && one.result().all.some((broken) => isNamed(bug, broken))) break
-    }
-    return one.result().all
+export const search = async (bug: Bug, plan: SearchPlan): Promise<Search> => {
+  const { campaign: options, find_s, healthy, onProgress } = plan
+  const { every = 1, first = 0 } = options
+  const [total_s, stop] = [stopwatch(), new AbortController()]
+  const falseAlarms: Array<Alarm> = []
+  let [runs, healthy_s] = [0, 0]
+  let found: Detection | undefined
+  let sideEffect: SideEffect | undefined
+  const seconds = (): number => total_s() - healthy_s
+  const hasTime = (): boolean => {
+    onProgress?.(runs, seconds())
+    if (seconds() >= find_s) stop.abort()
+    return !stop.signal.aborted
   }
-  let other: Detection | undefined
-  const result = (found: Detection | undefined): Search =>
-    ({ found, sideEffect: other && { run: other.run, id: other.broken.id }, runs, seconds: seconds() })
-  for (let index = share.first; seconds() < find_s; index += share.every) {
-    const input = searchRun(bug, seed, index)
-    runs++
-    const [broken] = violationsOf(input, planted)
-    if (broken === undefined) continue
-    const all = isNamed(bug, broken) ? [broken] : violationsOf(input, { ...planted, collect: true })
-    const fitting = all.find((one) => isNamed(bug, one))
-    if (fitting !== undefined) return result({ run: index + 1, input, broken: fitting, isNamed: true })
-    // A run that also fails without the bug is a false alarm, which `alarms` looks for afterwards.
-    if (other === undefined && violationsOf(input, options).length === 0 && seconds() < find_s) {
-      other = { run: index + 1, input, broken, isNamed: false }
-    }
+  const examine = (ran: Ran, input: RunInput, firstBroken: Broken): void => {
+    const named = isNamed(bug, firstBroken) ? firstBroken : namedIn(bug, input, healthy, hasTime)
+    if (named === undefined && sideEffect?.id === firstBroken.id) return
+    const [number, without_s] = [first + (runs - 1) * every + 1, stopwatch()]
+    const { broken: alarm } = run(input, healthy)
+    healthy_s += without_s()
+    if (alarm !== undefined) return void falseAlarms.push(alarmOf(number, alarm))
+    const detection = { run: number, name: nameOf(ran), input, broken: named ?? firstBroken, isNamed: !!named }
+    if (named === undefined) sideEffect ??= { run: number, id: firstBroken.id }
+    else stop.abort()
+    if (named !== undefined || found === undefined) found = detection
   }
-  return result(other)
+  if (hasTime()) {
+    await campaign({ ...options, runs: Infinity, signal: stop.signal, progress: hasTime, each: (ran) => {
+      runs++
+      if (ran.broken !== undefined) examine(ran, ran.input!, ran.broken)
+      hasTime()
+    } })
+  }
+  return { found, sideEffect, alarms: falseAlarms, runs, seconds: seconds() }
 }
 
 /** A greedy selection of bugs that replace different override points, so that they can be planted together. */
@@ -150,7 +174,8 @@ export const searchTogether = (
       const broken = violations(input, { ...options, parts: bug.parts }).find((one) => isNamed(bug, one))
       if (broken === undefined) continue
       remaining = remaining.filter((one) => one !== bug)
-      found(bug, { found: { run: runs, input, broken, isNamed: true }, runs, seconds: until_s - confirming_s })
+      const detection = { run: runs, name: `run ${runs}`, input, broken, isNamed: true }
+      found(bug, { found: detection, runs, seconds: until_s - confirming_s })
     }
     confirming_s += seconds() - until_s
   }
@@ -181,18 +206,12 @@ export const firstViolation = (
 export const shrunk = (bug: Bug, { broken, input }: Detection, options: Options, shrink_ms: number): RunInput =>
   shrink_ms === 0 ? input : reduce(input, broken, { ...options, parts: bug.parts }, shrink_ms).input
 
-export interface Alarm {
-  readonly run: number
-  readonly broke: string
-}
-/** The violations in the first `runs` runs of that search without a planted bug. Each is a defect of Plimsoll. */
-export const alarms = (
-  bug: Bug, seed: number, options: Options, runs: number, share: Share = alone
-): ReadonlyArray<Alarm> => {
+/** The violations in the first `runs` runs of `searchTogether` without a planted bug. */
+export const alarms = (seed: number, options: Options, runs: number, share: Share = alone): ReadonlyArray<Alarm> => {
   const found: Array<Alarm> = []
   for (let index = share.first; index < runs; index += share.every) {
-    const { broken } = run(searchRun(bug, seed, index), options)
-    if (broken !== undefined) found.push({ run: index + 1, broke: `${broken.kind} ${broken.property}` })
+    const { broken } = run(generateRun(seed, index), options)
+    if (broken !== undefined) found.push(alarmOf(index + 1, broken))
   }
   return found
 }
