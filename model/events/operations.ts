@@ -9,6 +9,7 @@
 import { Schema } from "effect"
 import { finalizations } from "#model/events/operations/finalize.ts"
 import { accountDeletions } from "#model/events/operations/account-delete.ts"
+import { anyObjectOperations } from "#model/events/operations/any-object.ts"
 import { budgetOperations } from "#model/events/operations/budgets.ts"
 import { claimOperations } from "#model/events/operations/claims.ts"
 import { deploymentOperations } from "#model/events/operations/deployments.ts"
@@ -54,7 +55,7 @@ export const Operation = Schema.Union([
   ...jobOperations, ...manifestOperations, ...dependentCreations, ...deploymentOperations, ...serviceCreations,
   ...serviceChanges, ...loadOperations, ...timedOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
-  ...setOperations,
+  ...setOperations, ...anyObjectOperations,
   ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements
 ])
 export type Operation = typeof Operation.Type

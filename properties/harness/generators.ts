@@ -24,6 +24,8 @@ import { about } from "#properties/harness/generators/focus-areas.ts"
 import { sizeIn, small, takesVolumes } from "#properties/harness/generators/sizes.ts"
 import { features, largeOnly, swarm, type Weights } from "#properties/harness/generators/swarm.ts"
 import { sometimesWithRequestFaults } from "#properties/harness/generators/request-faults.ts"
+import { sometimesWithLongFault } from "#properties/harness/generators/long-faults.ts"
+import { sometimesWithRecreations } from "#properties/harness/generators/recreations.ts"
 import { trimmed } from "#properties/harness/generators/trimmed.ts"
 import { variation } from "#properties/harness/generators/variations.ts"
 import { validFaults, survivable } from "#properties/harness/generators/fault-constraints.ts"
@@ -172,8 +174,8 @@ const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.ma
 
 /** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
-  swarm(options.weights).chain((on) => newInput(on, options).map(trimmed).map(sometimesWithRequestFaults))
-    .map(withGeneratedStore).map(withEtcdSnapshots)
+  swarm(options.weights).chain((on) => newInput(on, options)).map(sometimesWithRecreations).map(trimmed)
+    .map(sometimesWithRequestFaults).map(withGeneratedStore).map(withEtcdSnapshots).map(sometimesWithLongFault)
 
 const everyKind: Swarm = new Set([...features.keys()].filter((feature) => feature !== small))
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */

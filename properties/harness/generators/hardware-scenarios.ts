@@ -3,6 +3,7 @@
  * unresponsive cloud provider.
  */
 import * as fc from "fast-check"
+import type { Moment } from "#model/events/moment.ts"
 import type { Targets } from "#properties/harness/generators/faults/kind.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import type { Placed } from "#properties/harness/generators/fault-timing.ts"
@@ -11,16 +12,21 @@ import type { HardwareKind } from "#properties/harness/generators/swarm.ts"
 type Group = fc.Arbitrary<ReadonlyArray<Placed>>
 const body = (after_ms: number, fault: object): Placed => ({ ...defined(fault), after_ms: Math.round(after_ms) })
 
+const ofMachine = (machine: string, event: string): Moment =>
+  ({ actor: `machine/${machine}`, event, nth: 1, delay_ms: 0 })
+
 const defects = ["memory", "memory", "cooling", "cooling", "hang", "hang", "flap", "controller", "supplies",
-  "switchOff", "switchOff", "reboot"] as const
-/** One machine has a series of defects, and its power supplies and BMC fail too. */
+  "switchOff", "switchOff", "reboot", "link", "offAndUnmanaged"] as const
+/** One machine has a series of defects. Some begin during another, or while the machine shuts down, is off or boots. */
 const wornMachine = (targets: Targets): Group =>
   fc.tuple(fc.oneof(fc.constantFrom(...targets.control), fc.constantFrom(...targets.workers)), fc.array(fc.record({
     what: fc.constantFrom(...defects), gap_ms: logUniform(500, 60_000), lasts: logUniform(1_000, 200_000),
-    hits: fc.constantFrom("nothing", "process", "kernel", "kernel"), isSo: fc.boolean()
+    hits: fc.constantFrom("nothing", "process", "kernel", "kernel"), isSo: fc.boolean(),
+    nic: fc.constantFrom("down", "rxOnly", "txOnly"),
+    stage: fc.constantFrom("machine.shutdownBegan", "machine.kernelLoaded", "machine.initStarted")
   }), { minLength: 2, maxLength: 7, size: "max" })).map(([machine, drawn]) => {
     let at = 0
-    return drawn.flatMap(({ gap_ms, hits, isSo, lasts, what }) => {
+    return drawn.flatMap(({ gap_ms, hits, isSo, lasts, nic, stage, what }) => {
       at += gap_ms
       const one = { machine, duration_ms: lasts }
       switch (what) {
@@ -32,7 +38,13 @@ const wornMachine = (targets: Targets): Group =>
         case "supplies": return [body(at, { type: "supply.fail", ...one, feed: "a" }),
           ...isSo ? [body(at + lasts / 2, { type: "supply.fail", ...one, feed: "b" })] : []]
         case "switchOff": return [body(at, { type: "machine.switchOff", ...one, heeds: isSo })]
-        case "reboot": return [body(at, { type: "machine.reboot", machine })]
+        case "reboot": return [body(at, { type: "machine.reboot", machine }), ...!isSo ? []
+          : [body(at, { type: "kernel.hang", ...one, isWatched: true, upon: ofMachine(machine, stage) })]]
+        case "link": return [body(at, { type: "nic.flap", ...one }),
+          body(at + lasts / 3, { type: "nic.fail", machine, state: nic, duration_ms: Math.round(lasts / 3) })]
+        case "offAndUnmanaged": return [body(at, { type: "machine.switchOff", machine, heeds: true }),
+          body(at, { type: "bmc.fail", machine, duration_ms: Math.round(lasts / 10),
+            upon: ofMachine(machine, "machine.poweredOff") })]
       }
     })
   })

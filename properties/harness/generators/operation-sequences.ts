@@ -5,6 +5,7 @@
  * - tenancy: a volume is claimed, written to by a pod, unmounted, released and claimed again. Each step is triggered by
  *   an effect of the previous one, so that the controllers are still working on it. No other operation uses these
  *   names.
+ * - served traffic (served-traffic.ts): a pod is deleted while it answers the requests to a Service.
  */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
@@ -16,6 +17,7 @@ import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
 import { claimOperation } from "#properties/harness/generators/operations/claims.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+import { servedTraffic } from "#properties/harness/generators/served-traffic.ts"
 
 type Sequence = fc.Arbitrary<ReadonlyArray<Operation>>
 
@@ -107,6 +109,8 @@ const tenancies = (scene: Scene, from_ms: number, to_ms: number): Sequence =>
 
 export const sequences = ({ on, topology }: Scene, safety_ms: number): Sequence =>
   on.has(about("room")) ? rushes(topology, elected_ms, Math.min(safety_ms, rushes_ms))
+  : on.has(about("services")) && on.has("run:services") && on.has("run:answers")
+    ? fc.oneof(fc.constant([]), servedTraffic({ on, topology }, elected_ms / 2))
   : on.has(about("volumes")) && topology.hasStorage === true
     ? tenancies({ on, topology }, elected_ms, Math.min(safety_ms, tenancies_ms)) : fc.constant([])
 const elected_ms = 5_000 // ASSUMED

@@ -42,7 +42,7 @@ const caused: ReadonlyArray<readonly [RegExp, ReadonlyArray<Aim>]> = [
   [/^deployment\.(?!delete)/, [...ownerOf("deployments"), ...manager("create replicasets, update replicasets")]],
   [/^(replicaSet|deployment|job|statefulSet|daemonSet)\.(scale|update|delete|replace)$/,
     [...manager("delete pods, delete *, * *"), ...podStops]],
-  [/^((replicaSet|deployment|job|statefulSet|daemonSet|cronJob)\.(delete|replace)|dependent\.)/,
+  [/^((replicaSet|deployment|job|statefulSet|daemonSet|cronJob)\.(delete|replace)|dependent\.|any\.delete)/,
     manager("get *, delete *, patch *")],
   [/^cronJob\.create/, manager("create jobs, * cronjobs/status")],
   [/^autoscaler\.create/, manager("get *, * horizontalpodautoscalers/status")],
@@ -92,7 +92,8 @@ export const requestFault = (aim: Aim, at_ms: number): fc.Arbitrary<Fault> =>
     nth: logUniform(1, aim.process === "user" ? 2 : aim.verb === undefined && aim.resource === undefined ? 8 : 3)
   }).map((drawn): Fault => ({ type: "request.fail", at_ms, ...aim, outcome, ...drawn })))
 
-const faultsFor = ({ faults, operations, safety_ms, topology }: RunInput): fc.Arbitrary<Fault> => {
+/** A fault on a request that the run is likely to make. */
+export const requestFaultOf = ({ faults, operations, safety_ms, topology }: RunInput): fc.Arbitrary<Fault> => {
   const exists = ({ process, resource }: Aim): boolean => process === "csi-driver" ? topology.hasStorage === true
     : resource === "leases" && topology.leaderElect === false ? process === "kubelet" || process === "api-server"
     : process !== "cloud-controller-manager" || topology.cloud !== undefined
@@ -117,8 +118,8 @@ const faults_max = 6 // ASSUMED
 /** The input with faults on single requests. They depend on its seed alone, so they shift no other random choice. */
 export const withRequestFaults = (input: RunInput): RunInput => {
   const seed = new Chance(input.seed).stream("generators/request-faults", "faults").next() | 0
-  const added = fc.sample(fc.noBias(fc.array(faultsFor(input), { minLength: 1, maxLength: faults_max, size: "max" })),
-    { seed, numRuns: 1 })[0]!
+  const some = fc.array(requestFaultOf(input), { minLength: 1, maxLength: faults_max, size: "max" })
+  const added = fc.sample(fc.noBias(some), { seed, numRuns: 1 })[0]!
   return { ...input, swarm: [...input.swarm, requestOption],
     faults: validFaults([...input.faults, ...added], input.topology) }
 }

@@ -11,7 +11,7 @@ const collector = "garbage-collector-controller"
 const needs: ReadonlyArray<readonly [RegExp, ReadonlyArray<OptionalComponent>]> = [
   [/^(pod|pods|manifest|source|settings|reader|account)\./, []],
   [/^(replicaSet\.(create|scale|update)|node\.(cordon|uncordon|drain|label|avoid|taint))$/, []],
-  [/^(replicaSet|dependent|node|nodes|statefulSet|daemonSet|claim|writer|volumes)\./, [collector]],
+  [/^(replicaSet|dependent|node|nodes|statefulSet|daemonSet|claim|writer|volumes|any)\./, [collector]],
   [/^(job|cronJob)\./, ["job-controller", "ttl-after-finished-controller", collector]],
   [/^(deployment|autoscaler|load)\./, ["deployment-controller", collector]],
   [/^(service|slice|traffic)\./, ["endpointslice-controller", "kube-proxy", collector]],

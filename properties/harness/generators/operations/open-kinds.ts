@@ -34,7 +34,7 @@ const definitionOf = (name: string): GivenObject => ({ metadata: { name }, spec:
   versions: [version("v1beta1", false), version("v1", true)]
 } }) as unknown as GivenObject
 const definitionNamed = (name: string): string => Object.hasOwn(names, name) ? name : widgets
-const scopeOf = (resource: string, namespace: string): string => resource === gizmos ? "" : namespace
+export const openScopeOf = (resource: string, namespace: string): string => resource === gizmos ? "" : namespace
 
 type Apply = OperationOf<"open.apply">
 /** A custom object has an unknown field and a status, which are dropped, and its size 0 is invalid. */
@@ -49,14 +49,14 @@ const ensureDefinition = (client: Client["Service"], name: string) => !isCustom(
 
 const ensureOwner = (client: Client["Service"], owner: Apply) => {
   const [resource, metadata] =
-    [owner.resource as Resource, { name: owner.name, namespace: scopeOf(owner.resource, owner.namespace) }]
+    [owner.resource as Resource, { name: owner.name, namespace: openScopeOf(owner.resource, owner.namespace) }]
   return Effect.catchTag(client.get(resource, metadata.namespace, metadata.name), "NotFound", () =>
     Effect.andThen(ensureDefinition(client, resource), client.create(resource, { ...contentOf(owner), metadata })))
 }
 
 const applyObject = (client: Client["Service"], operation: Apply) => Effect.gen(function*() {
   const { hasFinalizer, name, owner, size, subresource } = operation
-  const [resource, namespace] = [operation.resource as Resource, scopeOf(operation.resource, operation.namespace)]
+  const [resource, namespace] = [operation.resource as Resource, openScopeOf(operation.resource, operation.namespace)]
   const content = contentOf(operation)
   if (subresource === "status") return yield* client.patchStatus(resource, namespace, name, content)
   if (subresource === "scale") return yield* client.scale(resource as "deployments", namespace, name, size)
@@ -106,7 +106,7 @@ export const openKindOperation: OperationKinds<"open.apply" | "open.delete"> = {
         name: fc.constantFrom(widgets, services, gizmos) })),
     act: ({ name, namespace, policy, resource }) => sendRequest((client) => resource === "customresourcedefinitions"
       ? client.delete(definitions, "", definitionNamed(name))
-      : client.delete(resource as Resource, scopeOf(resource, namespace), name,
+      : client.delete(resource as Resource, openScopeOf(resource, namespace), name,
         policy && { propagationPolicy: policy }))
   }
 }

@@ -3,6 +3,7 @@ import type { Operation } from "#model/events/operations.ts"
 import { roundedTime } from "#properties/harness/generators/numbers.ts"
 import { finalization } from "#properties/harness/generators/operations/finalize.ts"
 import { accountDeletion } from "#properties/harness/generators/operations/service-account-delete.ts"
+import { anyObjectOperation } from "#properties/harness/generators/operations/any-object.ts"
 import { budgetOperation } from "#properties/harness/generators/operations/disruption-budgets.ts"
 import { setOperation } from "#properties/harness/generators/operations/sets.ts"
 import { claimOperation } from "#properties/harness/generators/operations/claims.ts"
@@ -50,7 +51,7 @@ export const operationKinds: OperationKinds = {
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
   ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
-  ...setOperation,
+  ...setOperation, ...anyObjectOperation,
   ...claimOperation, ...openKindOperation, ...settingsOperation
 }
 const kindOf = (operation: Operation): OperationKind<Operation> =>
