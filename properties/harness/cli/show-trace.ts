@@ -57,7 +57,7 @@ export const show = async (flags: ShowFlags): Promise<number> => {
   const explained = why ? explain(header.broke, trace.lines, at) : undefined
   const { actors = [], seen = [], seq = at ?? header.broke?.seq ?? trace.lines.length - 1 } = explained ?? {}
   const filtered = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> =>
-    lines.filter((line) => line.chart.startsWith(chart)).slice(-(last ?? 0))
+    last === 0 ? [] : lines.filter((line) => line.chart.startsWith(chart)).slice(-(last ?? Infinity))
   if (json) {
     console.log(JSON.stringify({ header, at: seq, lines: filtered(explained?.lines ?? trace.lines), actors, seen,
       ...explained === undefined ? {} : { relevant: explained.relevant } }))

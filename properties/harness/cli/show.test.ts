@@ -42,3 +42,13 @@ it("show --why prints at most 20 events, counts the rest, and prints them with -
   const { lines, relevant } = JSON.parse(await show("--json"))
   expect([lines.length > 100, relevant.length]).toEqual([true, events(short)])
 })
+
+it.each([0, 2])("show --last %i prints that many events", async (last) => {
+  const show = async (...flags: Array<string>) =>
+    (await inProcess("show", packageFile("traces/golden.ndjson"), "--last", String(last), ...flags)).stdout
+  for (const text of [await show(), await show("--why")]) {
+    expect(text).toContain("Contents")
+    expect(text.match(/^ +\d+ +[\d.]+ s /gm) ?? []).toHaveLength(last)
+  }
+  expect(JSON.parse(await show("--json")).lines).toHaveLength(last)
+})
