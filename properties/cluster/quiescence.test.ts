@@ -271,6 +271,12 @@ describe("at quiescence", () => {
   })
 })
 
+it("cluster.quiesces names the kind of the last write in the singular", () => {
+  const address = { kind: "IPAddress", metadata: { name: "10.96.0.7", uid: "a" }, spec: {} }
+  const lines = hand.lined([new hand.Commits().put(1e6, "ipaddresses", address)])
+  expect(says(conditions.find(({ id }) => id === "cluster.quiesces")!, lines)).toMatch(/^ipaddress \S*10\.96\.0\.7 was/)
+})
+
 describe("memory pressure", () => {
   const rests = conditions.find(({ id }) => id === "cluster.quiesces")!
   const leaks = ["--memory-mib=100", "--leaks-mib=2000"]

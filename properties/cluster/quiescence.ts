@@ -14,6 +14,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Container, Pod, PodCondition } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { memoryPressureKey } from "#model/objects/taints.ts"
+import { kindOf } from "#model/observed.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
@@ -208,7 +209,8 @@ const becomesQuiescent = (history: History) => {
 
 const whatOf = ({ event }: Line): string => {
   if (!isChange(event)) return event.type
-  return `${event.resource.slice(0, -1)} ${event.key.slice(event.key.indexOf("/", 10) + 1)} was ${event.type.slice(7)}`
+  const kind = kindOf(event.resource)?.kind.toLowerCase() ?? event.resource
+  return `${kind} ${event.key.slice(event.key.indexOf("/", 10) + 1)} was ${event.type.slice(7)}`
 }
 
 /** Every ReplicaSet has its desired active pods, and no pod that should be removed is still terminating. */
