@@ -1,5 +1,8 @@
 import { describe, expect, it } from "vitest"
+import { createMachine } from "xstate"
+import type { Scope } from "#model/cluster/scope.ts"
 import { render, search } from "#properties/harness/search.ts"
+import { twoPhase } from "#properties/harness/bench/two-phase.ts"
 import { xstateSearch } from "#properties/testing/xstate-search.ts"
 import { leases, lock } from "#properties/testing/scopes.ts"
 
@@ -16,6 +19,44 @@ describe("the tabulated search agrees with XState's", () => {
   ])("%s", (_name, scope) => {
     const { states, transitions, cut } = search({ ...scope, always: {} })
     expect({ states, transitions, cut }).toEqual(xstateSearch(scope))
+  })
+})
+
+describe("steps whose target is certain to be known", () => {
+  const counts = ({ states, transitions, cut }: ReturnType<typeof search>) => [states, transitions, cut]
+  const safety = (scope: Scope): Scope => ({ ...scope, always: {}, leadsTo: {} })
+  /** A `leadsTo` property needs the graph, so every step is looked up. */
+  const withGraph = (scope: Scope): Scope => ({ ...scope, leadsTo: { trivial: { from: () => true, to: () => true } } })
+  /** Idle components push the others beyond the 32 bits of a step's read and write sets. */
+  const padded = (scope: Scope): Scope => {
+    const [first, ...others] = Object.entries(scope.components)
+    const idle = Array.from({ length: 30 }, (_, i) => [`idle${i}`, { ...first![1], does: () => [] }] as const)
+    return { ...scope, components: Object.fromEntries([first!, ...idle, ...others]) }
+  }
+  it.each([
+    ["faults", lock({ clients: 2, expires: true, crashes: 1, epochs: 1, losses: 1, duplicates: 1 })],
+    ["time", leases(["a", "b", "c"])],
+    ["conditions on another component, and enough states to choose the low fields", twoPhase(6)],
+    ["more than 32 fields", padded(twoPhase(4))]
+  ])("are counted like the others: %s", (_name, scope) => {
+    expect(counts(search(safety(scope)))).toEqual(counts(search(withGraph(safety(scope)))))
+  })
+  it.each([50, 5_000])("are counted up to the step that reaches a limit of %i states", (states_max) => {
+    const report = search(twoPhase(6), { states_max })
+    expect(report.states).toBe(states_max)
+    expect(counts(report)).toEqual(counts(search(withGraph(twoPhase(6)), { states_max })))
+  })
+})
+
+describe("a state with more steps than a batch holds", () => {
+  it("is expanded whole, and its counterexample names the right step", () => {
+    const chart = createMachine({ initial: "a", states: { a: { on: { stay: "a", go: "b" } }, b: {} } })
+    const stays = Array.from({ length: 3_000 }, (_, n) => ({ event: { type: "stay", n } }))
+    const scope: Scope = { name: "wide", says: "wide", channels: {}, always: {},
+      components: { c: { chart, does: () => [...stays, { event: { type: "go" } }] } } }
+    expect(search(scope)).toMatchObject({ states: 2, transitions: 3_001 })
+    const { counterexample } = search({ ...scope, always: { stays: (at) => at("c").state === "a" } }).verdicts[0]!
+    expect(counterexample!.prefix.map(({ action }) => action)).toEqual(["c: go"])
   })
 })
 

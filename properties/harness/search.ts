@@ -4,9 +4,11 @@
  */
 import type { At, Scope, View } from "#model/cluster/scope.ts"
 import { Batch } from "#properties/harness/search/batch.ts"
+import { expand } from "#properties/harness/search/expand.ts"
 import { GraphBuilder } from "#properties/harness/search/graph.ts"
 import { findUnfulfilled, type Lasso } from "#properties/harness/search/liveness.ts"
-import { makeStateSet, type StateSet, repacked } from "#properties/harness/search/state-set.ts"
+import { lowFields, sampleSize } from "#properties/harness/search/low-fields.ts"
+import { makeStateSet, type StateSet, repacked, roomyLayout } from "#properties/harness/search/state-set.ts"
 import { Successors, Widen } from "#properties/harness/search/successors.ts"
 import { brief } from "#properties/harness/search/format-event.ts"
 
@@ -70,6 +72,7 @@ class Search {
   /** The state that is being checked and expanded. */
   #current = 0
   #isAtStateLimit = false
+  #hasLowFields = false
   readonly #graph: GraphBuilder | undefined
   /** The properties with the indexes of their predicates. A `leadsTo` has two: its premise, then its goal. */
   readonly #always: ReadonlyArray<Sentence>
@@ -89,6 +92,8 @@ class Search {
     this.#unreached = askAll(scope.sometimes ?? {})
     this.#leadsTo = Object.values(scope.leadsTo ?? {}).flatMap(({ from, to }) => [ask(from), ask(to)])
     this.#successors = new Successors(scope, questions)
+    for (const { question } of this.#always) this.#successors.watch(question, true)
+    for (const { question } of this.#unreached) this.#successors.watch(question, false)
     this.#graph = this.#leadsTo.length === 0 ? undefined : new GraphBuilder()
     this.#pool = makeStateSet(this.#successors.layout, this.#graph !== undefined)
     this.#batch = new Batch(this.#successors.layout.words)
@@ -98,7 +103,10 @@ class Search {
     this.#begin()
     while (!this.#done) {
       try {
-        this.#expandAll()
+        this.#expandBatch()
+        if (!this.#hasLowFields && this.#canChooseLowFields && !this.#done) {
+          this.#repack(this.#successors.widths)
+        }
       } catch (error) {
         if (!(error instanceof Widen)) throw error
         // A field overflowed. This state is expanded again in a wider layout.
@@ -113,7 +121,9 @@ class Search {
   #begin(): void {
     for (;;) {
       try {
-        this.#pool.add(this.#successors.initial(), 0, -1)
+        this.#batch.states.set(this.#successors.initial())
+        this.#batch.from[0] = -1
+        this.#pool.add(this.#batch, 0, 1)
         return
       } catch (error) {
         if (!(error instanceof Widen)) throw error
@@ -123,8 +133,23 @@ class Search {
   }
 
   #widenLayout(): void {
-    const layout = this.#successors.wider()
-    this.#successors.widen(layout)
+    const widths = this.#successors.neededWidths()
+    const { layout } = this.#pool
+    if (widths.some((width, field) => width > layout.widths[field]!)) return this.#repack(widths)
+    this.#successors.widen(layout, widths)
+    // The changes are discarded with the tables.
+    this.#pool.via.fill(0, 0, this.#pool.count)
+  }
+
+  /** Whether the set keeps neighbouring states together, and has enough of them to tell which are neighbours. */
+  get #canChooseLowFields(): boolean {
+    return this.#graph === undefined && this.#pool.count >= sampleSize
+  }
+
+  #repack(widths: ReadonlyArray<number>): void {
+    this.#hasLowFields = this.#canChooseLowFields
+    const layout = roomyLayout(widths, this.#hasLowFields ? lowFields(this.#pool, widths) : [])
+    this.#successors.widen(layout, widths)
     this.#pool = repacked(this.#pool, layout, this.#graph !== undefined)
     this.#batch = new Batch(layout.words)
   }
@@ -133,40 +158,69 @@ class Search {
     return this.#current >= this.#pool.count || this.#broken !== undefined || this.#isAtStateLimit
   }
 
-  #expandAll(): void {
+  /** Whether the next batch could reach `states_max`. */
+  get #isNearStateLimit(): boolean {
+    return this.#pool.count + this.#batch.capacity >= this.#states_max
+  }
+
+  /** Expands states until the batch is full or none is left, and takes the batch. A violation ends it early. */
+  #expandBatch(): void {
     const successors = this.#successors
-    const { words } = successors.layout
+    const pool = this.#pool
     const batch = this.#batch
+    const isBatchDue = (): boolean => batch.isFull || this.#current === pool.count
+    const expandUpTo = (end: number, isChecked: boolean): void => {
+      // The graph needs every edge, and at the limit the count of steps ends with the step that reaches it.
+      const everyStep = this.#graph !== undefined || this.#isNearStateLimit
+      this.#current = expand(successors.tables, pool, batch, { first: this.#current, end, everyStep, isChecked })
+    }
     while (!this.#done) {
-      this.#checkState(this.#current)
-      successors.each(this.#pool.data, this.#current * words, this.#current, batch)
-      this.#current++
-      if (batch.isFull || this.#current === this.#pool.count) this.#takeBatch()
+      expandUpTo(pool.count, false)
+      if (!isBatchDue()) {
+        this.#checkState(this.#current)
+        const steps = successors.learn()
+        while (batch.count + steps > batch.capacity) batch.grow()
+        expandUpTo(this.#current + 1, true)
+      }
+      if (isBatchDue()) return this.#takeBatch()
     }
   }
 
   /** Adds the batch's steps as states and edges. */
   #takeBatch(): void {
-    const { states, from, codes, count } = this.#batch
-    const words = this.#successors.layout.words
-    const pool = this.#pool
+    const batch = this.#batch
+    const successors = this.#successors
+    if (this.#isNearStateLimit) this.#addUpToStateLimit()
+    else this.#pool.add(batch, 0, batch.count)
+    this.#transitions += batch.steps - batch.cut
+    this.#cut += batch.cut
     const graph = this.#graph
-    pool.warm(states, count)
-    for (let i = 0; i < count && !this.#isAtStateLimit; i++) {
-      const code = codes[i]!
-      graph?.begin(from[i]!)
-      if ((code & 1) === 1) {
-        this.#cut++
-        graph?.edge(-1, code >> 1)
-        continue
+    if (graph !== undefined) {
+      const { from, to, changes, count } = batch
+      for (let i = 0; i < count; i++) {
+        graph.begin(from[i]!)
+        graph.edge(successors.isCut(changes[i]!) ? -1 : to[i]!, successors.actionOf(changes[i]!))
       }
-      this.#transitions++
-      const id = pool.add(states, i * words, from[i]!)
-      if (pool.count >= this.#states_max) this.#isAtStateLimit = true
-      graph?.edge(id, code >> 1)
+      graph.begin(this.#current)
     }
-    graph?.begin(this.#current)
-    this.#batch.clear()
+    batch.clear()
+  }
+
+  /** Adds one step at a time, and removes the steps beyond the limit from the batch. */
+  #addUpToStateLimit(): void {
+    const batch = this.#batch
+    const { changes, count } = batch
+    for (let i = 0; i < count; i++) {
+      const isCut = this.#successors.isCut(changes[i]!)
+      if (this.#isAtStateLimit) {
+        batch.count--
+        batch.steps--
+        if (isCut) batch.cut--
+      } else if (!isCut) {
+        this.#pool.add(batch, i, i + 1)
+        this.#isAtStateLimit = this.#pool.count >= this.#states_max
+      }
+    }
   }
 
   /** Loads and checks a state. States are checked in BFS order, so the first violation is the nearest. */
@@ -180,17 +234,28 @@ class Search {
     for (const one of this.#unreached) {
       if (!successors.holds(one.question)) continue
       this.#reached.add(one.sentence)
+      successors.watch(one.question, undefined)
       this.#unreached = this.#unreached.filter((other) => other !== one)
     }
-    if (this.#graph === undefined) return
-    let bits = 0
-    for (const [i, question] of this.#leadsTo.entries()) bits |= (successors.holds(question) ? 1 : 0) << i
-    this.#graph.mark(state, bits)
+  }
+
+  /** Notes in the graph which premises and goals each state satisfies. */
+  #markStates(graph: GraphBuilder): void {
+    const successors = this.#successors
+    const { data, count, layout: { words } } = this.#pool
+    const questions = this.#leadsTo
+    for (let state = 0; state < count; state++) {
+      successors.load(data, state * words)
+      let bits = 0
+      for (let i = 0; i < questions.length; i++) bits |= (successors.holds(questions[i]!) ? 1 : 0) << i
+      graph.mark(state, bits)
+    }
   }
 
   #report(): Report {
     const { components, wires } = this.#successors.rules
     const complete = !this.#isAtStateLimit && this.#broken === undefined
+    if (complete && this.#graph !== undefined) this.#markStates(this.#graph)
     const bounded = complete && this.#cut === 0
     const verdicts: Array<Omit<Verdict, "id" | "says">> = []
     for (const sentence of Object.keys(this.#scope.always)) {
@@ -247,15 +312,15 @@ class Search {
   }
 
   #actionBetween(from: number, to: number): number {
-    const { words } = this.#successors.layout
-    const { data } = this.#pool
+    const successors = this.#successors
+    const { data, layout: { words } } = this.#pool
     const batch = new Batch(words)
-    this.#successors.load(data, from * words)
-    this.#successors.each(data, from * words, from, batch)
+    successors.load(data, from * words)
+    for (const steps = successors.learn(); steps > batch.capacity;) batch.grow()
+    expand(successors.tables, this.#pool, batch, { first: from, end: from + 1, everyStep: true, isChecked: true })
     const target = data.subarray(to * words, (to + 1) * words)
-    const step = batch.codes.subarray(0, batch.count).findIndex((code, i) => (code & 1) === 0
-      && target.every((word, k) => word === batch.states[i * words + k]))
-    return batch.codes[step]! >> 1
+    return successors.actionOf(batch.changes.subarray(0, batch.count).find((change, i) => !successors.isCut(change)
+      && target.every((word, k) => word === batch.states[i * words + k]))!)
   }
 }
 

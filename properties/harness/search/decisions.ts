@@ -40,16 +40,18 @@ export class Recorder {
 
 /**
  * One array for all diagrams. An entry is 0 if unknown; if positive, it points to a node (a field, followed by one
- * entry per value); if negative, it is the complement of a result.
+ * entry per value); if negative, it is the complement of a result. The array starts with one free entry per field, in
+ * which the search's inner loop keeps the current state.
  */
 export class Decisions {
   entries: Int32Array = new Int32Array(1 << 12)
-  #used = 1
+  #used = 0
   /** The number of values by field. */
   readonly #sizes: ReadonlyArray<number>
 
   constructor(sizes: ReadonlyArray<number>) {
     this.#sizes = sizes
+    this.place(sizes.length)
   }
 
   /** Allocates `count` adjacent entries, and returns the index of the first. */
@@ -72,10 +74,14 @@ export class Decisions {
     return entry
   }
 
-  /** Stores the result for all states that agree on the fields that were read. */
-  learn(root: number, { reads, fields }: Recorder, result: number): void {
+  /**
+   * Stores the result for all states that agree on the fields that were read. `settled` are fields that have the same
+   * value whenever this root is consulted, so they need no node.
+   */
+  learn(root: number, { reads, fields }: Recorder, result: number, settled: ReadonlyArray<number> = []): void {
     let at = root
     for (const field of reads) {
+      if (this.#sizes[field] === 1 || settled.includes(field)) continue
       if (this.entries[at] === 0) {
         const node = this.place(1 + this.#sizes[field]!)
         this.entries[node] = field

@@ -2,8 +2,10 @@
  * The set of visited states, packed into 32-bit words: one field per component, channel and budget, and no field spans
  * two words. The order of insertion is the BFS queue. If the search needs state numbers, the index is an
  * open-addressing hash table. Otherwise it is a bitset: a flat one for small states, or else a hash table of blocks. A
- * bitset keeps neighbouring states together, which matters because the cost of a lookup is its cache miss.
+ * bitset keeps neighbouring states together, which matters because the cost of a lookup is its cache miss. States are
+ * added in batches, by loops that allocate nothing.
  */
+import { Batch, doubled } from "#properties/harness/search/batch.ts"
 
 export class Layout {
   readonly words: number
@@ -29,7 +31,8 @@ export class Layout {
       this.mask[field] = width === 32 ? -1 : (1 << width) - 1
       used[word]! += width
     }
-    this.words = Math.max(1, used.length)
+    // The inner loops handle two words without a loop.
+    this.words = Math.max(2, used.length)
     this.bits = used.reduce((sum, bits) => sum + bits, 0)
   }
 
@@ -45,25 +48,83 @@ export class Layout {
 
 /** Above this, a flat bitset is too sparse to be worth its memory (2^30 bits are 128 MB). */
 const bitset_max_bits = 30
+/** Each page that a flat bitset touches costs a page fault, so it has at most 2^12 bits per state of capacity. */
+const bitset_bits_per_state = 12
+/** The most bits that a field gets beyond its width. */
+const spare_bits_max = 3
 
-/** `numbered`: `add` must also return the number of a known state. */
+/**
+ * A layout whose fields can grow without repacking the states: they share the bits that its words have to spare, the
+ * widest first. Low fields get none, so that blocks stay dense, and neither do states that fit a flat bitset.
+ */
+export const roomyLayout = (widths: ReadonlyArray<number>, low: ReadonlyArray<number>): Layout => {
+  let layout = new Layout(widths, low)
+  if (layout.bits <= bitset_max_bits) return layout
+  const growing = [...widths.keys()].filter((field) => widths[field]! > 0 && !low.includes(field))
+    .toSorted((a, b) => widths[b]! - widths[a]!)
+  for (let round = 0; round < spare_bits_max; round++) {
+    for (const field of growing) {
+      const wider = new Layout(layout.widths.with(field, layout.widths[field]! + 1), low)
+      if (wider.words > layout.words) return layout
+      layout = wider
+    }
+  }
+  return layout
+}
+
+/** `numbered`: `add` must also find the number of a known state. */
 export const makeStateSet = (layout: Layout, numbered: boolean, capacity = 1 << 12): StateSet =>
   numbered ? new HashSet(layout, capacity)
-    : layout.words === 1 && layout.bits <= bitset_max_bits ? new BitSet(layout, capacity)
-    : new BlockSet(layout, capacity)
+    : layout.bits <= Math.min(bitset_max_bits, Math.log2(capacity) + bitset_bits_per_state)
+      ? new BitSet(layout, capacity) : new BlockSet(layout, capacity)
 
-/** Copies the states, with the same numbers, into another layout. */
+/**
+ * Copies the states, with the same numbers, into another layout. `via` is not copied, because changes belong to a
+ * layout.
+ */
 export const repacked = (from: StateSet, layout: Layout, numbered: boolean): StateSet => {
   const pool = makeStateSet(layout, numbered, from.parent.length)
-  const state = new Int32Array(layout.words)
-  for (let id = 0; id < from.count; id++) {
-    state.fill(0)
-    for (let field = 0; field < layout.widths.length; field++) {
-      layout.set(state, 0, field, from.layout.get(from.data, id * from.layout.words, field))
-    }
-    pool.add(state, 0, from.parent[id]!)
+  const runs = runsBetween(from.layout, layout)
+  const batch = new Batch(layout.words)
+  for (let first = 0; first < from.count; first += Batch.fullAt) {
+    const end = Math.min(first + Batch.fullAt, from.count)
+    const source = from.data.subarray(first * from.layout.words, end * from.layout.words)
+    batch.states.fill(0)
+    for (const run of runs) move(run, source, from.layout.words, batch.states, layout.words)
+    batch.from.set(from.parent.subarray(first, end))
+    pool.add(batch, 0, end - first)
   }
   return pool
+}
+
+/** Bits that are adjacent in two layouts, and so can be moved together. */
+interface Run {
+  readonly oldWord: number
+  readonly oldShift: number
+  readonly word: number
+  readonly shift: number
+  width: number
+}
+const runsBetween = (old: Layout, layout: Layout): ReadonlyArray<Run> => {
+  const runs: Array<Run> = []
+  for (const [field, width] of old.widths.entries()) {
+    if (width === 0) continue
+    const run = { oldWord: old.wordOf[field]!, oldShift: old.shift[field]!, word: layout.wordOf[field]!,
+      shift: layout.shift[field]!, width }
+    const last = runs.at(-1)
+    if (last?.oldWord === run.oldWord && last.word === run.word && last.oldShift + last.width === run.oldShift
+      && last.shift + last.width === run.shift) last.width += width
+    else runs.push(run)
+  }
+  return runs
+}
+
+const move = (run: Run, source: Int32Array, oldWords: number, target: Int32Array, words: number): void => {
+  const { oldWord, oldShift, word, shift, width } = run
+  const mask = -1 >>> (32 - width) | 0
+  for (let from = oldWord, to = word; from < source.length; from += oldWords, to += words) {
+    target[to]! |= ((source[from]! >> oldShift) & mask) << shift
+  }
 }
 
 export abstract class StateSet {
@@ -72,27 +133,47 @@ export abstract class StateSet {
   data: Int32Array
   /** The state from which it was first reached. */
   parent: Int32Array
+  /** The change (expand.ts) by which it was first reached; 0 if that is not known. */
+  via: Int32Array
   count = 0
+  /** What the prefetching loops read. It is stored so that the compiler keeps them. */
+  protected touched = 0
+  /** The steps whose targets `index` found to be new. */
+  protected fresh = new Int32Array(0)
 
   constructor(layout: Layout, capacity: number) {
     this.layout = layout
     this.data = new Int32Array(capacity * layout.words)
     this.parent = new Int32Array(capacity)
+    this.via = new Int32Array(capacity)
   }
 
-  /** Adds the state if it is new. Returns its number, or -1 for a known state in a set without numbers. */
-  abstract add(states: Int32Array, at: number, parent: number): number
+  /** Adds the new targets of the batch's steps from `first` up to `end`. A set with numbers also fills `batch.to`. */
+  add(batch: Batch, first: number, end: number): void {
+    while (this.count + end - first >= this.parent.length) this.grow()
+    if (this.fresh.length < batch.capacity) this.fresh = new Int32Array(batch.capacity)
+    this.#append(batch, this.index(batch, first, end))
+  }
 
-  /** Prefetches the memory in which `count` states will be looked up. */
-  abstract warm(states: Int32Array, count: number): number
+  /** Enters the targets into the index, lists the steps with a new one in `fresh`, and returns how many there are. */
+  protected abstract index(batch: Batch, first: number, end: number): number
+
+  #append({ states, from, changes }: Batch, found: number): void {
+    const { data, parent, via, fresh, count, layout: { words } } = this
+    for (let i = 0; i < found; i++) {
+      const step = fresh[i]!
+      const id = count + i
+      parent[id] = from[step]!
+      via[id] = changes[step]!
+      copy(states, step * words, data, id * words, words)
+    }
+    this.count = count + found
+  }
 
   protected grow(): void {
-    const data = new Int32Array(this.data.length * 2)
-    data.set(this.data)
-    this.data = data
-    const parent = new Int32Array(this.parent.length * 2)
-    parent.set(this.parent)
-    this.parent = parent
+    this.data = doubled(this.data)
+    this.parent = doubled(this.parent)
+    this.via = doubled(this.via)
   }
 }
 
@@ -104,111 +185,100 @@ class BitSet extends StateSet {
     this.#bits = new Int32Array(Math.max(1, 2 ** (layout.bits - 5)))
   }
 
-  override warm(states: Int32Array, count: number): number {
-    let touched = 0
-    for (let i = 0; i < count; i++) touched ^= this.#bits[states[i]! >>> 5]!
-    return touched
-  }
-
-  override add(states: Int32Array, at: number, parent: number): number {
-    const value = states[at]!
-    const bit = 1 << (value & 31)
-    const word = value >>> 5
+  protected override index({ states }: Batch, first: number, end: number): number {
+    const { fresh, layout: { words } } = this
     const bits = this.#bits
-    if ((bits[word]! & bit) !== 0) return -1
-    bits[word] = bits[word]! | bit
-    const id = this.count++
-    this.data[id] = value
-    this.parent[id] = parent
-    if (this.count === this.parent.length) this.grow()
-    return id
+    let found = 0
+    for (let i = first; i < end; i++) {
+      const state = states[i * words]!
+      const before = bits[state >> 5]!
+      bits[state >> 5] = before | (1 << state)
+      fresh[found] = i
+      found += ~before >> state & 1
+    }
+    return found
   }
 }
 
-/** The bits of a block. States that differ only in their lowest `blockShift` bits share a block. */
-const block_bits = 64
-const blockShift = 6
+/** States that differ only in their lowest `blockShift` bits share a block, which is two words of bits. */
+export const blockShift = 6
+const inBlock = (1 << blockShift) - 1
 
 /**
- * An open-addressing table of blocks. A slot has the common prefix of its states, then their bits; no used block is
- * empty.
+ * An open-addressing table of blocks. A slot has the words that its states share, then their bits. The lowest
+ * `blockShift` bits of its first word are all set, so that word is 0 only in a free slot.
  */
 class BlockSet extends StateSet {
-  readonly #words: number
-  readonly #slot: number
-  #blocks = new Int32Array(0)
+  #blocks: Int32Array
   #used = 0
   #mask: number
 
   constructor(layout: Layout, capacity: number) {
     super(layout, capacity)
-    this.#words = layout.words
-    this.#slot = layout.words + block_bits / 32
-    this.#mask = capacity - 1
-    this.#blocks = new Int32Array(capacity * this.#slot)
+    this.#mask = Math.max(1, capacity >> 2) - 1
+    this.#blocks = new Int32Array((this.#mask + 1) * (layout.words + 2))
   }
 
-  override warm(states: Int32Array, count: number): number {
-    const words = this.#words
-    const slot = this.#slot
+  protected override index(batch: Batch, first: number, end: number): number {
+    while ((this.#used + end - first) * 3 > this.#mask * 2) this.#rehash()
+    this.#prefetch(batch, first, end)
+    return this.#probe(batch, first, end)
+  }
+
+  /** Notes each target's first slot, and reads it in a loop so short that many cache misses overlap. */
+  #prefetch({ states, to }: Batch, first: number, end: number): void {
+    const { words } = this.layout
     const blocks = this.#blocks
     const mask = this.#mask
+    for (let i = first; i < end; i++) to[i] = Math.imul(hash(states, i * words, words, inBlock) & mask, words + 2)
     let touched = 0
-    for (let i = 0; i < count; i++) touched ^= blocks[(hash(states, i * words, words, blockShift) & mask) * slot]!
-    return touched
+    for (let i = first; i < end; i++) touched ^= blocks[to[i]!]!
+    this.touched = touched
   }
 
-  override add(states: Int32Array, at: number, parent: number): number {
-    const words = this.#words
-    const first = states[at]!
-    const bits = this.#place(states, at) + words + ((first >>> 5) & 1)
+  #probe({ states, to }: Batch, first: number, end: number): number {
+    const { fresh, layout: { words } } = this
     const blocks = this.#blocks
-    const bit = 1 << (first & 31)
-    if ((blocks[bits]! & bit) !== 0) return -1
-    blocks[bits] = blocks[bits]! | bit
-    const id = this.count++
-    for (let i = 0; i < words; i++) this.data[id * words + i] = states[at + i]!
-    this.parent[id] = parent
-    if (this.count === this.parent.length) this.grow()
-    if (this.#used * 2 > this.#mask) this.#rehash()
-    return id
-  }
-
-  /** Finds or allocates the state's block. */
-  #place(states: Int32Array, at: number): number {
-    const words = this.#words
-    const slot = this.#slot
-    const blocks = this.#blocks
-    const mask = this.#mask
-    const first = states[at]! >>> blockShift
-    for (let i = hash(states, at, words, blockShift) & mask; ; i = (i + 1) & mask) {
-      const place = i * slot
-      if ((blocks[place + words]! | blocks[place + words + 1]!) === 0) {
-        this.#used++
-        blocks[place] = first
-        for (let k = 1; k < words; k++) blocks[place + k] = states[at + k]!
-        return place
+    const { length } = blocks
+    let used = this.#used
+    let found = 0
+    for (let i = first; i < end; i++) {
+      const at = Math.imul(i, words)
+      const state = states[at]!
+      const key = state | inBlock
+      let slot = to[i]!
+      for (let held = blocks[slot]!; held !== key || !sameTail(states, at, blocks, slot, words); held = blocks[slot]!) {
+        if (held === 0) {
+          copy(states, at, blocks, slot, words)
+          blocks[slot] = key
+          used++
+          break
+        }
+        slot += words + 2
+        if (slot === length) slot = 0
       }
-      if (blocks[place] !== first) continue
-      let k = 1
-      while (k < words && blocks[place + k] === states[at + k]) k++
-      if (k === words) return place
+      const word = (slot + words + (state >> 5 & 1)) | 0
+      const before = blocks[word]!
+      blocks[word] = before | (1 << state)
+      // Whether a state is new cannot be predicted, so this is done without a branch.
+      fresh[found] = i
+      found = (found + (~before >> state & 1)) | 0
     }
+    this.#used = used
+    return found
   }
 
   #rehash(): void {
     const old = this.#blocks
-    const words = this.#words
-    this.#blocks = new Int32Array(old.length * 2)
-    this.#mask = this.#mask * 2 + 1
-    this.#used = 0
-    const state = new Int32Array(words)
-    for (let from = 0; from < old.length; from += this.#slot) {
-      if ((old[from + words]! | old[from + words + 1]!) === 0) continue
-      for (let k = 0; k < words; k++) state[k] = k === 0 ? old[from]! << blockShift : old[from + k]!
-      const place = this.#place(state, 0)
-      this.#blocks[place + words] = old[from + words]!
-      this.#blocks[place + words + 1] = old[from + words + 1]!
+    const { words } = this.layout
+    const size = words + 2
+    const blocks = this.#blocks = new Int32Array(old.length * 2)
+    const mask = this.#mask = this.#mask * 2 + 1
+    for (let from = 0; from < old.length; from += size) {
+      if (old[from] === 0) continue
+      let i = hash(old, from, words, inBlock) & mask
+      while (blocks[i * size] !== 0) i = (i + 1) & mask
+      copy(old, from, blocks, i * size, size)
     }
   }
 }
@@ -218,74 +288,87 @@ class BlockSet extends StateSet {
  * the state. Slots are small so that the table of a million states fits in the CPU cache.
  */
 class HashSet extends StateSet {
-  readonly #words: number
   #table: Int32Array
-  #idMask: number
 
   constructor(layout: Layout, capacity: number) {
     super(layout, capacity)
-    this.#words = layout.words
     this.#table = new Int32Array(capacity * 2)
-    this.#idMask = capacity * 2 - 1
   }
 
-  override warm(states: Int32Array, count: number): number {
-    const words = this.#words
+  protected override index(batch: Batch, first: number, end: number): number {
+    this.#prefetch(batch, first, end)
+    const { states, to } = batch
+    const { data, fresh, count, layout: { words } } = this
     const table = this.#table
     const mask = table.length - 1
-    const idMask = this.#idMask
-    const data = this.data
+    let found = 0
+    for (let i = first; i < end; i++) {
+      const at = i * words
+      const key = to[i]!
+      for (let slot = key & mask; ; slot = (slot + 1) & mask) {
+        const entry = table[slot]!
+        if (entry === 0) {
+          // A later step of this batch may have the same target, so the words are needed at once.
+          copy(states, at, data, (count + found) * words, words)
+          to[i] = count + found
+          fresh[found++] = i
+          table[slot] = (key & ~mask) | (count + found)
+          break
+        }
+        if (((entry ^ key) & ~mask) !== 0) continue
+        const id = (entry & mask) - 1
+        if (data[id * words] !== states[at] || !sameTail(states, at, data, id * words, words)) continue
+        to[i] = id
+        break
+      }
+    }
+    return found
+  }
+
+  /** Notes each target's hash, and reads its first slot and the state there. */
+  #prefetch({ states, to }: Batch, first: number, end: number): void {
+    const { data, layout: { words } } = this
+    const table = this.#table
+    const mask = table.length - 1
+    for (let i = first; i < end; i++) to[i] = hash(states, i * words, words, 0)
     let touched = 0
-    for (let i = 0; i < count; i++) {
-      const entry = table[hash(states, i * words, words, 0) & mask]!
-      touched ^= entry === 0 ? 0 : data[((entry & idMask) - 1) * words]!
-    }
-    return touched
-  }
-
-  override add(states: Int32Array, at: number, parent: number): number {
-    const words = this.#words
-    const table = this.#table
-    const mask = table.length - 1
-    const idMask = this.#idMask
-    const data = this.data
-    const key = hash(states, at, words, 0)
-    let slot = key & mask
-    for (let entry = table[slot]!; entry !== 0; slot = (slot + 1) & mask, entry = table[slot]!) {
-      if (((entry ^ key) & ~idMask) !== 0) continue
-      const id = (entry & idMask) - 1
-      let i = 0
-      while (i < words && data[id * words + i] === states[at + i]) i++
-      if (i === words) return id
-    }
-    const id = this.count++
-    table[slot] = (key & ~idMask) | (id + 1)
-    for (let i = 0; i < words; i++) data[id * words + i] = states[at + i]!
-    this.parent[id] = parent
-    if (this.count === this.parent.length) this.grow()
-    return id
+    for (let i = first; i < end; i++) touched ^= data[(table[to[i]! & mask]! & mask) * words]!
+    this.touched = touched
   }
 
   protected override grow(): void {
     super.grow()
-    const words = this.#words
+    const { data, count, layout: { words } } = this
     const table = new Int32Array(this.parent.length * 2)
     const mask = table.length - 1
-    for (let id = 0; id < this.count; id++) {
-      const key = hash(this.data, id * words, words, 0)
+    for (let id = 0; id < count; id++) {
+      const key = hash(data, id * words, words, 0)
       let slot = key & mask
       while (table[slot] !== 0) slot = (slot + 1) & mask
       table[slot] = (key & ~mask) | (id + 1)
     }
     this.#table = table
-    this.#idMask = mask
   }
 }
 
-/** Hashes a state without the lowest `ignoredBits` bits of its first word. */
-const hash = (states: Int32Array, at: number, words: number, ignoredBits: number): number => {
-  let h = Math.imul(states[at]! >>> ignoredBits, 0xcc9e2d51)
-  for (let i = 1; i < words; i++) h = Math.imul(h ^ (h >>> 15) ^ states[at + i]!, 0x85ebca6b)
+const copy = (source: Int32Array, from: number, target: Int32Array, to: number, words: number): void => {
+  target[to] = source[from]!
+  target[(to + 1) | 0] = source[(from + 1) | 0]!
+  for (let i = 2; i < words; i++) target[to + i] = source[from + i]!
+}
+
+/** Whether two states agree in all words but the first. */
+const sameTail = (one: Int32Array, at: number, other: Int32Array, otherAt: number, words: number): boolean => {
+  if (one[(at + 1) | 0] !== other[(otherAt + 1) | 0]) return false
+  for (let i = 2; i < words; i++) if (one[at + i] !== other[otherAt + i]) return false
+  return true
+}
+
+/** Hashes a state without the `ignored` bits of its first word. */
+const hash = (states: Int32Array, at: number, words: number, ignored: number): number => {
+  let h = Math.imul(states[at]! | ignored, 0xcc9e2d51)
+  h = Math.imul(h ^ (h >>> 15) ^ states[(at + 1) | 0]!, 0x85ebca6b)
+  for (let i = 2; i < words; i++) h = Math.imul(h ^ (h >>> 15) ^ states[at + i]!, 0x85ebca6b)
   h = Math.imul(h ^ (h >>> 16), 0xc2b2ae35)
   return h ^ (h >>> 15)
 }

@@ -1,23 +1,30 @@
 /**
- * Computes the successors of a packed state. A step is an XOR with a mask that rules.ts computes once, and that is
- * found again by the few fields on which it depends (decisions.ts). A tick changes all components at once, so it
- * combines one mask per component.
+ * Fills the tables from which expand.ts computes the successors of a packed state. A step is an XOR with a mask that
+ * rules.ts computes once, and that is found again by the few fields on which it depends (decisions.ts). A tick changes
+ * all components at once, so it has a table for each of them.
  */
 import type { At, Scope } from "#model/cluster/scope.ts"
-import type { Batch } from "#properties/harness/search/batch.ts"
 import { Decisions } from "#properties/harness/search/decisions.ts"
+import { calm, inChange, type Tables, urgent } from "#properties/harness/search/expand.ts"
 import { Layout } from "#properties/harness/search/state-set.ts"
 import { type Option, Rules } from "#properties/harness/search/rules.ts"
 
-/** A table outgrew its field. */
+/** A table outgrew the width of its field. */
 export class Widen extends Error {}
 
-/** The decision for a step that is not enabled. */
-const none = ~0
+/** A step that a menu offered, with that menu and the fields that it read. */
+interface Candidate {
+  readonly option: Option
+  readonly menu: number
+  readonly settled: ReadonlyArray<number>
+}
 
 export class Successors {
   readonly rules: Rules
   layout!: Layout
+  tables!: Tables
+  /** The bits of each field that the tables cover. The layout may reserve more. */
+  widths: ReadonlyArray<number> = []
   readonly #questions: ReadonlyArray<(at: At) => boolean>
   readonly #ticks: ReadonlyArray<number>
   readonly #tickActions: ReadonlyArray<number>
@@ -26,17 +33,9 @@ export class Successors {
   /** The fields of non-zero width; the others are always 0. */
   #varying = new Int32Array(0)
   #decisions!: Decisions
-  /** The offsets of the predicates and of the step lists in the decisions. */
-  #predicatesOffset = 0
-  #menus = 0
-  readonly #options = new Map<number, Option>()
-  /**
-   * For each change: twice the action, plus 1 if it is cut, then the words of the XOR mask. The first entry is unused.
-   */
-  #changes = new Int32Array(1 << 12)
-  #changed = 0
-  /** The local state after a tick, by tick, component and local state; -1 if not yet known. */
-  #later: ReadonlyArray<ReadonlyArray<Int32Array>> = []
+  readonly #candidates = new Map<number, Candidate>()
+  /** The usual value of each predicate that the inner loop evaluates. */
+  readonly #usual = new Map<number, boolean>()
 
   /** `questions`: the predicates on states. They must read nothing but the state. */
   constructor(scope: Scope, questions: ReadonlyArray<(at: At) => boolean>) {
@@ -45,7 +44,8 @@ export class Successors {
     this.#ticks = scope.ticks_ms ?? []
     this.#tickActions = this.#ticks.map((tick) => this.rules.action(`${tick} ms pass`, true))
     this.#fields = this.rules.state.fields
-    this.widen(new Layout(this.#firstWidths()))
+    const widths = this.#firstWidths()
+    this.widen(new Layout(widths), widths)
   }
 
   #firstWidths(): ReadonlyArray<number> {
@@ -54,30 +54,64 @@ export class Successors {
       ...budgets.map((budget) => budget === 0 ? 0 : 32 - Math.clz32(budget))]
   }
 
-  /** A layout that is wide enough for the current tables. */
-  wider(): Layout {
-    const { components, wires, budgets } = this.rules
+  /** The widths that the fields need for the current tables. */
+  neededWidths(): ReadonlyArray<number> {
+    const { components, wires } = this.rules
     const sizes = [...components, ...wires].map((table) => table.size)
-    const widths = this.layout.widths.map((width, field) => {
+    return this.widths.map((width, field) => {
       const size = sizes[field]
       return size === undefined || size <= 2 ** width ? width : Math.ceil(Math.log2(size))
     })
-    // The widest channel and the budgets get the lowest bits, because many states differ only in them.
-    const channels = wires.map((_, w) => components.length + w).toSorted((a, b) => widths[b]! - widths[a]!)
-    return new Layout(widths, [...channels.slice(0, 1), ...budgets.map((_, i) => sizes.length + i)])
   }
 
-  /** Switches to a new layout, and discards everything that was cached for the old one. */
-  widen(layout: Layout): void {
+  /** Switches to new widths, which the layout must have room for, and discards everything that was cached. */
+  widen(layout: Layout, widths: ReadonlyArray<number>): void {
     this.layout = layout
-    this.#varying = Int32Array.from(layout.widths.flatMap((width, field) => width > 0 ? field : []))
-    this.#decisions = new Decisions(layout.widths.map((width) => 2 ** width))
-    this.#predicatesOffset = this.#decisions.place(this.#questions.length)
-    this.#menus = this.#decisions.place(this.rules.menus.length)
-    this.#options.clear()
-    this.#changed = 1 + layout.words
-    this.#later = this.#ticks.map(() =>
-      this.rules.components.map((_, c) => new Int32Array(2 ** layout.widths[c]!).fill(-1)))
+    this.widths = widths
+    this.#varying = Int32Array.from(widths.flatMap((width, field) => width > 0 ? field : []))
+    this.#candidates.clear()
+    const decisions = this.#decisions = new Decisions(widths.map((width) => 2 ** width))
+    const stored = (values: ReadonlyArray<number>): number => {
+      const at = decisions.place(values.length)
+      decisions.entries.set(values, at)
+      return at
+    }
+    const { words, wordOf, shift, mask } = layout
+    const { components, menus: { length: menuCount } } = this.rules
+    const bits = decisions.place(words * 32 * 4)
+    for (const field of this.#varying) {
+      const first = wordOf[field]! * 32 + shift[field]!
+      for (let bit = first; bit < first + widths[field]!; bit++) {
+        decisions.entries.set([field, shift[field]!, mask[field]!], bits + bit * 4)
+      }
+    }
+    const questions = decisions.place(this.#questions.length * 2)
+    const menus = decisions.place(menuCount)
+    const tickCount = this.#ticks.length
+    this.tables = {
+      decisions, words, unpacked: decisions.place(words), bits,
+      questions, questionsEnd: questions + this.#questions.length * 2, menus, menusEnd: menus + menuCount,
+      // A tick's change belongs to no menu, so no step is left out after it.
+      ticks: stored(this.#tickActions.map((action) => this.#newChange(action, false))), tickCount,
+      clocks: stored(tickCount === 0 ? [] : components.flatMap((_, c) =>
+        [decisions.place(2 ** widths[c]! * (tickCount + 1)), wordOf[c]!, shift[c]!])),
+      components: components.length
+    }
+    for (const [question, usual] of this.#usual) this.watch(question, usual)
+  }
+
+  /** Makes the inner loop stop at a state in which the predicate differs from `usual`; undefined ends that. */
+  watch(question: number, usual: boolean | undefined): void {
+    if (usual === undefined) this.#usual.delete(question)
+    else this.#usual.set(question, usual)
+    this.#decisions.entries[this.tables.questions + question * 2 + 1] = usual === undefined ? 0 : ~Number(usual)
+  }
+
+  actionOf(change: number): number {
+    return this.#decisions.entries[change + inChange.code]! >> 1
+  }
+  isCut(change: number): boolean {
+    return (this.#decisions.entries[change + inChange.code]! & 1) === 1
   }
 
   /** The initial state, packed. */
@@ -89,8 +123,11 @@ export class Successors {
     return first
   }
   #pack(words: Int32Array, field: number, value: number): void {
-    if (value > this.layout.mask[field]!) throw new Widen()
+    this.#requireRoom(field, value)
     this.layout.set(words, 0, field, value)
+  }
+  #requireRoom(field: number, value: number): void {
+    if (value >= 2 ** this.widths[field]!) throw new Widen()
   }
 
   /** Loads the state at `offset` in `data`. */
@@ -106,128 +143,97 @@ export class Successors {
 
   /** Evaluates a predicate on the loaded state. */
   holds(question: number): boolean {
-    const cached = this.#decisions.find(this.#predicatesOffset + question, this.#fields)
+    const root = this.tables.questions + question * 2
+    const cached = this.#decisions.find(root, this.#fields)
     if (cached !== 0) return ~cached === 1
     this.rules.state.begin()
     const holds = this.#questions[question]!(this.rules.at)
-    this.#decisions.learn(this.#predicatesOffset + question, this.rules.state, holds ? 1 : 0)
+    this.#decisions.learn(root, this.rules.state, holds ? 1 : 0)
     return holds
   }
 
-  /**
-   * Adds every step from the loaded state (at `offset` in `data`) to the batch, or none if a field must be widened
-   * first. `Decisions.find` is inlined here, because this is the search's hot loop.
-   */
-  each(data: Int32Array, offset: number, from: number, batch: Batch): void {
-    const fields = this.#fields
+  /** Fills the entries that the steps of the loaded state need, and returns an upper bound of their number. */
+  learn(): number {
     const decisions = this.#decisions
-    const { words } = this.layout
-    const end = this.#menus + this.rules.menus.length
-    let { entries } = decisions
-    let changes = this.#changes
-    let { capacity, states } = batch
-    let count = batch.count
-    for (let menu = this.#menus; menu < end; menu++) {
-      let list = entries[menu]!
-      while (list > 0) list = entries[list + 1 + fields[entries[list]!]!]!
-      if (list === 0) {
-        list = this.#list(menu)
-        entries = decisions.entries
+    let steps = this.#ticks.length
+    for (let menu = this.tables.menus; menu < this.tables.menusEnd; menu++) {
+      const list = ~(decisions.find(menu, this.#fields) || this.#list(menu))
+      const length = list === 0 ? 0 : decisions.entries[list]!
+      for (let step = list + 1; step <= list + length; step++) {
+        if (decisions.find(step, this.#fields) === 0) this.#make(step)
       }
-      list = ~list
-      const last = list + entries[list]!
-      for (let step = list + 1; step <= last; step++) {
-        let change = entries[step]!
-        while (change > 0) change = entries[change + 1 + fields[entries[change]!]!]!
-        if (change === 0) {
-          change = this.#make(step)
-          entries = decisions.entries
-          changes = this.#changes
-        }
-        if (change === none) continue
-        change = ~change
-        if (count === capacity) ({ capacity, states } = batch.grow())
-        batch.from[count] = from
-        batch.codes[count] = changes[change]!
-        const at = count++ * words
-        states[at] = data[offset]! ^ changes[change + 1]!
-        for (let word = 1; word < words; word++) states[at + word] = data[offset + word]! ^ changes[change + 1 + word]!
-      }
+      steps += length
     }
-    if (this.#ticks.length > 0) count = this.#addTicks(data, offset, from, batch, count)
-    batch.count = count
+    if (this.#ticks.length > 0) this.#learnTicks()
+    return steps
   }
 
-  /** Stores a list in the decisions: its length, then one entry per candidate step. */
+  /** Stores a menu's list, and returns its decision. */
   #list(menu: number): number {
-    this.rules.state.begin()
-    const options = this.rules.menus[menu - this.#menus]!()
-    const list = this.#decisions.place(1 + options.length)
-    this.#decisions.entries[list] = options.length
-    for (const [i, option] of options.entries()) this.#options.set(list + 1 + i, option)
-    this.#decisions.learn(menu, this.rules.state, list)
+    const { state, menus } = this.rules
+    state.begin()
+    const options = menus[menu - this.tables.menus]!()
+    let list = 0
+    if (options.length > 0) {
+      const settled = [...state.reads]
+      list = this.#decisions.place(1 + options.length)
+      this.#decisions.entries[list] = options.length
+      for (const [i, option] of options.entries()) this.#candidates.set(list + 1 + i, { option, menu, settled })
+    }
+    this.#decisions.learn(menu, state, list)
     return ~list
   }
 
-  #make(step: number): number {
+  #make(step: number): void {
     const { state } = this.rules
-    const option = this.#options.get(step)!
+    const candidate = this.#candidates.get(step)!
     state.begin()
-    const outcome = option.make()
-    const change = outcome === "refused" ? 0 : this.#change(option.action, outcome === "cut")
-    this.#decisions.learn(step, state, change)
-    return ~change
+    const outcome = candidate.option.make()
+    const change = outcome === "refused" ? 0 : this.#change(candidate, outcome === "cut")
+    this.#decisions.learn(step, state, change, candidate.settled)
   }
 
-  /** Stores the recorder's writes as an XOR mask. */
-  #change(action: number, cut: boolean): number {
-    const { state } = this.rules
-    const { words, wordOf, shift, mask } = this.layout
-    if (this.#changed + 1 + words > this.#changes.length) {
-      const changes = new Int32Array(this.#changes.length * 2)
-      changes.set(this.#changes)
-      this.#changes = changes
-    }
-    const at = this.#changed
-    this.#changes.fill(0, at, at + 1 + words)
-    this.#changes[at] = action * 2 + (cut ? 1 : 0)
-    for (const field of cut ? [] : state.reads) {
-      const value = state.get(field)
-      if (value > mask[field]!) throw new Widen()
-      const word = at + 1 + wordOf[field]!
-      this.#changes[word] = this.#changes[word]! ^ ((value ^ state.fields[field]!) << shift[field]!)
-    }
-    this.#changed += 1 + words
+  #newChange(action: number, cut: boolean): number {
+    const at = this.#decisions.place(inChange.xor + this.layout.words)
+    this.#decisions.entries[at + inChange.code] = action * 2 + (cut ? 1 : 0)
     return at
   }
 
-  /** Adds the ticks, unless a component has an urgent step. Returns the new number of steps. */
-  #addTicks(data: Int32Array, offset: number, from: number, batch: Batch, before: number): number {
+  /** Stores what the recorder read and wrote as a change. */
+  #change({ option, menu, settled }: Candidate, cut: boolean): number {
+    const { state } = this.rules
+    const { wordOf, shift } = this.layout
+    const at = this.#newChange(option.action, cut)
+    const { entries } = this.#decisions
+    entries[at + inChange.menu] = menu
+    for (const field of settled) entries[at + inChange.reads]! |= 1 << (field % 32)
+    for (const field of cut ? [] : state.reads) {
+      const value = state.get(field)
+      this.#requireRoom(field, value)
+      entries[at + inChange.reads]! |= 1 << (field % 32)
+      if (value !== state.fields[field]) entries[at + inChange.writes]! |= 1 << (field % 32)
+      entries[at + inChange.xor + wordOf[field]!]! ^= (value ^ state.fields[field]!) << shift[field]!
+    }
+    return at
+  }
+
+  /** Fills the rows of the loaded local states. Time does not pass while a component has an urgent step. */
+  #learnTicks(): void {
+    const { entries } = this.#decisions
     const { components } = this.rules
-    const { words, wordOf, shift, mask } = this.layout
     const fields = this.#fields
-    let count = before
-    for (let c = 0; c < components.length; c++) if (components[c]!.urgent[fields[c]!]!) return count
-    for (let t = 0; t < this.#ticks.length; t++) {
-      if (count === batch.capacity) batch.grow()
-      const { states } = batch
-      batch.from[count] = from
-      batch.codes[count] = this.#tickActions[t]! * 2
-      const at = count++ * words
-      for (let word = 0; word < words; word++) states[at + word] = data[offset + word]!
-      for (let c = 0; c < components.length; c++) {
-        const local = fields[c]!
-        const afterTick = this.#later[t]![c]!
-        let next = afterTick[local]!
-        if (next < 0) {
-          next = components[c]!.later(local, this.#ticks[t]!)
-          if (next > mask[c]!) throw new Widen()
-          afterTick[local] = next
-        }
-        const word = at + wordOf[c]!
-        states[word] = states[word]! ^ ((local ^ next) << shift[c]!)
+    const rowOf = (c: number): number => entries[this.tables.clocks + c * 3]! + fields[c]! * (this.#ticks.length + 1)
+    for (const [c, table] of components.entries()) {
+      entries[rowOf(c)] = table.urgent[fields[c]!]! ? urgent : calm
+      if (entries[rowOf(c)] === urgent) return
+    }
+    for (const [t, tick] of this.#ticks.entries()) {
+      for (const [c, table] of components.entries()) {
+        if (entries[rowOf(c) + 1 + t] !== 0) continue
+        const next = table.later(fields[c]!, tick)
+        this.#requireRoom(c, next)
+        entries[rowOf(c) + 1 + t] = next + 1
       }
     }
-    return count
   }
 }
