@@ -31,7 +31,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   answers: async () => (await import("#properties/harness/bench/api-responses.ts")).answersBench(print),
   decisions: async () => (await import("#properties/harness/bench/decisions.ts")).decisionsBench(print),
   judge: async () => (await import("#properties/harness/bench/judge.ts")).judgeBench(),
-  search: async () => (await import("#properties/harness/bench/search.ts")).searchBench(),
+  search: async () => (await import("#properties/harness/bench/search.ts")).searchBench(console.error),
   viewer: async () => (await import("#properties/harness/bench/viewer.ts")).viewerBench()
 }
 
