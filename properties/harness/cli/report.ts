@@ -6,6 +6,7 @@ import { count, duration, plural, row } from "#properties/harness/cli/terminal.t
 import { violationText } from "#properties/harness/cli/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
+import { reasonFor } from "#properties/harness/check/conformance/unreached-reasons.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import { nameOf, type Summary } from "#properties/harness/campaign/tally.ts"
 import type { Property } from "#properties/property.ts"
@@ -59,6 +60,11 @@ export const runFacts = (summary: Summary, properties: ReadonlyArray<Property>):
 export const coverageText = ({ reachable, reached, transitions }: Coverage): string =>
   `${transitions.reached} of ${transitions.reachable} chart transitions; ${reached} of ${reachable} state/event pairs`
 
+const withReason = (transition: string): string => {
+  const why = reasonFor(transition)?.why
+  return transition.replace("  ", ": ") + (why === undefined ? "" : ` (${why})`)
+}
+
 export const summaryText = (
   summary: Summary, coverage: Coverage, properties: ReadonlyArray<Property>, verbose: boolean,
   caseRows: ReadonlyArray<string> = []
@@ -69,14 +75,14 @@ export const summaryText = (
   const ofSometimes = (ids: ReadonlyArray<string>): string =>
     `${ids.length} of ${sometimes.size} "sometimes" properties`
   const rare = never.filter((id) => !missed.includes(id))
-  const uncovered = coverage.unreached().map((pair) => pair.replace(/^(\S+) {2}(\S*) {2}(\S+)$/, "$1: $3 in state $2"))
+  const uncovered = coverage.untaken().map(withReason)
   return [
     ...runFacts(summary, properties).map((fact) => row(...fact)),
     ...caseRows,
     row("Operations", ...largest("by outcome", operations, verbose)),
     row("Faults", ...largest(`${count(total(faults))} injected`, faults, verbose)),
     row("Coverage", coverageText(coverage)),
-    ...listRow("Not covered", plural(uncovered.length, "state/event pair"), uncovered, verbose),
+    ...listRow("Not covered", plural(uncovered.length, "transition"), uncovered, verbose),
     ...listRow("Not reached", `${ofSometimes(rare)}, not required in this campaign`, described(rare),
       verbose || rare.length <= shown_max),
     ...listRow("Missed", `${ofSometimes(missed)}, expected in ${plural(summary.runs, "run")}`, described(missed), true),

@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { measure, Measurement, merge } from "#properties/harness/strength/branch-coverage/measurement.ts"
 import { reasons } from "#properties/harness/strength/branch-coverage/reasons.ts"
 import { section, summary, uncovered, withSection } from "#properties/harness/strength/branch-coverage/report.ts"
+import { takenIn, transitionsSection } from "#properties/harness/strength/branch-coverage/transitions.ts"
 
 const usage = `usage: npm run coverage -- [--minutes N | --runs N] [--seed S] [--jobs J] [--about AREA] [--no-examples]
          [--shrink-seconds N] [--out DIR] [--from FILE]… [--markdown FILE]
@@ -57,7 +58,9 @@ if (runsCampaign) {
   // The campaign refused its flags. An earlier report in the directory stays.
   if (exitCode === 64) process.exit(exitCode)
   const hardware = `${availableParallelism()} cores of ${cpus()[0]?.model ?? process.arch}, Node ${process.version}`
-  measurements.push({ ...sites, campaigns: [{ flags, runs: runsIn(results), exitCode, hardware }] })
+  const runs = runsIn(results)
+  const transitions = runs === 0 ? {} : { transitions: takenIn(results) }
+  measurements.push({ ...sites, campaigns: [{ flags, runs, exitCode, hardware, ...transitions }] })
   writeFileSync(join(out, "counts.json"), JSON.stringify(measurements.at(-1)))
   console.log(`\nThe campaign exited with code ${exitCode}. Its counts are in ${join(out, "counts.json")}.`)
   process.exitCode = exitCode
@@ -67,5 +70,8 @@ writeFileSync(join(out, "uncovered.txt"), uncovered(total, reasons))
 console.log(`Reached in impl/: ${summary(total)}. ${join(out, "uncovered.txt")} lists the rest.`)
 if (markdown !== undefined) {
   const page = existsSync(markdown) ? readFileSync(markdown, "utf8") : "# Coverage\n"
-  writeFileSync(markdown, withSection(page, section(total, reasons)))
+  const withBranches = withSection(page, section(total, reasons))
+  const taken = total.campaigns.flatMap(({ transitions }) => transitions === undefined ? [] : [transitions])
+  writeFileSync(markdown,
+    taken.length === 0 ? withBranches : withSection(withBranches, transitionsSection(taken), "transitions"))
 }

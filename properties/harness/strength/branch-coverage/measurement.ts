@@ -19,7 +19,9 @@ export type Counted = typeof Counted.Type
 export const Measurement = Schema.Struct({
   campaigns: Schema.Array(Schema.Struct({
     /** The arguments of `check`. */
-    flags: Schema.Array(Schema.String), runs: Schema.Number, exitCode: Schema.Number, hardware: Schema.String
+    flags: Schema.Array(Schema.String), runs: Schema.Number, exitCode: Schema.Number, hardware: Schema.String,
+    /** How often each chart transition was taken. */
+    transitions: Schema.optionalKey(Schema.Record(Schema.String, Schema.Number))
   })),
   branches: Schema.Array(Counted),
   functions: Schema.Array(Counted)

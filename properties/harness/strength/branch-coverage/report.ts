@@ -82,10 +82,9 @@ export const section = (measurement: Measurement, reasons: ReadonlyArray<Reason>
   ].join("\n\n")
 }
 
-const [opening, closing] = ["<!-- branches: written by npm run coverage -->", "<!-- end of branches -->"]
-
 /** Replaces the marked section of a page, or appends it. The rest of the page stays. */
-export const withSection = (page: string, text: string): string => {
+export const withSection = (page: string, text: string, name = "branches"): string => {
+  const [opening, closing] = [`<!-- ${name}: written by npm run coverage -->`, `<!-- end of ${name} -->`]
   const [start, end] = [page.indexOf(opening), page.indexOf(closing)]
   const marked = `${opening}\n\n${text}\n\n${closing}`
   return start < 0 || end < start ? `${page.trimEnd()}\n\n${marked}\n`
