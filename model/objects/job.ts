@@ -48,6 +48,12 @@ const withTemplateLabels = (job: Job): Job => {
     : { ...job, metadata: { ...job.metadata, labels } }
 }
 
+/** SetDefaults_PodFailurePolicyOnPodConditionsPattern */
+const defaultFailurePolicy = ({ rules }: NonNullable<JobSpec["podFailurePolicy"]>): JobSpec["podFailurePolicy"] => ({
+  rules: rules.map((rule) => rule.onPodConditions === undefined ? rule
+    : { ...rule, onPodConditions: rule.onPodConditions.map((one) => ({ ...one, status: one.status || "True" })) })
+})
+
 export const defaultJob = (given: Job): Job => {
   const spec = given.spec as GivenJob["spec"] & { readonly template: PodTemplate }
   const { backoffLimitPerIndex, completions, parallelism, podFailurePolicy } = spec!
@@ -58,7 +64,8 @@ export const defaultJob = (given: Job): Job => {
       completionMode: "NonIndexed", manualSelector: false, suspend: false,
       podReplacementPolicy: podFailurePolicy === undefined ? "TerminatingOrFailed" : "Failed",
       ...(completions === undefined && parallelism === undefined ? { completions: 1 } : {}), parallelism: 1,
-      ...spec!, template: defaultTemplate(spec!.template)
+      ...spec!, template: defaultTemplate(spec!.template),
+      ...podFailurePolicy?.rules === undefined ? {} : { podFailurePolicy: defaultFailurePolicy(podFailurePolicy) }
     } as JobSpec
   })
 }
