@@ -2,7 +2,7 @@
  * client: makes requests to the API server as client-go does. Spec: model/client.ts.
  *
  * Deviates: The client abandons a request without a timeout after 60 s; client-go leaves that to the server. The
- * journal has only mutating requests, without Lease renewals.
+ * journal has only mutating requests, without Lease renewals and dry runs.
  * Deviates: A read whose connection is lost fails at once, and its caller retries. client-go itself retries it after
  * 1 s, up to ten times. A retry after Retry-After does not wait for the client's rate limiter again.
  */
@@ -110,6 +110,8 @@ export class Client extends Context.Service<Client, {
   ) => Effect.Effect<void, ApiError>
   /** Writes the namespace's spec.finalizers through the finalize subresource. */
   readonly finalize: (namespace: Objects["namespaces"]) => Effect.Effect<Objects["namespaces"], ApiError>
+  /** Sends any request but a watch. Returns the object or the list of the response, if it has one. */
+  readonly send: (request: Exclude<Request, { readonly verb: "watch" }>) => Effect.Effect<unknown, ApiError>
   /** Closes the connection so that the next request may reach a healthier server. In-flight requests fail. */
   readonly disconnect: () => void
 }>()("impl/Client") {}
@@ -235,7 +237,7 @@ class Requests {
 
   mutate(request: Mutation, timeout_ms = requestTimeout_ms): Effect.Effect<ApiObject | Scale | undefined, ApiError> {
     const id = this.#nextId++
-    const isJournalled = request.resource !== "leases" || request.verb.startsWith("delete")
+    const isJournalled = request.dryRun !== true && (request.resource !== "leases" || request.verb.startsWith("delete"))
     const recorder = !isJournalled ? undefined
       : recorderOf(this.#journal, `${this.#process.incarnation}.${id}`, request, timeout_ms)
     return Effect.flatMap(Requests.#call(this, id, request, timeout_ms, recorder), (response) => {
@@ -308,6 +310,8 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
     requests.written<"namespaces">({
       verb: "update", resource: "namespaces", subresource: "finalize", ...namespaceAndName(namespace), object: namespace
     }),
+  send: (request) => request.verb === "get" ? Effect.map(requests.read(request, "object"), ({ object }) => object)
+    : request.verb === "list" ? requests.read(request, "list") : requests.mutate(request),
   disconnect
 })
 

@@ -7,6 +7,7 @@ import { namespaceProperties } from "#properties/api-server/namespaces.ts"
 import { objectProperties } from "#properties/api-server/objects.ts"
 import { order } from "#properties/api-server/order.ts"
 import { priorityFollowsClass } from "#properties/api-server/priorities.ts"
+import { requestProperties } from "#properties/api-server/requests.ts"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
 import { always, satisfied, leadsTo, type Property, sometimes } from "#properties/property.ts"
@@ -66,5 +67,6 @@ const reached: ReadonlyArray<Property> = [
 
 export const properties: ReadonlyArray<Property> = [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
-  ...servingProperties, ...customResourceProperties, ...order, closed, readiness, priorityFollowsClass, ...reached
+  ...servingProperties, ...customResourceProperties, ...order, closed, readiness, priorityFollowsClass,
+  ...requestProperties, ...reached
 ]

@@ -51,9 +51,13 @@ interface Instant {
   readonly open: Map<string, { count: number; readonly line: Line }>
 }
 
-/** With `onlyBack` the second event is optional. With `onlyForth` it may occur without the first. */
-export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyForth?: true }): Always =>
-  simulatorOnly(always(
+/**
+ * With `onlyBack` the second event is optional. With `onlyForth` it may occur without the first. The event `orElse`, of
+ * the same entity as the first, may come instead of the second.
+ */
+export const atOnce = (
+  rule: Rule & { readonly onlyBack?: true; readonly onlyForth?: true; readonly orElse?: Event["type"] }
+): Always => simulatorOnly(always(
   rule.id, rule.says, rule.invariants ?? [],
   () => {
     const home = rule.home ?? byActor
@@ -72,7 +76,7 @@ export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyFor
         instants.get(ended)?.open.clear()
         return undefined
       }
-      const second = rule.second[type]?.(line)
+      const second = type === rule.orElse ? openKeyOf(instants.get(home(line)), line) : rule.second[type]?.(line)
       const first = rule.first[type]?.(line)
       if (first === undefined && second === undefined) return undefined
       const at = home(line)
@@ -103,8 +107,12 @@ export const atOnce = (rule: Rule & { readonly onlyBack?: true; readonly onlyFor
     }
   },
   [...subscriptionsOf(rule.first, rule.second), ...endings, ...pauses,
+    ...rule.orElse === undefined ? [] : [rule.orElse],
     ...(rule.onlyBack === true ? [] : ["phase.began"])]
 ))
+
+const openKeyOf = (instant: Instant | undefined, { entity }: Line): string | undefined =>
+  [...instant?.open ?? []].find(([, { line }]) => line.entity === entity)?.[0]
 
 /** A process that is paused in the middle of an instant continues that instant when it resumes. */
 const hold = (instant: Instant | undefined, { at_ms, event }: Line): void => {

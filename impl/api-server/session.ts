@@ -161,6 +161,7 @@ export class Session implements Client {
   /** Records a deletion, or a write with a precondition, in the journal. Lease updates appear only as kv.* events. */
   #mutateAndRecord(incoming: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
     const { agent, entity, request } = incoming
+    if (request.dryRun === true) return this.#mutate(incoming)
     const { expected, uid } = conditionsOf(request)
     if (request.verb !== "delete" && (request.resource === "leases" || expected === 0)) return this.#mutate(incoming)
     const { name, namespace, resource, verb } = request

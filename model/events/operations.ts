@@ -41,6 +41,7 @@ import { replacements } from "#model/events/operations/replace.ts"
 import { serviceChanges } from "#model/events/operations/service-change.ts"
 import { serviceCreations } from "#model/events/operations/service-create.ts"
 import { serviceDeletions } from "#model/events/operations/service-delete.ts"
+import { sessionOperations } from "#model/events/operations/sessions.ts"
 import { setOperations } from "#model/events/operations/sets.ts"
 import { sliceOperations } from "#model/events/operations/slices.ts"
 import { timedOperations } from "#model/events/operations/timed.ts"
@@ -56,7 +57,7 @@ export const Operation = Schema.Union([
   ...serviceChanges, ...loadOperations, ...timedOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
   ...setOperations, ...anyObjectOperations,
-  ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements
+  ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements, ...sessionOperations
 ])
 export type Operation = typeof Operation.Type
 export type OperationOf<Type extends Operation["type"]> = Extract<Operation, { readonly type: Type }>

@@ -6,9 +6,18 @@ import { after, atOnce, inTime, keyed } from "#properties/order.ts"
 import { anywhere, clockLeeway, itself, processOf } from "#properties/order/keys.ts"
 import { always, satisfied, simulatorOnly, type Property } from "#properties/property.ts"
 
+/**
+ * A malformed request, invalid DeleteOptions and the deletion of a protected namespace are refused before storage is
+ * read. Source: apiserver endpoints/handlers/{update,delete}.go; admission/plugin/namespace/lifecycle.
+ */
+const needsNoRead = (verb: string | undefined, reason: string): boolean =>
+  reason === "BadRequest" || (verb === "delete" && (reason === "Invalid" || reason === "Forbidden"))
+
 /** A custom monitor, for speed: etcd responses make up half of a run's events. */
 const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matches-etcd",
-  "an API server responds to a write only in an instant in which an etcd request has returned", [], () => {
+  "an API server responds to a well-formed write only in an instant in which an etcd request has returned", [], () => {
+    /** The verb of the write that began last. A refusal that needs no read follows at once. */
+    let verb: string | undefined
     const returned_ms = new Map<string, number>()
     /** The processes that were paused in that instant, which continues when they resume. */
     const held = new Set<string>()
@@ -18,13 +27,15 @@ const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matc
       } else if (event.type === "process.resumed") {
         if (held.delete(event.process)) returned_ms.set(event.process, at_ms)
       } else if (event.type === "kv.returned") returned_ms.set(actor, at_ms)
-      else {
+      else if (event.type === "write.requested") verb = event.verb
+      else if (event.type !== "write.refused" || !needsNoRead(verb, event.reason)) {
         return returned_ms.get(actor) === at_ms ? satisfied
           : `${actor} emitted ${event.type} for ${entity} without an etcd response in the same instant`
       }
       return undefined
     }
-  }, ["kv.returned", "write.done", "write.refused", "write.outcomeUnknown", "process.paused", "process.resumed"]))
+  }, ["kv.returned", "write.requested", "write.done", "write.refused", "write.outcomeUnknown", "process.paused",
+    "process.resumed"]))
 
 const conditional = (verb: string): boolean => verb === "update" || verb === "patch" || verb === "delete"
 const isRecorded = (resource: string): boolean => resource !== "leases"
@@ -75,7 +86,7 @@ export const order: ReadonlyArray<Property> = [
     first: keyed("process.started", ({ process }) => process.startsWith("api-server/") ? process : undefined),
     second: keyed("apiServer.started") }),
   atOnce({ id: "api-server.write-handled-on-arrival",
-    says: "an API server starts handling a write as soon as it arrives", onlyForth: true,
+    says: "an API server starts handling a write as soon as it arrives", onlyForth: true, orElse: "write.refused",
     first: keyed("write.requested", ({ key }) => key), second: keyed("kv.invoked", ({ key }) => key) }),
   after({ id: "api-server.watch-cache-filled-after-start",
     says: "an API server initializes its watch caches only after it has started",

@@ -26,6 +26,9 @@ const portsOf = ({ healthCheckNodePort = 0, ports = [] }: Service["spec"]): Read
 /** The ports that an allocation lists. */
 const portsIn = (range: unknown): ReadonlyArray<number> => (range as { readonly data: ReadonlyArray<number> }).data
 const parentOf = ({ spec: { parentRef: { name, namespace } } }: IPAddress): string => `${namespace}/${name}`
+/** The repair loop leaves other IPAddresses alone (repairip.go managedByController). */
+const isOfAllocator = ({ metadata }: IPAddress): boolean =>
+  metadata.labels?.["ipaddress.kubernetes.io/managed-by"] === "ipallocator.k8s.io"
 
 /** A Service's addresses and ports, each with its allocation key: the port number, or the address and its parent. */
 const holdingsOf = (service: Service): ReadonlyArray<readonly [what: string, allocation: string]> => [
@@ -171,7 +174,7 @@ const allocationsAreReleased = ({ now }: History) => {
         if (now.ipaddresses.named(ip) === undefined) yield `the address ${ip} of ${keyOf(one)}, which is not allocated`
       }
     }
-    for (const address of now.ipaddresses.all()) {
+    for (const address of now.ipaddresses.all().filter(isOfAllocator)) {
       const [ip, parent] = [address.metadata.name, parentOf(address)]
       // If two Services share it after a late write, the allocation stays with one (repairip.go syncService).
       if (!used.has(`${ip} ${parent}`)) yield `the address ${ip}, allocated for ${parent}, which does not have it`

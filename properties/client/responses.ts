@@ -6,18 +6,18 @@ import { clockLeeway } from "#properties/order/keys.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 
 /**
- * A server emits events only for conditional writes and deletions. A patch may be unconditional, and so may an update
- * that reuses an EndpointSlice.
+ * A server emits events only for conditional writes and deletions. A patch may be unconditional, and so may a user's
+ * update or one that reuses an EndpointSlice.
  */
-const isRecorded = (verb: string, resource: string): boolean =>
-  verb === "delete" || (verb === "update" && resource !== "endpointslices")
+const isRecorded = (actor: string, verb: string, resource: string): boolean =>
+  verb === "delete" || (verb === "update" && resource !== "endpointslices" && !actor.startsWith("user/"))
 const responsesWereSent = always("client.response-matches-server",
   "each successful response to an update or delete was sent by a server, and is received at most once", [], () => {
     const sent = new ByActor<true>()
     const serverResponses = new Map<string, number>()
     return ({ actor, entity, event }) => {
       if (event.type === "request.sent") {
-        if (isRecorded(event.verb, event.resource)) sent.set(actor, entity, true)
+        if (isRecorded(actor, event.verb, event.resource)) sent.set(actor, entity, true)
       } else if (event.type === "write.done") {
         const response = `${event.uid} ${event.revision}`
         serverResponses.set(response, (serverResponses.get(response) ?? 0) + 1)

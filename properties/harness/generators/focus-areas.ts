@@ -124,7 +124,7 @@ export const about = (area: FocusArea): string => `about:${area}`
 /** Weights that give every run this focus area. */
 export const onlyAbout = (area: FocusArea): ReadonlyMap<string, number> =>
   new Map(focusAreaNames.map((one) => [about(one), one === area ? 1 : 0]))
-const focusAreaOf = (on: ReadonlySet<string>): FocusArea | undefined =>
+export const focusAreaOf = (on: ReadonlySet<string>): FocusArea | undefined =>
   focusAreaNames.find((area) => on.has(about(area)))
 
 /** The resource of a delayed watch. Without a focus area it favours pods and Nodes, which most components watch. */
@@ -134,7 +134,8 @@ export const watchedIn = (on: ReadonlySet<string>): fc.Arbitrary<Resource> => {
     : fc.constantFrom(...areas[area].resources)
 }
 
-const isOwn = (area: FocusArea, kind: string): boolean => areas[area].operations.test(kind)
+/** Whether operations of this kind, or sessions with this topic, belong to the area. */
+export const isOwn = (area: FocusArea, kind: string): boolean => areas[area].operations.test(kind)
 
 const featureLikelihood = 0.95 // ASSUMED: now and then an area runs without one of its features.
 /** Most controller bugs need a stale cache, so these options are likely, and other scenarios are rare. */

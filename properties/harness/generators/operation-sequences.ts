@@ -6,6 +6,7 @@
  *   an effect of the previous one, so that the controllers are still working on it. No other operation uses these
  *   names.
  * - served traffic (served-traffic.ts): a pod is deleted while it answers the requests to a Service.
+ * - sessions of API requests (sessions.ts). They come besides a run's other operations, and so displace none.
  */
 import * as fc from "fast-check"
 import type { Moment } from "#model/events/moment.ts"
@@ -17,6 +18,7 @@ import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
 import { claimOperation } from "#properties/harness/generators/operations/claims.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+import { sessionOperation } from "#properties/harness/generators/operations/sessions.ts"
 import { servedTraffic } from "#properties/harness/generators/served-traffic.ts"
 
 type Sequence = fc.Arbitrary<ReadonlyArray<Operation>>
@@ -107,7 +109,18 @@ const tenancy = (name: string, scene: Scene, from_ms: number, to_ms: number): Se
 const tenancies = (scene: Scene, from_ms: number, to_ms: number): Sequence =>
   fc.tuple(...tenants.map((name) => tenancy(name, scene, from_ms, to_ms))).map((all) => all.flat())
 
-export const sequences = ({ on, topology }: Scene, safety_ms: number): Sequence =>
+const sessions_max = 3 // ASSUMED
+/** They begin in the first half of the safety phase, so that faults can still happen while they last. */
+const sessions = (scene: Scene, safety_ms: number): Sequence => !scene.on.has("operation:api.session") ? fc.constant([])
+  : fc.uniqueArray(fc.tuple(sessionOperation["api.session"].generate(scene), id,
+    fc.integer({ min: elected_ms, max: Math.max(elected_ms, Math.floor(safety_ms / 2)) })),
+  { minLength: 1, maxLength: sessions_max, size: "max", selector: ([{ topic }]) => topic })
+    .map((all) => all.map(([body, own, at_ms]) => ({ ...body, id: own, at_ms })))
+
+export const sequences = (scene: Scene, safety_ms: number): Sequence =>
+  fc.tuple(ofFocusArea(scene, safety_ms), sessions(scene, safety_ms)).map((all) => all.flat())
+
+const ofFocusArea = ({ on, topology }: Scene, safety_ms: number): Sequence =>
   on.has(about("room")) ? rushes(topology, elected_ms, Math.min(safety_ms, rushes_ms))
   : on.has(about("services")) && on.has("run:services") && on.has("run:answers")
     ? fc.oneof(fc.constant([]), servedTraffic({ on, topology }, elected_ms / 2))

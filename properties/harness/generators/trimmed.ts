@@ -7,9 +7,9 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { isAboutLeaders, small } from "#properties/harness/generators/sizes.ts"
 
 const collector = "garbage-collector-controller"
-/** The optional components that act on an operation's objects, by its type. The first match counts. */
+/** The optional components that act on an operation's objects, by its type or topic. The first match counts. */
 const needs: ReadonlyArray<readonly [RegExp, ReadonlyArray<OptionalComponent>]> = [
-  [/^(pod|pods|manifest|source|settings|reader|account)\./, []],
+  [/^(api|pod|pods|manifest|source|settings|reader|account)\./, []],
   [/^(replicaSet\.(create|scale|update)|node\.(cordon|uncordon|drain|label|avoid|taint))$/, []],
   [/^(replicaSet|dependent|node|nodes|statefulSet|daemonSet|claim|writer|volumes|any)\./, [collector]],
   [/^(job|cronJob)\./, ["job-controller", "ttl-after-finished-controller", collector]],
@@ -22,8 +22,8 @@ const needs: ReadonlyArray<readonly [RegExp, ReadonlyArray<OptionalComponent>]> 
 
 /** Disables the components that would have nothing to do. An operation that `needs` does not list keeps them all. */
 export const withoutIdleComponents = (input: RunInput): RunInput => {
-  const needed = new Set(input.operations.flatMap(({ type }) =>
-    needs.find(([types]) => types.test(type))?.[1] ?? optionalComponents))
+  const needed = new Set(input.operations.flatMap((one) =>
+    needs.find(([types]) => types.test(one.type === "api.session" ? one.topic : one.type))?.[1] ?? optionalComponents))
   // A cloud deletes Nodes, which own their Leases and mirror pods.
   if (input.topology.cloud !== undefined) needed.add(collector)
   const disabled = optionalComponents.filter((component) => !needed.has(component))

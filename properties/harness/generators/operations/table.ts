@@ -38,6 +38,7 @@ import { replacement } from "#properties/harness/generators/operations/replace.t
 import { serviceChange } from "#properties/harness/generators/operations/service-change.ts"
 import { serviceCreation } from "#properties/harness/generators/operations/service-create.ts"
 import { serviceDeletion } from "#properties/harness/generators/operations/service-delete.ts"
+import { sessionOperation } from "#properties/harness/generators/operations/sessions.ts"
 import { settingsOperation } from "#properties/harness/generators/operations/config-maps.ts"
 import { sliceOperation } from "#properties/harness/generators/operations/endpoint-slices.ts"
 import { trafficOperation } from "#properties/harness/generators/operations/traffic.ts"
@@ -52,7 +53,7 @@ export const operationKinds: OperationKinds = {
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
   ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
   ...setOperation, ...anyObjectOperation,
-  ...claimOperation, ...openKindOperation, ...settingsOperation
+  ...claimOperation, ...openKindOperation, ...settingsOperation, ...sessionOperation
 }
 const kindOf = (operation: Operation): OperationKind<Operation> =>
   operationKinds[operation.type] as unknown as OperationKind<Operation>

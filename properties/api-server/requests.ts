@@ -1,0 +1,18 @@
+/** Properties of the requests that users' sessions send: invalid requests and dry runs. */
+import { dryRunKey, notRefused } from "#model/events/operations/sessions.ts"
+import { always, type Property, satisfied } from "#properties/property.ts"
+
+export const requestProperties: ReadonlyArray<Property> = [
+  always({ id: "api-server.invalid-request-refused", says: "the API server refuses every invalid request of a session",
+    each: "operation.completed", while: ({ operation }) => operation.type === "api.session"
+      && operation.steps.some(({ isInvalid }) => isInvalid === true),
+    check: ({ outcome }) => outcome !== notRefused || "sent an invalid request that the API server accepted" }),
+  always("api-server.dry-run-commits-nothing", "a dry run creates, changes and deletes no object", [], () =>
+    ({ event }) => {
+      if (!("object" in event) || !event.type.startsWith("object.")) return undefined
+      const { annotations, labels, name } = event.object.metadata
+      if (labels?.[dryRunKey] !== undefined) return `${name} was committed with the label of a dry run`
+      if (annotations?.[dryRunKey] === undefined) return undefined
+      return event.type === "object.deleted" ? `${name} was deleted, although only dry runs delete it` : satisfied
+    }, ["configmaps.", "leases.created", "pods.", "replicasets.", "services."])
+]

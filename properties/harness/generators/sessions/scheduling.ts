@@ -1,0 +1,83 @@
+/** Sessions about the scheduler: pods that wait until a change of a node or a pod lets them fit. */
+import * as fc from "fast-check"
+import { zoneLabel } from "#properties/harness/generators/operations/objects.ts"
+import {
+  after, bind, container, create, createPod, type Fields, inStages, jsonPatch, labelled, named, nodesOf, patch,
+  podSpecWith, remove, type Sessions, type Steps
+} from "#properties/harness/generators/sessions/steps.ts"
+
+/** A topology key that nodes have only while a session gives it to them. */
+const rack = "plimsoll.test/rack"
+const inRack = (node: string, value: string | null) => patch("nodes", node, { metadata: { labels: { [rack]: value } } })
+const cordon = (node: string, unschedulable: boolean) => patch("nodes", node, { spec: { unschedulable } })
+const relabel = (pod: string, name: string) => patch("pods", pod, { metadata: { labels: labelled(name) } })
+const tolerate = (pod: string) => patch("pods", pod,
+  [{ op: "add", path: "/spec/tolerations/-", value: { operator: "Exists", effect: "NoSchedule" } }], jsonPatch)
+const removed = (...pods: ReadonlyArray<string>): Steps => pods.map((pod) => remove("pods", pod))
+
+const selector = { matchLabels: labelled("placed") }
+const placed = (name: string, spec: Fields, labels: Fields = {}) =>
+  createPod(name, podSpecWith(spec), { labels: { ...labelled("placed"), ...labels } })
+
+const spread = fc.record({
+  topologyKey: fc.constant(rack), maxSkew: fc.constant(1),
+  whenUnsatisfiable: fc.constantFrom("DoNotSchedule", "DoNotSchedule", "ScheduleAnyway"),
+  labelSelector: fc.constantFrom<Fields>(selector, selector, selector, {}),
+  nodeTaintsPolicy: fc.constantFrom("Honor", "Honor", "Ignore"), nodeAffinityPolicy: fc.constantFrom("Honor", "Ignore"),
+  matchLabelKeys: fc.constantFrom([], ["track", "absent"])
+}).map((one) => ({ topologySpreadConstraints: [one.whenUnsatisfiable === "DoNotSchedule" ? { ...one, minDomains: 2 }
+  : one] }))
+
+const term = fc.record({
+  topologyKey: fc.constantFrom(rack, "kubernetes.io/hostname", "kubernetes.io/hostname"),
+  namespaces: fc.constantFrom<Fields>({ namespaces: ["default"] }, { namespaces: ["kube-system"] },
+    { namespaceSelector: {} }, { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "default" } } })
+}).map(({ namespaces, topologyKey }) => ({ labelSelector: selector, topologyKey, ...namespaces }))
+const required = (kind: string, one: Fields): Fields =>
+  ({ affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: [one] } } })
+
+const preferring = (node: string): Fields => ({ affinity: { nodeAffinity: {
+  preferredDuringSchedulingIgnoredDuringExecution: [
+    { weight: 100, preference: { matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] } },
+    { weight: 1, preference: { matchExpressions: [{ key: zoneLabel, operator: "DoesNotExist" }] } }] } } })
+const onPort = (node: string, hostIP: string): Fields => ({ nodeSelector: { "kubernetes.io/hostname": node },
+  containers: [container({ ports: [{ containerPort: 80, hostPort: 9090, hostIP }] })] })
+const large = (node: string, priority: number): Fields => podSpecWith(
+  { priority, nodeSelector: { "kubernetes.io/hostname": node } }, container({ resources: { limits: {
+    "example.com/slot": "1" }, requests: { "example.com/slot": "1" } } }))
+const slots = (node: string, count: string | null) => patch("nodes", node,
+  { status: { capacity: { "example.com/slot": count }, allocatable: { "example.com/slot": count } } },
+  { subresource: "status" })
+
+export const schedulingSessions: Sessions = {
+  "pod.spreadOverRacks": (scene) => fc.tuple(nodesOf(scene), spread).chain(([[first, last], spec]) => inStages(
+    [placed("spread-0", spec, { track: "a" })],
+    [inRack(first, "a"), placed("spread-1", spec, { track: "a" }), placed("spread-2", spec, { track: "a" })],
+    [tolerate("spread-2"), relabel("spread-0", "other"), after(1_000, relabel("spread-2", "other"))],
+    [inRack(last, "b")], [...removed("spread-0", "spread-1", "spread-2"), inRack(first, null), inRack(last, null)])),
+  "pod.affinityAcrossNamespaces": (scene) => fc.tuple(nodesOf(scene), term).chain(([[node], one]) => inStages(
+    [createPod("near", podSpecWith(required("podAffinity", one)))],
+    [relabel("near", "other"), placed("apart-0", required("podAntiAffinity", one)),
+      placed("apart-1", required("podAntiAffinity", one))],
+    [relabel("apart-1", "other"), inRack(node, "a")], [...removed("near", "apart-0", "apart-1"), inRack(node, null)])),
+  "pod.preferredNode": (scene) => nodesOf(scene).chain(([node]) =>
+    inStages([createPod("choosy", podSpecWith(preferring(node)))], removed("choosy"))),
+  "pod.hostAddresses": (scene) => nodesOf(scene).chain(([node]) => inStages(
+    ["127.0.0.1", "127.0.0.2", "0.0.0.0"].map((ip, i) => createPod(`port-${i}`, podSpecWith(onPort(node, ip)))),
+    removed("port-0", "port-1"), removed("port-2"))),
+  "pod.toleratesCordon": (scene) => nodesOf(scene).chain(([node]) => inStages([cordon(node, true)],
+    [createPod("tolerant", podSpecWith({ nodeSelector: { "kubernetes.io/hostname": node } }))], [tolerate("tolerant")],
+    [cordon(node, false), ...removed("tolerant")])),
+  /** The user does the work of another scheduler. */
+  "pod.ownScheduler": (scene) => nodesOf(scene).chain(([name]) => inStages(
+    [createPod("bound", podSpecWith({ schedulerName: "other-scheduler" }))],
+    [bind("bound", { target: { name } }), bind("bound", { target: { name } })], removed("bound"))),
+  /** Pods compete for an extended resource, and a budget covers some of the possible victims. */
+  "budget.preemption": (scene) => nodesOf(scene).chain(([node]) => inStages(
+    [slots(node, "3"), ...["slotted", "slotted", "other"].map((name, i) =>
+      createPod(`victim-${i}`, large(node, 0), { labels: labelled(name) })),
+    create("poddisruptionbudgets",
+      named("slotted", { spec: { selector: { matchLabels: labelled("slotted") }, minAvailable: 1 } }))],
+    [createPod("preemptor-0", large(node, 1_000))], [createPod("preemptor-1", large(node, 1_000))],
+    [remove("poddisruptionbudgets", "slotted")]))
+}

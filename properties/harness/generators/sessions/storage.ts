@@ -1,0 +1,67 @@
+/** Sessions about volumes that administrators create, and about claims and classes that change under their users. */
+import * as fc from "fast-check"
+import { zoneLabel } from "#properties/harness/generators/operations/objects.ts"
+import {
+  container, create, createPod, type Fields, get, inStages, kept, named, nodesOf, patch, podSpecWith, released,
+  remove, type Sessions
+} from "#properties/harness/generators/sessions/steps.ts"
+
+const [volumes, claims] = ["persistentvolumes", "persistentvolumeclaims"]
+const volume = (name: string, storage: string, rest: Fields = {}, metadata: Fields = {}) => create(volumes, named(name,
+  { spec: { capacity: { storage }, accessModes: ["ReadWriteOnce"], hostPath: { path: `/data/${name}` }, ...rest } },
+  metadata))
+const claim = (name: string, rest: Fields) => create(claims,
+  named(name, { spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...rest } }))
+const writer = (name: string, claimName: string, rest: Fields = {}) => createPod(name, podSpecWith(
+  { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }], ...rest },
+  container({ volumeMounts: [{ name: "data", mountPath: "/data" }] })))
+const onNode = (node: string): Fields => ({ nodeAffinity: { required: { nodeSelectorTerms: [
+  { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }] }] } } })
+const selecting = (node: string): Fields => ({ nodeSelector: { "kubernetes.io/hostname": node } })
+const [classless, local] = [{ storageClassName: "" }, { storageClassName: "local" }]
+const fast = { labels: { speed: "fast" } }
+const isDefault = (value: string) => patch("storageclasses", "standard",
+  { metadata: { annotations: { "storageclass.kubernetes.io/is-default-class": value } } })
+
+export const storageSessions: Sessions = {
+  "claim.staticVolumes": () => inStages(
+    [volume("large", "5Gi", {}, fast), volume("small", "2Gi", {}, fast), volume("medium", "3Gi", {}, fast),
+      volume("slow", "1Gi")],
+    [claim("static", { ...classless, selector: { matchLabels: fast.labels } }), writer("static", "static")],
+    [remove("pods", "static"), remove(claims, "static"), remove(volumes, "small"), remove(volumes, "large")]),
+  /** Both volumes are reserved for one claim. */
+  "claim.preBound": () => inStages(
+    [volume("reserved-0", "1Gi", { claimRef: { namespace: "default", name: "reserved" } })],
+    [kept("made", claim("reserved", classless))],
+    [volume("reserved-1", "1Gi", { claimRef: { namespace: "default", name: "reserved",
+      uid: "{{made.metadata.uid}}" } })]),
+  /** The scheduler chooses among local volumes, and none is on the node that the second pod needs. */
+  "claim.localVolumes": (scene) => nodesOf(scene).chain(([first, last]) => inStages(
+    [create("storageclasses", named("local",
+      { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" })),
+    volume("local-0", "1Gi", { ...local, ...onNode(first) }), claim("local-0", local), claim("local-1", local)],
+    [writer("local-0", "local-0"), writer("local-1", "local-1", selecting(last))],
+    [volume("local-1", "1Gi", { ...local, ...onNode(last) })],
+    [remove("pods", "local-0"), writer("elsewhere", "local-0", selecting(last))], [remove("pods", "elsewhere")])),
+  "claim.otherZone": (scene) => nodesOf(scene).chain(([node]) => inStages(
+    [volume("far", "1Gi", {}, { labels: { [zoneLabel]: "zone-far", "topology.kubernetes.io/region": "far" } }),
+      claim("far", { ...classless, volumeName: "far" })], [writer("far", "far")],
+    [patch("nodes", node, { metadata: { labels: { "topology.kubernetes.io/region": "near" } } }),
+      patch(claims, "far", { metadata: fast })],
+    [remove("pods", "far"), patch("nodes", node,
+      { metadata: { labels: { "topology.kubernetes.io/region": null } } })])),
+  /** The volume is removed by force while its claim is bound. */
+  "claim.lostVolume": () => inStages([volume("lost", "1Gi"), claim("lost", { ...classless, volumeName: "lost" })],
+    [remove(volumes, "lost"), patch(volumes, "lost", released)], [writer("lost", "lost")],
+    [remove("pods", "lost"), remove(claims, "lost")]),
+  "claim.exclusive": () => inStages([claim("exclusive", { accessModes: ["ReadWriteOncePod"] }),
+    writer("exclusive-0", "exclusive")], [writer("exclusive-1", "exclusive")],
+  [remove(claims, "exclusive"), writer("exclusive-2", "exclusive")],
+  [0, 1, 2].map((i) => remove("pods", `exclusive-${i}`))),
+  /** A claim gets the default class later if there is none at first. */
+  "claim.lateDefault": () => inStages([isDefault("false")], [claim("late", {})], [isDefault("true")]),
+  /** An administrator deletes a provisioned volume before its claim. */
+  "claim.volumeFirst": () => fc.constantFrom("immediate", "kept").chain((storageClassName) => inStages(
+    [claim("first", { storageClassName })],
+    [kept("bound", get(claims, "first")), remove(volumes, "{{bound.spec.volumeName}}")], [remove(claims, "first")]))
+}

@@ -1,0 +1,110 @@
+/** Sessions about Deployments, StatefulSets, DaemonSets, autoscalers and owner references. */
+import * as fc from "fast-check"
+import {
+  after, container, create, type Fields, held, inStages, kept, labelled, list, named, nthPod, ownerReference, patch,
+  podsOf, podSpecWith, released, remove, type Sessions, type Steps, strategic, workload
+} from "#properties/harness/generators/sessions/steps.ts"
+
+const image = (resource: string, name: string, tag: string) =>
+  patch(resource, name, { spec: { template: { spec: { containers: [{ name: "main", image: tag }] } } } }, strategic)
+const replicas = (resource: string, name: string, count: number) =>
+  patch(resource, name, { spec: { replicas: count } }, { subresource: "scale" })
+const orphaning = { propagationPolicy: "Orphan" }
+
+const rolled = "rolled"
+const roll = (tag: string) => image("deployments", rolled, tag)
+const paused = (value: boolean) => patch("deployments", rolled, { spec: { paused: value } })
+/** The largest int32 turns the progress deadline off. */
+const deployment = (rest: Fields) => fc.constantFrom(600, 2 ** 31 - 1).map((progressDeadlineSeconds) => create(
+  "deployments", { ...workload(rolled, { replicas: 2, progressDeadlineSeconds, ...rest }),
+    metadata: { name: rolled, labels: labelled(rolled), annotations: { note: "copied to the ReplicaSets" } } }))
+
+const claims = (metadata: Fields = {}): Fields => ({ volumeClaimTemplates: [{ metadata: { name: "data", ...metadata },
+  spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }] })
+const statefulSet = (name: string, rest: Fields) =>
+  create("statefulsets", workload(name, { replicas: 2, serviceName: name, ...rest }))
+const withClaims = (hasStorage: boolean | undefined, metadata?: Fields): Fields => hasStorage !== true ? {} : {
+  ...claims(metadata), persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Delete" } }
+
+/** Recreating an owner whose dependents were orphaned makes it adopt its pods and its revisions. */
+const adoption = (resource: string, object: Fields): fc.Arbitrary<Steps> => inStages([create(resource, object)],
+  [remove(resource, "heir", orphaning)], [create(resource, object)], [remove(resource, "heir")])
+
+const cpuTarget = { type: "Utilization", averageUtilization: 50 }
+const external = { metric: { name: "queue" }, target: { type: "AverageValue", averageValue: "1" } }
+const metrics: ReadonlyArray<Fields> = [
+  { type: "External", external }, { type: "Pods", pods: external },
+  { type: "Object", object: { ...external, describedObject: { kind: "Service", name: "web" } } },
+  { type: "ContainerResource", containerResource: { name: "cpu", container: "absent", target: cpuTarget } },
+  { type: "Resource", resource: { name: "memory", target: cpuTarget } },
+  { type: "Resource", resource: { name: "cpu", target: cpuTarget } }
+]
+const target = { apiVersion: "apps/v1", kind: "ReplicaSet", name: "scaled" }
+const autoscaler = (name: string, spec: Fields, rest: Fields = {}) => create("horizontalpodautoscalers",
+  named(name, { ...rest, spec: { scaleTargetRef: target, maxReplicas: 3, ...spec } }))
+const scaledSet = create("replicasets",
+  workload("scaled", {}, podSpecWith({}, container({ resources: { requests: { cpu: "100m" },
+    limits: { cpu: "1" } } }))))
+const period_ms = 15_000
+
+const map = (name: string, metadata: Fields = {}) => kept(name, create("configmaps", named(name, {}, metadata)))
+const blocking = (...owners: ReadonlyArray<string>): Fields =>
+  ({ ownerReferences: owners.map((owner) => ownerReference(owner, { blockOwnerDeletion: true })) })
+
+export const workloadSessions: Sessions = {
+  "deployment.rollbacks": () => deployment({ minReadySeconds: 1 }).chain((made) => inStages([made], [roll("web:2")],
+    [roll("web:1")], [roll("web:2"), patch("deployments", rolled, { spec: { minReadySeconds: 0 } })], [roll("web:1")])),
+  /** A rollout to an image that cannot be pulled leaves two active ReplicaSets, which are scaled in proportion. */
+  "deployment.scaleMidRollout": () => fc.tuple(deployment({}), fc.constantFrom(0, 0, 1, 5), fc.boolean())
+    .chain(([made, count, pauses]) => inStages([made], [roll("missing/web:1")],
+      [paused(pauses), replicas("deployments", rolled, count)], [paused(false), roll("web:2")])),
+  /** Someone else scales the Deployment's ReplicaSet, or takes it away so that its name is a hash collision. */
+  "deployment.editReplicaSet": () => fc.tuple(fc.constantFrom<Fields>({}, { strategy: { type: "Recreate" } })
+    .chain(deployment), fc.constantFrom<Fields>({ spec: { replicas: 4 } }, { metadata: { labels: null } },
+    { metadata: { annotations: null }, spec: { replicas: 1 } })).chain(([made, changes]) => inStages([made],
+    [kept("sets", list("replicasets", { labelSelector: `app=${rolled}` })),
+      patch("replicasets", "{{sets.items.0.metadata.name}}", changes)])),
+  "replicaSet.finalizedTemplate": () => inStages(
+    [create("replicasets", workload("sticky", { replicas: 2 }, podSpecWith(), held))],
+    [podsOf("sticky"), patch("pods", nthPod(0), { metadata: { labels: { app: "other" } } }),
+      remove("replicasets", "sticky")],
+    [patch("pods", nthPod(0), released), podsOf("sticky"), ...[0, 1].map((i) => patch("pods", nthPod(i), released))]),
+  "statefulSet.adoption": ({ topology }) =>
+    adoption("statefulsets", workload("heir", { serviceName: "heir", ...withClaims(topology.hasStorage) })),
+  "statefulSet.identity": () => inStages([statefulSet("named", { revisionHistoryLimit: -1 })],
+    [patch("pods", "named-0", { metadata: { labels: { "statefulset.kubernetes.io/pod-name": null } } })],
+    [patch("pods", "named-0", { spec: { activeDeadlineSeconds: 1 } })]),
+  /** Scaling up again at once meets claims that still belong to the deleted pods. */
+  "statefulSet.claimRetention": ({ topology }) => inStages(
+    [statefulSet("store", { podManagementPolicy: "Parallel", ...withClaims(topology.hasStorage, held) })],
+    [after(5_000, replicas("statefulsets", "store", 1))], [replicas("statefulsets", "store", 2)],
+    [0, 1].map((i) => patch("persistentvolumeclaims", `data-store-${i}`,
+      { metadata: { "$deleteFromPrimitiveList/finalizers": held.finalizers } }, strategic))),
+  "daemonSet.adoption": () => adoption("daemonsets", workload("heir", {}, podSpecWith({ hostNetwork: true,
+    tolerations: [{ key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute",
+      tolerationSeconds: 30 }] }))),
+  "autoscaler.metricSources": () => fc.shuffledSubarray([...metrics], { minLength: 3 }).chain((some) =>
+    inStages([scaledSet], [autoscaler("scaled", { metrics: some })],
+      [after(2 * period_ms, replicas("replicasets", "scaled", 0))])),
+  "autoscaler.wrongTargets": () => inStages([scaledSet, ...[{ kind: "Unknown" }, { name: "absent" },
+    { apiVersion: "v1", kind: "ConfigMap" }].map((rest, i) =>
+    autoscaler(`wrong-${i}`, { scaleTargetRef: { ...target, ...rest } }))],
+  [autoscaler("scaled", {}), autoscaler("rival", { targetCPUUtilizationPercentage: 50 },
+    { apiVersion: "autoscaling/v1" })], [after(period_ms, remove("horizontalpodautoscalers", "rival"))]),
+  /** A dependent's own finalizer chooses how the garbage collector deletes it. */
+  "dependent.ownPolicy": () => fc.tuple(fc.constantFrom("orphan", "foregroundDeletion"),
+    fc.constantFrom<Fields>({}, { propagationPolicy: "Foreground" })).chain(([finalizer, policy]) => inStages(
+    [map("top"), map("middle", { ...blocking("top"), finalizers: [finalizer] }), map("bottom", blocking("middle"))],
+    [remove("configmaps", "top", policy)], [remove("configmaps", "bottom")])),
+  /** The lower object is already being deleted in the foreground when the deletion from above reaches its owner. */
+  "dependent.nestedForeground": () => inStages(
+    [map("root"), map("branch", blocking("root")), map("twig", blocking("branch")),
+      map("leaf", { ...blocking("twig"), ...held })],
+    [remove("configmaps", "twig", { propagationPolicy: "Foreground" })],
+    [remove("configmaps", "root", { propagationPolicy: "Foreground" })], [patch("configmaps", "leaf", released)]),
+  /** References with one uid and different names, and a cluster-scoped object with a namespaced owner. */
+  "dependent.conflictingReferences": () => inStages(
+    [map("gone"), remove("configmaps", "gone"), ...["first", "second", "third"].map((name) =>
+      map(`claims-${name}`, { ownerReferences: [ownerReference("gone", { name })] })),
+    create("priorityclasses", named("owned", { value: 1 }, blocking("gone")))], [remove("priorityclasses", "owned")])
+}
