@@ -62,7 +62,9 @@ const missedTables = (missed: ReadonlyArray<Counted>, reasons: ReadonlyArray<Rea
 
 const method = `Istanbul counts the branches: both outcomes of each \`if\` and \`?:\`, each operand of \`&&\`, \`||\`
 and \`??\`, each \`case\`, and each default value. It does not count \`?.\` or \`??=\`. Every file of \`impl/\` counts,
-except for the tests. The counters slow the campaign down, so an ordinary \`check\` does more runs in the same time.
+except for the tests. Planted bugs and their replacement parts are outside \`impl/\` and do not count. A branch of
+\`impl/\` that only a planted bug leads to counts as not taken, since the campaign plants none.
+The counters slow the campaign down, so an ordinary \`check\` does more runs in the same time.
 The reasons below are model-written, from reading the code. They apply to a file or a function, and are kept in
 [reasons.ts](../properties/harness/strength/branch-coverage/reasons.ts).`
 
