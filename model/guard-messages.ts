@@ -311,6 +311,7 @@ export const refusals: Readonly<Record<string, Readonly<Record<string, Reasons>>
     isCreated: ofCreation, isSeenTerminating: ofObservation, beginsToTerminate: ofChange, staysTerminating: ofChange,
     isSeenActive: ofObservation, isSeenFinalized: ofObservation, staysActive: ofChange, isFinalized: ofChange,
     isRemoved: [["it is removed while it has finalizers", (before) => before.finalizers.length > 0],
-      ...ofRemovalAtLast]
+      ...ofRemovalAtLast],
+    isRemovedAtLast: ofRemovalAtLast
   }
 }

@@ -43,9 +43,11 @@ const namespace = setup({
     beginsToTerminate: (args: Args) => isTerminating(args.event) && holdsContent(args.event) && isValid(args),
     staysTerminating: (args: Args) => holdsContent(args.event) && isValid(args),
     isFinalized: (args: Args) => !holdsContent(args.event) && isValid(args),
-    /** The write that removes the last finalizer deletes the namespace. */
+    /** The write that removes the content finalizer deletes a namespace that has no other finalizer. */
     isRemoved: ({ context, event }: Args) =>
-      graceIsOver(context) && isUnheld(context) && isLawfulRemoval(context, event)
+      graceIsOver(context) && isUnheld(context) && isLawfulRemoval(context, event),
+    /** The write that removes the last of metadata.finalizers deletes the namespace, and is never stored. */
+    isRemovedAtLast: ({ context, event }: Args) => graceIsOver(context) && isLawfulRemoval(context, event)
   },
   actions: { remember: assign(({ event }) => remember(event)) }
 }).createMachine({
@@ -79,7 +81,7 @@ const namespace = setup({
       description: "The content is deleted, but other finalizers remain.",
       on: {
         "object.updated": { guard: "isFinalized", target: "finalized", actions: "remember" },
-        "object.deleted": { guard: "isRemoved", target: "removed" }
+        "object.deleted": { guard: "isRemovedAtLast", target: "removed" }
       }
     },
     removed

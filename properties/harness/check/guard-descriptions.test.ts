@@ -23,7 +23,7 @@ it("describes every guard, and no guard that a chart lacks", () => {
   expect(implemented.filter((guard) => !described.includes(guard))).toEqual([])
   // A Namespace takes the shared texts of objects, but has a removal of its own.
   expect(described.filter((guard) => !implemented.includes(guard)))
-    .toEqual(["namespace.namespace isRemovedAtOnce", "namespace.namespace isRemovedAtLast"])
+    .toEqual(["namespace.namespace isRemovedAtOnce"])
 })
 
 it("describes every action, and uses every written text", () => {
