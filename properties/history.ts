@@ -1,6 +1,6 @@
 /**
  * The state that all properties share. It answers three questions:
- * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `faultFree`;
+ * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `faultFree`, `requests`;
  * - what an actor has observed: `view`, `informers`, `origins`;
  * - when a component was able to work: `able`, `backoffs`.
  *
@@ -16,12 +16,14 @@ import { FaultFree } from "#properties/history/fault-free.ts"
 import { Changes } from "#properties/history/changes.ts"
 import { CommittedSets } from "#properties/history/committed-sets.ts"
 import { Containers } from "#properties/history/containers.ts"
+import { ControlPlane } from "#properties/history/control-plane.ts"
 import { Holders } from "#properties/history/holders.ts"
 import { Informers } from "#properties/history/informers.ts"
 import { limits, type Limits } from "#properties/history/limits.ts"
 import { type Moment, Now } from "#properties/history/versioned.ts"
 import { Origins } from "#properties/history/origins.ts"
 import { Processes } from "#properties/history/processes.ts"
+import { Requests } from "#properties/history/requests.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
 import { Programs } from "#properties/history/programs.ts"
 
@@ -83,6 +85,7 @@ export class History {
   readonly origins = new Origins(this.#now)
   readonly able = new Able(this.#now, this)
   readonly programs = new Programs()
+  readonly requests: Requests
   #heard = 0
   readonly #parts: Array<Part> = []
   readonly #byType = new Map<string, Array<Part>>()
@@ -99,6 +102,8 @@ export class History {
     const { able, backoffs, faultFree, changes, containers, holders, informers, processes } = this
     this.#add(this.origins)
     this.#add(this.programs)
+    this.requests = new Requests(this.part(ControlPlane))
+    this.#add(this.requests)
     for (const part of [this.#store, containers, processes, faultFree, changes, holders, informers, backoffs, able]) {
       this.#add(part)
     }

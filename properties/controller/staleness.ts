@@ -21,7 +21,9 @@ const informerOutage: Exemption = { name: "informer-outage" }
 const readsOf: Readonly<Record<string, ReadonlyArray<string>>> = {
   replicaset: ["replicasets", "pods"], job: ["jobs", "pods"], deployment: ["deployments", "replicasets", "pods"],
   statefulset: ["statefulsets", "pods", "controllerrevisions"],
-  daemonset: ["daemonsets", "pods", "nodes", "controllerrevisions"]
+  daemonset: ["daemonsets", "pods", "nodes", "controllerrevisions"],
+  disruption: ["poddisruptionbudgets", "pods", "replicasets", "deployments", "statefulsets"],
+  endpoint_slice: ["services", "endpointslices", "pods", "nodes"]
 }
 
 /** On resuming, such a process handles its pending requests, even if their sender or owner is gone. */
@@ -48,6 +50,14 @@ export const staleWrite = (
 }
 
 /**
+ * True if the clients' events explain a write long after the sync began: a fault of the control plane, a rate limiter
+ * that held requests back, or another client that may have made the write. The controller's report is not enough.
+ */
+const mayBeLate = ({ requests }: History, line: Line, sync: Line): boolean => requests.of(line).length === 0
+  || requests.of(line).some(({ actor, busySince_ms, isFaultFree }) =>
+    !isFaultFree || actor !== sync.actor || busySince_ms - sync.at_ms <= lag_ms)
+
+/**
  * For a write by a sync of the object with the uid `owner`, which is based on the caches at the start of that sync. An
  * API server that cannot reach its etcd member serves old data without ending any watch. Recordings have no syncs.
  */
@@ -58,8 +68,9 @@ export const staleSync = (history: History, line: Line, owner: string, within_ms
   const reads = readsOf[entity.slice(0, entity.indexOf(":"))]
   // The informers that this sync does not read may report their revision a few seconds late.
   const until_ms = reads === undefined ? at_ms : line.at_ms
-  const isStale = line.at_ms - at_ms > lag_ms || (reads ?? history.informers.of(actor)).some((resource) =>
-    until_ms - (history.informers.missingSince_ms(actor, resource, seq) ?? Infinity) > lag_ms)
+  const isStale = (line.at_ms - at_ms > lag_ms && mayBeLate(history, line, sync))
+    || (reads ?? history.informers.of(actor)).some((resource) =>
+      until_ms - (history.informers.missingSince_ms(actor, resource, seq) ?? Infinity) > lag_ms)
   return isStale ? staleCache : staleWrite(history, line, owner, within_ms, reads)
 }
 

@@ -1,0 +1,103 @@
+/**
+ * Relates each committed change to the client requests that can have caused it. A request can commit from when it is
+ * sent until its response; one without a definite response can commit at any later time. Recordings have no requests.
+ */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import type { ControlPlane } from "#properties/history/control-plane.ts"
+
+type Sent = Extract<Line["event"], { readonly type: "request.sent" }>
+export interface Request extends Pick<Line, "actor" | "at_ms" | "entity" | "seq"> {
+  readonly event: Sent
+  /** Since when the process has sent requests without a break, as it does while its rate limiter holds some back. */
+  readonly busySince_ms: number
+  /** True if no fault can have delayed the reads and writes of a controller manager at that time. */
+  readonly isFaultFree: boolean
+}
+interface Client {
+  busySince_ms: number
+  last_ms: number
+  readonly open: Map<string, Request>
+}
+
+/** A client whose rate limiter holds requests back sends several in this time, unless its rate is configured lower. */
+const break_ms = 250 // ASSUMED: five requests at the default rate of 20 per second.
+const none: ReadonlyArray<Request> = []
+/** Without a name for a deletecollection, and for a creation with generateName. */
+const targetOf = ({ key, resource }: Sent): string => `/registry/${resource}/${key}`
+
+export const isByControllerManager = ({ actor }: Request): boolean => actor.startsWith("controller-manager/")
+
+export class Requests {
+  readonly hears = ["request.sent", "request.answered", "request.unreached", "object.created", "object.updated",
+    "object.deleted", "run.started"] as const
+  /** True for a simulated run, whose components have none of the defects that only Kubernetes has. */
+  isSimulated = false
+  #break_ms = break_ms
+  readonly #controlPlane: ControlPlane
+  readonly #clients = new Map<string, Client>()
+  /** By target. The lists are never changed in place. */
+  readonly #open = new Map<string, ReadonlyArray<Request>>()
+  /** By the seq of each change in the current batch. */
+  readonly #causes = new Map<number, ReadonlyArray<Request>>()
+  /** By target: when a status write was last rejected as invalid. */
+  readonly #invalid = new Map<string, number>()
+
+  constructor(controlPlane: ControlPlane) {
+    this.#controlPlane = controlPlane
+  }
+
+  onEvent(line: Line): void {
+    const { actor, at_ms, entity, event, seq } = line
+    if (event.type === "run.started") {
+      this.isSimulated = true
+      this.#break_ms = Math.max(break_ms, 2_000 / (event.controllerRequests_per_s ?? Infinity))
+    } else if (event.type === "request.sent") this.#sent(line, event)
+    else if ("object" in event) {
+      if (event.resource === "leases" || this.#open.size === 0) return
+      const { generateName, name } = (event.object as ApiObject).metadata
+      const named = this.#open.get(event.key) ?? none
+      const verb = event.type !== "object.created" ? "deletecollection" : generateName === undefined ? "" : "create"
+      const unnamed = this.#open.get(event.key.slice(0, -name.length))?.filter((one) => one.event.verb === verb)
+      this.#causes.set(seq, unnamed === undefined ? named : [...named, ...unnamed])
+    } else {
+      const { open } = this.#clients.get(actor) ?? {}
+      const request = open?.get(entity)
+      const code = event.type === "request.answered" ? event.code : 0
+      if (request === undefined || code >= 500) return
+      open!.delete(entity)
+      const target = targetOf(request.event)
+      const others = this.#open.get(target)!.filter((one) => one !== request)
+      if (others.length === 0) this.#open.delete(target)
+      else this.#open.set(target, others)
+      if (code === 422 && request.event.subresource === "status") this.#invalid.set(target, at_ms)
+    }
+  }
+
+  #sent({ actor, at_ms, entity, seq }: Line, event: Sent): void {
+    const client = this.#clients.get(actor) ?? { busySince_ms: at_ms, last_ms: at_ms, open: new Map<string, Request>() }
+    this.#clients.set(actor, client)
+    if (at_ms - client.last_ms > this.#break_ms) client.busySince_ms = at_ms
+    client.last_ms = at_ms
+    if (client.open.has(entity)) return
+    const isFaultFree = this.#controlPlane.isFaultFree(at_ms)
+    const request = { actor, at_ms, entity, seq, event, busySince_ms: client.busySince_ms, isFaultFree }
+    client.open.set(entity, request)
+    const target = targetOf(event)
+    this.#open.set(target, [...this.#open.get(target) ?? none, request])
+  }
+
+  settle(): void {
+    this.#causes.clear()
+  }
+
+  /** The requests that can have caused this change of the current batch. An API server's own write needs none. */
+  of({ seq }: Line): ReadonlyArray<Request> {
+    return this.#causes.get(seq) ?? none
+  }
+
+  /** When a write of that object's status was last rejected as invalid; -Infinity if none was. Ask at quiescence. */
+  statusRejected_ms(resource: string, key: string): number {
+    return this.#invalid.get(`/registry/${resource}/${key}`) ?? -Infinity
+  }
+}
