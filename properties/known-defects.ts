@@ -1,11 +1,12 @@
 /**
- * Defects that Kubernetes still has, and that the simulator therefore has too. Each is an exemption of the property
- * that it violates, so it is counted and does not change the verdict. Its condition must require the defect's cause.
+ * Defects that Kubernetes 1.36 has. Each is an exemption of the properties that it violates, so it is counted and does
+ * not change the verdict. Its condition must require the defect's cause: the same symptom with another cause is a
+ * violation. known-defects.test.ts shows both for each defect.
  */
 import type { Exemption } from "#properties/property.ts"
 
 export interface KnownDefect extends Exemption {
-  /** The upstream issue. */
+  /** The upstream issue, or else the function that has the defect. */
   readonly source: string
   readonly says: string
 }
@@ -14,5 +15,45 @@ export const stuckRollback: KnownDefect = {
   name: "stuck-rollback", source: "kubernetes/kubernetes#67250",
   says: "an OrderedReady StatefulSet does not replace a pod that is not Ready after its template is corrected"
 }
+export const stuckInScaling: KnownDefect = {
+  name: "stuck-in-scaling", source: "kubernetes/kubernetes#138036",
+  says: "a Deployment treats every sync as scaling, changes nothing, and no longer rolls out"
+}
+export const staleAvailableCount: KnownDefect = {
+  name: "stale-available-count", source: "pkg/controller/deployment/rolling.go cleanupUnhealthyReplicas",
+  says: "a rolling update exceeds maxUnavailable, because it counts pods that an old ReplicaSet is about to delete"
+}
+export const guessedShare: KnownDefect = {
+  name: "guessed-share", source: "pkg/controller/deployment/util/deployment_util.go getReplicaSetFraction",
+  says: "scaling a Deployment exceeds maxSurge, because an adopted ReplicaSet's share comes from a stale status"
+}
+export const suspendedJobCannotFinish: KnownDefect = {
+  name: "suspended-job-cannot-finish", source: "pkg/registry/batch/job/strategy.go RejectFinishedJobWithoutStartTime",
+  says: "a suspended Job cannot finish, because the API server rejects a final status without startTime"
+}
+export const completionBeforeStart: KnownDefect = {
+  name: "completion-before-start", source: "pkg/registry/batch/job/strategy.go RejectCompletionTimeBeforeStartTime",
+  says: "a Job cannot complete while its controller's clock is behind the clock that set its startTime"
+}
+export const blockedByHook: KnownDefect = {
+  name: "blocked-by-post-start-hook", source: "kubernetes/kubernetes#113606",
+  says: "a postStart hook that never returns blocks its pod's status, probes and activeDeadlineSeconds"
+}
+export const staleHeadlessLabel: KnownDefect = {
+  name: "stale-headless-label", source: "endpointslice/utils.go setEndpointSliceLabels",
+  says: "a Service that gets a cluster IP keeps EndpointSlices that are labelled headless, which no proxy watches"
+}
+/** The simulator has neither of these two, so they exempt nothing in a simulated run. */
+export const noActivePodsInBackOff: KnownDefect = {
+  name: "no-active-pods-in-backoff", source: "pkg/controller/job/job_controller.go manageJob",
+  says: "a Job reports no active pods while a backoff delays a missing one"
+}
+export const taintNotSynced: KnownDefect = {
+  name: "taint-not-synced", source: "pkg/controller/daemon/daemon_controller.go syncNodeUpdate",
+  says: "a DaemonSet's status still counts a node as eligible after the node gets a NoSchedule taint"
+}
 
-export const knownDefects: ReadonlyArray<KnownDefect> = [stuckRollback]
+export const knownDefects: ReadonlyArray<KnownDefect> = [
+  stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
+  blockedByHook, staleHeadlessLabel, noActivePodsInBackOff, taintNotSynced
+]

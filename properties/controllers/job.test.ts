@@ -85,6 +85,7 @@ it("a Job may report no active pods only while a back-off may delay a missing on
     return broken(named(properties, "job.status-matches-recent-pods"), [
       commits.put(0, "jobs", jobOf(spec, { active: 2 })),
       commits.put(0, "pods", podOf("work-1", "u", {}, {}, { ownerReferences })),
+      commits.put(0, "pods", podOf("work-2", "v", {}, { phase: "Failed" }, { ownerReferences })),
       commits.put(60_000, "jobs", jobOf(spec, failed))])
   }
   expect(reporting({ failed: 1 })).toBeUndefined()

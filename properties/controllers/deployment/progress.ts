@@ -8,9 +8,12 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { deploymentOf, isStuckInScaling } from "#properties/controllers/deployment/sets.ts"
+import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
+import { deploymentOf } from "#properties/controllers/deployment/sets.ts"
+import { isStuckInScaling } from "#properties/controllers/deployment/stuck-in-scaling.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
+import { stuckInScaling } from "#properties/known-defects.ts"
 import { always, leadsTo, type Property } from "#properties/property.ts"
 
 export const unlimited_s = 2_147_483_647 // HasProgressDeadline: math.MaxInt32
@@ -69,7 +72,7 @@ const conditionMatchesCounts = always({
 const progressReported = leadsTo({
   id: "deployment.progress-reported",
   says: "a Deployment eventually reports that its rollout is complete or has exceeded its progress deadline",
-  each: "deployments",
+  each: "deployments", uses: [ScaledBy],
   while: (deployment) => {
     const { paused, progressDeadlineSeconds = unlimited_s } = deployment.spec
     const reason = progressOf(deployment)?.reason
@@ -83,9 +86,7 @@ const progressReported = leadsTo({
   from_ms: (deployment) => isComplete(deployment) ? -Infinity
     : updatedAt_ms(deployment) - epoch_ms + deployment.spec.progressDeadlineSeconds * 1_000,
   by: "controller-manager", reads: ["deployments", "replicasets"], queue: "deployment", within_ms: retried_ms,
-  unless: [clockSkew, { name: "stuck-in-scaling",
-    when: (deployment, { now: current }) =>
-      isStuckInScaling(deployment, current.replicasets.by("owner", deployment.metadata.uid)) }],
+  unless: [clockSkew, { ...stuckInScaling, when: (deployment, { history }) => isStuckInScaling(history, deployment) }],
   detail: (deployment) => `its Progressing condition has the reason ${progressOf(deployment)?.reason}, expected `
     + (isComplete(deployment) ? "NewReplicaSetAvailable" : "ProgressDeadlineExceeded")
 })

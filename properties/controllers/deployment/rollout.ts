@@ -15,6 +15,7 @@ import {
 } from "#properties/controllers/deployment/sets.ts"
 import { byAge } from "#properties/controllers/deployment/sizes.ts"
 import type { History } from "#properties/history.ts"
+import { guessedShare, staleAvailableCount } from "#properties/known-defects.ts"
 import { always, type Exemption, type Property } from "#properties/property.ts"
 
 const desiredOf = (set: ReplicaSet): number | undefined => annotationOf(set, "desired-replicas")
@@ -69,11 +70,10 @@ const maxSurge = always({
     const total = sum(sets.map(({ metadata: { uid }, spec }) => uid === entity ? spec.replicas
       : Math.min(...[...recentStates(replicasets, uid, at_ms)].map((one) => one?.spec.replicas ?? 0))))
     if (total <= limit) return true
+    const isResized = previous !== undefined && previous.spec.replicas > 0
+    if (isResized && isUneven(set, previous, sets)) return proportionalScaling
+    if (isResized && isShareGuessed(history, deployment, set, previous)) return guessedShare
     if (isAnyScaledByAnother(history, sets)) return scaledByAnother
-    if (previous !== undefined && previous.spec.replicas > 0
-      && (isUneven(set, previous, sets) || isShareGuessed(history, deployment, set, previous))) {
-      return proportionalScaling
-    }
     return unlessStale(context, deployment, `was scaled up to ${set.spec.replicas}: the ReplicaSets of `
       + `${deployment.metadata.name} request ${total} pods, expected at most ${limit}`)
   }
@@ -84,11 +84,13 @@ const maxSurge = always({
  * If those use up the allowance, the controller scales down by the stale count (rolling.go cleanupUnhealthyReplicas).
  */
 const mayUseStaleCount = (
-  { now }: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>, at_ms: number
+  { now }: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>, written: ReplicaSet, at_ms: number
 ): boolean => {
   const old = sets.filter((set) => !isOf(deployment, set)).toSorted(byAge)
   const had = (sign: 1 | -1) => ({ metadata: { uid } }: ReplicaSet): boolean => wasRecently(now.replicasets, uid, at_ms,
-    ({ spec, status }) => spec.replicas > 0 && Math.sign((status.availableReplicas ?? 0) - spec.replicas) === sign)
+    // Every scale-down leaves more available pods than replicas, so the write's own result is no cause.
+    (one) => one !== written && one.spec.replicas > 0
+      && Math.sign((one.status.availableReplicas ?? 0) - one.spec.replicas) === sign)
   const unhealthy = old.findIndex(had(-1))
   return unhealthy >= 0 && old.slice(unhealthy + 1).some(had(1))
 }
@@ -125,7 +127,7 @@ const maxUnavailable = always({
     if ([previous, ...sets].some((one) => (desiredOf(one) ?? desired) !== desired)
       || wasPaused(history, deployment, at_ms)) return proportionalScaling
     if (isAnyScaledByAnother(history, isNew ? [set] : sets)) return scaledByAnother
-    if (!isNew && mayUseStaleCount(history, deployment, sets, at_ms)) return { name: "stale-available-count" }
+    if (!isNew && mayUseStaleCount(history, deployment, sets, set, at_ms)) return staleAvailableCount
     return unlessStale(context, deployment, isNew ? `is the new ReplicaSet but was scaled down to ${replicas}`
       : `was scaled down to ${replicas}: ${available} pods of ${deployment.metadata.name} stay available, `
         + `expected at least ${needed}`)

@@ -35,24 +35,6 @@ export const newSetOf = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>
   return sets.filter((set) => isOf(deployment, set)).sort((a, b) => age(a) < age(b) ? -1 : 1)[0]
 }
 
-/**
- * True if every sync treats the Deployment as being scaled, yet changes nothing: an active ReplicaSet has a different
- * desired-replicas annotation, and scaling is a no-op. With one active ReplicaSet that is because it already has the
- * right size; with several, because only a rolling update scales proportionally. No rollout proceeds meanwhile
- * (kubernetes/kubernetes#138036). The annotations differ when a Deployment adopts another's ReplicaSets.
- */
-export const isStuckInScaling = (deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): boolean => {
-  const desired = deployment.spec.replicas ?? 1
-  const remembers = (set: ReplicaSet): boolean => annotationOf(set, "desired-replicas") === desired
-  const active = sets.filter(({ spec }) => spec.replicas > 0)
-  if (active.every((set) => remembers(set) || annotationOf(set, "desired-replicas") === undefined)) return false
-  if (active.length === 1) return active[0]!.spec.replicas === desired
-  const current = newSetOf(deployment, sets)
-  const isSaturated = current !== undefined && remembers(current) && current.spec.replicas === desired
-    && current.status.availableReplicas === desired
-  return !isSaturated && !isRolling(deployment)
-}
-
 /** The Deployment that controls the ReplicaSet, if it exists and is not terminating. */
 export const deploymentOf = ({ now }: History, set: ReplicaSet): Deployment | undefined => {
   const reference = controllerOf(set)

@@ -13,13 +13,16 @@ import { checkStatusCounts } from "#properties/controller/dependents.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
+import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { prunable } from "#properties/controllers/deployment/set-writes.ts"
 import {
-  countsOf, isOf, isRolling, isStuckInScaling, newSetOf, prefix, revisionOf, sum
+  countsOf, isOf, isRolling, newSetOf, prefix, revisionOf, sum
 } from "#properties/controllers/deployment/sets.ts"
+import { isStuckInScaling } from "#properties/controllers/deployment/stuck-in-scaling.ts"
 import { awaitsTermination } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
-import { always, eventually, type Property } from "#properties/property.ts"
+import { stuckInScaling } from "#properties/known-defects.ts"
+import { always, type Checked, eventually, type Property } from "#properties/property.ts"
 
 /**
  * The ReplicaSets that the Deployment gained after that revision, as they were then. The controller knows them from its
@@ -73,13 +76,35 @@ const mayLackNewSet = (history: History, deployment: Deployment, sets: ReadonlyA
       status.terminatingReplicas !== 0 || awaitsTermination(history, metadata.uid))))
 
 /** The desired replicas are requested unless pods fail to become ready. */
+const checkSets = (history: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): Checked => {
+  const { metadata, spec, status } = deployment
+  const current = sets.filter((set) => isOf(deployment, set))
+  if (current.length === 0) {
+    if (conditionOf(status.conditions, "Progressing")?.status === "False") return { name: "creation-rejected" }
+    return mayLackNewSet(history, deployment, sets) ? { name: "recording-ended" }
+      : "has no ReplicaSet for its template"
+  }
+  const [revision, expected] = [metadata.annotations?.[`${prefix}revision`], Math.max(...current.map(revisionOf))]
+  if (Number(revision) !== expected) return `has revision ${revision}, expected ${expected}`
+  const [desired, requested] = [spec.replicas ?? 1, sum(sets.map((set) => set.spec.replicas))]
+  if (newSetOf(deployment, sets)?.status.availableReplicas === desired) {
+    if (requested !== desired) return `has ReplicaSets that request ${requested} pods, expected ${desired}`
+    const old = sets.filter((set) => !isOf(deployment, set) && !hasDeletionTimestamp(set)).length
+    const limit = spec.revisionHistoryLimit ?? Infinity
+    return old <= limit || `keeps ${old} old ReplicaSets, expected at most ${limit}`
+  }
+  const least = desired - maxUnavailableOf(deployment)
+  return !isRolling(deployment) || requested >= least
+    || `has ReplicaSets that request ${requested} pods, expected at least ${least}`
+}
+
 const converges = eventually({
   id: "deployment.converges",
   says: "at quiescence a Deployment's status is correct and its ReplicaSets request the desired replicas",
-  each: "deployments", needs: ["replicasets"], optional: ["pods"],
+  each: "deployments", needs: ["replicasets"], optional: ["pods"], uses: [ScaledBy],
   while: (deployment) => !hasDeletionTimestamp(deployment),
   check: (deployment, { history, now }) => {
-    const { metadata, spec, status } = deployment
+    const { metadata, spec } = deployment
     const sets = now.replicasets.by("owner", metadata.uid)
     const wrong = checkStatusCounts(deployment, countsOf(deployment, sets))
     if (wrong !== undefined) return `${wrong} from its ReplicaSets`
@@ -87,25 +112,8 @@ const converges = eventually({
       const surplus = prunable({ deployment, sets })
       return surplus && `is paused and keeps ${surplus.metadata.name} beyond its history limit`
     }
-    if (isStuckInScaling(deployment, sets)) return { name: "stuck-in-scaling" }
-    const current = sets.filter((set) => isOf(deployment, set))
-    if (current.length === 0) {
-      if (conditionOf(status.conditions, "Progressing")?.status === "False") return { name: "creation-rejected" }
-      return mayLackNewSet(history, deployment, sets) ? { name: "recording-ended" }
-        : "has no ReplicaSet for its template"
-    }
-    const [revision, expected] = [metadata.annotations?.[`${prefix}revision`], Math.max(...current.map(revisionOf))]
-    if (Number(revision) !== expected) return `has revision ${revision}, expected ${expected}`
-    const [desired, requested] = [spec.replicas ?? 1, sum(sets.map((set) => set.spec.replicas))]
-    if (newSetOf(deployment, sets)?.status.availableReplicas === desired) {
-      if (requested !== desired) return `has ReplicaSets that request ${requested} pods, expected ${desired}`
-      const old = sets.filter((set) => !isOf(deployment, set) && !hasDeletionTimestamp(set)).length
-      const limit = spec.revisionHistoryLimit ?? Infinity
-      return old <= limit || `keeps ${old} old ReplicaSets, expected at most ${limit}`
-    }
-    const least = desired - maxUnavailableOf(deployment)
-    return !isRolling(deployment) || requested >= least
-      || `has ReplicaSets that request ${requested} pods, expected at least ${least}`
+    const checked = checkSets(history, deployment, sets)
+    return typeof checked === "string" && isStuckInScaling(history, deployment) ? stuckInScaling : checked
   }
 })
 

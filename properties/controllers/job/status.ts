@@ -19,14 +19,20 @@ import {
 import { hasEnough, exceedsBackoffLimit } from "#properties/controllers/job/outcome.ts"
 import { awaitsTermination, changedBeforeEnd, podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
+import { completionBeforeStart, noActivePodsInBackOff, suspendedJobCannotFinish } from "#properties/known-defects.ts"
 import { always, type Checked, eventually, type Property } from "#properties/property.ts"
 import { genericRun_ms } from "#model/limits/container-runtime.ts"
 
 const hasFailures = (job: Job): boolean => (job.status.failed ?? 0) + uncountedOf(job, "failed").length > 0
 
-/** While a backoff delays a missing pod, Kubernetes reports no active pods, whatever their number (manageJob). */
-const isZeroInBackOff = (job: Job, active: number): boolean =>
-  (job.status.active ?? 0) === 0 && active < mostActive(job) && (hasFailures(job) || hasPolicy(job))
+/** True if one of the Job's pods failed or was deleted so recently that its backoff may delay a missing pod. */
+const isInBackOff = ({ at_ms, now: { pods }, origins }: History, job: Job): boolean => {
+  const [{ uid }, since_ms] = [job.metadata, at_ms - podBackOff_ms_max - lag_ms]
+  // Such a pod may have been removed before the recording began.
+  return (hasFailures(job) || hasPolicy(job)) && ((origins.seen_ms(uid) ?? -Infinity) >= since_ms
+    || [...pods.changedBy("owner", uid, since_ms)].some((pod) =>
+      pods.known(pod)?.status.phase === "Failed" || pods.known(pod)?.metadata.deletionTimestamp !== undefined))
+}
 
 const matchesRecentPods = always({
   id: "job.status-matches-recent-pods",
@@ -37,13 +43,19 @@ const matchesRecentPods = always({
   check: (job, context) => {
     const { at_ms, entity, history, line, now, previous } = context
     const { active = 0, ready = 0, terminating = 0 } = job.status
+    let isShort = false
     for (const revision of recentRevisions(history, "pods", line)) {
       const pods = history.at(revision).pods.by("owner", entity)
       const running = pods.filter(isActive)
       // status.active may include pods that the sync has just created.
       const isCounted = active >= running.length && active <= Math.max(running.length, mostActive(previous))
-      if ((isCounted || isZeroInBackOff(job, running.length)) && ready === running.filter(isReady).length
-        && terminating === pods.filter((pod) => !isActive(pod) && !isOver(pod)).length) return true
+      if (ready !== running.filter(isReady).length
+        || terminating !== pods.filter((pod) => !isActive(pod) && !isOver(pod)).length) continue
+      if (isCounted) return true
+      isShort ||= running.length < mostActive(job)
+    }
+    if (active === 0 && isShort && !history.requests.isSimulated && isInBackOff(history, job)) {
+      return noActivePodsInBackOff
     }
     // A pod that the sync deletes counts as terminating, even if it is removed at once.
     const planned = history.origins.lastOf(`job:${keyOf(job)}`, ({ type }) => type === "sync.planned")
@@ -92,10 +104,18 @@ const checkFinished = (history: History, job: Job, active: ReadonlyArray<Pod>): 
  *   kubernetes/kubernetes#132144).
  * - The controller's clock is behind the one that set startTime (RejectCompletionTimeBeforeStartTime).
  */
-const checkDecided = ({ faultFree }: History, { spec, status }: Job): Checked =>
-  (spec.suspend === true && spec.completions !== 0 && status.startTime === undefined)
-    || (!faultFree.doClocksAgree && isTrue(status.conditions, "SuccessCriteriaMet")) ? { name: "final-status-rejected" }
+const checkDecided = ({ faultFree, now, requests }: History, job: Job): Checked => {
+  const { metadata: { uid }, spec, status } = job
+  // A recording does not show rejections.
+  const wasRejected = !requests.isSimulated || requests.statusRejected_ms("jobs", keyOf(job))
+    >= now.jobs.since(uid, hasOutcomeCondition)!.at_ms
+  if (wasRejected && spec.suspend === true && spec.completions !== 0 && status.startTime === undefined) {
+    return suspendedJobCannotFinish
+  }
+  return wasRejected && !faultFree.doClocksAgree && isTrue(status.conditions, "SuccessCriteriaMet")
+    && status.startTime !== undefined ? completionBeforeStart
     : "has an interim condition and no running pods, but is neither Complete nor Failed"
+}
 
 const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Checked => {
   const { metadata: { uid }, spec, status } = job
@@ -107,7 +127,7 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
   if ((status.active ?? 0) !== active.length || (status.ready ?? 0) !== ready) {
     // During a backoff Kubernetes' status has no active pods, and is rejected if one is ready.
     return mayBeInBackOff && active.length < mostActive(job)
-      && (hasFailures(job) || pods.some((pod) => pod.status.phase === "Failed")) ? { name: "pod-backoff" }
+      && (hasFailures(job) || pods.some((pod) => pod.status.phase === "Failed")) ? noActivePodsInBackOff
       : `reports ${status.active ?? 0} active and ${status.ready ?? 0} ready, expected ${active.length} and ${ready}`
   }
   if (exceedsBackoffLimit(job, active)) return "has exceeded its backoffLimit but has not failed"

@@ -27,3 +27,9 @@ export const setOf = ({ now }: History, pod: Pod): StatefulSet | undefined => {
 
 export const revisionOf = ({ metadata }: Pod): string | undefined =>
   metadata.labels?.["controller-revision-hash"]
+
+/** True if a new pod at that index gets the current revision, not the update (newVersionedStatefulSetPod). */
+export const keepsCurrent = ({ spec: { updateStrategy }, status }: StatefulSet, index: number): boolean =>
+  updateStrategy?.type !== "OnDelete"
+  && index < ((updateStrategy?.rollingUpdate === undefined ? status.currentReplicas
+    : updateStrategy.rollingUpdate.partition) ?? 0)

@@ -10,7 +10,7 @@ import { keyIn } from "#properties/controller/description.ts"
 import {
   isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
 } from "#properties/controllers/stateful-set/pods.ts"
-import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
+import { predatesUpdate, stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
 import { stuckRollback } from "#properties/known-defects.ts"
 import { always, eventually, type Property } from "#properties/property.ts"
 
@@ -62,7 +62,11 @@ const outdatedPodReplaced = eventually({
   while: (set) => !hasDeletionTimestamp(set) && set.spec.updateStrategy?.type !== "OnDelete",
   check: (set, { history, now }) => {
     const pods = now.pods.by("owner", set.metadata.uid)
-    if (stuckRollbackPod(set, pods) !== undefined) return stuckRollback
+    const stuck = stuckRollbackPod(set, pods)
+    if (stuck !== undefined) {
+      return predatesUpdate(history, set, stuck) ? stuckRollback : `waits for ${stuck.metadata.name}, which it created `
+        + `at revision ${revisionOf(stuck)} when its updateRevision was already ${set.status.updateRevision}`
+    }
     const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0
     const desired = ordinalsOf(set).map((ordinal) => pods.find((pod) => ordinalOf(pod, set) === ordinal))
     if (history.end_ms !== undefined) return { name: "recording-ended" }
