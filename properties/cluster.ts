@@ -1,11 +1,15 @@
 /** Properties of a whole run: nothing panics, a healthy core works on its own, and the run exercises something. */
 import type { Line } from "#model/events.ts"
 import { properties as answers } from "#properties/cluster/responses.ts"
+import { deletionJustified } from "#properties/cluster/deletions.ts"
+import { specObservedPromptly } from "#properties/cluster/spec-observed.ts"
+import { userFields } from "#properties/cluster/user-fields.ts"
 import { hotLoops } from "#properties/cluster/hot-loops.ts"
 import { properties as knowledge } from "#properties/cluster/cited-revisions.ts"
 import { ownWrites } from "#properties/cluster/own-writes.ts"
 import { properties as processes } from "#properties/cluster/processes.ts"
 import { properties as machineLoss } from "#properties/cluster/machine-loss.ts"
+import { ownershipMatchesSelector } from "#properties/controller/selectors.ts"
 import { committed } from "#properties/history.ts"
 import { unelectedOf } from "#properties/history/processes.ts"
 import { always, satisfied, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
@@ -82,7 +86,8 @@ export const properties: ReadonlyArray<Property> = [
     "once the core of the cluster is healed, its leaders and nodes renew their Leases while the rest stays faulty",
     [12],
     coreWorks, ["run.started", "phase.began", "machine.vanished", "nodes.", "leases.created", "leases.updated"], true),
-  ...processes, ...knowledge, ...answers, ...ownWrites, ...hotLoops, ...machineLoss,
+  ...processes, ...knowledge, ...answers, ...ownWrites, ...hotLoops, ...machineLoss, deletionJustified, ...userFields,
+  specObservedPromptly, ownershipMatchesSelector,
   sometimes({ id: "cluster.operation-succeeded", says: "a user operation succeeds",
     each: "operation.completed", while: ({ outcome }) => outcome === "ok" }),
   sometimes({ id: "cluster.operation-outcome-unknown", says: "the outcome of a user operation is unknown",

@@ -7,9 +7,11 @@ import { responses } from "#properties/node-network/responses.ts"
 import { policies, staysLocal } from "#properties/node-network/policies.ts"
 import { reach } from "#properties/node-network/reach.ts"
 import { pauses, deletions } from "#properties/node-network/deletions.ts"
+import { verdicts } from "#properties/node-network/verdicts.ts"
 import type { Property } from "#properties/property.ts"
 
 /** Too rare to require in a campaign; the tests trigger them. */
 export const rarePremises: ReadonlyArray<Property> = [staysLocal, pauses]
 
-export const properties: ReadonlyArray<Property> = [addresses, ...reach, ...policies, ...deletions, ...responses]
+export const properties: ReadonlyArray<Property> = [addresses, ...reach, ...verdicts, ...policies, ...deletions,
+  ...responses]

@@ -11,7 +11,8 @@ const hearing = (component: string): ReadonlyArray<string> => (byComponent[compo
   .filter(({ hears, kind }) => kind !== "sometimes" && hears !== undefined && hears.some((beginning) =>
     ownLines[component]!.some((own) => own.startsWith(beginning) || beginning.startsWith(own))))
   .map(({ id }) => id)
-const listed = [...stated, ...words.flatMap(({ taken, unchecked }) => [taken, unchecked].flatMap(Object.keys))]
+const listed = [...stated,
+  ...words.flatMap(({ taken, unchecked, witnessed = {} }) => [taken, witnessed, unchecked].flatMap(Object.keys))]
 
 describe("the events of the component under test", () => {
   it("are listed for every component", () => {
@@ -23,6 +24,12 @@ describe("the events of the component under test", () => {
   it("are classified once per property, and only for properties that exist", () => {
     const ids = new Set(properties.map(({ id }) => id))
     expect(listed.filter((id) => !ids.delete(id))).toEqual([])
+  })
+  it("are heard by no witness", () => {
+    const witnesses = words.flatMap(({ witnessed = {} }) => Object.values(witnessed).flatMap(({ by }) => by))
+    const reports = Object.keys(ownLines).flatMap(hearing)
+    expect(witnesses.length).toBeGreaterThan(0)
+    expect(witnesses.filter((id) => reports.includes(id) || !properties.some((one) => one.id === id))).toEqual([])
   })
   it("are not trusted for the pod garbage collector's choices, nor for a full disruption", () => {
     expect(hearing("pod-garbage-collector-controller")).toEqual([])

@@ -1,9 +1,10 @@
 /**
  * The trust assumptions of the properties. A property that subscribes to events of the component under test either
  * checks those events themselves (trust-assumptions/cross-checked.ts), or trusts them as an exemption or a premise. In
- * that case it is listed in `taken`, with the check that covers the event, or in `unchecked`, where a false report
- * would go unnoticed. All other properties rely on committed objects, the simulator, and clients, informers and queues,
- * which are checked separately.
+ * that case it is listed in `taken`, with the check that covers the event; in `witnessed`, with the properties over
+ * outcomes that see the harm which a false report could hide; or in `unchecked`, where a false report would go
+ * unnoticed. All other properties rely on committed objects, the simulator, and clients, informers and queues, which
+ * are checked separately.
  */
 import { words as controllers } from "#properties/trust-assumptions/controllers.ts"
 import { words as kubelet } from "#properties/trust-assumptions/kubelet.ts"

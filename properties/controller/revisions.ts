@@ -1,9 +1,35 @@
-/** The history limit of StatefulSets and DaemonSets. Source: truncateHistory, cleanupHistory, v1.36. */
+/** The revisions of StatefulSets and DaemonSets. Source: truncateHistory, cleanupHistory, constructHistory, v1.36. */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { kinds } from "#model/kinds.ts"
+import type { ControllerRevision } from "#model/objects/controller-revision.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { PodTemplate } from "#model/objects/pod.ts"
+import { namespaceTerminating } from "#properties/controller/dependents.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
 const label = "controller-revision-hash"
+
+/** The value of the controller-revision-hash label on the revision's pods. */
+export const hashOf = ({ metadata }: ControllerRevision): string => metadata.labels?.[label] ?? metadata.name
+
+export const hasTemplate = ({ data }: ControllerRevision, { metadata, spec }: PodTemplate): boolean => {
+  const { template } = (data as { readonly spec?: { readonly template?: PodTemplate } } | undefined)?.spec ?? {}
+  return equal(template?.metadata, metadata) && equal(template?.spec, spec)
+}
+
+/** The other properties compare pods with the newest revision. A real cluster may store it with other defaults. */
+export const revisionMatchesTemplate = (component: string, of: "statefulsets" | "daemonsets"): Property => eventually({
+  id: `${component}.newest-revision-matches-template`, isOurs: true,
+  says: `at quiescence the revision that a ${kinds[of].kind} rolls out has its current template`,
+  each: of as "statefulsets", needs: ["controllerrevisions"],
+  while: (set) => !hasDeletionTimestamp(set), unless: [namespaceTerminating],
+  check: ({ metadata: { namespace, uid }, spec, status: { updateRevision } }, { now }) => {
+    const newest = updateRevision !== undefined ? now.controllerrevisions.named(`${namespace}/${updateRevision}`)
+      : now.controllerrevisions.by("owner", uid).toSorted((a, b) => b.revision - a.revision)[0]
+    return newest === undefined ? "has no ControllerRevision for its template"
+      : hasTemplate(newest, spec.template) || `rolls out ${newest.metadata.name}, which has another template`
+  }
+})
 
 export const historyLimited = (component: string, of: "statefulsets" | "daemonsets"): Property => eventually({
   id: `${component}.history-limited`,

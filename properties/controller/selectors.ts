@@ -1,5 +1,5 @@
 /**
- * Checks pod ownership in external clusters, from committed objects alone. A controller adopts the orphans that its
+ * Checks pod ownership from committed objects alone. A controller adopts the orphans that its
  * selector matches and releases the pods that no longer match. A ReplicaSet's status matches a recent state of its
  * pods.
  *
@@ -120,11 +120,14 @@ const statusMatchesRecentPods = (history: History) => {
   }
 }
 
-export const claimProperties: ReadonlyArray<Property> = [
+export const ownershipMatchesSelector: Property =
   needing(["pods", "replicasets"], alsoReading(["deployments", ...adopters], eventually(
     "controller.ownership-matches-selector",
     "at quiescence every selected object has a controller, and every controlled object matches its controller's "
-    + "selector", [81], ownershipMatches, ["object."]))),
+    + "selector", [81], ownershipMatches, ["object."])))
+
+/** In simulated runs `replica-set.writes-match-cache` covers it. */
+export const claimProperties: ReadonlyArray<Property> = [
   needing(["pods", "replicasets", "leases", "times"], always("replica-set.status-matches-recent-pods",
     "a ReplicaSet's status matches its pods at some recent revision",
     [], statusMatchesRecentPods, ["replicasets.updated", "replicasets.deleted"]))

@@ -9,6 +9,7 @@ import { type CronJob, scheduledAnnotation } from "#model/objects/cron-job.ts"
 import { isFinished } from "#model/objects/job.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { keyIn } from "#properties/controller/description.ts"
+import { outcomes } from "#properties/controllers/cron-job/outcomes.ts"
 import { dueJobStarted, queue } from "#properties/controllers/cron-job/schedule.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
 import { always, type Context, leadsTo, type Property, sometimes } from "#properties/property.ts"
@@ -23,6 +24,10 @@ const leftOver = ({ metadata, spec, status: { active = [] } }: CronJob, { now }:
   const jobs = now.jobs.by("owner", metadata.uid)
   const listed = jobs.find((job) => isFinished(job) && active.some(({ uid }) => uid === job.metadata.uid))
   if (listed !== undefined) return `lists the finished Job ${listed.metadata.name} as active`
+  // The deletion of a Job that the CronJob no longer controls does not enqueue it.
+  const gone = active.find(({ name, uid = "" }) => now.jobs.named(`${metadata.namespace}/${name}`) === undefined
+    && controllerOf(now.jobs.known(uid) ?? { metadata })?.uid === metadata.uid)
+  if (gone !== undefined) return `lists the deleted Job ${gone.name} as active`
   const limits = { Complete: spec.successfulJobsHistoryLimit, Failed: spec.failedJobsHistoryLimit }
   for (const [outcome, limit = Infinity] of Object.entries(limits)) {
     const kept = jobs.filter((job) => !hasDeletionTimestamp(job) && hasCondition(job.status, outcome)).length
@@ -68,10 +73,10 @@ export const properties: ReadonlyArray<Property> = [
     }
   }),
   existingJobRecorded,
-  dueJobStarted,
+  dueJobStarted, ...outcomes,
   leadsTo({
     id: "cron-job.history-limited",
-    says: "a CronJob's finished Jobs eventually leave its active list, and those beyond its history limits are deleted",
+    says: "a CronJob's finished or deleted Jobs eventually leave its active list, and its history limits are enforced",
     each: "cronjobs", while: (cronJob, context) => leftOver(cronJob, context) !== undefined,
     related: { jobs: (job, { now }) => [now.cronjobs.get(controllerOf(job)?.uid ?? "")] },
     by: "controller-manager", reads: ["cronjobs", "jobs"], queue, within_ms: caughtUp_ms,

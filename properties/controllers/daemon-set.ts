@@ -14,47 +14,31 @@ import { failedPodBackoff_max_ms, failedPodBackoff_ms } from "#model/limits/cont
 import { scaled } from "#model/objects/int-or-string.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
-import { matchesTerm } from "#model/objects/node-selector.ts"
-import type { NodeSelectorTerm, Pod, Toleration } from "#model/objects/pod.ts"
-import { toleratesTaint } from "#model/objects/taints.ts"
-import type { ObservedObjects } from "#model/observed.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import {
   dependentHasOwner, generationNeverDecreases, generationObserved, checkStatusCounts
 } from "#properties/controller/dependents.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { expectationsLowered } from "#properties/controller/expectations-lowered.ts"
-import { historyLimited } from "#properties/controller/revisions.ts"
+import { historyLimited, revisionMatchesTemplate } from "#properties/controller/revisions.ts"
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
+import { outcomes } from "#properties/controllers/daemon-set/outcomes.ts"
+import {
+  type DaemonSet, isSurging, isUpdated, runsOn, setOf, targetOf
+} from "#properties/controllers/daemon-set/pods.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
+import { taintNotSynced } from "#properties/known-defects.ts"
 import { always, eventually, leadsTo, type Property, sometimes, type Unless } from "#properties/property.ts"
 
-type DaemonSet = ObservedObjects["daemonsets"]
-const isSurging = ({ spec }: DaemonSet): boolean => {
-  const surge = spec.updateStrategy?.rollingUpdate?.maxSurge ?? 0
-  return surge !== 0 && surge !== "0%"
-}
-
-/** The node that the pod is bound to, or is pinned to by node affinity. */
-const targetOf = ({ spec }: Pod): string | undefined => {
-  const { nodeSelectorTerms = [] } = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? {}
-  const named = nodeSelectorTerms.flatMap(({ matchFields = [] }) => matchFields)
-    .find(({ key, operator }) => key === "metadata.name" && operator === "In")
-  return spec.nodeName ?? named?.values?.[0]
-}
 const podsFor = ({ now }: History, set: string, node: string): ReadonlyArray<Pod> =>
   now.pods.by("owner", set).filter((pod) => isActive(pod) && targetOf(pod) === node)
-
-const setOf = ({ now }: History, pod: Pod): DaemonSet | undefined => {
-  const reference = controllerOf(pod)
-  return reference?.kind === "DaemonSet" ? now.daemonsets.get(reference.uid) : undefined
-}
 
 /** The active pods that the pod's DaemonSet has for the pod's node. */
 const siblingsOf = (history: History, pod: Pod): ReadonlyArray<Pod> => {
@@ -101,40 +85,6 @@ const duplicateDeleted = leadsTo({
   uses: [PendingExpectations], unless: [setAwaitsItsWrites],
   detail: (pod, { history }) => `its DaemonSet has ${siblingsOf(history, pod).length} pods for ${targetOf(pod)}`
 })
-
-/** The tolerations that every DaemonSet pod has. */
-const tolerated = (hostNetwork: boolean): ReadonlyArray<Toleration> => [
-  ...["not-ready", "unreachable"].map((key) => [key, "NoExecute"]),
-  ...["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable",
-    ...(hostNetwork ? ["network-unavailable"] : [])].map((key) => [key, "NoSchedule"])
-].map(([key, effect]) => ({ key: `node.kubernetes.io/${key}`, operator: "Exists", effect }) as Toleration)
-
-/** `shouldRun`: the node should have a pod. `mayKeepRunning`: an existing pod may remain. */
-const runsOn =
-  ({ spec: { template } }: DaemonSet, { metadata, spec }: Node): { shouldRun: boolean; mayKeepRunning: boolean } => {
-  const { affinity, hostNetwork, nodeName, nodeSelector = {}, tolerations = [] } = template.spec ?? {}
-  const { labels = {}, name } = metadata
-  const { nodeSelectorTerms } = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? {}
-  const fits = (nodeName === undefined || nodeName === name)
-    && Object.entries(nodeSelector).every(([key, value]) => labels[key] === value)
-    && (nodeSelectorTerms === undefined
-      || (nodeSelectorTerms as ReadonlyArray<NodeSelectorTerm>).some((term) => matchesTerm(term, labels, name)))
-  const all = [...tolerations, ...tolerated(hostNetwork === true)]
-  const untolerated = (spec.taints ?? []).filter((taint) => taint.effect !== "PreferNoSchedule"
-    && !all.some((one) => toleratesTaint(one, taint)))
-  const mayKeepRunning = fits && !untolerated.some(({ effect }) => effect === "NoExecute")
-  return { shouldRun: fits && untolerated.length === 0, mayKeepRunning }
-}
-
-/** Tests whether a pod's labels match the newest ControllerRevision, which is the target of the rollout. */
-const isUpdated = ({ now }: History, set: DaemonSet): ((pod: Pod) => boolean) | undefined => {
-  const [newest] = now.controllerrevisions.by("owner", set.metadata.uid).toSorted((a, b) => b.revision - a.revision)
-  if (newest === undefined) return undefined
-  const [hash, count] = ["controller-revision-hash", "pod-template-generation"]
-  const generation = set.metadata.annotations?.["deprecated.daemonset.template.generation"]
-  return ({ metadata: { labels = {} } }) => labels[hash] === newest.metadata.labels?.[hash]
-    || (generation !== undefined && labels[count] === generation)
-}
 
 /** Computes the status counts, node by node. Ignores pods that have both finished and been deleted. */
 const countsOf = (
@@ -201,9 +151,8 @@ const statusMatchesRecentState = always({
  * A NoSchedule taint on a node that keeps its pod does not enqueue the DaemonSet, unless its status already reports a
  * misscheduled pod (syncNodeUpdate). The status counts that node as eligible until the DaemonSet or a pod changes.
  */
-const taintNotSynced = { name: "taint-not-synced" }
 const predatesTaint = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): boolean => {
-  if (set.status.numberMisscheduled) return false
+  if (set.status.numberMisscheduled || history.requests.isSimulated) return false
   const [{ daemonsets, nodes, pods }, { uid }] = [history.now, set.metadata]
   const synced_ms = [...pods.changedBy("owner", uid, 0)]
     .reduce((last, pod) => Math.max(last, pods.versions(pod).at(-1)!.at_ms), daemonsets.versions(uid).at(-1)!.at_ms)
@@ -325,7 +274,8 @@ export const properties: ReadonlyArray<Property> = [
   }),
   noDuplicateCreated, duplicateDeleted, statusMatchesRecentState, generationNeverDecreases("daemon-set", "daemonsets"),
   generationObserved("daemon-set", "daemonsets", "daemonset"), converges, failedPodDeleted, maxUnavailableRespected,
-  rolloutFinishes, historyLimited("daemon-set", "daemonsets"),
+  rolloutFinishes, historyLimited("daemon-set", "daemonsets"), revisionMatchesTemplate("daemon-set", "daemonsets"),
+  ...outcomes,
   expectationsLowered(
     { component: "daemon-set", name: "a DaemonSet", of: "daemonsets", owns: "pods", queue: "daemonset" })
 ]

@@ -4,6 +4,7 @@
  */
 import { controllerOf, isSelected } from "#model/controller.ts"
 import { dependentHasOwner, generationObserved } from "#properties/controller/dependents.ts"
+import { rolloutAdvances } from "#properties/controllers/deployment/advances.ts"
 import { progress } from "#properties/controllers/deployment/progress.ts"
 import { rollout } from "#properties/controllers/deployment/rollout.ts"
 import { deploymentOf, prefix, revisionOf, setName } from "#properties/controllers/deployment/sets.ts"
@@ -23,7 +24,7 @@ export const properties: ReadonlyArray<Property> = [
       return set.metadata.name === name || `should have been named ${name}`
     }
   }),
-  ...rollout, ...status, ...progress,
+  ...rollout, rolloutAdvances, ...status, ...progress,
   needing(["deployments", "replicasets", "leases", "times"], always("deployment.proportional-scaling",
     "scaling a Deployment during a rollout distributes the replicas proportionally among its ReplicaSets", [82],
     scalesProportionally, ["replicasets.updated"])),

@@ -28,6 +28,7 @@ import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/end
 import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
+import { staleHeadlessLabel } from "#properties/known-defects.ts"
 import {
   always, type CountExemption, eventually, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
@@ -93,6 +94,24 @@ const converges = eventually({
   invariants: [99], each: "services", needs: ["endpointslices", "pods", "nodes"], while: isReconciled,
   unless: [namespaceTerminating],
   check: (service, { history }) => checkCurrentSlices(history, service)
+})
+
+const headless = "service.kubernetes.io/headless"
+const isHeadless = ({ spec: { clusterIP = "" } }: Service): boolean => clusterIP === "" || clusterIP === "None"
+
+/** The controller ignores this label when it compares a slice with its Service (setEndpointSliceLabels). */
+const visibleToProxies = eventually({
+  id: "endpoint-slice.visible-to-proxies",
+  says: "at quiescence no EndpointSlice of a Service with a cluster IP is labelled headless",
+  each: "services", needs: ["endpointslices"], while: (service) => isReconciled(service) && !isHeadless(service),
+  check: ({ metadata: { uid } }, { history, now }) => {
+    const slice = now.endpointslices.by("owner", uid)
+      .find((one) => isManaged(one) && one.metadata.labels?.[headless] !== undefined)
+    if (slice === undefined) return true
+    const wasHeadless = history.origins.seen_ms(uid) !== undefined
+      || now.services.versions(uid).some(({ object }) => isHeadless(object!))
+    return wasHeadless ? staleHeadlessLabel : `was never headless, but ${slice.metadata.name} has the label ${headless}`
+  }
 })
 
 /**
@@ -204,12 +223,12 @@ export const properties: ReadonlyArray<Property> = [
   always("endpoint-slice.slices-match-cache",
     "the EndpointSlices that a sync writes match its informer caches, list each pod once and need few writes",
     [98, 99, 100], slicesMatchCache, syncEvents),
-  converges,
+  converges, visibleToProxies,
   needing(["services", "endpointslices", "pods", "nodes", "faults", "times"], always(
     "endpoint-slice.converges-promptly", "while no fault is active, a Service's EndpointSlices are correct within 10 s",
     [98, 99], convergesPromptly, [...changes, "retry.postponed"])),
-  isSmall, ...situations
+  isSmall, endpointsMatchRecentPods, ...situations
 ]
 
-/** Properties that a watch of any cluster can check. In simulated runs the first property above covers them. */
-export const watchProperties: ReadonlyArray<Property> = [sliceHasOwner, endpointsMatchRecentPods]
+/** A watch of any cluster can check this. In simulated runs the first property above covers it. */
+export const watchProperties: ReadonlyArray<Property> = [sliceHasOwner]

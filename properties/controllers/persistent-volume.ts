@@ -12,7 +12,7 @@ import { settled_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { always, eventually, satisfied, leadsTo, type Property, type Unless } from "#properties/property.ts"
-import { namesUnusableVolume } from "#properties/storage/attachments.ts"
+import { meetsRequest, namesUnusableVolume } from "#properties/storage/attachments.ts"
 
 const immediateIsBound = leadsTo({
   id: "persistent-volume.immediate-claim-bound",
@@ -128,5 +128,16 @@ const phaseConverges = eventually({
   }
 })
 
-export const properties: ReadonlyArray<Property> =
-  [immediateIsBound, bindingIsBidirectional, waitsForConsumer, statusMatchesVolume, choiceIsAnnotated, phaseConverges]
+/** A volume that a user reserved for the claim is bound whatever its class and modes are (FindMatchingVolume). */
+const choiceMeetsRequest = always({
+  id: "persistent-volume.chosen-volume-meets-request",
+  says: "an unreserved volume is bound only to a claim whose size, class and modes it has",
+  invariants: [61], each: "persistentvolumes.updated", needs: ["persistentvolumeclaims"],
+  while: (volume, { history, previous }) => previous.spec.claimRef === undefined
+    && annotationOf(volume, boundByController) !== undefined && claimOf(history, volume) !== undefined,
+  check: (volume, { history }) => meetsRequest(volume, claimOf(history, volume)!)
+    || `was bound to ${keyOf(claimOf(history, volume)!)}, but lacks the size, class or modes that the claim requests`
+})
+
+export const properties: ReadonlyArray<Property> = [immediateIsBound, bindingIsBidirectional, waitsForConsumer,
+  statusMatchesVolume, choiceIsAnnotated, choiceMeetsRequest, phaseConverges]

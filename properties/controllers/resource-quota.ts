@@ -73,7 +73,7 @@ const statusMatchesCache = always({
   }
 })
 
-const isCounted = ({ spec, status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
+export const isCounted = ({ spec, status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(spec.hard ?? {}).every(([name, bound]) => countedResource(name) === undefined
     || customIn(name) !== undefined
     || (hard[name] !== undefined && used[name] !== undefined && quantity(hard[name]) === quantity(bound)))

@@ -7,8 +7,9 @@
 import { condition, period_ms } from "#model/limits/controllers/route.ts"
 import type { Line } from "#model/events.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
+import { pastOfCloudCall } from "#properties/controller/past.ts"
 import type { History } from "#properties/history.ts"
-import { type CountExemption, eventually, type Property, sometimes } from "#properties/property.ts"
+import { always, type CountExemption, eventually, type Property, sometimes } from "#properties/property.ts"
 import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 
@@ -57,7 +58,18 @@ const nodesAreRouted = (history: History, _?: unknown, exempted?: CountExemption
   }
 }
 
+const routeKept = always({
+  id: "route.needed-route-kept", says: "a cloud route is deleted only if its Node no longer has that podCIDR",
+  each: "route.deleted", recalls: ["route.created"], needs: ["nodes", "informers"],
+  check: (_, { history, last }) => {
+    const { node, range } = last("route.created")!.event
+    return pastOfCloudCall(history).named("nodes", node).some((one) => one?.spec.podCIDR !== range)
+      || `deleted the route from ${range} to ${node}, whose Node still has that podCIDR`
+  }
+})
+
 export const properties: ReadonlyArray<Property> = [
+  routeKept,
   eventually("route.routes-converge", "at quiescence each Node's podCIDR has a cloud route, and no stale route remains",
     [], nodesAreRouted, ["run.started", "route."]),
   sometimes({ id: "route.route-deleted", says: "the route controller removes a route", each: "nodeRoute.removed" }),

@@ -10,8 +10,12 @@ import { cleanupFinalizer } from "#model/limits/controllers/service.ts"
 import type { Line } from "#model/events.ts"
 import { deposedLeader, staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
 import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
+import { pastOfCloudCall } from "#properties/controller/past.ts"
 import type { History } from "#properties/history.ts"
 import { always, type CountExemption, eventually, type Property, sometimes } from "#properties/property.ts"
+
+const portsOf = (ports: ReadonlyArray<{ readonly port: number; readonly nodePort?: number }> = []): string =>
+  ports.flatMap(({ nodePort, port }) => nodePort === undefined ? [] : `${port}:${nodePort}`).toSorted().join()
 
 const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption) => {
   const { now } = history
@@ -32,8 +36,11 @@ const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption
       const hosts = now.nodes.all().filter(isHost).map(({ metadata }) => metadata.name).toSorted()
       let count = 0
       for (const service of now.services.all()) {
-        const { deletionTimestamp, name } = service.metadata
-        if (!isBalanced(service) || deletionTimestamp !== undefined) continue
+        const { deletionTimestamp, finalizers, name } = service.metadata
+        if (!isBalanced(service) || deletionTimestamp !== undefined) {
+          if (finalizers?.includes(cleanupFinalizer) === true) return `${name} keeps the finalizer of a balancer`
+          continue
+        }
         const balancer = balancers.get(balancerOf(service))
         unmatchedBalancers.delete(balancerOf(service))
         if (staleCalls.has(balancerOf(service))) {
@@ -46,6 +53,8 @@ const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption
         }
         const check = service.spec.externalTrafficPolicy === "Local" ? service.spec.healthCheckNodePort : undefined
         if (balancer.check !== check) return `${name} has health check port ${balancer.check}, expected ${check}`
+        const [ports, expected] = [portsOf(balancer.ports), portsOf(service.spec.ports)]
+        if (ports !== expected) return `${name} has the load balancer ports ${ports}, expected ${expected}`
         if (service.status.loadBalancer.ingress?.[0]?.ip !== balancer.ip) return `${name} lacks the IP ${balancer.ip}`
         count++
       }
@@ -60,10 +69,23 @@ const skipsFinalizedServices = noNeedlessWork("service_lb", "services", ({ metad
   metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(cleanupFinalizer) !== true
     ? "is being deleted and has no balancer" : undefined)
 
+/** At quiescence the load balancer would be back, but with another address and after an outage. */
+const balancerKept = always({
+  id: "service.needed-load-balancer-kept", says: "a load balancer is deleted only if its Service no longer needs it",
+  each: "balancer.deleted", needs: ["services", "informers"],
+  check: (_, { entity, history, now }) => {
+    const service = now.services.all().find((one) => balancerOf(one) === entity)
+    return service === undefined || pastOfCloudCall(history).versions("services", service.metadata.uid)
+      .some((one) => !isBalanced(one) || one.metadata.deletionTimestamp !== undefined)
+      || `deleted the load balancer of Service ${service.metadata.name}, which still has the type LoadBalancer`
+  }
+})
+
 export const properties: ReadonlyArray<Property> = [
   eventually("service.load-balancers-converge",
     "at quiescence each Service of type LoadBalancer has its load balancer, and no other load balancer remains", [],
     balancersMatch, ["run.started", ...staleCallEvents]),
+  balancerKept,
   always("service.no-sync-of-finalized-service",
     "the service controller does nothing for a terminating Service that has no load balancer", [22],
     skipsFinalizedServices, needlessWorkEvents),

@@ -1,6 +1,6 @@
 /** States in which the StatefulSet controller has nothing left to do, and similar ones in which it has. */
 import { expect, it } from "vitest"
-import { claimProperties } from "#properties/controller/selectors.ts"
+import { ownershipMatchesSelector } from "#properties/controller/selectors.ts"
 import { properties } from "#properties/controllers/stateful-set.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
@@ -14,7 +14,7 @@ const pod = (ordinal: number, revision: string, status: object = up) => podOf(`d
 
 const atQuiescence = (id: string, spec: object, status: object, pods: ReadonlyArray<ReturnType<typeof podOf>>) => {
   const history = new History()
-  const { holds } = ([...properties, ...claimProperties].find((one) => one.id === id) as Eventually).make(history)
+  const { holds } = ([...properties, ownershipMatchesSelector].find((one) => one.id === id) as Eventually).make(history)
   const commits = new Commits()
   const set = { kind: "StatefulSet", metadata: { name: "db", namespace: "default", uid: "s" }, status,
     spec: { selector: { matchLabels: labels }, ...spec } }

@@ -15,9 +15,10 @@ import {
 import { recentStatesByName, recentVersions, recentRevisions } from "#properties/controller/recent.ts"
 import { creationRejected, mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
-import { historyLimited } from "#properties/controller/revisions.ts"
+import { historyLimited, revisionMatchesTemplate } from "#properties/controller/revisions.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { respectsMinReady } from "#properties/controllers/stateful-set/min-ready.ts"
+import { outcomes } from "#properties/controllers/stateful-set/outcomes.ts"
 import {
   isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
 } from "#properties/controllers/stateful-set/pods.ts"
@@ -163,7 +164,7 @@ export const properties: ReadonlyArray<Property> = [
     respectsMinReady, ["pods.created", "pods.updated", "statefulsets.updated"])),
   mountsOwnClaims, statusMatchesRecentPods, generationNeverDecreases("stateful-set", "statefulsets"),
   generationObserved("stateful-set", "statefulsets", "statefulset"), converges, ...updateProperties,
-  historyLimited("stateful-set", "statefulsets")
+  historyLimited("stateful-set", "statefulsets"), revisionMatchesTemplate("stateful-set", "statefulsets"), ...outcomes
 ]
 
 export const situations: ReadonlyArray<Property> = [

@@ -7,15 +7,16 @@
 import { requestTimeout_ms } from "#model/limits.ts"
 import { slowestClock } from "#model/limits/hardware.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
-import { isActive } from "#model/pod/phase.ts"
+import { isActive, isReady } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
-import { noticed_ms, slow } from "#properties/history/bounds.ts"
+import { noticed_ms, request_ms, slow } from "#properties/history/bounds.ts"
+import { blockedByHook } from "#properties/known-defects.ts"
+import { isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { clockTolerance_ms, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import {
-  blockedByHook, containerOf, failingAges, failsItsHook, isHookedForEver, isPredictable, longestFailure, passesFrom,
-  pauseOf, type ProbeSpec
+  containerOf, failingAges, failsItsHook, isPredictable, longestFailure, passesFrom, pauseOf, type ProbeSpec
 } from "#properties/kubelet/programs.ts"
 import { type Run, Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
 import {
@@ -52,16 +53,23 @@ const startsFrom = ({ program }: Run, container: Container): number => {
     : passesFrom(program, spec, Math.max(0, delayOf(spec) - timestampTolerance_ms))
 }
 
+/** True if the run's program can have failed its startup or liveness probe by that age. */
+const mayHaveFailedProbe = (history: History, run: StartedRun, container: Container, age_ms: number): boolean => {
+  const { machine, started: { at_ms } } = run
+  const stalled = { kubelet: wasPaused(history, `kubelet/${machine}`, at_ms),
+    runtime: history.part(NodeFaults).latency_ms(machine, at_ms) > 0
+      || wasPaused(history, `container-runtime/${machine}`, at_ms) }
+  return couldFail(run, container, container.startupProbe, 0, age_ms, stalled)
+    || couldFail(run, container, container.livenessProbe, startsFrom(run, container), age_ms, stalled)
+}
+
 /** True if the run can have failed a probe that its kubelet reported, or its postStart hook. */
 const mayHaveFailed = (history: History, run: StartedRun, container: Container, age_ms: number): boolean => {
   const { machine, probeFailure, program, started: { at_ms } } = run
+  if (probeFailure !== undefined && mayHaveFailedProbe(history, run, container, age_ms)) return true
   const [kubelet, runtime] = [`kubelet/${machine}`, `container-runtime/${machine}`]
   const latency_ms = history.part(NodeFaults).latency_ms(machine, at_ms)
-  const stalled =
-    { kubelet: wasPaused(history, kubelet, at_ms), runtime: latency_ms > 0 || wasPaused(history, runtime, at_ms) }
-  const { lifecycle: { postStart } = {}, livenessProbe, startupProbe } = container
-  if (probeFailure !== undefined && (couldFail(run, container, startupProbe, 0, age_ms, stalled)
-    || couldFail(run, container, livenessProbe, startsFrom(run, container), age_ms, stalled))) return true
+  const { postStart } = container.lifecycle ?? {}
   // A slow runtime, or a paused runtime or kubelet, delays the hook.
   const late_ms = Math.max(latency_ms, ...[kubelet, runtime].flatMap((one) => history.processes.periods(one, "paused"))
     .map(({ to_ms }) => slow(Math.min(to_ms, history.at_ms) - at_ms)))
@@ -104,6 +112,28 @@ const stopsForProbes = always("kubelet.probe-kill-justified",
     }
   }, ["container.stopping", "container.exited"])
 
+/** Other properties exempt a container that failed a probe from its restart policy, its backoff and its stop order. */
+const failureIsReal = always({
+  id: "kubelet.probe-failure-matches-program", invariants: [51], ...using(Runs, NodeFaults),
+  says: "a container counts as having failed a probe only if its program can have failed failureThreshold probes",
+  each: "probe.failed",
+  while: ({ id }, { history, line }) =>
+    line.state === "condemned" && specOf(history, history.part(Runs).executed(id)) !== undefined,
+  check: ({ id }, { history, line }) => {
+    const run = history.part(Runs).executed(id)!
+    const age_ms = line.clock_ms - run.started.clock_ms
+    if (mayHaveFailedProbe(history, run, specOf(history, run)!, age_ms)) return true
+    // The probes of a container that is ending fail until the kubelet learns of its exit.
+    return run.stops.length + run.exits.length > 0 || isRuntimeDisturbed(history, run) ? { name: "container-ended" }
+      : `counts ${run.name} (${id}) as failed at an age of ${Math.round(age_ms)} ms, but its program passes its probes`
+  }
+})
+
+/** True if the runtime may be late in reporting the run's exit, or may have failed an exec probe. */
+const isRuntimeDisturbed = (history: History, { machine, started: { at_ms } }: StartedRun): boolean =>
+  history.part(NodeFaults).latency_ms(machine, at_ms) > 0 || (["paused", "over"] as const).some((state) =>
+    history.processes.periods(`container-runtime/${machine}`, state).some(({ to_ms }) => to_ms >= at_ms))
+
 /** A status that was sent before a probe succeeded may be committed after it. */
 const sent_ms = noticed_ms + requestTimeout_ms
 
@@ -141,6 +171,41 @@ const readyAfterSuccess = always({
   }
 })
 
+/** The runs that were ready and still run according to this update, but are no longer ready. */
+const newlyUnready = (pod: Pod, { history, previous }: EventContext<"pods.updated">): ReadonlyArray<StartedRun> =>
+  statusesOf(pod).flatMap(({ containerID = "", ready, state }) =>
+    ready || state.running === undefined || !isReadyIn(previous, containerID) ? []
+      : history.part(Runs).executed(containerID) ?? [])
+
+/** A container that loses its readiness leaves its Services and counts against its disruption budgets. */
+const staysReady = always({
+  id: "kubelet.readiness-loss-justified", invariants: [51], ...using(Runs, NodeFaults), isOurs: true,
+  says: "a running container of an active pod stops being ready only if its program can have failed a probe",
+  each: "pods.updated", while: (pod, context) => isActive(pod) && newlyUnready(pod, context).length > 0,
+  check: (pod, context) => {
+    const { at_ms, history, line } = context
+    // A status patch has no resourceVersion, so one that was delayed overwrites a newer status.
+    if (history.requests.of(line).some((one) => at_ms - one.at_ms > request_ms)) return { name: "late-request" }
+    for (const run of newlyUnready(pod, context)) {
+      const container = containerOf(pod, run.name)!
+      const { readinessProbe: spec } = container
+      const isRunning = history.containers.ofUid(run.podUid).some(({ id }) => id === run.id)
+      if (!isRunning || run.stops.length > 0 || (spec && !isPredictable(run.program, container, spec))) continue
+      const age_ms = (at_ms - run.started.at_ms) / (history.faultFree.doClocksAgree ? 1 : slowestClock)
+      // A failure that began with the container ended before it became ready.
+      if (spec !== undefined && failingAges(run.program, spec).some(([from]) => from > 0 && from <= age_ms)) continue
+      if (isRuntimeDisturbed(history, run)) return { name: "runtime-disturbed" }
+      // A restarted kubelet takes the readiness from the pod, which must have been Ready in its cache.
+      const restarted_ms = history.processes.get(`kubelet/${run.machine}`)?.started_ms ?? 0
+      const wasUnready = restarted_ms > run.started.at_ms && history.now.pods.versions(run.podUid).slice(0, -1)
+        .some((one, i, all) => (all[i + 1]?.at_ms ?? Infinity) >= restarted_ms - sent_ms && !isReady(one.object!))
+      if (wasUnready) return { name: "unready-at-restart" }
+      return `has container ${run.name} running but no longer ready, although its program passes its probes`
+    }
+    return true
+  }
+})
+
 /** The age from which the probe's result no longer changes, and that result. */
 const finalResult = (run: Run, spec: ProbeSpec): { readonly from_ms: number; readonly passes: boolean } => {
   const failures = failingAges(run.program, spec)
@@ -154,17 +219,10 @@ const roundsOf = (specs: ReadonlyArray<ProbeSpec | undefined>): number => specs.
   spec === undefined ? sum_ms : sum_ms + delayOf(spec) + ((spec.failureThreshold ?? 3) + (spec.successThreshold ?? 1))
     * Math.max(periodOf(spec), (spec.timeoutSeconds ?? 1) * 1000), 0)
 
-/**
- * True if the pod's sync is blocked on a late postStart hook to a program that hangs by then. The kubelet has not
- * reported that container, and handles no other container of the pod.
- */
-const isHeldUp = ({ containers }: History, pod: Pod): boolean => isHookedForEver(pod)
-  && containers.ofUid(pod.metadata.uid).some(({ id }) => !statusesOf(pod).some(({ containerID }) => containerID === id))
-
 /** Builds a property: each running container of an active pod eventually reflects the final result of its probe. */
 const followsProbe = (
   id: string, says: string, probe: "livenessProbe" | "readinessProbe",
-  isWrong: (passes: boolean, isReady: boolean) => boolean
+  isWrong: (passes: boolean, ready: boolean) => boolean
 ): Property => needing(["pods", "runtimes"], leadsTo(id, says, [], (history) => {
   const runs = history.part(Runs)
   return {
@@ -189,7 +247,7 @@ const followsProbe = (
           ...from_ms === 0 ? { seq: run.started.seq } : {},
           since_ms: run.started.at_ms + slow(from_ms), by: `kubelet/${pod.spec.nodeName}`, reads: ["pods"],
           within_ms: slow(roundsOf([spec, startupProbe]) + grace_ms) + stops_ms,
-          ...isHeldUp(history, pod) ? { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] } : {}
+          ...isBlockedByHook(history, pod) ? { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] } : {}
         }
       }
     }
@@ -200,10 +258,10 @@ const failed = (id: string, says: string, kind: string, state: string): Property
   each: "probe.failed", while: (_, { entity, line }) => line.state === state && entity.endsWith(`/${kind}`) })
 
 export const probes: ReadonlyArray<Property> = [
-  needing(using(Kubelets, Runs, NodeFaults).needs!, stopsForProbes), readyAfterSuccess,
+  needing(using(Kubelets, Runs, NodeFaults).needs!, stopsForProbes), failureIsReal, readyAfterSuccess, staysReady,
   followsProbe("kubelet.readiness-follows-probe",
     "a container is eventually ready exactly if its program passes its readiness probe", "readinessProbe",
-    (passes, isReady) => passes !== isReady),
+    (passes, ready) => passes !== ready),
   followsProbe("kubelet.liveness-failure-kills", "a container whose liveness probe keeps failing is eventually stopped",
     "livenessProbe", (passes) => !passes),
   failed("kubelet.liveness-probe-failed", "a container fails its liveness probe", "liveness", "condemned"),

@@ -3,10 +3,9 @@
  * for the kubelet's probe events. Independent of the code that simulated containers run.
  */
 import type { Container, Pod } from "#model/objects/pod.ts"
-import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
-import { type Program, programOf } from "#model/objects/programs.ts"
+import { containerNamed } from "#model/objects/pod/roles.ts"
+import type { Program } from "#model/objects/programs.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
-import type { Exemption } from "#properties/property.ts"
 import { sleepOf } from "#model/objects/programs/sleep.ts"
 
 export type ProbeSpec = NonNullable<Container["readinessProbe"]>
@@ -55,10 +54,11 @@ export const failsItsHook = (program: Program, container: Container, late_ms = 0
 /** A hook runs at once, unless the runtime is slightly slow. */
 const hookDelay_ms = sync_ms
 
-export const blockedByHook: Exemption = { name: "blocked-by-post-start-hook" }
-/** True if a postStart hook may block forever on a program that hangs, which also blocks the pod's status. */
-export const isHookedForEver = ({ spec }: Pod): boolean => containersOf(spec).some((container) =>
-  postStartAsProbe(container) !== undefined && programOf(container)?.hangAfter_ms !== undefined)
+/** True if the postStart hook may wait forever: the program hangs, or the hook does not address the program. */
+export const mayNeverAnswerHook = (program: Program, container: Container): boolean => {
+  const hook = postStartAsProbe(container)
+  return hook !== undefined && (program.hangAfter_ms !== undefined || !isPredictable(program, container, hook))
+}
 
 /** The least age, from `from_ms` on, at which the probe succeeds. */
 export const passesFrom = (program: Program, probe: ProbeSpec, from_ms: number): number => {

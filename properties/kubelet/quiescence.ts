@@ -6,16 +6,17 @@ import { statusFullSync_ms } from "#model/limits/kubelet.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { volumeReferences } from "#model/objects/pod/references.ts"
-import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
+import { initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import { boundSince_ms, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import type { History } from "#properties/history.ts"
+import { blockedByHook } from "#properties/known-defects.ts"
+import { hookBlocks, isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { allOf } from "#properties/kubelet/container-statuses.ts"
 import {
   failedByPodGc, isNodeReady, isPlain, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
 } from "#properties/kubelet/facts.ts"
-import { blockedByHook, isHookedForEver, pauseOf } from "#properties/kubelet/programs.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { type Run, Runs } from "#properties/kubelet/runs.ts"
 import { type Context, eventually, type Property, type Unless } from "#properties/property.ts"
@@ -47,10 +48,6 @@ const isDueToRun = (pod: Pod, { name }: ContainerStatus, run: Run | undefined): 
     || (restartPolicy === "OnFailure" && run.exits.at(-1)?.event.exitCode !== 0)
 }
 
-/** A postStart hook blocks the pod's status, and the program may never respond to the hook. */
-const mayBeHeldUp = ({ spec }: Pod): boolean => containersOf(spec).some(({ lifecycle: { postStart } = {} }) =>
-  postStart !== undefined && pauseOf(postStart) === 0)
-
 /** Describes how the container differs from its status, if it does. */
 const describeMismatch = (pod: Pod, one: ContainerStatus, history: History): string | undefined => {
   const run = history.part(Runs).latest(pod.metadata.uid, one.name)
@@ -73,7 +70,7 @@ const statusesConverge = eventually({
   id: "kubelet.container-statuses-converge", ...ofRuns,
   says: "at quiescence a pod's status gives the state of each container and the reason for any wait",
   each: "pods", while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context),
-  unless: [recentChange, { ...blockedByHook, when: mayBeHeldUp }],
+  unless: [recentChange, hookBlocks],
   check: (pod, { history }) => allOf(pod).flatMap((one) => {
     const wrong = describeMismatch(pod, one, history)
     return wrong === undefined ? [] : `has container ${one.name}, which ${wrong}; its status is ${JSON.stringify(one)}`
@@ -127,8 +124,20 @@ const runsOrWaits = eventually({
   }
 })
 
+/** Services send their traffic to this address. */
+const addressConverges = eventually({
+  id: "kubelet.pod-ip-converges", ...ofRuns,
+  says: "at quiescence the podIP of a Running pod is the address of its ready sandbox",
+  each: "pods", unless: [recentChange, hookBlocks],
+  while: (pod, context) => pod.status.phase === "Running" && isServed(pod, context) && isKubeletRunning(pod, context),
+  check: ({ metadata, spec, status: { podIP } }, { history }) => {
+    const ip = history.part(Runs).sandboxes(metadata.uid).findLast((one) => one.isReady)?.created.event.ip ?? podIP
+    return spec.hostNetwork === true || podIP === ip || `has podIP ${podIP}, but its sandbox has the address ${ip}`
+  }
+})
+
 const phaseConverges = eventually({
-  id: "kubelet.running-status-converges", needs: ["runtimes"],
+  id: "kubelet.running-status-converges", needs: ["runtimes"], uses: [Runs],
   says: "at quiescence a running pod has phase Running, and a Ready pod's containers are running",
   each: "pods",
   while: (pod) => pod.spec.nodeName !== undefined && pod.metadata.deletionTimestamp === undefined && !isMirror(pod),
@@ -136,7 +145,8 @@ const phaseConverges = eventually({
     const { metadata: { uid }, spec: { containers, nodeName }, status: { phase } } = pod
     const { length } = history.containers.ofUid(uid).filter((run) => containers.some(({ name }) => name === run.name))
     if (length === containers.length && phase !== "Running") {
-      return isHookedForEver(pod) ? blockedByHook : `runs on ${nodeName} but has phase ${phase}; expected Running`
+      return isBlockedByHook(history, pod) ? blockedByHook
+        : `runs on ${nodeName} but has phase ${phase}; expected Running`
     }
     // A pod that pod GC marked Failed keeps stale conditions if no kubelet that knew it is left.
     return !isReady(pod) || length >= containers.length
@@ -173,5 +183,5 @@ const ephemeralContainersStart = eventually({
   }
 })
 
-export const quiescence: ReadonlyArray<Property> =
-  [runsOrWaits, statusesConverge, sidecarsRunOrWait, phaseConverges, readyConverges, ephemeralContainersStart]
+export const quiescence: ReadonlyArray<Property> = [runsOrWaits, statusesConverge, sidecarsRunOrWait, phaseConverges,
+  readyConverges, ephemeralContainersStart, addressConverges]

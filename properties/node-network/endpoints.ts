@@ -22,10 +22,9 @@ export interface Backend {
 
 /**
  * A slice gets no traffic if it has no ports, because its pods lack the Service's named port, or if it is labelled
- * headless, because no proxy watches it then. That label stays when the Service becomes an ExternalName and then gets a
- * cluster IP, until something else changes (endpointslice/utils.go setEndpointSliceLabels, v1.36).
+ * headless, because no proxy watches it then. `endpoint-slice.visible-to-proxies` checks that label.
  */
-const getsNoTraffic = ({ metadata: { labels = {} }, ports }: EndpointSlice): boolean =>
+export const getsNoTraffic = ({ metadata: { labels = {} }, ports }: EndpointSlice): boolean =>
   (ports ?? []).length === 0 || labels["service.kubernetes.io/headless"] !== undefined
 
 export const endpointEvents: ReadonlyArray<string> = ["endpointslices."]

@@ -15,7 +15,8 @@ import { isOver } from "#model/pod/phase.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import { caughtUp_ms, elected_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { isHookedForEver } from "#properties/kubelet/programs.ts"
+import { hookBlocks } from "#properties/kubelet/blocking-hooks.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { leadsTo, type LeadsTo, needing } from "#properties/property.ts"
 import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
@@ -207,7 +208,7 @@ const isFailing = ({ lastState, state }: ContainerStatus): boolean => lastState.
 /** True for a running init container, which may take any time, or a sidecar that has not started. */
 const isInitializing = ({ name, started, state }: ContainerStatus, { spec }: Pod): boolean =>
   state.running !== undefined && (started !== true || sidecarsOf(spec).every((one) => one.name !== name))
-export const isHeldUpByContainer = (pod: Pod): boolean => isHookedForEver(pod) ||
+export const isHeldUpByContainer = (pod: Pod): boolean =>
   pod.status.containerStatuses?.some((one) => isFailing(one) || one.state.terminated !== undefined) === true ||
   pod.status.initContainerStatuses?.some((one) => isFailing(one) || isInitializing(one, pod) ||
     (one.state.terminated?.exitCode ?? 0) !== 0) === true
@@ -227,7 +228,9 @@ export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, 
     configmaps: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace),
     secrets: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace)
   },
+  uses: [Runs],
   unless: [
+    hookBlocks,
     { name: "held-up-by-container", when: isHeldUpByContainer },
     { name: "missing-reference", when: (pod, { now }) => missingReference(now, pod) !== undefined },
     { name: "node-stays-faulty",

@@ -27,6 +27,19 @@ const claimedStays = always({
   }
 })
 
+const retainedStays = always({
+  id: "storage.retained-volume-not-deleted", says: "a volume's data is deleted only if its reclaim policy is Delete",
+  each: "volume.deleted", needs: ["persistentvolumes"],
+  while: (_, { entity, history }) => volumeAt(history, entity) !== undefined,
+  check: (_, { entity, history, now }) => {
+    const { metadata: { name, uid }, spec } = volumeAt(history, entity)!
+    // The driver may not have observed a change of the policy.
+    return now.persistentvolumes.versions(uid)
+      .some(({ object }) => object!.spec.persistentVolumeReclaimPolicy === "Delete")
+      || `deleted the data of volume ${name}, whose reclaim policy is ${spec.persistentVolumeReclaimPolicy}`
+  }
+})
+
 const findsAll = always("storage.data-durable",
   "a pod that mounts a claim finds all data that was written for that claim", [], (history) => {
     /** The number of records written for each claim, by uid. */
@@ -93,4 +106,5 @@ const onePair = always({
   }
 })
 
-export const durability: ReadonlyArray<Property> = [claimedStays, findsAll, startsMounted, usedStays, onePair]
+export const durability: ReadonlyArray<Property> =
+  [claimedStays, retainedStays, findsAll, startsMounted, usedStays, onePair]

@@ -13,7 +13,10 @@ import { claimsOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
+import { blockedByHook } from "#properties/known-defects.ts"
+import { isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 import { isHeldUpByContainer } from "#properties/scheduler/eventually-runs.ts"
@@ -121,6 +124,7 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
   "a pod whose claims are usable and needed by no other pod eventually leaves the Pending phase",
   [], (history) => {
     const claimers = new Claimers(history)
+    history.part(Runs)
     const since = new Since()
     return {
       line: (line) => {
@@ -132,7 +136,9 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
         return begun
       },
       open: () => since.open((uid) => ({ entity: nameOf(claimers.pods.get(uid)!), within_ms: run_ms,
-        detail: "it is Pending although its claims are usable and a node can run it" }))
+        detail: "it is Pending although its claims are usable and a node can run it",
+        ...isBlockedByHook(history, claimers.pods.get(uid)!)
+          ? { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] } : {} }))
     }
   }, ["pods.", "nodes.", "persistentvolumeclaims.", "configmaps.", "secrets."])
 

@@ -2,8 +2,13 @@
 import { controllers } from "#properties/controllers.ts"
 import type { Words } from "#properties/trust-assumptions/entries.ts"
 
-const each = (ids: ReadonlyArray<string>, word: string): Readonly<Record<string, string>> =>
+const each = <T>(ids: ReadonlyArray<string>, word: T): Readonly<Record<string, T>> =>
   Object.fromEntries(ids.map((id) => [id, word]))
+
+const syncFailed =
+  "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and no event shows it"
+const syncIsOld = "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+  + "requests or another client's must explain the delay"
 
 export const words: Words = {
   taken: {
@@ -78,6 +83,27 @@ export const words: Words = {
     "job.deleted-pod-not-counted-failed":
       "that it deleted, failed to, or still waited: its client reports the first two, and its informer ends the "
       + "wait",
+    "job.no-excess-active-pods": `an unknown outcome, which its client must confirm; ${syncIsOld}`,
+    "job.one-pod-per-index": `a failed creation, which its client must confirm; ${syncIsOld}`,
+    ...each(["job.finalizer-removed-after-recording", "job.status-matches-recent-pods"],
+      `its planned deletions, whose number must match its caches; ${syncIsOld}`),
+    "job.backoff-respected": `its status write, which its client must confirm; ${syncIsOld}`,
+    // These subscribe to no event of their controller, but get the time of its last sync from the history.
+    ...each([
+      "replica-set.pod-matches-template",
+      "deployment.replica-set-has-owner",
+      "deployment.max-surge-respected",
+      "deployment.max-unavailable-respected",
+      "deployment.recreate-waits-for-old-pods",
+      "deployment.status-matches-recent-replica-sets",
+      "deployment.proportional-scaling",
+      "disruption.status-matches-recent-pods",
+      "disruption.disrupted-pod-entry-kept",
+      "job.pod-has-owner-and-finalizer",
+      "job.finished-only-without-pods",
+      "job.index-outcome-matches-pods",
+      "endpoint-slice.endpoint-matches-recent-pod"
+    ], syncIsOld),
     // the other controllers
     "resource-quota.status-matches-cache":
       "that it synced and wrote: its chart requires the sync, and every response must be reported",
@@ -107,6 +133,29 @@ export const words: Words = {
     "cluster.no-hot-loop":
       "that a preemption failed, which allows one more write: one of its own requests must have failed"
   },
+  witnessed: {
+    ...each(["deployment.generation-observed", "disruption.generation-observed",
+      "resource-quota.hard-limits-published"], { trusts: syncFailed, by: ["cluster.spec-observed-promptly"] }),
+    "daemon-set.max-unavailable-respected": { trusts:
+      "which pods it plans to delete: its plans report custom actions, so its chart allows other deletions too",
+      by: ["daemon-set.availability-kept"] },
+    "deployment.writes-match-cache": { trusts:
+      "that the sync failed, which ends the check: a read may have failed, and reads emit no events; the state must "
+      + "be correct at quiescence",
+      by: ["deployment.rollout-advances", "cluster.deletion-justified"] },
+    "endpoint-slice.slices-match-cache": { trusts:
+      "that the sync failed: it reports no cause, which may be a stale cache or an unknown node; the slices must be "
+      + "correct at quiescence",
+      by: ["endpoint-slice.endpoint-matches-recent-pod"] },
+    "garbage-collector.live-owner-respected": { trusts:
+      "that it wrote: no request names its controller, so a Node patch or the deletion of a finished pod may be "
+      + "another controller's",
+      by: ["cluster.deletion-justified"] },
+    "cluster.requests-match-plan": { trusts:
+      "that a controller has custom actions, or a kubelet works on a pod: either allows any number of requests; "
+      + "only hot loops are bounded",
+      by: ["cluster.deletion-justified", "cluster.user-fields-preserved"] }
+  },
   unchecked: {
     // controller
     "controller.failed-sync-retried":
@@ -128,63 +177,17 @@ export const words: Words = {
     "replica-set.scale-down-prefers-crowded-nodes":
       "which pods it plans to delete: its chart allows no other deletion unless it reports custom actions, which no "
       + "other event shows",
-    // daemonset-controller
-    "daemon-set.max-unavailable-respected":
-      "which pods it plans to delete: its plans report custom actions, so its chart allows other deletions too",
-    // job-controller: each of these also gets the time of the last sync from `history.origins`
-    "job.no-excess-active-pods":
-      "an unknown outcome, which its client must confirm; that its sync is over 10 s old: no other event shows a "
-      + "sync",
-    "job.one-pod-per-index":
-      "a failed creation, which its client must confirm; that its sync is over 10 s old: no other event shows a "
-      + "sync",
-    "job.finalizer-removed-after-recording":
-      "its planned deletions, whose number must match its caches; that its sync is old: no other event shows a sync",
-    "job.status-matches-recent-pods":
-      "its planned deletions, whose number must match its caches; that its sync is old: no other event shows a sync",
-    "job.backoff-respected":
-      "its status write, which its client must confirm; that its sync is old: no other event shows a sync",
     // the other controllers
-    "deployment.writes-match-cache":
-      "that the sync failed, which ends the check: a read may have failed, and reads emit no events; the state must "
-      + "be correct at quiescence",
-    "endpoint-slice.slices-match-cache":
-      "that the sync failed: it reports no cause, which may be a stale cache or an unknown node; the slices must be "
-      + "correct at quiescence",
-    "garbage-collector.live-owner-respected":
-      "that it wrote: no request names its controller, so a Node patch or the deletion of a finished pod may be "
-      + "another controller's",
     "garbage-collector.finalizer-removal-retried":
       "that a finalizer removal began, or that a read failed between attempts: reads emit no events; the owner must "
       + "eventually be finalized",
     "garbage-collector.finalizer-removal-reported":
       "that it began: its chart allows no end without a start, but no other event shows an unreported removal",
-    // cluster
-    "cluster.requests-match-plan":
-      "that a controller has custom actions, or a kubelet works on a pod: either allows any number of requests; "
-      + "only hot loops are bounded",
     // These subscribe to no event of their controller, but rely on its reports through the history or its queue.
     ...each([
-      "replica-set.pod-matches-template",
-      "deployment.replica-set-has-owner",
-      "deployment.max-surge-respected",
-      "deployment.max-unavailable-respected",
-      "deployment.recreate-waits-for-old-pods",
-      "deployment.status-matches-recent-replica-sets",
-      "deployment.proportional-scaling",
-      "disruption.status-matches-recent-pods",
-      "disruption.disrupted-pod-entry-kept",
-      "job.pod-has-owner-and-finalizer",
-      "job.finished-only-without-pods",
-      "job.index-outcome-matches-pods"
-    ], "that its last sync is over 10 s old, which ends the check: no other event shows a sync"),
-    ...each([
       "deployment.progress-reported",
-      "deployment.generation-observed",
       "disruption.disrupted-pod-entry-removed",
-      "disruption.generation-observed",
-      "endpoint-slice.converges-promptly",
-      "resource-quota.hard-limits-published"
-    ], "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and no event shows it")
+      "endpoint-slice.converges-promptly"
+    ], syncFailed)
   }
 }

@@ -79,6 +79,7 @@ export const stated: ReadonlyArray<string> = [
   "kubelet.storage-eviction-justified",
   "kubelet.container-restart-policy-used",
   "kubelet.node-affinity-rechecked",
+  "kubelet.probe-failure-matches-program",
   // cloud-controller-manager
   "cloud-controller-manager.leader-holds-lease",
   "cloud-controller-manager.leads-on-lease-acquired",

@@ -21,14 +21,13 @@ const renewed = "that a static pod ended and restarted, which gives one exemptio
 const directory = "that a pod is evicted for one of its own directories: that directory must exceed its limit"
 const short = "that it is under resource pressure: it may begin to report that only while its machine is"
 const shutsDown = "that it is shutting down: it must do so exactly when its machine does"
+const condemned = "that a container failed a probe, which gives one exemption: its program must be able to fail that "
+  + "probe, unless the container is ending or its runtime has a fault"
 
 /** Reports that no check covers. */
 const failed = "that a request or watch failed, which delays all its obligations by a backoff: the failure is "
   + "compared with the server's events, but nothing shows which requests were needed, so it could provoke "
   + "two minutes of failures"
-const condemned = "that a container failed a probe, which gives one exemption: no simulator event shows probe "
-  + "requests, and the report is compared with the program only if the container is stopped while its "
-  + "pod keeps running"
 
 const all = (...words: ReadonlyArray<string>): string => words.join("; ")
 
@@ -131,6 +130,13 @@ export const words: Words = {
       "that the pod is initialized: the runtime's events must show no container starting before the init containers "
       + "finish",
     "kubelet.probe-kill-justified": stops,
+    "kubelet.sidecars-stopped-last":
+      `${condemned}; ${stops}; the grace period: for a deleted pod the runtime must get the committed one`,
+    "kubelet.pre-stop-before-sigterm": all(condemned, stops),
+    "container-runtime.full-grace-period-given":
+      `${condemned}; ${stops}; that it shortens the grace period for pressure or a shutdown: either must be real`,
+    "container-runtime.restart-policy-respected": condemned,
+    "container-runtime.restart-backoff-respected": condemned,
 
     "container-runtime.sandbox-needs-admission":
       "that it admitted the pod: the pod must be bound to its node and fit there",
@@ -158,13 +164,6 @@ export const words: Words = {
     "kubelet.rejection-justified":
       "that a pod which has finished in the API is still terminating, and that pressure has not ended: no event "
       + `shows when it observed either, and faults make that delay unbounded; ${short}; ${shutsDown}; ${shown}`,
-    "kubelet.sidecars-stopped-last":
-      `${condemned}; ${stops}; the grace period: for a deleted pod the runtime must get the committed one`,
-    "kubelet.pre-stop-before-sigterm": all(condemned, stops),
-    "container-runtime.full-grace-period-given":
-      `${condemned}; ${stops}; that it shortens the grace period for pressure or a shutdown: either must be real`,
-    "container-runtime.restart-policy-respected": condemned,
-    "container-runtime.restart-backoff-respected": condemned,
     "kubelet.probe-target-valid":
       "that it observed the container exit, and when it probed: no simulator event shows a probe, and its chart "
       + "requires an exit only before the next start",

@@ -47,6 +47,26 @@ export const words: Words = {
       "that the leader changed: the new leader must have been committed as the Lease's holder"
   },
 
+  witnessed: {
+    "kube-proxy.rules-converge": { trusts:
+      "what the kernel accepted: the kernel emits no event for that, so only rules that traffic uses are tested",
+      by: ["node-network.verdicts-follow-slices", "node-network.rule-kept"] },
+    "kube-proxy.no-rules-before-services-synced": { trusts:
+      "that it began writing rules: the kernel emits no event for a write, so an unreported one is invisible",
+      by: ["node-network.rule-kept"] },
+    "kube-proxy.no-rules-before-slices-synced": { trusts:
+      "that it began writing rules: the kernel emits no event for a write, so an unreported one is invisible",
+      by: ["node-network.verdicts-follow-slices"] },
+    "kube-proxy.rules-match-cache": { trusts:
+      "which table it wrote: the kernel emits no event for that, so unused rules may differ from its report",
+      by: ["node-network.verdicts-follow-slices", "node-network.rule-kept"] },
+    "node-network.request-reaches-recent-endpoint": { trusts:
+      "that a rule write failed: the kernel emits no event for that; the rules must still converge to the slices",
+      by: ["node-network.verdicts-follow-slices"] },
+    "node-network.local-traffic-policy-respected": { trusts:
+      "for a Service that once had another policy, that a rule write failed: the kernel emits no event for that",
+      by: ["node-network.verdicts-follow-slices"] }
+  },
   unchecked: {
     // node-lifecycle
     "node-lifecycle.writes-only-for-taken-key":
@@ -69,24 +89,12 @@ export const words: Words = {
       "its attempts: an unreported rejected write is not counted, because its client's event does not name the sync",
 
     // kube-proxy
-    "kube-proxy.rules-converge":
-      "what the kernel accepted: the kernel emits no event for that, so only rules that traffic uses are tested",
     "kube-proxy.min-sync-period-respected":
       "that it wrote rules: the kernel emits no event for a write, so an unreported one is invisible",
-    "kube-proxy.no-rules-before-services-synced":
-      "that it began writing rules: the kernel emits no event for a write, so an unreported one is invisible",
-    "kube-proxy.no-rules-before-slices-synced":
-      "that it began writing rules: the kernel emits no event for a write, so an unreported one is invisible",
-    "kube-proxy.rules-match-cache":
-      "which table it wrote: the kernel emits no event for that, so unused rules may differ from its report",
 
     // node-network, of kube-proxy
-    "node-network.request-reaches-recent-endpoint":
-      "that a rule write failed: the kernel emits no event for that; the rules must still converge to the slices",
     "node-network.graceful-deletion-loses-no-request":
       "that a rule write failed: the kernel emits no event for that; the rules must still converge to the slices",
-    "node-network.local-traffic-policy-respected":
-      "for a Service that once had another policy, that a rule write failed: the kernel emits no event for that",
     "node-network.session-affinity-respected":
       "that a table lacked the pod, which its informer caches must justify; for a Service that once had no "
       + "affinity, that a rule write failed: the kernel emits no event for that"

@@ -69,6 +69,15 @@ export const words: Words = {
     "leader-election.leader-elected":
       "that it competes and leads: a standby competes at once, the history names the holder, and the core must work"
   },
+  witnessed: {
+    "api-server.finalizers-block-removal": { trusts:
+      "that an update removed the last finalizer, or that a deletion's outcome is unknown: traces have no request "
+      + "bodies",
+      by: ["cluster.finalizer-removal-requested"] },
+    "api-server.no-lost-update": { trusts:
+      "which version the write carried: a client's event has no body",
+      by: ["cluster.user-fields-preserved"] }
+  },
   unchecked: {
     "etcd.commit-needs-current-term":
       "the term in which it accepted an entry: messages between members emit no events",
@@ -81,11 +90,6 @@ export const words: Words = {
     "etcd.term-begun-by-candidate":
       "that it remembers voting for itself: a crash may come between the disk write and the candidacy event",
 
-    "api-server.finalizers-block-removal":
-      "that an update removed the last finalizer, or that a deletion's outcome is unknown: traces have no request "
-      + "bodies",
-    "api-server.no-lost-update":
-      "which version the write carried: a client's event has no body",
     "api-server.delete-honors-uid-precondition":
       "that the request named a uid: a client's event has no preconditions; only a preemption must have one",
     "api-server.list-honors-resource-version":

@@ -1,0 +1,151 @@
+/** Each known defect is counted when it has its cause, and its symptom with another cause is a violation. */
+import { describe, expect, it } from "vitest"
+import { knownDefectsIn } from "#properties/harness/cli/cases-report.ts"
+import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+
+const templateOf = (image: string) => ({ metadata: { labels: {} }, spec: { containers: [{ name: "main", image }] } })
+const rolling = { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }
+const deployment = (replicas: number, image: string, strategy: object = rolling, paused = false) =>
+  objectOf("Deployment", "web", { spec: { replicas, strategy, paused, template: templateOf(image) } })
+const set = (image: string, replicas: number, desired?: number, availableReplicas = replicas) =>
+  objectOf("ReplicaSet", image, { spec: { replicas, template: templateOf(image) }, status: { availableReplicas } },
+    { ...ownedBy("Deployment", "web"), creationTimestamp: image, annotations: desired === undefined ? {} : {
+      "deployment.kubernetes.io/desired-replicas": `${desired}`,
+      "deployment.kubernetes.io/max-replicas": `${desired}` } })
+/** The API server's events show that no user has written a ReplicaSet. */
+const served = () => new Outcomes().event(0, "api-server/0", { type: "write.requested", resource: "pods" })
+
+describe("a Deployment that is stuck in scaling", () => {
+  const id = "deployment.rollout-advances"
+  it("is known if a rollout had reached the new size, and not if the controller left the annotation out", () => {
+    const start = () => served().put(0, "deployments", deployment(3, "a")).put(0, "replicasets", set("a", 3, 3))
+    expect(start().put(20_000, "deployments", deployment(3, "b"))
+      .put(20_000, "replicasets", set("b", 0, 3), set("a", 2, 3))
+      .put(20_001, "deployments", deployment(2, "b")).check(id)).toBe("stuck-in-scaling")
+    expect(start().put(20_000, "deployments", deployment(2, "a")).put(20_000, "replicasets", set("a", 2, 3))
+      .put(40_000, "deployments", deployment(2, "b")).put(40_000, "replicasets", set("b", 0, 2)).check(id))
+      .toContain("has not scaled down")
+  })
+  it("is known if a rolling update became Recreate, and not if Recreate itself left two ReplicaSets active", () => {
+    const from = (strategy: object) => served().put(0, "deployments", deployment(3, "a", strategy))
+      .put(0, "replicasets", set("a", 2, 3)).put(20_000, "replicasets", set("b", 1, 3))
+      .put(40_000, "deployments", deployment(2, "b", { type: "Recreate" })).check(id)
+    expect(from(rolling)).toBe("stuck-in-scaling")
+    expect(from({ type: "Recreate" })).toContain("has not scaled down")
+  })
+  it("occurs in the simulator, after an adoption", () => {
+    const create = (replicas: number, image: string) => ({ type: "deployment.create", name: "shop", replicas,
+      template: templateOf(image).spec, strategy: { type: "Recreate" } })
+    expect(checkRun("deployment.converges", [create(1, "missing/web:1"),
+      { type: "deployment.pause", name: "shop", paused: true },
+      { type: "deployment.imitate", name: "shop", replicas: 3 },
+      { type: "deployment.delete", name: "shop", policy: "Orphan" }, create(4, "web:2")])).toBe("stuck-in-scaling")
+  })
+})
+
+it("exceeding maxUnavailable is known only if an old ReplicaSet counted more pods than it requests", () => {
+  const withAvailable = (available: number) => served().put(0, "deployments", deployment(4, "c"))
+    .put(0, "replicasets", set("a", 1, 4, 0), set("b", 3, 4, available), set("c", 0, 4))
+    .put(20_000, "replicasets", set("b", 2, 4, available)).check("deployment.max-unavailable-respected")
+  expect(withAvailable(4)).toBe("stale-available-count")
+  expect(withAvailable(3)).toContain("expected at least 3")
+})
+
+it("exceeding maxSurge is known only if a scaled ReplicaSet had no size annotations", () => {
+  const from = (desired?: number) => served().put(0, "deployments", deployment(3, "b", rolling, true))
+    .put(0, "replicasets", set("a", 2, desired), set("b", 1, 3))
+    .put(20_000, "replicasets", set("a", 5, 3)).check("deployment.max-surge-respected")
+  expect(from()).toBe("guessed-share")
+  expect(from(3)).toContain("expected at most 3")
+})
+
+describe("a Job with an interim condition that does not finish", () => {
+  const stuck = (outcomes: Outcomes, spec: object, status: object, code?: number) => {
+    outcomes.put(1_000, "jobs", objectOf("Job", "batch", { spec: { completions: 1, ...spec }, status }))
+    if (code !== undefined) {
+      outcomes.event(2_000, manager,
+        { type: "request.sent", verb: "update", resource: "jobs", subresource: "status", key: "default/batch" })
+        .event(2_000, manager, { type: "request.answered", code })
+    }
+    return outcomes.check("job.converges")
+  }
+  it("is known if it is suspended only when the API server rejects its status", () => {
+    const status = { conditions: [{ type: "FailureTarget", status: "True" }] }
+    const after = (code?: number) => stuck(new Outcomes(), { suspend: true }, status, code)
+    expect(after(422)).toBe("suspended-job-cannot-finish")
+    for (const code of [undefined, 409]) expect(after(code)).toContain("neither Complete nor Failed")
+  })
+  it("is known after a clock jump only when the API server rejects its status", () => {
+    const status = { startTime: "2030-01-01T00:00:00Z", conditions: [{ type: "SuccessCriteriaMet", status: "True" }] }
+    const jumped = () => new Outcomes().event(0, "machine/cp-0", { type: "machine.clockJumped" })
+    expect(stuck(jumped(), {}, status, 422)).toBe("completion-before-start")
+    expect(stuck(jumped(), {}, status)).toContain("neither Complete nor Failed")
+    expect(stuck(new Outcomes(), {}, status, 422)).toContain("neither Complete nor Failed")
+  })
+})
+
+it("a Job that reports no active pods is known only in a recording, soon after a pod has failed", () => {
+  const job = (active: number) => objectOf("Job", "batch", { spec: { parallelism: 2 }, status: { active, failed: 1 } })
+  const pod = (phase: string) => objectOf("Pod", phase, { status: { phase } }, ownedBy("Job", "batch"))
+  const reported = (at_ms: number, isRecording: boolean) => new Outcomes({ isRecording }).put(0, "jobs", job(1))
+    .put(0, "pods", pod("Running"), pod("Failed")).put(at_ms, "jobs", job(0)).check("job.status-matches-recent-pods")
+  expect(reported(20_000, true)).toBe("no-active-pods-in-backoff")
+  expect(reported(2_000_000, true)).toContain("reports 0 active")
+  expect(reported(20_000, false)).toContain("reports 0 active")
+})
+
+it("a DaemonSet's stale count is known only in a recording, if a NoSchedule taint is the last change", () => {
+  const status = { desiredNumberScheduled: 1, currentNumberScheduled: 1 }
+  const tainted = (at_ms: number, isRecording: boolean) => {
+    const outcomes = new Outcomes({ isRecording }).put(0, "nodes", objectOf("Node", "one"))
+      .put(0, "pods", objectOf("Pod", "agent-1", { spec: { nodeName: "one" } }, ownedBy("DaemonSet", "agent")))
+      .put(1_000, "nodes", objectOf("Node", "one", { spec: { taints: [{ key: "busy", effect: "NoSchedule" }] } }))
+    return outcomes.put(at_ms, "daemonsets", objectOf("DaemonSet", "agent", { spec: { template: {} }, status }))
+      .check("daemon-set.converges")
+  }
+  expect(tainted(1_000, true)).toBe("taint-not-synced")
+  expect(tainted(60_000, true)).toContain("desiredNumberScheduled 1, expected 0")
+  expect(tainted(1_000, false)).toContain("desiredNumberScheduled 1, expected 0")
+})
+
+it("a stuck rollback is known only if the pod got its revision before the correction", () => {
+  const db = (updateRevision: string) => objectOf("StatefulSet", "db", { status: { updateRevision,
+    observedGeneration: 1 }, spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } })
+  const pod = objectOf("Pod", "db-0", { status: { phase: "Pending" } },
+    { ...ownedBy("StatefulSet", "db"), labels: { "controller-revision-hash": "bad" } })
+  const [id, start] = ["stateful-set.outdated-pod-replaced", () => new Outcomes().put(0, "statefulsets", db("bad"))]
+  expect(start().put(0, "pods", pod).put(20_000, "statefulsets", db("good")).check(id)).toBe("stuck-rollback")
+  expect(start().put(20_000, "statefulsets", db("good")).put(60_000, "pods", pod).check(id))
+    .toContain("when its updateRevision was already good")
+})
+
+it("a running pod that stays Pending is known only while its container's postStart hook has not returned", () => {
+  const lifecycle = { postStart: { exec: { command: ["get", "/"] } } }
+  const identity = { podUid: "web", namespace: "default", pod: "web", name: "main" }
+  const pending = (containerID?: string) => new Outcomes().put(0, "pods", objectOf("Pod", "web", {
+    spec: { nodeName: "one", containers: [{ name: "main", lifecycle }] },
+    status: { phase: "Pending", containerStatuses: [{ name: "main", containerID }] } }))
+    .event(0, "container-runtime/one",
+      { type: "container.created", ...identity, program: { kind: "server", hangAfter_ms: 0 } }, "c1")
+    .event(0, "container-runtime/one", { type: "container.started", ...identity }, "c1")
+    .check("kubelet.running-status-converges")
+  expect(pending()).toBe("blocked-by-post-start-hook")
+  expect(pending("c1")).toContain("has phase Pending")
+})
+
+it("a headless label is known only if the Service has been headless", () => {
+  const service = (clusterIP: string) => objectOf("Service", "web", { spec: { clusterIP, selector: {} } })
+  const labels = { "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+    "service.kubernetes.io/headless": "" }
+  const from = (clusterIP: string) => new Outcomes().put(0, "services", service(clusterIP), service("10.0.0.1"))
+    .put(0, "endpointslices", objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels }))
+    .check("endpoint-slice.visible-to-proxies")
+  expect(from("None")).toBe("stale-headless-label")
+  expect(from("10.0.0.1")).toContain("was never headless")
+})
+
+it("a report lists the known defects among the exemptions, summed over the properties", () => {
+  const counted = { premises: 9, exempted: { "stuck-in-scaling": 2, "clock-skew": 1 } }
+  expect(knownDefectsIn({ one: counted, other: counted }).map(({ count, source }) => [source, count]))
+    .toEqual([["kubernetes/kubernetes#138036", 4]])
+})

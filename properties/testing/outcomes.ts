@@ -1,0 +1,79 @@
+/** Test helpers that check one property on written outcomes, or on a small simulated run with replaced parts. */
+import type { Parts } from "#impl/cluster.ts"
+import { properties } from "#properties/all.ts"
+import { Monitors } from "#properties/harness/check/monitors.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
+import { Run } from "#properties/harness/run.ts"
+import { Commits, type Given, lined } from "#properties/testing/history.ts"
+
+/** The message of the first violation; otherwise the exemptions that applied, or "held", or "untested". */
+const verdict = (
+  message: string | undefined, { exempted, premises }: { readonly exempted: object; readonly premises: number }
+): string => message ?? (Object.keys(exempted).join() || (premises > 0 ? "held" : "untested"))
+const only = (id: string) => properties.filter((property) => property.id === id)
+
+type Written = Parameters<Commits["put"]>[2]
+export const objectOf = (kind: string, name: string, fields: object = {}, meta: object = {}): Written =>
+  ({ kind, spec: {}, status: {}, ...fields, metadata: { name, uid: name, generation: 1,
+    ...["Node", "Namespace", "PersistentVolume"].includes(kind) ? {} : { namespace: "default" }, ...meta } })
+export const ownedBy = (kind: string, name: string): object => ({ ownerReferences: [
+  { apiVersion: kind === "Pod" ? "v1" : kind.endsWith("Job") ? "batch/v1" : "apps/v1", kind, name, uid: name,
+    controller: true }] })
+export const manager = "controller-manager/0"
+
+/** A trace of requests and committed changes. It has no event in which a controller reports what it does. */
+export class Outcomes {
+  readonly #given: Array<Given> = []
+  readonly #commits = new Commits()
+
+  constructor({ isRecording = false } = {}) {
+    if (!isRecording) {
+      this.event(0, "world", { type: "run.started", workers: [] })
+        .event(0, "machine/cp-0", { type: "process.started", process: manager })
+    }
+    this.put(0, "namespaces", objectOf("Namespace", "default"))
+  }
+
+  event(...given: Given): this {
+    this.#given.push(given)
+    return this
+  }
+  put(at_ms: number, resource: string, ...objects: ReadonlyArray<Written>): this {
+    for (const object of objects) this.#given.push(this.#commits.put(at_ms, resource, object))
+    return this
+  }
+  drop(at_ms: number, resource: string, object: Written): this {
+    return this.event(...this.#commits.drop(at_ms, resource, object))
+  }
+  /** A successful request and its change. "remove" is an update that removes the object. */
+  write(at_ms: number, verb: string, resource: string, object: Written, actor = manager): this {
+    const { name, namespace } = object.metadata
+    const [id, key] = [`${this.#given.length}`, namespace === undefined ? name : `${namespace as string}/${name}`]
+    this.event(at_ms, actor, { type: "request.sent", verb: verb === "remove" ? "update" : verb, resource, key }, id)
+    if (verb === "delete" || verb === "remove") this.drop(at_ms, resource, object)
+    else this.put(at_ms, resource, object)
+    return this.event(at_ms, actor, { type: "request.answered", code: 200 }, id)
+  }
+
+  /** Checks the events, and then quiescence ten minutes after the last one. */
+  check(id: string): string {
+    const [monitors, lines] = [new Monitors(only(id)), lined(this.#given)]
+    const end_ms = lines.at(-1)!.at_ms + 600_000
+    const broken = monitors.onEvent(lines)[0] ?? monitors.firstViolationAtQuiescence(end_ms)
+      ?? monitors.overdue(end_ms, 0, "healed")
+    return verdict(broken?.message, monitors.cases[id]!)
+  }
+}
+
+/** Runs the operations, 15 s apart, on two workers without faults, and checks the one property. */
+export const checkRun = (id: string, operations: ReadonlyArray<object>, parts: Parts = {}): string => {
+  const run = new Run(decodeRunInput({
+    seed: 1, swarm: [], faults: [], choices: [], safety_ms: 15_000 * operations.length + 15_000, core_ms: 0,
+    healed_ms: 90_000, operations: operations.map((one, i) => ({ id: i, at_ms: 5_000 + 15_000 * i, ...one })),
+    topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1, store: "abstract", leaderElect: false,
+      resources: ["statefulsets", "daemonsets"],
+      workers: [1, 2].map((n) => ({ name: `worker-${n}`, zone: "a", capacity: { cpu: "4", memory: "8Gi" } })) }
+  }), { properties: only(id), waitsFor: only("cluster.quiesces"), parts })
+  while (run.step());
+  return verdict(run.result().broken?.message, run.cases()[id]!)
+}
