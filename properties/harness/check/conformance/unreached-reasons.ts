@@ -131,6 +131,9 @@ export const reasons: ReadonlyArray<Reason> = [
     "On a slow link, the refusal of the first SYN must arrive after a retransmission was routed to a backend.",
     "routed --connection.refused [isToFirst]--> refused",
     "arrived --connection.refused [isToFirst]--> refused"),
+  reason("node-network.connection", "rare",
+    "A container must accept a request, and no response may reach the client before its timeout.",
+    "arrived --connection.timedOut [isOverdue]--> timedOut"),
   reason("cloud-provider.instance", "otherImplementations",
     "The simulated autoscaler removes a machine that has no Node only after seven minutes. An instance is pending " +
       "for one minute at most.",
