@@ -25,6 +25,7 @@ interface Traits {
   readonly phase: string
   readonly unschedulable: string
   readonly clusterIP: string
+  readonly succeeded: number
   readonly labels: Readonly<Record<string, string>>
 }
 const noLabels: Readonly<Record<string, string>> = {}
@@ -33,7 +34,8 @@ const traitsOf = (object: ApiObject): Traits => ({
   node: isKind(object, "Pod") ? object.spec.nodeName ?? "" : "",
   phase: isKind(object, "Pod") ? object.status.phase : "",
   unschedulable: isKind(object, "Node") ? String(object.spec.unschedulable ?? false) : "",
-  clusterIP: isKind(object, "Service") ? object.spec.clusterIP ?? "" : ""
+  clusterIP: isKind(object, "Service") ? object.spec.clusterIP ?? "" : "",
+  succeeded: isKind(object, "Job") ? object.status.succeeded ?? 0 : 0
 })
 
 interface Entry {
@@ -56,13 +58,19 @@ export interface Log {
 const fieldOf = (traits: Traits, field: string): string | undefined => field === "metadata.name" ? traits.name
   : field === "metadata.namespace" ? traits.namespace : field === "spec.nodeName" ? traits.node
   : field === "status.phase" ? traits.phase : field === "spec.unschedulable" ? traits.unschedulable
-  : field === "spec.clusterIP" ? traits.clusterIP : undefined
+  : field === "spec.clusterIP" ? traits.clusterIP : field === "status.successful" ? `${traits.succeeded}` : undefined
 
 type Matches = (traits: Traits) => boolean
 const matching = ({ fieldSelector = "", labelSelector = "", namespace = "" }: Scope): Matches => {
   const requirements: Array<Matches> = namespace === "" ? [] : [(traits) => traits.namespace === namespace]
   const read = (selector: string, of: (traits: Traits, key: string) => string | undefined): void => {
-    for (const part of selector === "" ? [] : selector.split(",")) {
+    for (const part of selector === "" ? [] : selector.split(/,(?![^(]*\))/)) {
+      const [, label, operator, list] = /^\s*(\S+)\s+(in|notin)\s*\((.*)\)\s*$/.exec(part) ?? []
+      if (list !== undefined) {
+        const values: ReadonlyArray<string | undefined> = list.split(",").map((one) => one.trim())
+        requirements.push((traits) => values.includes(of(traits, label!)) === (operator === "in"))
+        continue
+      }
       if (!part.includes("=")) {
         const isAbsent = part.startsWith("!")
         const key = isAbsent ? part.slice(1) : part

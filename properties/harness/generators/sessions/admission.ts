@@ -98,5 +98,13 @@ export const admissionSessions: Sessions = {
       create("replicasets", workload("content", {})),
       create("services", named("content", { spec: { selector: labelled("content"), ports: [{ port: 80 }] } }))],
     [remove("namespaces", "held"), remove("namespaces", "held", { propagationPolicy: "Foreground" })],
-    [after(5_000, patch("configmaps", "first", released)), patch("configmaps", "second", released)])
+    [after(5_000, patch("configmaps", "first", released)), patch("configmaps", "second", released)]),
+  /** One quota limits nothing, and the other requires resources that the pods do not specify. */
+  "quota.unspecifiedResources": () => inNamespace("early",
+    [create("resourcequotas", named("empty", { spec: {} })), quota({ "requests.memory": "1Gi", "limits.cpu": "1" })],
+    [trial(podSpecWith()), trial(podSpecWith({}, container(cpu("100m"))))], [remove("resourcequotas", "quota")]),
+  "budget.unhealthyPods": () => fc.constantFrom("AlwaysAllow", "IfHealthyBudget").chain((policy) => inStages(
+    [createPod("healthy", podSpecWith(), guarded), createPod("unhealthy", podSpecWith({}, neverReady), guarded),
+      budget("guarded", { minAvailable: 1, unhealthyPodEvictionPolicy: policy })],
+    [after(5_000, evict("unhealthy"))], [remove("poddisruptionbudgets", "guarded")]))
 }

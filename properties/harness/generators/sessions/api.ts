@@ -81,6 +81,8 @@ const reads: Steps = [
   list("pods", { fieldSelector: "status.phase=Running", labelSelector: "app in (web-0,web-1),!other" }),
   list("nodes", { fieldSelector: "spec.unschedulable=false" }), list("jobs", { fieldSelector: "status.successful=0" }),
   list("pods", { resourceVersion: "1", resourceVersionMatch: "Exact" }),
+  watch("pods", { resourceVersion: "0", sendInitialEvents: false, resourceVersionMatch: "NotOlderThan" }),
+  watch("pods", { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" }),
   watch("pods"), watch("pods", { resourceVersion: "0", timeoutSeconds: 1 }),
   watch("pods", { resourceVersion: "0", sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" }),
   watch("configmaps", { fieldSelector: `metadata.name=${name}`, allowWatchBookmarks: true })
@@ -93,6 +95,8 @@ const patches: Steps = [
   main({ "$setElementOrder/ports": [{ containerPort: 80 }] }), main({ env: [{ name: "D", $patch: "delete" }] }),
   main({ env: [{ $patch: "replace" }, ...env("E")] }), main({ ...container(), $patch: "replace" }),
   main({ resources: { $patch: "replace", requests: { cpu: 0.1 } } }), main({ resources: { $patch: "delete" } }),
+  patch("pods", name, { status: { podIP: "10.0.0.1", podIPs: [{ ip: "10.0.0.2" }] } },
+    { subresource: "status", dryRun: true }),
   main({ $patch: "merge", args: null }), template({ nodeSelector: { a: "b" } }),
   template({ volumes: [{ name: "data", emptyDir: {} }] }),
   template({ volumes: [{ name: "data", $retainKeys: ["name", "hostPath"], hostPath: { path: "/data" } }] }),

@@ -49,6 +49,8 @@ const slots = (node: string, count: string | null) => patch("nodes", node,
   { status: { capacity: { "example.com/slot": count }, allocatable: { "example.com/slot": count } } },
   { subresource: "status" })
 
+const oneSlot = { limits: { "example.com/slot": "1" }, requests: { "example.com/slot": "1" } }
+
 export const schedulingSessions: Sessions = {
   "pod.spreadOverRacks": (scene) => fc.tuple(nodesOf(scene), spread).chain(([[first, last], spec]) => inStages(
     [placed("spread-0", spec, { track: "a" })],
@@ -79,5 +81,15 @@ export const schedulingSessions: Sessions = {
     create("poddisruptionbudgets",
       named("slotted", { spec: { selector: { matchLabels: labelled("slotted") }, minAvailable: 1 } }))],
     [createPod("preemptor-0", large(node, 1_000))], [createPod("preemptor-1", large(node, 1_000))],
-    [remove("poddisruptionbudgets", "slotted")]))
+    [remove("poddisruptionbudgets", "slotted")])),
+  /** A third pod preempts while the second is nominated. */
+  "pod.nestedPreemption": (scene) => nodesOf(scene).chain(([node]) => inStages(
+    [slots(node, "1"), createPod("lowest", { ...large(node, 0), terminationGracePeriodSeconds: 15,
+      containers: [container({ resources: oneSlot }, { kind: "stubborn" })] })],
+    [createPod("higher", large(node, 10))], [createPod("highest", large(node, 1_000))],
+    [after(15_000, remove("pods", "higher")), remove("pods", "highest")])),
+  /** Only one of CPU and memory is requested, so scoring meets missing amounts. */
+  "pod.partialRequests": () => inStages([{ cpu: "10m" }, { memory: "1Mi" }].map((requests, i) =>
+    createPod(`partial-${i}`, podSpecWith({}, container({ resources: { requests } })))),
+  removed("partial-0", "partial-1"))
 }

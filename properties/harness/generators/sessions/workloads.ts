@@ -51,6 +51,8 @@ const map = (name: string, metadata: Fields = {}) => kept(name, create("configma
 const blocking = (...owners: ReadonlyArray<string>): Fields =>
   ({ ownerReferences: owners.map((owner) => ownerReference(owner, { blockOwnerDeletion: true })) })
 
+const deletionCost = "controller.kubernetes.io/pod-deletion-cost"
+
 export const workloadSessions: Sessions = {
   "deployment.rollbacks": () => deployment({ minReadySeconds: 1 }).chain((made) => inStages([made], [roll("web:2")],
     [roll("web:1")], [roll("web:2"), patch("deployments", rolled, { spec: { minReadySeconds: 0 } })], [roll("web:1")])),
@@ -58,12 +60,16 @@ export const workloadSessions: Sessions = {
   "deployment.scaleMidRollout": () => fc.tuple(deployment({}), fc.constantFrom(0, 0, 1, 5), fc.boolean())
     .chain(([made, count, pauses]) => inStages([made], [roll("missing/web:1")],
       [paused(pauses), replicas("deployments", rolled, count)], [paused(false), roll("web:2")])),
-  /** Someone else scales the Deployment's ReplicaSet, or takes it away so that its name is a hash collision. */
+  /**
+   * Someone else scales the Deployment's ReplicaSet, or takes it away so that its name is a hash collision. The patch
+   * is conditional, because the API server records who sent a write only then.
+   */
   "deployment.editReplicaSet": () => fc.tuple(fc.constantFrom<Fields>({}, { strategy: { type: "Recreate" } })
     .chain(deployment), fc.constantFrom<Fields>({ spec: { replicas: 4 } }, { metadata: { labels: null } },
     { metadata: { annotations: null }, spec: { replicas: 1 } })).chain(([made, changes]) => inStages([made],
     [kept("sets", list("replicasets", { labelSelector: `app=${rolled}` })),
-      patch("replicasets", "{{sets.items.0.metadata.name}}", changes)])),
+      patch("replicasets", "{{sets.items.0.metadata.name}}", { ...changes, metadata: {
+        ...changes["metadata"] as Fields, resourceVersion: "{{sets.items.0.metadata.resourceVersion}}" } })])),
   "replicaSet.finalizedTemplate": () => inStages(
     [create("replicasets", workload("sticky", { replicas: 2 }, podSpecWith(), held))],
     [podsOf("sticky"), patch("pods", nthPod(0), { metadata: { labels: { app: "other" } } }),
@@ -106,5 +112,16 @@ export const workloadSessions: Sessions = {
   "dependent.conflictingReferences": () => inStages(
     [map("gone"), remove("configmaps", "gone"), ...["first", "second", "third"].map((name) =>
       map(`claims-${name}`, { ownerReferences: [ownerReference("gone", { name })] })),
-    create("priorityclasses", named("owned", { value: 1 }, blocking("gone")))], [remove("priorityclasses", "owned")])
+    create("priorityclasses", named("owned", { value: 1 }, blocking("gone")))], [remove("priorityclasses", "owned")]),
+  /** The new pods start beside the old ones. */
+  "daemonSet.surge": () => fc.constantFrom("web:2", "missing/web:1").chain((tag) => inStages(
+    [create("daemonsets", workload("surging",
+      { minReadySeconds: 3, updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } }))],
+    [image("daemonsets", "surging", tag)], [image("daemonsets", "surging", "web:1")],
+    [remove("daemonsets", "surging")])),
+  "deployment.recreate": () => deployment({ strategy: { type: "Recreate" } }).chain((made) => inStages([made],
+    [roll("web:2")], [after(5_000, remove("deployments", rolled, { propagationPolicy: "Foreground" }))])),
+  "replicaSet.deletionCost": () => inStages([create("replicasets", workload("costly", { replicas: 3 }))],
+    [podsOf("costly"), patch("pods", nthPod(0), { metadata: { annotations: { [deletionCost]: "-1" } } }),
+      replicas("replicasets", "costly", 1)])
 }
