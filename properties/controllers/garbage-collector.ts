@@ -88,6 +88,8 @@ const ownerFinalized = (history: History) => {
    * between sees no change and does nothing (deletionStartsWithFinalizer, graph_builder.go, v1.36).
    */
   const releasedOnce = new Set<string>()
+  /** "<uid> <finalizer>" for each finalizer that a deletion with the other policy replaced. It may return likewise. */
+  const replaced = new Set<string>()
   /** In an ownership cycle all objects wait for the collector, so none counts as held by another. */
   const isBlocked = (uid: string, owner: AnyObject, visited = new Set<string>()): boolean => {
     if (hasFinalizer(owner, orphanFinalizer)) return false
@@ -109,6 +111,11 @@ const ownerFinalized = (history: History) => {
       const waits = event.type !== "object.deleted" && hasDeletionTimestamp(object)
         && (hasFinalizer(object, orphanFinalizer) || hasFinalizer(object, foregroundFinalizer))
       const isNew = waits && !waiting.has(entity)
+      const before = waits ? waiting.get(entity) : undefined
+      for (const one of before === undefined ? [] : [orphanFinalizer, foregroundFinalizer]) {
+        if (!hasFinalizer(object, one) && hasFinalizer(before!, one)) replaced.add(`${entity} ${one}`)
+        else if (hasFinalizer(object, one) && replaced.has(`${entity} ${one}`)) releasedOnce.add(entity)
+      }
       if (waits) waiting.set(entity, object)
       else if (waiting.delete(entity)) releasedOnce.add(entity)
       return isNew ? 1 : 0
