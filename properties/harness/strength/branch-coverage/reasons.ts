@@ -16,6 +16,9 @@ export const groups = {
  */
 export type Reason = readonly [place: string, group: keyof typeof groups, why: string]
 
+const forEach = (places: ReadonlyArray<string>, group: Reason[1], why: string): ReadonlyArray<Reason> =>
+  places.map((place) => [place, group, why])
+
 export const reasons: ReadonlyArray<Reason> = [
   ["sim/determinism", "given", "The self-test of determinism, which is a program of its own."],
   ["sim/freeze", "given", "Only tests freeze the messages of the network."],
@@ -123,5 +126,47 @@ export const reasons: ReadonlyArray<Reason> = [
   ["sim/network/connection", "rare", "A connection that ends in two ways at once."],
   ["sim/node-network/exchange", "rare", "A fault or a repeated packet while a request between pods is in flight."],
   ["sim/node-network/fabric", "rare", "A fault of a link while a request between pods is in flight."],
-  ["sim/storage", "rare", "A call about a volume that has just been deleted, detached or mounted."]
+  ["sim/storage", "rare", "A call about a volume that has just been deleted, detached or mounted."],
+  ...forEach(
+    ["api-server", "api-server/admission/namespace-lifecycle", "api-server/registry", "api-server/registry/metadata",
+      "api-server/scale", "api-server/session", "api-server/binding", "api-server/selectors",
+      "controller/pod-template", "controller/pod-progress", "controllers/endpoint-slice/own-writes",
+      "controllers/endpoint-slice/packing", "controllers/namespace/content", "controllers/stateful-set/identity",
+      "controllers/node-group/census", "controllers/job/pods", "kube-proxy/services", "kubelet/preemption",
+      "kubelet/starter", "kubelet/status-manager", "kubelet/conditions", "scheduler/node-info",
+      "scheduler/plugins/node-affinity", "scheduler/plugins/node-ports", "scheduler/plugins/volume-binding",
+      "scheduler/plugins/volume-zone", "client/errors"],
+    "defensive", "Defaults for fields that are never absent in generated runs."),
+  ...forEach(
+    ["api-server/definitions", "controllers/ttl-after-finished", "controllers/garbage-collector/requests",
+      "controllers/persistent-volume/volumes", "controllers/attach-detach", "controllers/cron-job",
+      "storage/attacher", "storage/provisioner"],
+    "rare", "An object that changes or goes between a cached read and a write, and defaults for absent fields."),
+  ...forEach(
+    ["controllers/daemon-set", "controllers/stateful-set", "controllers/deployment"],
+    "rare", "Hash collisions, unmet expectations or failed writes, and defaults for absent fields."),
+  ...forEach(
+    ["controllers/horizontal-pod-autoscaler", "controllers/horizontal-pod-autoscaler/recommendation"],
+    "rare", "Failed scale updates, pods without usable metrics, and defaults for absent fields."),
+  ...forEach(
+    ["controllers/node-lifecycle", "controllers/node-lifecycle/trace-events"],
+    "rare", "Events about a Node that has just been deleted, replaced or marked."),
+  ...forEach(
+    ["scheduler/cache", "scheduler/handlers", "scheduler/queue"],
+    "rare", "An event about a pod or node that the scheduler's cache has in another state."),
+  ...forEach(
+    ["sim/process", "sim/machine", "sim/node-network"],
+    "rare", "A call that meets a process, machine or sandbox which is just ending or gone."),
+  ...forEach(
+    ["api-server/watch", "api-server/watches"],
+    "rare", "A watch that is closed, or a cache that is not ready, while the watch opens."),
+  ...forEach(
+    ["scheduler/plugins/pod-topology-spread"],
+    "rare", "Nodes that are added or deleted while a pod waits, and defaults for absent fields."),
+  ...forEach(
+    ["controllers/garbage-collector/graph"],
+    "rare", "Conflicting references to an owner that has not been observed."),
+  ...forEach(
+    ["api-server/deletion"],
+    "rare", "A grace period that is negative, or shortened after it has passed, and defaults for absent fields.")
 ]
