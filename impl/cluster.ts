@@ -72,6 +72,8 @@ export interface Topology {
   readonly etcdSnapshotCount?: number
   /** The number of entries before its snapshot that a member keeps for slow followers. */
   readonly etcdSnapshotCatchUpEntries?: number
+  /** The revisions that etcd sends an unsynced watch in one round. Absent: a watch catches up when it is opened. */
+  readonly etcdWatchBatch?: number
   /** Overrides the maximum number of endpoints per EndpointSlice. */
   readonly endpointsPerSlice_max?: number
   /** Overrides each controller's client QPS and burst. */
@@ -151,9 +153,10 @@ const disabledAdmissionPlugins = ["Priority"] as const
 
 const addStore = (world: World, members: ReadonlyArray<string>, topology: Topology, parts: Parts): void => {
   const { etcdSnapshotCatchUpEntries: catchUpEntries, etcdSnapshotCount: snapshotCount, store } = topology
-  const endpoint = store && abstractEndpoint.program(new AbstractStore(parts.etcd), world.quorum(members))
+  const watchBatch = topology.etcdWatchBatch
+  const endpoint = store && abstractEndpoint.program(new AbstractStore(parts.etcd), world.quorum(members), watchBatch)
   for (const [i, id] of members.entries()) {
-    const program = endpoint ?? etcd.program({ members, id, snapshotCount, catchUpEntries }, parts.etcd)
+    const program = endpoint ?? etcd.program({ members, id, snapshotCount, catchUpEntries, watchBatch }, parts.etcd)
     world.addProcess({ name: id, machine: `cp-${i}`, program })
   }
 }

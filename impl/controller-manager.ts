@@ -7,6 +7,7 @@ import type { Client } from "#impl/client.ts"
 import { type RateLimit, runManager } from "#impl/controller/manager.ts"
 import { type Informers, make as makeInformers } from "#impl/informer.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
+import type { Parts as ElectionParts } from "#impl/leader-election.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { type Draws, type Network, Process } from "#impl/ports.ts"
 import type { charts } from "#model/controller-manager.ts"
@@ -23,9 +24,10 @@ export interface Config {
 
 export interface Parts {
   readonly informers: Effect.Effect<Informers["Service"], never, Client | Process | Journal | Draws>
+  readonly election: Partial<ElectionParts>
 }
 
-export const defaultParts: Parts = { informers: makeInformers() }
+export const defaultParts: Parts = { informers: makeInformers(), election: {} }
 
 export const program = (
   config: Config, parts?: Partial<Parts>
@@ -33,14 +35,14 @@ export const program = (
   Effect.gen(function*() {
     const process = yield* Process
     const journal = yield* Journal
-    const { informers } = { ...defaultParts, ...parts }
+    const { election, informers } = { ...defaultParts, ...parts }
     const write = (
       event: EventOf<"controllerManager">, state: StateOf<typeof charts["controller-manager.process"]>
     ): void => journal.wrote("controller-manager.process", "kube-controller-manager", event, state)
     write({ type: "controllerManager.started", incarnation: process.incarnation }, "standby")
 
     return yield* runManager({
-      name: "kube-controller-manager", ...config, informers,
+      name: "kube-controller-manager", ...config, election, informers,
       onStartedLeading: () => write({ type: "controllerManager.led" }, "leading"),
       onControllerStarted: (controller) => write({ type: "controllerManager.controllerStarted", controller }, "leading")
     })

@@ -33,15 +33,16 @@ export interface Config {
   readonly snapshotCount?: number | undefined
   /** --snapshot-catchup-entries, if it is not the default. */
   readonly catchUpEntries?: number | undefined
+  /** The revisions that an unsynced watch is sent in one round. Without it a watch catches up when it is opened. */
+  readonly watchBatch?: number | undefined
 }
 
 /** Override points for planted bugs. Each is a place where a real store had a bug. */
-export interface Parts extends Raft.RaftParts, SnapshotParts {
+export interface Parts extends Raft.RaftParts, SnapshotParts, Watch.WatchParts {
   readonly apply: Member["apply"]
-  readonly watchStart: Watch.WatchStart
 }
 export const defaultParts: Parts =
-  { ...defaultRaftParts, ...defaultSnapshotParts, apply: Mvcc.txn, watchStart: Watch.watchStart }
+  { ...defaultRaftParts, ...defaultSnapshotParts, ...Watch.defaultWatchParts, apply: Mvcc.txn }
 
 type World = Process | Network | Disk | Draws | Journal
 
@@ -168,7 +169,7 @@ const makeMember = (config: Config, parts: Parts, recovered: Recovered) => Effec
     process.monotonic_ms(), (n) => draws.below("etcd/electionTimeout", config.id, n), parts)
   const member: Member = {
     process, journal, raft, store, network: yield* Network, apply: parts.apply,
-    hub: { store, journal, watchStart: parts.watchStart, byPrefix: new Map() },
+    hub: { store, journal, parts, batch: Watch.batchOf(config.watchBatch, process), byPrefix: new Map() },
     replayCache, applied: (before?.entry ?? state.base).index, appliedTerm: (before?.entry ?? state.base).term,
     appliedProposals: before?.proposals ?? Recent.of(snapshot?.proposals ?? [], proposalsRemembered_max),
     snapshots: { parts, disk: yield* Disk, count: config.snapshotCount ?? Infinity, current: snapshot, stage: "current",

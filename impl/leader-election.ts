@@ -40,6 +40,20 @@ interface Services {
 export type IsLeaseValid = (record: Election, since_ms: number, process: Process["Service"]) => boolean
 export const isUnexpired: IsLeaseValid = ({ leaseDurationSeconds = 0 }, since_ms) =>
   since_ms < leaseDurationSeconds * 1_000
+
+/** Override points for planted bugs. */
+export const defaultParts = {
+  isLeaseValid: isUnexpired,
+  /** Whether a change of the record restarts the lease before the same attempt checks its validity. */
+  observesBeforeCheck: true as boolean,
+  /** Whether the renew deadline ends an attempt that is in progress. */
+  cutsOffAttempt: true as boolean,
+  requestTimeout_ms: electionRequestTimeout_ms as number,
+  /** Whether a leader that has missed its renew deadline stops leading. */
+  stopsLeading: (_isHeldByAnother: boolean): boolean => true
+}
+export type Parts = typeof defaultParts
+
 type AcquisitionBasis = "created" | "free" | "expired" | "own"
 
 class Elector {
@@ -56,10 +70,12 @@ class Elector {
   #lastRead: Election | undefined
   /** The basis of the last successful attempt. */
   #how: AcquisitionBasis = "own"
-  readonly #isLeaseValid: IsLeaseValid
+  readonly #parts: Parts
+  readonly #timeout: { readonly timeout_ms: number }
 
-  constructor(services: Services, name: string, isLeaseValid: IsLeaseValid) {
-    this.#isLeaseValid = isLeaseValid
+  constructor(services: Services, name: string, parts: Parts) {
+    this.#parts = parts
+    this.#timeout = { timeout_ms: parts.requestTimeout_ms }
     this.#services = services
     this.#name = name
     const { process, draws } = services
@@ -77,7 +93,7 @@ class Elector {
 
   #isValid(now_ms: number): boolean {
     return this.#observed !== undefined &&
-      this.#isLeaseValid(this.#observed, now_ms - this.#observedAt_ms, this.#services.process)
+      this.#parts.isLeaseValid(this.#observed, now_ms - this.#observedAt_ms, this.#services.process)
   }
 
   #record(): Election {
@@ -91,7 +107,7 @@ class Elector {
   #write(record: Election) {
     const lease = this.#lease as Lease
     return Effect.map(
-      this.#services.client.update("leases", { ...lease, spec: record }, { timeout_ms: electionRequestTimeout_ms }),
+      this.#services.client.update("leases", { ...lease, spec: record }, this.#timeout),
       (written) => {
         this.#lease = written
         this.#observe(record)
@@ -101,7 +117,7 @@ class Elector {
   #create(record: Election) {
     const metadata = { name: this.#name, namespace }
     const lease: GivenLease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: record }
-    const created = this.#services.client.create("leases", lease, { timeout_ms: electionRequestTimeout_ms })
+    const created = this.#services.client.create("leases", lease, this.#timeout)
     return Effect.map(created, (written) => {
       this.#lease = written
       this.#observe(record)
@@ -119,7 +135,7 @@ class Elector {
       if (isDone) return true
     }
     const read = yield* Effect.match(
-      this.#services.client.get("leases", namespace, this.#name, { timeout_ms: electionRequestTimeout_ms }), {
+      this.#services.client.get("leases", namespace, this.#name, this.#timeout), {
         onFailure: (error) => error._tag === "NotFound" ? "absent" as const : undefined,
         onSuccess: (lease) => lease
       })
@@ -134,12 +150,13 @@ class Elector {
   #takeOver(lease: Lease, record: Election, now_ms: number) {
     this.#lease = lease
     const current = lease.spec
+    const hadExpired = !this.#parts.observesBeforeCheck && this.#observed !== undefined && !this.#isValid(now_ms)
     if (!isSameRecord(this.#lastRead, current)) {
       this.#observe(current)
       this.#lastRead = current
     }
     const isHeld = (current.holderIdentity ?? "") !== ""
-    if (isHeld && this.#isValid(now_ms) && !this.#isLeader) return Effect.succeed(false)
+    if (isHeld && !hadExpired && this.#isValid(now_ms) && !this.#isLeader) return Effect.succeed(false)
     this.#how = this.#isLeader ? "own" : isHeld ? "expired" : "free"
     const newRecord = this.#isLeader ? { ...record, ...preservedFields(current) }
       : { ...record, leaseTransitions: (current.leaseTransitions ?? 0) + 1 }
@@ -166,7 +183,7 @@ class Elector {
     for (;;) {
       const startedAt_ms = process.monotonic_ms()
       const renewed = yield* Elector.#renewBy(this, startedAt_ms + renewDeadline_ms)
-      if (!renewed) return
+      if (!renewed && this.#parts.stopsLeading(!this.#isLeader)) return
       yield* Effect.sleep(retryPeriod_ms)
     }
   })
@@ -176,7 +193,8 @@ class Elector {
     const { process } = self.#services
     for (let failures = 0; ; failures++) {
       const startedAt_ms = process.monotonic_ms()
-      const attempt = yield* Elector.#attemptUntil(self, self.tryAcquireOrRenew, deadline_ms)
+      const attempt = yield* self.#parts.cutsOffAttempt
+        ? Elector.#attemptUntil(self, self.tryAcquireOrRenew, deadline_ms) : self.tryAcquireOrRenew
       const now_ms = process.monotonic_ms()
       const took_ms = now_ms - startedAt_ms
       if (attempt === true) {
@@ -218,7 +236,7 @@ class Elector {
   /** One attempt to clear the holder, so that the next leader need not wait for the lease to expire. */
   readonly #tryRelease: Effect.Effect<boolean> = Effect.gen({ self: this }, function*() {
     const lease = yield* Effect.match(
-      this.#services.client.get("leases", namespace, this.#name, { timeout_ms: electionRequestTimeout_ms }),
+      this.#services.client.get("leases", namespace, this.#name, this.#timeout),
       { onFailure: () => undefined, onSuccess: (lease) => lease })
     if (lease?.spec.holderIdentity !== this.#identity) return false
     this.#lease = lease
@@ -267,15 +285,15 @@ const preservedFields = ({ acquireTime, leaseTransitions }: Election): Election 
  *
  * On interruption (a graceful stop) it first stops `lead` and its children. With `releasesOnCancel` it then releases
  * the lease. kube-scheduler does that; kube-controller-manager 1.36 does not
- * (ControllerManagerReleaseLeaderElectionLockOnExit is alpha). The last argument overrides the lease validity check.
+ * (ControllerManagerReleaseLeaderElectionLockOnExit is alpha).
  */
 export const run = <R>(
-  name: string, lead: Effect.Effect<never, never, R>, releasesOnCancel: boolean, isLeaseValid = isUnexpired
+  name: string, lead: Effect.Effect<never, never, R>, releasesOnCancel: boolean, parts: Partial<Parts> = {}
 ): Effect.Effect<never, never, R | Client | Process | Journal | Draws> =>
   Effect.gen(function*() {
     const process = yield* Process
     const services = { client: yield* Client, process, journal: yield* Journal, draws: yield* Draws }
-    const elector = new Elector(services, name, isLeaseValid)
+    const elector = new Elector(services, name, { ...defaultParts, ...parts })
     yield* elector.acquire
     const panic = (defect: unknown): Effect.Effect<never> => {
       process.fork(Effect.die(defect))

@@ -283,7 +283,8 @@ export const program = (
           return yield* lead(scheduler, untilReady)
         })
         // A standby runs its informers too, so its cache is warm when it becomes the leader.
-        return yield* leaderElect ? runElected("kube-scheduler", run, true, allParts.hasLeaseLeft) : run
+        return yield* leaderElect ? runElected("kube-scheduler", run, true, { isLeaseValid: allParts.hasLeaseLeft })
+          : run
       }),
       Client, client)
   })

@@ -8,7 +8,7 @@ import { Client, make as makeClient } from "#impl/client.ts"
 import { withRateLimit } from "#impl/client/rate-limit.ts"
 import { Informers } from "#impl/informer.ts"
 import type { Journal } from "#impl/journal.ts"
-import { run as runElected } from "#impl/leader-election.ts"
+import { type Parts as ElectionParts, run as runElected } from "#impl/leader-election.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { type Draws, type Network, Process } from "#impl/ports.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
@@ -28,13 +28,15 @@ export interface Manager {
   readonly rateLimit?: RateLimit
   /** If false, the controllers start at once and no Lease is used. */
   readonly leaderElect?: boolean
+  readonly election?: Partial<ElectionParts>
   readonly informers: Effect.Effect<Informers["Service"], never, Client | Process | Journal | Draws>
   readonly onStartedLeading: () => void
   readonly onControllerStarted: (controller: string) => void
 }
 
 export const runManager = ({
-  controllers, informers, leaderElect = true, onStartedLeading, name, rateLimit = defaultRateLimit, onControllerStarted
+  controllers, election, informers, leaderElect = true, onStartedLeading, name, rateLimit = defaultRateLimit,
+  onControllerStarted
 }: Manager): Effect.Effect<never, never, Process | Network | Journal | Draws> => Effect.gen(function*() {
   const process = yield* Process
   const lead = Effect.gen(function*() {
@@ -50,6 +52,6 @@ export const runManager = ({
     yield* Effect.provideService(all, Informers, yield* informers)
     return yield* Effect.never
   })
-  const main = leaderElect ? runElected(name, lead, false) : lead
+  const main = leaderElect ? runElected(name, lead, false, election) : lead
   return yield* Effect.provideService(main, Client, yield* makeClient(name))
 })

@@ -45,6 +45,8 @@ export interface Parts extends kit.Parts {
   /** Whether another client deleted the slice, given what this controller expected of it. */
   readonly isLoss: (awaited: Awaited | undefined) => boolean
   readonly create: typeof create
+  /** Whether a pod update affects its endpoint. */
+  readonly hasChanged: (before: Pod, pod: Pod) => boolean
 }
 
 const create = (
@@ -52,12 +54,17 @@ const create = (
 ): Effect.Effect<EndpointSlice, ApiError> =>
   sync.write({ verb: "create", resource: "endpointslices" }, client.create("endpointslices", slice))
 
+/** Every update of a terminating pod affects its endpoint. */
+export const hasChanged = (before: Pod, pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined
+  || isReady(before) !== isReady(pod) || !equal(before.status.podIPs ?? [], pod.status.podIPs ?? [])
+
 const ownParts: Omit<Parts, keyof kit.Parts> = {
   isBehind: (own, slices, service, revision) =>
     slices.some((slice) => own.isOlder(slice, service)) || own.lacks(slices, service, revision),
   isOwn: (slice, service) => controllerOf(slice)?.uid === service.metadata.uid,
   isLoss: (awaited) => awaited !== "gone",
-  create
+  create,
+  hasChanged
 }
 
 const isManaged = ({ metadata }: EndpointSlice): boolean => metadata.labels?.[managedBy] === controllerName
@@ -70,16 +77,12 @@ const selects = ({ spec: { selector } }: Service, labels: Readonly<Record<string
 const inNamespace = ({ metadata }: { readonly metadata: { readonly namespace?: string } }): ReadonlyArray<string> =>
   [metadata.namespace ?? ""]
 
-/** Whether a pod update affects its endpoint. Every update of a terminating pod does. */
-const hasChanged = (before: Pod, pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined
-  || isReady(before) !== isReady(pod) || !equal(before.status.podIPs ?? [], pod.status.podIPs ?? [])
-
 /** The keys of the Services that a pod event affects, including those that selected the pod's previous labels. */
-const servicesOf = (pod: Pod, view: View, before: Pod = pod): ReadonlyArray<string> => {
+const servicesOf = (parts: Parts, pod: Pod, view: View, before: Pod = pod): ReadonlyArray<string> => {
   const { labels, namespace } = pod.metadata
   const services = view.of("services").index("namespace", inNamespace)(namespace)
   if (services.length === 0) return []
-  const isExternalChange = before === pod || hasChanged(before, pod)
+  const isExternalChange = before === pod || parts.hasChanged(before, pod)
   return services.filter((service) => {
     const [selectsNow, selectedBefore] = [selects(service, labels), selects(service, before.metadata.labels)]
     return isExternalChange ? selectsNow || selectedBefore : selectsNow !== selectedBefore
@@ -179,14 +182,15 @@ const name = "endpointslice-controller"
 export const controller = (config: Config = {}, replaced: Partial<Parts> = {}): Controller => ({
   name,
   run: Effect.gen(function*() {
-    const reconciler = new Reconciler(config, { ...defaultParts, ...ownParts, ...replaced })
+    const parts = { ...defaultParts, ...ownParts, ...replaced }
+    const reconciler = new Reconciler(config, parts)
     const informers = yield* Informers
     informers.of("services").addHandlers({ deleted: (service) => reconciler.forget(keyOf(service)) })
     return yield* make<"services">(name, {
       queue: "endpoint_slice", of: "services", workers: limits.workers, parts: {},
       limiter: { first_ms: limits.retry_ms, max_ms: limits.retry_max_ms },
-      also: { pods: (pod, view, _, before) => servicesOf(pod, view, before), endpointslices: reconciler.servicesOfSlice,
-        nodes: () => [] },
+      also: { pods: (pod, view, _, before) => servicesOf(parts, pod, view, before),
+        endpointslices: reconciler.servicesOfSlice, nodes: () => [] },
       alsoAfter_ms: { endpointslices: limits.sliceChange_ms }, act: reconciler.reconcile
     })(replaced).run
   })

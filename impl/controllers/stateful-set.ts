@@ -12,7 +12,7 @@ import type * as framework from "#impl/controller.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import { availableIn_ms, nextAvailableIn_ms } from "#impl/controller/pod-progress.ts"
 import { ownersOfRevision, Revisions, templateIn } from "#impl/controller/revisions.ts"
-import type { NotYet, Sync } from "#impl/controller/sync.ts"
+import type { MayNotAdopt, NotYet, Sync } from "#impl/controller/sync.ts"
 import { templateHash } from "#impl/controller/template-hash.ts"
 import { Claims } from "#impl/controllers/stateful-set/claims.ts"
 import {
@@ -27,13 +27,18 @@ import type { StatefulSet, StatefulSetStatus } from "#model/objects/stateful-set
 interface OwnParts {
   /** Builds the pod of a missing ordinal. */
   readonly podFor: (set: StatefulSet, ordinal: number, current: Revision, update: Revision) => ReturnType<typeof newPod>
+  /** The pods that a scale-down removes. */
+  readonly condemned: (set: StatefulSet, owned: ReadonlyArray<Pod>) => ReadonlyArray<Pod>
+  /** Whether the rolling update may go on, as far as the pods below the next one are concerned. */
+  readonly mayRoll: (owned: ReadonlyArray<Pod>) => boolean
+  readonly Claims: typeof Claims
+  /** A whole sync. */
+  readonly act: (sync: Sync<"statefulsets">, input: SyncInput, services: Services) =>
+    Effect.Effect<number | undefined, ApiError | MayNotAdopt | NotYet>
 }
 export interface Parts extends framework.Parts, OwnParts {}
-const ownParts: OwnParts = {
-  podFor: (set, ordinal, current, update) => newPod(set, ordinal, staysCurrent(set, ordinal) ? current : update)
-}
 
-type SyncInput = Seen<"statefulsets", "pods", OwnParts>
+export type SyncInput = Seen<"statefulsets", "pods", OwnParts>
 /** Succeeds with true if an OrderedReady StatefulSet must not go on to the next pod. */
 type Step = Effect.Effect<boolean, ApiError | NotYet>
 
@@ -64,18 +69,18 @@ class Replicas {
 
   get run(): Effect.Effect<void, ApiError | NotYet> {
     return Effect.gen({ self: this }, function*() {
-      const { object: set, owned } = this.#input
+      const { object: set, owned, parts } = this.#input
       const ordinals = Array.from({ length: set.spec.replicas }, (_, i) => startOf(set) + i)
       if (yield* this.#forAll(ordinals, (ordinal) => this.#keep(ordinal))) return
-      const condemned = owned.filter((pod) => !isDesired(set, ordinalOf(pod)))
-        .sort((a, b) => ordinalOf(b) - ordinalOf(a))
+      const condemned = parts.condemned(set, owned).toSorted((a, b) => ordinalOf(b) - ordinalOf(a))
       yield* this.#forAll(condemned, (pod) => Effect.as(this.#claims.applyRetention(pod), false))
       const firstUnavailable = condemned.findLast((pod) => !this.#isAvailable(pod))
       const isWaiting = yield* this.#forAll(condemned, (pod) => isDeleted(pod)
         || (this.#isOrdered && !this.#isAvailable(pod) && pod !== firstUnavailable) ? Effect.succeed(true)
         : Effect.as(this.#sync.remove("pods", pod), true))
       const { rollingUpdate, type } = set.spec.updateStrategy
-      if (!isWaiting && type !== "OnDelete") yield* this.#roll(ordinals.slice(rollingUpdate?.partition ?? 0))
+      if (isWaiting || type === "OnDelete" || !parts.mayRoll(owned)) return
+      yield* this.#roll(ordinals.slice(rollingUpdate?.partition ?? 0))
     })
   }
 
@@ -162,8 +167,8 @@ const statusOf = ({ object: { metadata, spec }, owned, wall_ms }: SyncInput, cur
   }
 }
 
-const act = Effect.fnUntraced(function*(sync: Sync<"statefulsets">, input: SyncInput, { client }: Services) {
-  const { object: set, owned, view, wall_ms } = input
+export const act: OwnParts["act"] = Effect.fnUntraced(function*(sync, input, { client }) {
+  const { object: set, owned, parts, view, wall_ms } = input
   const { minReadySeconds, revisionHistoryLimit, template } = set.spec
   const revisions = new Revisions(sync, view, client)
   yield* revisions.adoptOrphans
@@ -178,7 +183,7 @@ const act = Effect.fnUntraced(function*(sync: Sync<"statefulsets">, input: SyncI
   const found = revisions.all.find(({ metadata }) => metadata.name === set.status.currentRevision)
   const current = found === undefined ? update : { name: found.metadata.name, template: templateIn(found) ?? template }
 
-  const replicas = new Replicas(sync, input, new Claims(sync, view, client), current, update)
+  const replicas = new Replicas(sync, input, new parts.Claims(sync, view, client), current, update)
   const written = yield* Effect.result(set.metadata.deletionTimestamp === undefined ? replicas.run : Effect.void)
   const status = { ...statusOf(input, current.name, update.name, replicas.replaced), collisionCount }
   if (compared.some((field) => (status[field] ?? 0) !== (set.status[field] ?? 0))) yield* sync.reportActing(status)
@@ -191,6 +196,12 @@ const act = Effect.fnUntraced(function*(sync: Sync<"statefulsets">, input: SyncI
   return nextAvailableIn_ms(owned, minReadySeconds, wall_ms)
 })
 
+const ownParts: OwnParts = {
+  podFor: (set, ordinal, current, update) => newPod(set, ordinal, staysCurrent(set, ordinal) ? current : update),
+  condemned: (set, owned) => owned.filter((pod) => !isDesired(set, ordinalOf(pod))),
+  mayRoll: () => true, Claims, act
+}
+
 export const controller = make<"statefulsets", "pods", OwnParts>("statefulset-controller", {
   queue: "statefulset", of: "statefulsets", owns: "pods", selector: ({ spec }) => spec.selector, isMember,
   also: {
@@ -199,5 +210,6 @@ export const controller = make<"statefulsets", "pods", OwnParts>("statefulset-co
       : [...view.of("statefulsets").values()].filter(({ metadata }) => metadata.namespace === namespace
         && name.replace(/-\d+$/, "").endsWith(`-${metadata.name}`)).map(keyOf)
   },
-  workers: limits.workers, isConsistent: true, parts: ownParts, act
+  workers: limits.workers, isConsistent: true, parts: ownParts,
+  act: (sync, input, services) => input.parts.act(sync, input, services)
 })

@@ -20,9 +20,9 @@ import { type AbstractStore, View } from "#impl/etcd/abstract-store.ts"
 import * as Watch from "#impl/etcd/watch.ts"
 
 export const program = (
-  store: AbstractStore, quorum: Quorum
+  store: AbstractStore, quorum: Quorum, watchBatch?: number
 ): Effect.Effect<never, never, Process | Network | Draws | Journal> => Effect.gen(function* () {
-  const endpoint = new Endpoint(store, quorum, yield* Process, yield* Draws, yield* Journal)
+  const endpoint = new Endpoint(store, quorum, yield* Process, yield* Draws, yield* Journal, watchBatch)
   const network = yield* Network
   network.listen((connection) => endpoint.accept(connection))
   return yield* Effect.never
@@ -51,7 +51,7 @@ class Endpoint {
 
   constructor(
     store: AbstractStore, quorum: Quorum, process: Process["Service"], draws: Draws["Service"],
-    journal: Journal["Service"]
+    journal: Journal["Service"], watchBatch: number | undefined
   ) {
     this.#store = store
     this.#quorum = quorum
@@ -60,7 +60,8 @@ class Endpoint {
     this.#journal = journal
     const advance = (): void => this.#view.advance()
     const { name } = process
-    this.#view = new View(store, name, journal, () => this.#later(quorum(name), name, advance))
+    this.#view = new View(store, name, journal, () => this.#later(quorum(name), name, advance),
+      Watch.batchOf(watchBatch, process))
   }
 
   accept(connection: Connection): void {

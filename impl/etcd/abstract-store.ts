@@ -15,9 +15,8 @@ import * as Watch from "#impl/etcd/watch.ts"
 type Write = Exclude<Request, { readonly type: "range" }>
 
 /** The override points that the abstract store shares with the real etcd. */
-export interface Parts {
+export interface Parts extends Watch.WatchParts {
   readonly apply: (store: Mvcc.Store, transaction: Extract<Request, { readonly type: "txn" }>) => Response
-  readonly watchStart: Watch.WatchStart
 }
 
 const apply = (parts: Parts, store: Mvcc.Store, write: Write): Response =>
@@ -31,7 +30,7 @@ export class AbstractStore {
 
   constructor(parts: Partial<Parts> = {}, mvcc: Mvcc.Store = Mvcc.make()) {
     this.mvcc = mvcc
-    this.parts = { apply: parts.apply ?? Mvcc.txn, watchStart: parts.watchStart ?? Watch.watchStart }
+    this.parts = { ...Watch.defaultWatchParts, apply: Mvcc.txn, ...parts }
   }
 
   /** Lets a write or a linearizable read take effect now. */
@@ -57,10 +56,12 @@ export class View {
   readonly #backlog: Array<Write> = []
 
   /** `onBehind` is called when a write leaves a view behind that was up to date. */
-  constructor(store: AbstractStore, name: string, journal: Journal["Service"], onBehind: () => void) {
+  constructor(
+    store: AbstractStore, name: string, journal: Journal["Service"], onBehind: () => void, batch?: Watch.Batch
+  ) {
     this.#parts = store.parts
     this.#onBehind = onBehind
-    this.hub = { store: Mvcc.copyOf(store.mvcc), journal, watchStart: store.parts.watchStart, byPrefix: new Map() }
+    this.hub = { store: Mvcc.copyOf(store.mvcc), journal, parts: store.parts, batch, byPrefix: new Map() }
     store.views.set(name, this)
   }
 

@@ -30,6 +30,8 @@ export interface RaftParts {
   readonly ackIndex: (raft: Raft, message: Append) => number
   /** Whether the leader may commit this entry, which a majority has, by counting replicas. */
   readonly mayCommit: (raft: Raft, index: number) => boolean
+  /** Handles the disk's acknowledgement of a write that ended with the entry of this index and term. */
+  readonly persistedTo: (log: Log.Log, index: number, term: number) => void
 }
 
 /** The leader's view of a follower. It probes with one append at a time until the logs match, then replicates. */

@@ -16,7 +16,8 @@ export const defaultRaftParts: RaftParts = {
   maintainsQuorum: isQuorum,
   acceptEntries: (raft, message) => Log.accept(raft.log, message.entries),
   ackIndex: (_raft, message) => message.prevIndex + message.entries.length,
-  mayCommit: isOfOwnTerm
+  mayCommit: isOfOwnTerm,
+  persistedTo: Log.persistedTo
 }
 
 type MessageWithTerm = Exclude<Message, { readonly type:
@@ -138,7 +139,7 @@ const stepAppend = (raft: Raft, from: string, message: Append): void => {
 /** Called when the batch is durable. The member's own votes and acknowledgements count from now on. */
 export const synced = (raft: Raft, batch: Batch, now_ms: number): void => {
   if (batch.hardStateChanged && !raft.hardStateIsDirty) raft.hardStateIsUnsynced = false
-  Log.persistedTo(raft.log, batch.lastIndex, batch.lastTerm)
+  raft.parts.persistedTo(raft.log, batch.lastIndex, batch.lastTerm)
   if (batch.hardStateChanged || batch.facts.length > 0) {
     if (raft.role === "leader") {
       raft.quorumCheckDue_ms = now_ms + electionTimeout_ms

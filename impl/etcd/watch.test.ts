@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import type { Event } from "#model/events.ts"
 import type { Connection } from "#impl/ports.ts"
 import type { ServerFrame } from "#impl/ports/etcd.ts"
-import { open, progress, watchStart, type Client, type Hub } from "#impl/etcd/watch.ts"
+import { defaultWatchParts as parts, open, progress, type Client, type Hub } from "#impl/etcd/watch.ts"
 
 const made = (revision: number) => {
   const said: Array<Event["type"]> = []
@@ -12,7 +12,7 @@ const made = (revision: number) => {
   const client: Client = { number: 1, connection: connection as unknown as Connection, watches: new Map() }
   const journal = { wrote: (_chart: string, _entity: string, event: Event) => void said.push(event.type) }
   const store = { revision, compactRevision: 0, history: [] }
-  const hub = { store, journal, watchStart, byPrefix: new Map() } as unknown as Hub
+  const hub = { store, journal, parts, byPrefix: new Map() } as unknown as Hub
   return { client, hub, said, store }
 }
 

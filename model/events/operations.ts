@@ -22,6 +22,7 @@ import { cordonings } from "#model/events/operations/node-cordon.ts"
 import { nodeCreations } from "#model/events/operations/node-create.ts"
 import { labellings } from "#model/events/operations/node-label.ts"
 import { drainings } from "#model/events/operations/node-drain.ts"
+import { compactions } from "#model/events/operations/compaction.ts"
 import { settingsOperations } from "#model/events/operations/settings.ts"
 import { taintings } from "#model/events/operations/node-taint.ts"
 import { podCreations } from "#model/events/operations/pod-create.ts"
@@ -56,7 +57,7 @@ export const Operation = Schema.Union([
   ...jobOperations, ...manifestOperations, ...dependentCreations, ...deploymentOperations, ...serviceCreations,
   ...serviceChanges, ...loadOperations, ...timedOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
-  ...setOperations, ...anyObjectOperations,
+  ...setOperations, ...compactions, ...anyObjectOperations,
   ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements, ...sessionOperations
 ])
 export type Operation = typeof Operation.Type

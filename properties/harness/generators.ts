@@ -13,6 +13,7 @@ import { withGeneratedStore } from "#properties/harness/generators/abstract-stor
 import { programRules } from "#properties/harness/generators/unknown-images.ts"
 import { watchDelays, deafNodes } from "#properties/harness/generators/watch-delay-scenarios.ts"
 import { withEtcdSnapshots } from "#properties/harness/generators/etcd-snapshots.ts"
+import { withEtcdWatches } from "#properties/harness/generators/etcd-watches.ts"
 import { single } from "#properties/harness/generators/faults.ts"
 import { targetsOf } from "#properties/harness/generators/faults/kind.ts"
 import { defined, id, logUniform } from "#properties/harness/generators/numbers.ts"
@@ -175,7 +176,8 @@ const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.ma
 /** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
   swarm(options.weights).chain((on) => newInput(on, options)).map(sometimesWithRecreations).map(trimmed)
-    .map(sometimesWithRequestFaults).map(withGeneratedStore).map(withEtcdSnapshots).map(sometimesWithLongFault)
+    .map(sometimesWithRequestFaults).map(withGeneratedStore).map(withEtcdSnapshots).map(withEtcdWatches)
+    .map(sometimesWithLongFault)
 
 const everyKind: Swarm = new Set([...features.keys()].filter((feature) => feature !== small))
 /** Faults of every kind for a run whose operations are given, such as a recorded workload. */

@@ -52,6 +52,8 @@ export const Topology = Schema.Struct({
   etcdSnapshotCount: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
   /** --snapshot-catchup-entries of the etcd members, if it is not the default. */
   etcdSnapshotCatchUpEntries: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
+  /** The revisions that etcd sends an unsynced watch in one round. Without it a watch catches up when it is opened. */
+  etcdWatchBatch: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
   /** --max-endpoints-per-slice of the controller-managers, if it is not the default. */
   endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
   /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */

@@ -8,10 +8,12 @@
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
 import { reasonOf } from "#impl/client/errors.ts"
-import { Process } from "#impl/ports.ts"
+import { type Network, Process } from "#impl/ports.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { Shell } from "#properties/harness/generators/operations/shell.ts"
 import { perform } from "#properties/harness/generators/operations/table.ts"
+
+type Needs = Client | Network | Shell
 
 /** Receives what users do. The harness records it as events of the actor "world". */
 export interface Report {
@@ -22,7 +24,7 @@ export interface Report {
   readonly ready: (begin: (operation: Operation) => void) => void
 }
 
-const outcomeOf = (operation: Operation): Effect.Effect<string, never, Client | Shell> =>
+const outcomeOf = (operation: Operation): Effect.Effect<string, never, Needs> =>
   Effect.map(Effect.result(perform(operation)), (result) => result._tag === "Success" ? "ok" : reasonOf(result.failure))
 
 /** How long a persistent user waits before it tries again. */
@@ -35,7 +37,7 @@ const transient: ReadonlySet<string> = new Set(["unreachable", "unknown", "Inter
  * Retries until the outcome is final, because the pods of a production workload did exist. AlreadyExists on a retry
  * means that an earlier attempt succeeded.
  */
-const persistently = (operation: Operation): Effect.Effect<string, never, Client | Shell> => Effect.gen(function*() {
+const persistently = (operation: Operation): Effect.Effect<string, never, Needs> => Effect.gen(function*() {
   for (let isFirst = true; ; isFirst = false) {
     const outcome = yield* outcomeOf(operation)
     if (!isFirst && outcome === "AlreadyExists") return "ok"
@@ -47,9 +49,9 @@ const persistently = (operation: Operation): Effect.Effect<string, never, Client
 /** A user's process. It starts each operation at its time, without waiting for earlier ones. */
 export const user = (
   operations: ReadonlyArray<Operation>, report: Report, isPersistent: boolean
-): Effect.Effect<never, never, Client | Shell | Process> => Effect.gen(function*() {
+): Effect.Effect<never, never, Needs | Process> => Effect.gen(function*() {
   const process = yield* Process
-  const context = yield* Effect.context<Client | Shell>()
+  const context = yield* Effect.context<Needs>()
   const begin = (operation: Operation) => {
     report.invoked(operation)
     process.fork(Effect.provideContext(

@@ -3,6 +3,7 @@ import * as fc from "fast-check"
 import type { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
+import type { Network } from "#impl/ports.ts"
 import type { Operation, OperationOf } from "#model/events/operations.ts"
 import { defined } from "#properties/harness/generators/numbers.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
@@ -11,7 +12,7 @@ import type { Shell } from "#properties/harness/generators/operations/shell.ts"
 type Body<O> = O extends unknown ? Omit<O, "id" | "at_ms"> : never
 /** An operation without its id and time. */
 export type OperationBody = Body<Operation>
-export type Act<A = void> = Effect.Effect<A, ApiError, Client | Shell>
+export type Act<A = void> = Effect.Effect<A, ApiError, Client | Network | Shell>
 
 /** The swarm options and the topology of a run. */
 export interface Scene {

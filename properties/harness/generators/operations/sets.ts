@@ -32,6 +32,7 @@ const retention = fc.record(
   { whenDeleted: fc.constantFrom("Retain", "Delete"), whenScaled: fc.constantFrom("Retain", "Delete") })
 const claim = { metadata: { name: "data" },
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }
+const logs = { ...claim, metadata: { name: "logs" } }
 /**
  * No surge in a run with node pressure: the kubelet would reject the pods, and Kubernetes would create thousands,
  * because with maxSurge only their deletion has a back-off (podsShouldBeOnNode in daemon_controller.go, v1.36).
@@ -51,7 +52,7 @@ const options: Readonly<Record<Kind, Options>> = {
     spec: ({ topology }) => ({
       ...common, replicas, podManagementPolicy: sometimes("Parallel"), ordinals: sometimes({ start: 1 }),
       updateStrategy: fc.oneof(sometimes({ type: "OnDelete" }, { type: "RollingUpdate" }), sometimes(), partitioned),
-      volumeClaimTemplates: topology.hasStorage === true ? sometimes([claim], [claim]) : sometimes(),
+      volumeClaimTemplates: topology.hasStorage === true ? sometimes([claim], [claim], [claim, logs]) : sometimes(),
       persistentVolumeClaimRetentionPolicy: retention
     }),
     change: () => fc.oneof(fc.record({ updateStrategy: partitioned }),

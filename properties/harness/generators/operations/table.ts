@@ -7,6 +7,7 @@ import { anyObjectOperation } from "#properties/harness/generators/operations/an
 import { budgetOperation } from "#properties/harness/generators/operations/disruption-budgets.ts"
 import { setOperation } from "#properties/harness/generators/operations/sets.ts"
 import { claimOperation } from "#properties/harness/generators/operations/claims.ts"
+import { compaction } from "#properties/harness/generators/operations/compaction.ts"
 import { deploymentOperation } from "#properties/harness/generators/operations/deployments.ts"
 import { dependentCreation } from "#properties/harness/generators/operations/dependent-create.ts"
 import { jobOperation } from "#properties/harness/generators/operations/jobs.ts"
@@ -52,7 +53,7 @@ export const operationKinds: OperationKinds = {
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
   ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
-  ...setOperation, ...anyObjectOperation,
+  ...setOperation, ...compaction, ...anyObjectOperation,
   ...claimOperation, ...openKindOperation, ...settingsOperation, ...sessionOperation
 }
 const kindOf = (operation: Operation): OperationKind<Operation> =>
