@@ -9,6 +9,7 @@ import { order } from "#properties/api-server/order.ts"
 import { priorityFollowsClass } from "#properties/api-server/priorities.ts"
 import { requestProperties } from "#properties/api-server/requests.ts"
 import { serviceProperties } from "#properties/api-server/services.ts"
+import { resetNeedsCompaction } from "#properties/api-server/relists.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
 import { always, satisfied, leadsTo, type Property, sometimes } from "#properties/property.ts"
 import { dialTimeout_ms } from "#model/limits/hardware.ts"
@@ -68,5 +69,5 @@ const reached: ReadonlyArray<Property> = [
 export const properties: ReadonlyArray<Property> = [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
   ...servingProperties, ...customResourceProperties, ...order, closed, readiness, priorityFollowsClass,
-  ...requestProperties, ...reached
+  ...requestProperties, resetNeedsCompaction, ...reached
 ]

@@ -3,6 +3,7 @@
  * up. Invariants 25, 109.
  */
 import type { Line } from "#model/events.ts"
+import { isResource } from "#model/kinds.ts"
 import { expiredRelist_ms, reconnected_ms, reported_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import { CommittedSets } from "#properties/history/committed-sets.ts"
 import { always, satisfied, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
@@ -67,8 +68,16 @@ const catchesUp = leadsTo("informer.catches-up",
     }
   }, ["reflector.listStarted", "process.crashed", "process.stopped"])
 
+/** Bookmarks keep a watch within the server's history. A custom resource's watch ends with its definition. */
+const listsOnce = always({ id: "informer.no-relist-without-fault",
+  says: "before any fault, an informer of a built-in resource lists only once", each: "reflector.listStarted",
+  while: ({ resource }, { at_ms, history: { faultFree } }) =>
+    isResource(resource) && faultFree.isSinceStart && faultFree.wasSettled(at_ms),
+  check: (_, { actor, entity, history }) => history.informers.last(actor, entity) === undefined
+    || `${actor} lists ${entity} again although no fault has occurred` })
+
 export const properties: ReadonlyArray<Property> = [
-  cacheMatches, listIsFresh, catchesUp,
+  cacheMatches, listIsFresh, catchesUp, listsOnce,
   sometimes({ id: "informer.watch-resumed", says: "a watch resumes from the revision at which it was interrupted",
     each: "reflector.watched" })
 ]

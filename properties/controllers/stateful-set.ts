@@ -17,8 +17,10 @@ import { creationRejected, mayBeRejected, Restrictions } from "#properties/contr
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { historyLimited, revisionMatchesTemplate } from "#properties/controller/revisions.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
+import { claimProperties } from "#properties/controllers/stateful-set/claims.ts"
 import { respectsMinReady } from "#properties/controllers/stateful-set/min-ready.ts"
 import { outcomes } from "#properties/controllers/stateful-set/outcomes.ts"
+import { needlessWrites } from "#properties/controllers/stateful-set/needless-writes.ts"
 import {
   isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
 } from "#properties/controllers/stateful-set/pods.ts"
@@ -164,7 +166,8 @@ export const properties: ReadonlyArray<Property> = [
     respectsMinReady, ["pods.created", "pods.updated", "statefulsets.updated"])),
   mountsOwnClaims, statusMatchesRecentPods, generationNeverDecreases("stateful-set", "statefulsets"),
   generationObserved("stateful-set", "statefulsets", "statefulset"), converges, ...updateProperties,
-  historyLimited("stateful-set", "statefulsets"), revisionMatchesTemplate("stateful-set", "statefulsets"), ...outcomes
+  historyLimited("stateful-set", "statefulsets"), revisionMatchesTemplate("stateful-set", "statefulsets"), ...outcomes,
+  ...claimProperties, ...needlessWrites
 ]
 
 export const situations: ReadonlyArray<Property> = [

@@ -9,6 +9,8 @@ export type StatefulSet = ObservedObjects["statefulsets"]
 export const isOrdered = ({ spec }: StatefulSet): boolean =>
   (spec.podManagementPolicy ?? "OrderedReady") === "OrderedReady"
 export const startOf = ({ spec }: StatefulSet): number => spec.ordinals?.start ?? 0
+export const desires = (set: StatefulSet, ordinal: number): boolean =>
+  ordinal >= startOf(set) && ordinal < startOf(set) + (set.spec.replicas ?? 1)
 export const isUp = (pod: Pod): boolean => pod.status.phase === "Running" && isReady(pod)
 
 /** Undefined if the pod is not named after the StatefulSet. */
