@@ -13,6 +13,7 @@ import type { CampaignOptions } from "#properties/harness/campaign.ts"
 import { writeText } from "#properties/harness/cli/outcome.ts"
 import { encodeRegression, regressionFormat } from "#traces/regression.ts"
 import { sizeOf, type Size } from "#properties/harness/cli/report.ts"
+import { v8Flags } from "#properties/harness/cli/workers.ts"
 import type { Broken } from "#properties/harness/run.ts"
 
 export interface BugSearchOptions {
@@ -138,7 +139,7 @@ interface Child {
   readonly text: Promise<string | undefined>
 }
 const start = (args: ReadonlyArray<string>, onMessage?: (message: Message) => void): Child => {
-  const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, "bugs", ...args],
+  const child = spawn(process.execPath, [...v8Flags, ...process.execArgv, process.argv[1]!, "bugs", ...args],
     { stdio: ["ignore", "pipe", "inherit"] })
   let text = ""
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => {

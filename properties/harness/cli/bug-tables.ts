@@ -45,6 +45,14 @@ const bugSectionIn = (text: string): Section => !isHalved(text) ? bugSection
 const bugRow = ({ id, mechanism, source }: Bug, results: Row, record: string): Row =>
   [link(id, `traces/bugs/${id.toLowerCase()}.json`, record), source, mechanism, ...results]
 
+/** Updates the sentence that counts the bugs found, if the record has one. A measured row has a number of runs. */
+const withCount = (text: string): string => {
+  const measured = rowsIn(text, "bugs").filter((row) => /^\d/.test(row[4] ?? ""))
+  const found = measured.filter(([, , , property = ""]) => property.startsWith("`") && !property.endsWith(unexpected))
+  return text.replace(/^The search found \d+ of the \d+ bugs that were measured/m,
+    `The search found ${found.length} of the ${measured.length} bugs that were measured`)
+}
+
 const defectKey = ({ class: kind, controller }: Defect): string => keyOf([controller, kind], 2)
 const classSection: Section = {
   name: "classes", keyed: 2, keys: defects.map(defectKey).toSorted(),
@@ -85,13 +93,13 @@ export const refreshed = (text: string, record: string): string => {
   const withBugs = refresh(text, bugSectionIn(text), new Map(bugs.map((bug) => [bug.id, bug])),
     (bug, results) => bugRow(bug, results, record))
   const withClasses = refresh(withBugs, classSection, new Map(defects.map((one) => [defectKey(one), one])), classRow)
-  return withRegressions(withClasses, record)
+  return withCount(withRegressions(withClasses, record))
 }
 
 /** Writes one row into the file `record`, which is created if it does not exist. */
 export const saveBugRow = (record: string, bug: Bug, results: Row): void => editFile(record, (text) => {
   const inUnit = results.map((cell, i) => i === 2 && isHalved(text) ? (Number(cell) / 2).toFixed(1) : cell)
-  return withRows(text, bugSectionIn(text), [bugRow(bug, inUnit, record)])
+  return withCount(withRows(text, bugSectionIn(text), [bugRow(bug, inUnit, record)]))
 })
 export const saveClassRow = (record: string, defect: Defect, results: Row): void =>
   editFile(record, (text) => withRows(text, classSection, [classRow(defect, results)]))

@@ -1,5 +1,5 @@
 /** plimsoll bugs in each of its modes, run in this process. */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as NodeServices from "@effect/platform-node/NodeServices"
@@ -8,7 +8,7 @@ import { Command } from "effect/cli"
 import { afterAll, expect, it, vi } from "vitest"
 import { properties } from "#properties/all.ts"
 import { joined } from "#properties/harness/cli/bug-search-workers.ts"
-import { refreshed } from "#properties/harness/cli/bug-tables.ts"
+import { refreshed, saveBugRow } from "#properties/harness/cli/bug-tables.ts"
 import { bugs } from "#properties/harness/cli/bugs.ts"
 import { report, summaryOf } from "#properties/harness/cli/planted-bugs.ts"
 import { rowsIn } from "#properties/harness/cli/track-record.ts"
@@ -79,6 +79,16 @@ it("a search adds up its workers' CPU time, and counts a side effect apart from 
   expect(report(results[1], false)).toMatch(/^MISSED.*not found in 9 runs, 4.0 s of CPU\n.*side effect in run 1/)
   expect(summaryOf(results, false))
     .toBe("1 of 2 planted bugs found, without false alarms; 1 more by a side effect only; 7.5 s of CPU")
+})
+
+it("a measured row replaces its own row only, and updates the count of bugs found", () => {
+  const file = join(directory, "counted.md")
+  writeFileSync(file, "## Planted bugs\n\nThe search found 0 of the 0 bugs that were measured.\n")
+  for (const bug of catalogue.slice(0, 3)) saveBugRow(file, bug, ["`a.own`", "3", "1.5", "9", "none"])
+  saveBugRow(file, catalogue[1], ["not found; side effect: `a.other`", "80", "60.0", "", "none"])
+  const text = readFileSync(file, "utf8")
+  expect(rowsIn(text, "bugs").map((row) => row[5])).toEqual(["1.5", "60.0", "1.5"])
+  expect(text).toContain("The search found 2 of the 3 bugs that were measured.")
 })
 
 it("--keep updates a track record of release 0.1.0 and preserves its measurements", async () => {

@@ -40,7 +40,7 @@ export interface Controls {
 }
 
 /** A run allocates many short-lived objects; a larger young generation collects them less often. */
-const v8Flags = ["--max-semi-space-size=64"]
+export const v8Flags = ["--max-semi-space-size=64"]
 
 /** Resolves to the number of workers that ended with an error. Aborting the signal stops all of them. */
 export const runWorkers = async (

@@ -78,7 +78,7 @@ export interface SearchPlan {
 }
 
 /** The first violation in the whole run of a property that the catalogue names, as long as `hasTime` allows. */
-const namedIn = (bug: Bug, input: RunInput, healthy: Options, hasTime: () => boolean): Broken | undefined => {
+export const namedIn = (bug: Bug, input: RunInput, healthy: Options, hasTime: () => boolean): Broken | undefined => {
   const one = new Run(input, { ...healthy, parts: bug.parts, collect: true })
   const named = (): Broken | undefined => one.result().all.find((broken) => isNamed(bug, broken))
   while (hasTime() && one.step() && named() === undefined) { /* The run does the work. */ }

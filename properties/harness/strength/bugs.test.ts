@@ -5,7 +5,7 @@ import { plantedInputs } from "#properties/harness/cli/regressions.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
 import { bugs } from "#properties/harness/strength/bugs/catalogue.ts"
-import { isNamed, searchTogether } from "#properties/harness/strength/bug-search.ts"
+import { isNamed, namedIn, searchTogether } from "#properties/harness/strength/bug-search.ts"
 
 /** Some bugs depend on a race, so their input is tried with this many seeds. */
 const chances = 10 // ASSUMED: the rarest showed in half of the runs.
@@ -25,6 +25,10 @@ describe("a planted bug", () => {
     for (let chance = 1; chance <= chances && (found === undefined || !isNamed(bug, found)); chance++) {
       seed = input.seed + chance - 1
       found = brokenWith(seed, bug.parts)
+      // As in the search, a side effect may come first.
+      if (found !== undefined && !isNamed(bug, found)) {
+        found = namedIn(bug, { ...input, seed }, judging().options, () => true) ?? found
+      }
     }
     expect(found === undefined ? "nothing broke" : isNamed(bug, found) ? "named" : found.property).toBe("named")
     expect(brokenWith(seed)?.message).toBeUndefined()

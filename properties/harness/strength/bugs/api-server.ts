@@ -33,4 +33,11 @@ export const bugs: ReadonlyArray<Bug> = [{
   parts: {
     apiServer: { mayCharge: () => true }
   }
+}, {
+  id: "API-08",
+  source: "kubernetes/kubernetes#24004",
+  mechanism: "a watch from resourceVersion N that the cache serves begins with event N instead of the one after it",
+  violates: ["W-ORD"],
+  names: ["api-server.watch-complete-and-ordered"],
+  parts: { apiServer: { watchStart: (cache, revision) => cache.positionAfter(revision - 1) } }
 }]

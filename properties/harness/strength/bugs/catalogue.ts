@@ -11,10 +11,13 @@ import { bugs as deployments } from "#properties/harness/strength/bugs/deploymen
 import { bugs as disruption } from "#properties/harness/strength/bugs/disruption.ts"
 import { bugs as endpointSlice } from "#properties/harness/strength/bugs/endpoint-slice.ts"
 import { bugs as etcd } from "#properties/harness/strength/bugs/etcd.ts"
+import { bugs as etcdWatches } from "#properties/harness/strength/bugs/etcd-watches.ts"
 import { bugs as garbageCollector } from "#properties/harness/strength/bugs/garbage-collector.ts"
 import { bugs as jobs } from "#properties/harness/strength/bugs/jobs.ts"
 import { bugs as kubeProxy } from "#properties/harness/strength/bugs/kube-proxy.ts"
 import { bugs as kubelet } from "#properties/harness/strength/bugs/kubelet.ts"
+import { bugs as leaderElection } from "#properties/harness/strength/bugs/leader-election.ts"
+import { bugs as operators } from "#properties/harness/strength/bugs/operators.ts"
 import { bugs as sets } from "#properties/harness/strength/bugs/sets.ts"
 import { bugs as storage } from "#properties/harness/strength/bugs/storage.ts"
 import { bugs as scheduler } from "#properties/harness/strength/bugs/scheduler.ts"
@@ -30,11 +33,14 @@ export const bugs: ReadonlyArray<Bug> = [
   ...disruption,
   ...endpointSlice,
   ...etcd,
+  ...etcdWatches,
   ...garbageCollector,
   ...jobs,
   ...timed,
   ...kubeProxy,
   ...kubelet,
+  ...leaderElection,
+  ...operators,
   ...scheduler,
   ...sets,
   ...storage

@@ -4,7 +4,7 @@ import type { InitialList } from "#impl/informer/initial-list.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 /** The initial list accepts a cache of any age (resourceVersion 0); a relist requires the last observed revision. */
-const anyCache: InitialList = (client, resource, selectors, atLeast) =>
+export const anyCache: InitialList = (client, resource, selectors, atLeast) =>
   client.list(resource, { ...selectors, resourceVersion: atLeast === "" ? "0" : atLeast })
 
 export const bugs: ReadonlyArray<Bug> = [{
@@ -17,4 +17,12 @@ export const bugs: ReadonlyArray<Bug> = [{
   parts: {
     kubelet: { informers: informer.make({ initialList: anyCache }) }
   }
+}, {
+  id: "SIE-07",
+  source: "elastic/cloud-on-k8s#5249, #5274, #4956 (Sieve)",
+  mechanism: "stale state: a restarted controller lists from a stale API server, and re-creates the dependents of an "
+    + "object that is gone",
+  violates: ["S-CACHE-MONO"],
+  names: ["informer.initial-list-fresh"],
+  parts: { controllerManager: { informers: informer.make({ initialList: anyCache }) } }
 }]

@@ -1,5 +1,8 @@
 /** Planted bugs of the EndpointSlice controller, one of each of Sieve's classes among them (OSDI 2022). */
 import { Effect } from "effect"
+import { hasChanged } from "#impl/controllers/endpoint-slice.ts"
+import { equal } from "#model/objects/equality.ts"
+import { isReady } from "#model/objects/pod/phase.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 const managedBy = "endpointslice.kubernetes.io/managed-by"
@@ -22,6 +25,14 @@ export const bugs: ReadonlyArray<Bug> = [{
   violates: ["L-EP"],
   names,
   parts: { endpointSlice: { isBehind: (own, slices, service, revision) => own.lacks(slices, service, revision) } }
+}, {
+  id: "NET-04",
+  source: "kubernetes/kubernetes#117193 (of Endpoints)",
+  mechanism: "a pod's Ready condition flaps while its containers do not change, and its endpoint stays not ready",
+  violates: ["L-EP"],
+  names,
+  parts: { endpointSlice: { hasChanged: (before, pod) => hasChanged(before, pod)
+    && !(isReady(pod) && !isReady(before) && equal(before.status.containerStatuses, pod.status.containerStatuses)) } }
 }, {
   id: "NET-06",
   source: "kubernetes/kubernetes#112143 (of mirrored slices)",

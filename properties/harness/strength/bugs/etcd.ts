@@ -1,5 +1,6 @@
 /** Planted bugs of etcd. */
 import { mayVote } from "#impl/etcd/election.ts"
+import * as Log from "#impl/etcd/log.ts"
 import type { Store } from "#impl/etcd/mvcc.ts"
 import { answerRead } from "#impl/etcd/replication.ts"
 import { defaultSnapshotParts } from "#impl/etcd/snapshot.ts"
@@ -92,4 +93,14 @@ export const bugs: ReadonlyArray<Bug> = [{
   violates: ["L-LEAD"],
   names: ["etcd.lagging-member-caught-up", "etcd.members-caught-up"],
   parts: { etcd: { reportSnapshot: () => {} } }
+}, {
+  id: "ETCD-26",
+  about: "elections",
+  source: "etcd-io/raft, testdata/async_storage_writes_append_aba_race.txt",
+  mechanism: "the disk's acknowledgement of entries that were truncated meanwhile counts for those that replaced them",
+  violates: ["S-RAFT-LC", "S-DURABLE"],
+  names: [11],
+  parts: { etcd: { persistedTo: (log, index) => {
+    log.persisted = Math.max(log.persisted, Math.min(index, Log.lastIndex(log)))
+  } } }
 }]
