@@ -165,6 +165,17 @@ describe("processes and fault-free periods", () => {
     expect(history.faultFree.hadLasted(10, 60)).toBe(true)
     expect(history.faultFree.hadLasted(11, 60)).toBe(false)
   })
+  it.each([["user/1", 0, true], ["user/1", 3, false], ["controller-manager/0", 0, false]])(
+    "a deletecollection by %s that leaves a pod the grace period %i is forced: %s", (actor, grace, isForced) => {
+    const history = new History()
+    const forced = history.part(Forced)
+    const [resource, key, previous] = ["pods", "/registry/pods/default/a", podOf("a", {})]
+    const object = { ...previous, metadata: { ...previous.metadata, deletionGracePeriodSeconds: grace } }
+    history.onEvent(line(1, { type: "object.created", resource, revision: 1, key, object: previous }, "etcd", "a"))
+    history.onEvent(line(2, { type: "request.sent", verb: "deletecollection", resource, key: "default/" }, actor))
+    history.onEvent(line(3, { type: "object.updated", resource, revision: 2, key, object, previous }, "etcd", "a"))
+    expect(forced.has("a")).toBe(isForced)
+  })
   it("a shared part is created once, and also answers as of the current event", () => {
     const history = new History()
     const forced = history.part(Forced)
