@@ -31,6 +31,31 @@ it("accepts a status that predates a NoSchedule taint, unless a later change cau
   expect(violationsOf("NoExecute", 2_000)).toBe(1)
 })
 
+it.each([
+  ["the first by name of two pods created in one second", { nodeName: "n" }, "2026-01-01T00:00:00Z"],
+  ["a bound pod before an older one that is not bound", {}, "2026-01-01T00:00:09Z"]
+])("expects the status to count %s", (_, olderSpec, creationTimestamp) => {
+  const ownerReferences = [{ apiVersion: "apps/v1", kind: "DaemonSet", name: "agent", uid: "ds", controller: true }]
+  const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n"] }] }]
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } }
+  const violations = (numberReady: number) => {
+    const commits = new Commits()
+    const monitors = new Monitors([named(properties, "daemon-set.converges")])
+    monitors.onEvent(lined([
+      commits.put(0, "nodes", nodeOf("n")),
+      commits.put(0, "pods", podOf("agent-z", "z", { ...olderSpec, affinity }, {},
+        { ownerReferences, creationTimestamp: "2026-01-01T00:00:00Z" })),
+      commits.put(0, "pods", podOf("agent-a", "a", { nodeName: "n" },
+        { conditions: [{ type: "Ready", status: "True" }] }, { ownerReferences, creationTimestamp })),
+      commits.put(0, "daemonsets", { kind: "DaemonSet", metadata: { name: "agent", namespace: "default", uid: "ds" },
+        spec: { template: { spec: {} }, updateStrategy: { rollingUpdate: { maxSurge: 1 } } },
+        status: { desiredNumberScheduled: 1, currentNumberScheduled: 1, numberReady } })
+    ]))
+    return monitors.atEnd(600_000, { faultFreeSince_ms: 0, isAtRest: true }).length
+  }
+  expect([0, 1].map(violations)).toEqual([1, 0])
+})
+
 it("does not evict a DaemonSet's pod in a drain, and scales down a node that has only such pods", () => {
   const capacity = { cpu: "2", memory: "4Gi", pods: "10" }
   const seen: Array<string> = []

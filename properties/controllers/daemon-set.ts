@@ -29,7 +29,7 @@ import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { outcomes } from "#properties/controllers/daemon-set/outcomes.ts"
 import {
-  type DaemonSet, isSurging, isUpdated, runsOn, setOf, targetOf
+  type DaemonSet, isSurging, isUpdated, precedes, runsOn, setOf, targetOf
 } from "#properties/controllers/daemon-set/pods.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
@@ -101,9 +101,9 @@ const countsOf = (
     if (!shouldRun) counts.numberMisscheduled++
     else {
       counts.currentNumberScheduled++
-      const oldest = podsOnNode.reduce((a, b) => b.metadata.creationTimestamp < a.metadata.creationTimestamp ? b : a)
-      if (isReady(oldest)) counts.numberReady++
-      if (isCurrent?.(oldest) === true) updated++
+      const first = podsOnNode.reduce((a, b) => precedes(b, a) ? b : a)
+      if (isReady(first)) counts.numberReady++
+      if (isCurrent?.(first) === true) updated++
     }
   }
   return isCurrent === undefined ? counts : { ...counts, updatedNumberScheduled: updated }

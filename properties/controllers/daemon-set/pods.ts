@@ -21,6 +21,12 @@ export const targetOf = ({ spec }: Pod): string | undefined => {
   return spec.nodeName ?? named?.values?.[0]
 }
 
+/** The status counts a node's first pod: bound, then older, then by name (podByCreationTimestampAndPhase). */
+export const precedes = ({ metadata: a, spec }: Pod, { metadata: b, spec: other }: Pod): boolean => {
+  if (!spec.nodeName !== !other.nodeName) return !other.nodeName
+  return a.creationTimestamp === b.creationTimestamp ? a.name < b.name : a.creationTimestamp < b.creationTimestamp
+}
+
 export const setOf = ({ now }: History, pod: Pod): DaemonSet | undefined => {
   const reference = controllerOf(pod)
   return reference?.kind === "DaemonSet" ? now.daemonsets.get(reference.uid) : undefined
