@@ -29,6 +29,7 @@ interface Failing {
   /** A node's address, or the Service's own. */
   readonly to: string
   readonly port: number
+  readonly timeout_ms: number
   readonly since_ms: number
   readonly seq: number
 }
@@ -56,13 +57,14 @@ const hasDuplicateAddress = ({ services }: History["now"], service: Service, to:
     && (other.spec.clusterIP === to || nodePortsOf(other).some((port) => ports.includes(port))))
 }
 
-/** True if the pod listens on that port and responds for as long as it runs. */
-const answers = ({ programs }: History, pod: Pod, port: number): boolean => pod.spec.containers.some((container) => {
-  const program = programs.of(pod, container)
-  return program !== undefined && program.kind !== "job" && program.kind !== "crasher"
-    && program.hangAfter_ms === undefined && program.memory_mib === undefined
-    && (program.start_ms ?? 0) <= requestPeriod_ms && portsOf(program).some((one) => one === port || one === anyPort)
-})
+/** True if the pod listens on that port and responds within the timeout for as long as it runs. */
+const answers = ({ programs }: History, pod: Pod, port: number, timeout_ms: number): boolean =>
+  pod.spec.containers.some((container) => {
+    const program = programs.of(pod, container)
+    return program !== undefined && program.kind !== "job" && program.kind !== "crasher"
+      && program.hangAfter_ms === undefined && program.memory_mib === undefined && (program.answer_ms ?? 0) < timeout_ms
+      && (program.start_ms ?? 0) <= requestPeriod_ms && portsOf(program).some((one) => one === port || one === anyPort)
+  })
 
 /** A script's clients, which have the names of their Services, stop before the next phase. */
 const forgetScriptClients = (...maps: ReadonlyArray<Map<string, Failing>>): undefined => {
@@ -80,7 +82,7 @@ const areAnswered = (history: History) => {
 
   /** Since when all endpoints of the Service would respond. Undefined if some would not. */
   const servedSince_ms = (client: Failing): number | undefined => {
-    const { node, port, service, to } = client
+    const { node, port, service, timeout_ms, to } = client
     const stored = now.services.named(service)
     const { clusterIP, externalTrafficPolicy, internalTrafficPolicy, ports = [] } = stored?.spec ?? {}
     const isBound = to === clusterIP ? internalTrafficPolicy === "Local" : externalTrafficPolicy === "Local"
@@ -98,7 +100,7 @@ const areAnswered = (history: History) => {
     const { targetPort } = servicePort
     const doAnswer = backends.length > 0 && backends.every(({ isReady, uid }) => {
       const pod = now.pods.get(uid)
-      return isReady && pod !== undefined && answers(history, pod, targetPort) && !isShared(now, pod)
+      return isReady && pod !== undefined && answers(history, pod, targetPort, timeout_ms) && !isShared(now, pod)
     })
     return doAnswer ? Math.max(...backends.map(({ since_ms }) => since_ms)) : undefined
   }
@@ -112,9 +114,9 @@ const areAnswered = (history: History) => {
       switch (event.type) {
         case "connection.sent": {
           const before = failing.get(client)
-          const { node, port, service, to } = event
+          const { node, port, service, timeout_ms, to } = event
           lastRequests.set(client, before?.to === to && before.port === port ? before
-            : { node, service, to, port, since_ms: at_ms, seq })
+            : { node, service, to, port, timeout_ms, since_ms: at_ms, seq })
           return undefined
         }
         case "connection.answered":

@@ -59,6 +59,18 @@ describe("traffic", () => {
     expect(new Set(reached)).toEqual(new Set(["web-0", "web-1"]))
   })
 
+  it("may time out forever at a pod that responds more slowly than the client waits", () => {
+    let timeouts = 0
+    const { broken } = run({ seed: 5, topology: { ...topology, store: "abstract" }, swarm: [], choices: [], faults: [],
+      safety_ms: 20_000, core_ms: 0, healed_ms: 600_000, persistentUsers: true, operations: [
+        ...serving(template("--answer-ms=20000")),
+        { ...sending, id: 2, at_ms: 12_000, from: "node", count: 1, every_ms: 10 }] },
+    { properties: properties.filter(({ id }) => id === "node-network.service-reachable"),
+      record: ({ event }) => void (timeouts += Number(event.type === "connection.timedOut")) })
+    expect(broken).toBeUndefined()
+    expect(timeouts).toBeGreaterThan(0)
+  })
+
   it("is not lost at a pod with a preStop delay", () => {
     const [main] = template("--stop-ms=100").containers
     const pausing = { containers: [{ ...main!, lifecycle: { preStop: { sleep: { seconds: 5 } } } }] }
