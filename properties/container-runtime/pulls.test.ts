@@ -40,6 +40,15 @@ describe("the reason for a pull", () => {
     expect(after(...written, started, late)).toBeUndefined()
     expect(after(...written, started, image(0, "pullBegan", "web"))).toContain("no pod needs it")
   })
+  it("can be the image that a pod had when its sync began", () => {
+    const commits = new Commits()
+    const [before, changed] = ["web:1", "web:2"].map((name) =>
+      commits.put(0, "pods", podOf("p", "u", { nodeName: "n", containers: [{ image: name }] })))
+    const pulling = (name: string) =>
+      after(before!, [0, "kubelet/n", { type: "podWorker.started" }, "u"], changed!, image(5, "pullBegan", name))
+    expect(pulling("web:1")).toBeUndefined()
+    expect(pulling("web:3")).toContain("no pod needs it")
+  })
   it("cannot be a pod whose worker or kubelet is gone, once the last call has timed out", () => {
     expect(after(...written, started, forgotten, late)).toContain("no pod needs it")
     expect(after(...written, started, starts(0, "kubelet"), image(1_000, "pullBegan", "agent:1"))).toBeUndefined()

@@ -1,6 +1,7 @@
 /** An image is pulled only if a pod needs it and its imagePullPolicy requires the pull. */
 import type { Line } from "#model/events.ts"
 import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
+import type { Container } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
@@ -86,6 +87,11 @@ class Reasons {
   }
 }
 
+/** A sync keeps the spec with which it began (podWorkerLoop, pod_workers.go v1.36), so an image may have changed. */
+const everyContainerOf = (history: History, uid: string): ReadonlyArray<Container> =>
+  [podOrStatic(history, uid), ...history.now.pods.versions(uid).map(({ object }) => object)]
+    .flatMap((pod) => pod === undefined ? [] : containersOf(pod.spec))
+
 export const pullsByPolicy = always("container-runtime.pull-policy-respected",
   "an image is pulled only when a pod's imagePullPolicy requires it", [56], (history) => {
     history.part(Manifests)
@@ -134,8 +140,7 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
           chains.set(node, { began_ms, ended_ms: Infinity, image: entity })
           const isPresent = since_ms !== undefined && began_ms - since_ms > pullRace_ms
           for (const uid of reasons.of(node, decided_ms)) {
-            const pod = podOrStatic(history, uid)
-            for (const { image, imagePullPolicy = "IfNotPresent" } of pod ? containersOf(pod.spec) : []) {
+            for (const { image, imagePullPolicy = "IfNotPresent" } of everyContainerOf(history, uid)) {
               if (image !== entity || imagePullPolicy === "Never") continue
               if (imagePullPolicy === "Always" || !isPresent) return satisfied
             }

@@ -9,6 +9,7 @@ import { environmentReferences } from "#model/objects/pod/references.ts"
 import { containerNamed, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { timeOf } from "#model/objects/time.ts"
 import type { FaultFree } from "#properties/history/fault-free.ts"
+import type { History } from "#properties/history.ts"
 import { ofPostedPods, statusesOf, using } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Exited, type Run, Runs } from "#properties/kubelet/runs.ts"
@@ -94,6 +95,11 @@ const hasValidReadiness = ({ spec }: Pod, { name, ready, started = false, state 
   return startupProbe !== undefined && !started ? !ready : started && (ready || readinessProbe !== undefined)
 }
 
+/** The image may have changed since the kubelet computed the status (generateAPIPodStatus, kubelet_pods.go v1.36). */
+const hadImage = ({ now }: History, pod: Pod, { image, name }: ContainerStatus): boolean =>
+  containerNamed(pod.spec, name)?.image === image || now.pods.versions(pod.metadata.uid)
+    .some(({ object }) => object !== undefined && containerNamed(object.spec, name)?.image === image)
+
 export const allOf = (pod: Pod): ReadonlyArray<ContainerStatus> =>
   [...statusesOf(pod), ...pod.status.ephemeralContainerStatuses ?? []]
 
@@ -108,9 +114,9 @@ const matchesRuntime = ofPostedPods({
       return `with statuses for [${reported.join(", ")}]; expected [${names.join(", ")}]`
     }
     for (const one of allOf(pod)) {
-      const { image, name, state: { waiting } } = one
+      const { name, state: { waiting } } = one
       const wrong = firstWrongField(one, entity, history.part(Runs), history.faultFree)
-        ?? (image !== containerNamed(pod.spec, name)?.image ? "image" : undefined)
+        ?? (hadImage(history, pod, one) ? undefined : "image")
         ?? (hasValidReadiness(pod, one) ? undefined : "ready")
         ?? (waiting === undefined || waitingReasons[waiting.reason ?? ""]?.(pod, one) === true ? undefined
           : "state.waiting")
