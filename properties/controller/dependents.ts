@@ -7,7 +7,7 @@ import { controllerOf } from "#model/controller.ts"
 import { apiVersionOf } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { type AnyObjects, type KeptResource, kindOf } from "#model/observed.ts"
-import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
+import { deploymentsOf, isNamespaceTerminating, setCreationRejected } from "#properties/controller/rejections.ts"
 import { longestPause_ms, unlessStale } from "#properties/controller/staleness.ts"
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import type { History } from "#properties/history.ts"
@@ -91,6 +91,10 @@ export const generationObserved = <R extends Generational>(
   within_ms: retried_ms, ...of === "daemonsets"
     ? { uses: [PendingExpectations], unless: [namespaceTerminating, unsatisfiedExpectations("daemonset")] }
     : { unless: [namespaceTerminating] },
+  ...of === "deployments" ? {
+    optional: ["pods", "resourcequotas"] as const, related: { resourcequotas: deploymentsOf },
+    unless: [namespaceTerminating, setCreationRejected]
+  } : {},
   detail: ({ metadata, status }) =>
     `it has observedGeneration ${status?.observedGeneration ?? "unset"}, expected ${metadata.generation}`
 })

@@ -8,6 +8,7 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { epoch_ms } from "#model/limits.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { millisOf } from "#model/objects/time.ts"
+import { deploymentsOf, setCreationRejected } from "#properties/controller/rejections.ts"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { deploymentOf } from "#properties/controllers/deployment/sets.ts"
 import { isStuckInScaling } from "#properties/controllers/deployment/stuck-in-scaling.ts"
@@ -72,7 +73,7 @@ const conditionMatchesCounts = always({
 const progressReported = leadsTo({
   id: "deployment.progress-reported",
   says: "a Deployment eventually reports that its rollout is complete or has exceeded its progress deadline",
-  each: "deployments", uses: [ScaledBy],
+  each: "deployments", optional: ["resourcequotas"], uses: [ScaledBy],
   while: (deployment) => {
     const { paused, progressDeadlineSeconds = unlimited_s } = deployment.spec
     const reason = progressOf(deployment)?.reason
@@ -82,11 +83,12 @@ const progressReported = leadsTo({
   },
   restarts: (deployment, previous) => isComplete(deployment) !== isComplete(previous)
     || deployment.metadata.generation !== previous.metadata.generation,
-  related: { replicasets: (set, { history }) => [deploymentOf(history, set)] },
+  related: { replicasets: (set, { history }) => [deploymentOf(history, set)], resourcequotas: deploymentsOf },
   from_ms: (deployment) => isComplete(deployment) ? -Infinity
     : updatedAt_ms(deployment) - epoch_ms + deployment.spec.progressDeadlineSeconds * 1_000,
   by: "controller-manager", reads: ["deployments", "replicasets"], queue: "deployment", within_ms: retried_ms,
-  unless: [clockSkew, { ...stuckInScaling, when: (deployment, { history }) => isStuckInScaling(history, deployment) }],
+  unless: [clockSkew, setCreationRejected,
+    { ...stuckInScaling, when: (deployment, { history }) => isStuckInScaling(history, deployment) }],
   detail: (deployment) => `its Progressing condition has the reason ${progressOf(deployment)?.reason}, expected `
     + (isComplete(deployment) ? "NewReplicaSetAvailable" : "ProgressDeadlineExceeded")
 })

@@ -11,7 +11,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { checkStatusCounts } from "#properties/controller/dependents.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
-import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
+import { areSetsOverQuota, isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { prunable } from "#properties/controllers/deployment/set-writes.ts"
@@ -80,7 +80,9 @@ const checkSets = (history: History, deployment: Deployment, sets: ReadonlyArray
   const { metadata, spec, status } = deployment
   const current = sets.filter((set) => isOf(deployment, set))
   if (current.length === 0) {
-    if (conditionOf(status.conditions, "Progressing")?.status === "False") return { name: "creation-rejected" }
+    if (conditionOf(status.conditions, "Progressing")?.status === "False" || areSetsOverQuota(history, deployment)) {
+      return { name: "creation-rejected" }
+    }
     return mayLackNewSet(history, deployment, sets) ? { name: "recording-ended" }
       : "has no ReplicaSet for its template"
   }
@@ -101,7 +103,7 @@ const checkSets = (history: History, deployment: Deployment, sets: ReadonlyArray
 const converges = eventually({
   id: "deployment.converges",
   says: "at quiescence a Deployment's status is correct and its ReplicaSets request the desired replicas",
-  each: "deployments", needs: ["replicasets"], optional: ["pods"], uses: [ScaledBy],
+  each: "deployments", needs: ["replicasets"], optional: ["pods", "resourcequotas"], uses: [ScaledBy],
   while: (deployment) => !hasDeletionTimestamp(deployment),
   check: (deployment, { history, now }) => {
     const { metadata, spec } = deployment
