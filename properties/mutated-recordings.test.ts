@@ -23,7 +23,7 @@ const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
     return [{ ...line, seq, event: { ...event, ...("previous" in event ? { previous } : {}) } as Line["event"] }]
   })
   const monitors = new Monitors([...Object.values(controllersOfSets).flat(), ...recordedOnly,
-    ...["deployment", "disruption", "job"].flatMap((name) => controllers[`${name}-controller`]!)])
+    ...["deployment", "disruption", "endpointslice", "job"].flatMap((name) => controllers[`${name}-controller`]!)])
   const violations = [...monitors.onEvent(lines),
     ...monitors.atEnd(lines.at(-1)!.at_ms + 120_000, { faultFreeSince_ms: 0, isAtRest: true })]
   return violations.map(({ id }) => id)
