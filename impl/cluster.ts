@@ -41,6 +41,7 @@ import { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import { servedResources } from "#model/kinds/catalogue.ts"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
+import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { Taint } from "#model/objects/node.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
 
@@ -78,6 +79,8 @@ export interface Topology {
   readonly endpointsPerSlice_max?: number
   /** Overrides each controller's client QPS and burst. */
   readonly controllerRequests_per_s?: number
+  /** Overrides the time between two renewals of a node's Lease, and with it the node monitor's grace period. */
+  readonly nodeHeartbeat_s?: number
   /** Whether the network storage driver is installed. Without it no component handles PersistentVolumeClaims. */
   readonly hasStorage?: boolean
   /** False if the driver installs none of its own StorageClasses. */
@@ -190,7 +193,8 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     world.addProcess({ name: `scheduler/${i}`, machine: `cp-${i}`, program })
   }
   const controllers = [
-    nodeLifecycle.controller(parts.nodeLifecycle), podGc.controller({}, parts.podGc),
+    nodeLifecycle.controller(parts.nodeLifecycle, heartbeatsEvery(topology.nodeHeartbeat_s)),
+    podGc.controller({}, parts.podGc),
     replicaSet.controller(parts.replicaSet),
     serviceAccount.controller(parts.serviceAccount), namespace.controller(parts.namespace, served),
     nodeIpam.controller(parts.nodeIpam),
@@ -229,7 +233,7 @@ const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd
 
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { cloud, disabled = [], hasStorage = false, programs }: Topology
+  { cloud, disabled = [], hasStorage = false, nodeHeartbeat_s, programs }: Topology
 ): void => {
   const isOfCloud = cloud !== undefined
   world.addMachine({
@@ -241,7 +245,7 @@ const addWorker = (
   })
   const runtime = containerRuntime.program({}, parts.containerRuntime)
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
-  const agent = kubelet.program({ node: name, programs }, parts.kubelet)
+  const agent = kubelet.program({ node: name, programs, heartbeats: heartbeatsEvery(nodeHeartbeat_s) }, parts.kubelet)
   world.addProcess({ name: `kubelet/${name}`, machine: name, program: agent })
   if (disabled.includes("kube-proxy")) return
   world.addProcess({ name: `kube-proxy/${name}`, machine: name, program: kubeProxy.program(parts.kubeProxy) })

@@ -28,6 +28,7 @@ import { NodeVolumes } from "#impl/ports/storage.ts"
 import { NodeNetwork } from "#impl/ports/node-network.ts"
 import type { charts } from "#model/kubelet.ts"
 import { runtimeStatusThreshold_ms } from "#model/limits/kubelet.ts"
+import { type Heartbeats, heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
@@ -93,7 +94,7 @@ const connect = (
   return hasRuntime
 }
 
-const run = (parts: Parts, programs: ProgramRules | undefined) => Effect.gen(function*() {
+const run = (parts: Parts, programs: ProgramRules | undefined, heartbeats: Heartbeats) => Effect.gen(function*() {
   const process = yield* Process
   const machine = yield* Machine
   const journal = yield* Journal
@@ -110,7 +111,7 @@ const run = (parts: Parts, programs: ProgramRules | undefined) => Effect.gen(fun
   const nodeVolumes = parts.mounts(yield* NodeVolumes)
   const evictions = new Evictions({ process, machine, journal, images, volumes: nodeVolumes })
   const agent = new NodeAgent({ process, machine, ip, draws, client: api, journal, problem, hasPods: () => isReady,
-    images: () => images.listed,
+    heartbeats, images: () => images.listed,
     pressures: () => evictions.pressures })
   const podCidr = new PodCidr(process, runtime, () => agent.postNow())
   const informers = yield* parts.informers
@@ -169,10 +170,13 @@ const run = (parts: Parts, programs: ProgramRules | undefined) => Effect.gen(fun
 })
 
 export const program = (
-  { programs }: { readonly node?: string; readonly programs?: ProgramRules | undefined } = {},
+  { heartbeats = heartbeatsEvery(), programs }: {
+    readonly node?: string; readonly programs?: ProgramRules | undefined; readonly heartbeats?: Heartbeats
+  } = {},
   replaced: Partial<Parts> = {}
 ): Effect.Effect<never, never, Process | Network | NodeNetwork | NodeVolumes | Disk | Machine | Draws | Journal> =>
   Effect.gen(function*() {
     const api = yield* client.make("kubelet")
-    return yield* Effect.provideService(run({ ...defaultParts, ...replaced }, programs), client.Client, api)
+    const running = run({ ...defaultParts, ...replaced }, programs, heartbeats)
+    return yield* Effect.provideService(running, client.Client, api)
   })

@@ -10,11 +10,12 @@ import { ownWrites } from "#properties/cluster/own-writes.ts"
 import { properties as processes } from "#properties/cluster/processes.ts"
 import { properties as machineLoss } from "#properties/cluster/machine-loss.ts"
 import { ownershipMatchesSelector } from "#properties/controller/selectors.ts"
-import { committed } from "#properties/history.ts"
+import { committed, type History } from "#properties/history.ts"
 import { unelectedOf } from "#properties/history/processes.ts"
 import { always, satisfied, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
+import { nodeLeaseRenewInterval_ms } from "#model/limits.ts"
 import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
-import { elected_ms, reconnected_ms } from "#properties/history/bounds.ts"
+import { elected_ms, reconnected_ms, slow } from "#properties/history/bounds.ts"
 
 /** A client reconnects, waits out a backoff, and a standby takes over the Lease. */
 const coreWorks_ms = reconnected_ms + reflectorBackoff_max_ms + elected_ms
@@ -26,17 +27,19 @@ const nodeLeases = "/kube-node-lease/"
  * etcd leader, an API server, and clients that have reconnected to it. A node's Lease belongs to its Node, so no
  * renewal is due while the Node is missing, as after a deletion until the kubelet restarts.
  */
-const coreWorks = () => {
+const coreWorks = (history: History) => {
   const nodes = new Set<string>()
   let workers: ReadonlyArray<string> = []
   let frozen: ReadonlyArray<string> = []
   let hasBegun = false
   let leaders = ["kube-scheduler", "kube-controller-manager"]
   const open = new Map<string, Obligation>()
-  const owe = ({ at_ms, seq }: Line, entity: string) =>
-    open.set(entity, { entity, detail: "the Lease was not renewed", since_ms: at_ms, seq, within_ms: coreWorks_ms })
+  const owe = ({ at_ms, seq }: Line, entity: string, within_ms = coreWorks_ms) =>
+    open.set(entity, { entity, detail: "the Lease was not renewed", since_ms: at_ms, seq, within_ms })
   const oweNode = (line: Line, name: string): void => {
-    if (workers.includes(name) && !frozen.includes(name)) owe(line, nodeLeases + name)
+    // The bound covers the default interval between two renewals.
+    const longer_ms = slow(history.heartbeats.nodeLeaseRenewInterval_ms - nodeLeaseRenewInterval_ms)
+    if (workers.includes(name) && !frozen.includes(name)) owe(line, nodeLeases + name, coreWorks_ms + longer_ms)
   }
   return {
     line: (line: Line) => {

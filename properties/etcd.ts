@@ -16,12 +16,16 @@ import { order } from "#properties/etcd/order.ts"
 import { snapshots } from "#properties/etcd/snapshots.ts"
 import { elects_ms, properties as pace } from "#properties/etcd/latency.ts"
 import {
-  always, satisfied, eventually, leadsTo, sometimes, type Obligation, type Property
+  always, satisfied, eventually, leadsTo, needing, sometimes, type Obligation, type Property
 } from "#properties/property.ts"
 import { slack_ms, slow, sync_ms } from "#properties/history/bounds.ts"
+import { needsOf } from "#properties/required-events.ts"
 
 /** An election after several split votes, on a slow clock. */
 const election_ms = slow(elects_ms) + slack_ms
+
+/** The property reads the committed revisions from the history. */
+const ofRevisions = (property: Property): Property => needing(["objects", ...needsOf(property)], property)
 
 const revisions: ReadonlyArray<Property> = [
   always("etcd.revision-increments",
@@ -59,12 +63,11 @@ const revisions: ReadonlyArray<Property> = [
       }
     }, revisionEvents),
 
-  always("etcd.acknowledged-write-durable", "a write that etcd acknowledged is committed at the acknowledged revision",
-    [11], () => {
-      const committed = new Revisions()
+  ofRevisions(always("etcd.acknowledged-write-durable",
+    "a write that etcd acknowledged is committed at the acknowledged revision", [11], (history) => {
+      const committed = history.part(Revisions)
       const writes = new ByActor<string>()
       return (line) => {
-        if (committed.onEvent(line)) return undefined
         const { actor, event } = line
         if (event.type === "kv.invoked") {
           if (event.kind === "put" || event.kind === "txn") writes.set(actor, event.id, event.key)
@@ -76,7 +79,7 @@ const revisions: ReadonlyArray<Property> = [
         return committed.has(event.revision, key) ? satisfied
           : `a write of ${key} was acknowledged at revision ${event.revision}, which does not contain it`
       }
-    }, [...revisionEvents, "kv."])
+    }, ["kv."]))
 ]
 
 const raft: ReadonlyArray<Property> = [
@@ -201,27 +204,27 @@ const watch: ReadonlyArray<Property> = [
       return undefined
     }
   }, ["etcdWatch."]),
-  always("etcd.watch-complete",
+  ofRevisions(always("etcd.watch-complete",
     "an etcd watch delivers every change to its keys from its start revision on, each revision atomically",
-    [5, 6, 7], () => {
-      const watches = new Watches()
+    [5, 6, 7], (history) => {
+      const watches = new Watches(history)
       return (line) => {
         const wrong = watches.onEvent(line)
         return wrong?.kind === "reliable" ? wrong.text : line.event.type === "etcdWatch.sent" ? satisfied : undefined
       }
-    }, watchEvents),
-  always("etcd.progress-notification-ordered", "an etcd progress notification follows all events up to its revision",
-    [8], () => {
-      const watches = new Watches()
+    }, watchEvents)),
+  ofRevisions(always("etcd.progress-notification-ordered",
+    "an etcd progress notification follows all events up to its revision", [8], (history) => {
+      const watches = new Watches(history)
       return (line) => {
         const wrong = watches.onEvent(line)
         return wrong?.kind === "bookmarkable" ? wrong.text
           : line.event.type === "etcdWatch.progressed" ? satisfied : undefined
       }
-    }, watchEvents),
-  eventually("etcd.watches-caught-up",
+    }, watchEvents)),
+  ofRevisions(eventually("etcd.watches-caught-up",
     "at quiescence every open watch on a working etcd member has delivered all committed changes", [5], (history) => {
-      const watches = new Watches()
+      const watches = new Watches(history)
       const members = new Members()
       return {
         line: (line) => {
@@ -238,7 +241,7 @@ const watch: ReadonlyArray<Property> = [
           return [...watches.open].length
         }
       }
-    }, [...watchEvents, ...memberEvents])
+    }, [...watchEvents, ...memberEvents]))
 ]
 
 /**

@@ -9,6 +9,7 @@
  * monitor is thus a function of an event and the history at that event, and stores only its own state.
  */
 import type { Line } from "#model/events.ts"
+import { type Heartbeats, heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { AnyObjects, AnyResource, KeptResource } from "#model/observed.ts"
 import { Able } from "#properties/history/able.ts"
 import { Backoffs } from "#properties/history/backoffs.ts"
@@ -91,8 +92,9 @@ export class History {
   readonly #byType = new Map<string, Array<Part>>()
   readonly #shared = new Map<unknown, Part>()
 
-  /** The timer settings of the cluster being checked. */
-  readonly limits: Readonly<Limits>
+  /** The timer settings of the cluster being checked. A run's first event may change them, and `heartbeats`. */
+  limits: Readonly<Limits>
+  heartbeats: Heartbeats = heartbeatsEvery()
 
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
   end_ms: number | undefined = undefined
@@ -152,7 +154,10 @@ export class History {
   }
 
   onEvent(line: Line): void {
-    this.#heard++
+    if (this.#heard++ === 0 && line.event.type === "run.started" && line.event.nodeHeartbeat_s !== undefined) {
+      this.heartbeats = heartbeatsEvery(line.event.nodeHeartbeat_s)
+      this.limits = { ...this.limits, nodeMonitorGracePeriod_ms: this.heartbeats.nodeMonitorGracePeriod_ms }
+    }
     this.asOf(line)
     const parts = this.#byType.get(line.event.type)
     // Most event types have no subscriber here.

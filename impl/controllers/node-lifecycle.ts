@@ -30,6 +30,7 @@ import type { Process } from "#impl/ports.ts"
 import { make as makeQueue, run as runWorkers, type WorkQueue } from "#impl/work-queue.ts"
 import { nodeWorkers } from "#model/limits/controllers/node-lifecycle.ts"
 import { nodeMonitorPeriod_ms } from "#model/limits.ts"
+import { type Heartbeats, heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -64,8 +65,12 @@ class NodeLifecycle implements Host {
   readonly #queue: WorkQueue
   readonly #evictions: TaintEviction
   readonly #zones: ZoneEvictor
+  readonly #heartbeats: Heartbeats
 
-  constructor({ client, informers, journal, process }: Services, queue: WorkQueue, parts: Parts) {
+  constructor(
+    { client, informers, journal, process }: Services, queue: WorkQueue, parts: Parts, heartbeats: Heartbeats
+  ) {
+    this.#heartbeats = heartbeats
     this.#nodes = informers.of("nodes")
     this.#pods = informers.of("pods")
     this.#leases = informers.of("leases")
@@ -110,7 +115,7 @@ class NodeLifecycle implements Host {
 
   #nodeSeen(node: Node): void {
     const now_ms = this.#process.monotonic_ms()
-    const health = new Health(node, now_ms, this.#process.wall_ms())
+    const health = new Health(node, now_ms, this.#process.wall_ms(), this.#heartbeats)
     this.nodes.set(health.name, health)
     this.#events.health(health, { type: "nodeHealth.seen", ready: health.ready })
     this.#zones.nodeSeen(health)
@@ -317,10 +322,10 @@ class NodeLifecycle implements Host {
 }
 
 /** Builds the controller for the controller manager. */
-export const controller = (parts?: Partial<Parts>): Controller =>
+export const controller = (parts?: Partial<Parts>, heartbeats: Heartbeats = heartbeatsEvery()): Controller =>
   periodic("node-lifecycle", nodeMonitorPeriod_ms, ["nodes", "pods", "leases"], (services) =>
     Effect.map(makeQueue("node-lifecycle"), (queue) => {
-      const controller = new NodeLifecycle(services, queue, { ...defaultParts, ...parts })
+      const controller = new NodeLifecycle(services, queue, { ...defaultParts, ...parts }, heartbeats)
       controller.register()
       return { start: controller.start, round: Effect.sync(() => controller.monitor()) }
     }))

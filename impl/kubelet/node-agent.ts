@@ -15,10 +15,10 @@ import type { ApiError } from "#impl/client/errors.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
 import type { Draws, Machine, Process } from "#impl/ports.ts"
 import type { charts } from "#model/kubelet.ts"
-import { nodeLeaseDuration_s, nodeLeaseRenewInterval_ms } from "#model/limits.ts"
 import * as limits from "#model/limits/kubelet.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { equal } from "#model/objects/equality.ts"
+import type { Heartbeats } from "#model/objects/heartbeats.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node, NodeCondition } from "#model/objects/node.ts"
 import { microTimeOf, timeOf } from "#model/objects/time.ts"
@@ -32,6 +32,7 @@ export interface NodeAgentDependencies {
   readonly draws: Draws["Service"]
   readonly client: Client["Service"]
   readonly journal: Journal["Service"]
+  readonly heartbeats: Heartbeats
   /** The resources that are under pressure. */
   readonly pressures: () => Readonly<Record<"memory" | "disk" | "pid", boolean>>
   /** The images on the machine. */
@@ -246,7 +247,7 @@ export class NodeAgent {
   }
 
   /**
-   * Renews the Lease every 10 s, even before registration. A failed renewal is retried a few times, and then in the
+   * Renews the Lease periodically, even before registration. A failed renewal is retried a few times, and then in the
    * next period. From the second failure on, the connection is closed (OnHeartbeatFailure), since its API server may be
    * the cause.
    */
@@ -260,7 +261,7 @@ export class NodeAgent {
           continue
         }
         const jitter = 1 + limits.nodeLeaseJitter * this.#on.draws.unit("kubelet/lease", this.name)
-        yield* Effect.sleep(nodeLeaseRenewInterval_ms * jitter)
+        yield* Effect.sleep(this.#on.heartbeats.nodeLeaseRenewInterval_ms * jitter)
       }
     })
   }
@@ -295,7 +296,7 @@ export class NodeAgent {
   static readonly #renewOnce: (self: NodeAgent) => Effect.Effect<boolean, ApiError> = Effect.fnUntraced(function*(
     self: NodeAgent
   ) {
-    const { client, process } = self.#on
+    const { client, heartbeats: { nodeLeaseDuration_s, nodeLeaseRenewInterval_ms }, process } = self.#on
     const spec = {
       holderIdentity: self.name, leaseDurationSeconds: nodeLeaseDuration_s, renewTime: microTimeOf(process.wall_ms())
     }

@@ -12,6 +12,7 @@ import type { Volumes } from "#impl/scheduler/volumes.ts"
 import type { ClusterEvent, Snapshot } from "#impl/scheduler/framework.ts"
 import type { StateOf } from "#impl/journal.ts"
 import type { EventOf } from "#model/events.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { charts } from "#model/scheduler.ts"
@@ -55,6 +56,7 @@ export class SchedulerCache implements Snapshot {
   readonly nodes: Array<NodeInfo> = []
   volumes?: Volumes
   spreadsByDefault = false
+  readonly nodesWithImage = new Map<string, number>()
   readonly #parts: CacheParts
   readonly #write: CacheJournal
   readonly #byName = new Map<string, NodeInfo>()
@@ -121,6 +123,7 @@ export class SchedulerCache implements Snapshot {
     const info = this.#infoOf(name)
     const before = info.node
     readNode(info, node)
+    if (before === undefined || !equal(before.status.images, node.status.images)) this.nodesWithImage.clear()
     if (before === undefined) {
       this.#parts.enlist(this.nodes, info)
       this.#writeNode(info, node)
@@ -140,6 +143,7 @@ export class SchedulerCache implements Snapshot {
     const before = info?.node
     if (info === undefined || before === undefined) return undefined
     readNode(info, undefined)
+    this.nodesWithImage.clear()
     const index = this.nodes.indexOf(info)
     if (index >= 0) this.nodes.splice(index, 1)
     if (info.pods.size === 0) this.#byName.delete(name)

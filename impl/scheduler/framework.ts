@@ -18,6 +18,8 @@ export interface Snapshot {
   readonly volumes?: Volumes
   /** Whether pods without topology spread constraints get the default ones. */
   readonly spreadsByDefault?: boolean
+  /** A memo of how many nodes have each image. Its owner clears it when the nodes or their images change. */
+  readonly nodesWithImage?: Map<string, number>
 }
 
 /** Why a filter rejected a node, with Kubernetes' messages. */

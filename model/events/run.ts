@@ -36,6 +36,8 @@ export const RunEvent = [
     endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
     /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */
     controllerRequests_per_s: Schema.optionalKey(Schema.Number),
+    /** The seconds between two renewals of a node's Lease, if not the default. The grace period grows with it. */
+    nodeHeartbeat_s: Schema.optionalKey(Schema.Number),
     /** The resources that the cluster serves besides the default ones, if any. */
     resources: Schema.optionalKey(Schema.Array(Schema.String)),
     /** Present if the cluster runs any image: the settings by image. */

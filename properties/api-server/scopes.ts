@@ -131,7 +131,9 @@ export class Scopes {
     const log = this.#log(name)
     log.count += (added > 0 ? 1 : 0) - (removed > 0 ? 1 : 0)
     log.versions += added - removed
-    log.entries.push({ ...change, count: log.count, versions: log.versions })
+    const { before, now, replaced, revision, seq } = change
+    // A literal is stored more compactly than a spread, and there is one for every change of the run.
+    log.entries.push({ seq, revision, now, before, replaced, count: log.count, versions: log.versions })
   }
 
   #log(name: string): Log {

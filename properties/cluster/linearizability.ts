@@ -7,7 +7,7 @@ import { SmallMap } from "#model/objects/small-map.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import {
-  beginning, search, type Configuration, type Known, type Unknown
+  beginning, search, type Configuration, type Known, type Revisions, type Unknown
 } from "#properties/cluster/linearizability/search.ts"
 import {
   always, satisfied, type MonitorResult, sometimes, type Always, type GiveUp, type Property
@@ -32,6 +32,21 @@ interface Key {
   isGivenUp: boolean
   unknown: Array<Unknown>
 }
+
+/** Revisions are mostly consecutive, and a large run has millions, so each takes one bit. */
+class RevisionSet {
+  readonly #words = new Map<number, number>()
+
+  add(revision: number): void {
+    const word = Math.floor(revision / wordBits)
+    this.#words.set(word, (this.#words.get(word) ?? 0) | 1 << revision - word * wordBits)
+  }
+  has(revision: number): boolean {
+    const word = Math.floor(revision / wordBits)
+    return ((this.#words.get(word) ?? 0) & 1 << revision - word * wordBits) !== 0
+  }
+}
+const wordBits = 30
 
 const makeKey = (): Key => ({ configurations: [beginning], window: [], under_way: 0, floor: 0,
   isGivenUp: false, unknown: [] })
@@ -71,7 +86,7 @@ const follow = (
 const operationEvents = ["kv.", "process.crashed", "process.stopped"]
 
 const close = (
-  name: string, key: Key, changeRevisions: ReadonlySet<number>, configurations_max: number, giveUp: GiveUp | undefined
+  name: string, key: Key, changeRevisions: Revisions, configurations_max: number, giveUp: GiveUp | undefined
 ): string | undefined => {
   if (key.window.length === 0) return undefined
   const unknown = key.unknown
@@ -90,7 +105,7 @@ const close = (
 }
 
 const recordResponse = (
-  key: Key, changeRevisions: Set<number>, { op, seq: invoked }: Pending, response: Returned, returned: number
+  key: Key, changeRevisions: RevisionSet, { op, seq: invoked }: Pending, response: Returned, returned: number
 ): void => {
   const outcome = response.outcome === "failed" ? "failed" : "ok"
   const kind = kindOf(op, outcome)
@@ -105,7 +120,7 @@ export const linearizable = (configurations_max: number): Always =>
   always("cluster.keys-linearizable", "operations on each etcd key are linearizable", [2], (_history, giveUp) => {
     const keys = new Map<string, Key>()
     /** The revisions of all known changes, across keys. Each revision changes one key. */
-    const changeRevisions = new Set<number>()
+    const changeRevisions = new RevisionSet()
     let ids = 0
     return follow(
       ({ op }) => {

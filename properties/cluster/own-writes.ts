@@ -81,7 +81,10 @@ class Writers {
     const all = this.#byKey.get(`${resource} ${key}`) ?? new Map<string, Writer>()
     this.#byKey.set(`${resource} ${key}`, all)
     for (const [id, { revision, since_ms }] of all) {
-      if (revision !== undefined && since_ms < writer.since_ms - requestTimeout_ms) all.delete(id)
+      if (revision === undefined) continue
+      // The writers are in the order of their requests, and a ReplicaSet's status can have hundreds.
+      if (since_ms >= writer.since_ms - requestTimeout_ms) break
+      all.delete(id)
     }
     all.set(`${writer.actor} ${request}`, writer)
   }

@@ -69,9 +69,16 @@ const reportedAtOnce = always("container-runtime.exit-reported-promptly",
     const runs = history.part(Runs)
     /** By running container: when it must have exited. */
     const due = new Map<string, number>()
-    return ({ at_ms, entity, event }) => {
-      if (!faultFree.doClocksAgree) return event.type === "container.exited" ? clockSkew : undefined
+    /** No container is due before then. */
+    let earliest_ms = Infinity
+    const expect = (id: string, due_ms: number): void => {
+      due.set(id, due_ms)
+      earliest_ms = Math.min(earliest_ms, due_ms)
+    }
+    const overdue = (at_ms: number, entity: string): string | undefined => {
+      let next_ms = Infinity
       for (const [id, due_ms] of due) {
+        next_ms = Math.min(next_ms, due_ms)
         if (at_ms <= due_ms + request_ms) continue
         const { created: { actor }, podUid } = runs.get(id)!
         const runtime = processes.get(actor)
@@ -83,12 +90,19 @@ const reportedAtOnce = always("container-runtime.exit-reported-promptly",
           return `container ${id} exited at ${due_ms} ms, but its runtime had not reported that by ${at_ms} ms`
         }
       }
+      earliest_ms = next_ms
+      return undefined
+    }
+    return ({ at_ms, entity, event }) => {
+      if (!faultFree.doClocksAgree) return event.type === "container.exited" ? clockSkew : undefined
+      const wrong = at_ms > earliest_ms + request_ms ? overdue(at_ms, entity) : undefined
+      if (wrong !== undefined) return wrong
       if (event.type === "container.exited") return due.delete(entity) ? satisfied : undefined
       const run = runs.get(entity)
-      if (run?.started !== undefined) due.set(entity, endsBy_ms(run as StartedRun))
+      if (run?.started !== undefined) expect(entity, endsBy_ms(run as StartedRun))
       else if (event.type === "fault.injected" && event.fault.type === "containers.kill"
         && isRunning(history, `container-runtime/${event.fault.machine}`)) {
-        for (const { id } of containers.onNode(event.fault.machine)) due.set(id, at_ms)
+        for (const { id } of containers.onNode(event.fault.machine)) expect(id, at_ms)
       }
       return undefined
     }

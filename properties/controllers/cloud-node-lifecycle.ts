@@ -8,7 +8,6 @@ import { Iterable } from "effect"
 import type { Line } from "#model/events.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
 import { period_ms, shutdownTaint } from "#model/limits/controllers/cloud-node-lifecycle.ts"
-import { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } from "#model/limits.ts"
 import type { Node } from "#model/objects/node.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { unexpired } from "#properties/controller/expiry.ts"
@@ -28,8 +27,8 @@ const prefix = "/registry/nodes/"
  * The provider detects the loss, the controller manager marks the Node Unknown, possibly after its grace period has
  * restarted once, and the next pass finds it. Two leaders take part, so the bound allows for their recovery itself.
  */
-const deleted_ms = limits.loss_ms_max + 2 * (nodeMonitorGracePeriod_ms + nodeMonitorPeriod_ms) + elected_ms
-  + caughtUp_ms + period_ms
+const deleted_ms = ({ limits: { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } }: History): number =>
+  limits.loss_ms_max + 2 * (nodeMonitorGracePeriod_ms + nodeMonitorPeriod_ms) + elected_ms + caughtUp_ms + period_ms
 
 const hasShutdownTaint = (node: Node): boolean => node.spec.taints?.some(({ key }) => key === shutdownTaint) === true
 
@@ -75,7 +74,7 @@ export const properties: ReadonlyArray<Property> = [
   leadsTo({
     id: "cloud-node-lifecycle.node-of-lost-machine-deleted", invariants: [78],
     says: "the Node of a machine that no longer exists is eventually deleted",
-    each: "nodes", uses: [CloudMachines], within_ms: deleted_ms,
+    each: "nodes", uses: [CloudMachines], within_ms: (_, { history }) => deleted_ms(history),
     while: ({ metadata }, { history }) => history.part(CloudMachines).gone(metadata.name) !== undefined,
     related: { "machine.vanished": (_, { entity, now }) => [now.nodes.named(entity)] },
     detail: (node) => `exists with Ready=${readyOf(node)}, although its machine does not`

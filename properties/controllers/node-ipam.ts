@@ -9,7 +9,7 @@
 import { rangesOf } from "#model/controllers/node-ipam.ts"
 import type { Line } from "#model/events.ts"
 import { clusterCidr, listRetry_ms, nodeMaskSize } from "#model/limits/controllers/node-ipam.ts"
-import { overlap, parseRange, type Range } from "#model/objects/ip.ts"
+import { overlap, parseRange, type Range, sizeOf } from "#model/objects/ip.ts"
 import type { Node } from "#model/objects/node.ts"
 import { unansweredEvents, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -54,17 +54,44 @@ class LatePatches {
   }
 }
 
+/** Avoids comparing each new podCIDR with every Node's: ranges of one size overlap only if they are the same. */
+class AssignedRanges {
+  /** By subnet: the uid of the first Node that had it. */
+  readonly #holders = new Map<bigint, string>()
+  readonly #sizes = new Set<bigint>()
+
+  /** False if no other Node has ever had a range that overlaps those of the event's Node. */
+  onEvent(line: Line): boolean {
+    const change = committed(line, "nodes")
+    if (change === undefined || (change.type === "object.updated" && change.previous.spec === change.object.spec)) {
+      return true
+    }
+    let isShared = false
+    for (const range of cidrsOf(change.object)) {
+      const size = sizeOf(range)
+      const holder = this.#holders.get(range.first / size)
+      this.#sizes.add(size)
+      if (holder === undefined) this.#holders.set(range.first / size, line.entity)
+      else isShared ||= holder !== line.entity
+    }
+    return isShared || this.#sizes.size > 1
+  }
+}
+
 const isDisjoint = (history: History) => {
   const { now } = history
   const late = new LatePatches(history)
   /** The uids of the Nodes whose podCIDR a former leader may have assigned. */
   const doubtful = new Set<string>()
+  const assigned = new AssignedRanges()
   return (line: Line): MonitorResult => {
     late.line(line)
+    const mayOverlap = assigned.onEvent(line)
     const node = assignedBy(line)
     if (node === undefined) return undefined
     const { name, uid } = node.metadata
     if (line.event.type === "object.updated" && late.gave(name, line.at_ms)) doubtful.add(uid)
+    if (!mayOverlap) return satisfied
     const cidrs = cidrsOf(node)
     const other = now.nodes.all().find((one) => one.metadata.uid !== uid && !doubtful.has(one.metadata.uid)
       && cidrsOf(one).some((otherCidr) => cidrs.some((own) => overlap(own, otherCidr))))

@@ -2,6 +2,8 @@
 import type { Line } from "#model/events.ts"
 import { hasPrefix } from "#model/objects/prefix.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import type { History } from "#properties/history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 
 export interface Revision {
   readonly revision: number
@@ -17,45 +19,54 @@ export const changeOf = (line: Line): { readonly revision: number; readonly key:
     || event.type === "history.marked" ? event : undefined
 }
 
-export const revisionEvents = ["object.created", "object.updated", "object.deleted", "history.marked"]
+export const revisionEvents = ["object.created", "object.updated", "object.deleted", "history.marked"] as const
 
 /**
- * The committed revisions in order. A revision gains keys as its events arrive. A large cluster has millions, so each
- * takes three array slots and no object.
+ * A part of the history: the committed revisions in order. A revision gains keys as its events arrive. A large cluster
+ * has millions, so each takes four array slots and no object.
  */
 export class Revisions {
+  readonly hears = revisionEvents
+  readonly #moment: Moment
+  readonly #seqs: Array<number> = []
   readonly #revisions: Array<number> = []
   /** Most revisions have a single key. */
   readonly #keys: Array<string | Array<string>> = []
   readonly #at_ms: Array<number> = []
 
-  onEvent(line: Line): boolean {
+  constructor(moment: Moment) {
+    this.#moment = moment
+  }
+
+  onEvent(line: Line): void {
     const change = changeOf(line)
-    if (change === undefined) return false
-    const last = this.length - 1
+    if (change === undefined) return
+    const last = this.#revisions.length - 1
     if (this.#revisions[last] === change.revision) {
       const keys = this.#keys[last]!
       if (typeof keys === "string") this.#keys[last] = [keys, change.key]
       else keys.push(change.key)
     } else {
+      this.#seqs.push(line.seq)
       this.#revisions.push(change.revision)
       this.#keys.push(change.key)
       this.#at_ms.push(line.at_ms)
     }
-    return true
   }
-  get length(): number {
-    return this.#revisions.length
+  /** True if the revision at that position was committed by the current event. */
+  #exists(position: number): boolean {
+    return position < this.#seqs.length && this.#seqs[position]! <= this.#moment.seq
   }
   at(position: number): Revision | undefined {
-    const keys = this.#keys[position]
-    return keys === undefined ? undefined : { revision: this.#revisions[position]!, at_ms: this.#at_ms[position]!,
+    if (!this.#exists(position)) return undefined
+    const keys = this.#keys[position]!
+    return { revision: this.#revisions[position]!, at_ms: this.#at_ms[position]!,
       keys: typeof keys === "string" ? [keys] : keys }
   }
   /** The position of the first revision that is at least `revision`. */
   position(revision: number): number {
     const first = this.#revisions[0]
-    return first === undefined ? 0 : Math.max(0, Math.min(this.length, revision - first))
+    return first === undefined ? 0 : Math.max(0, Math.min(this.#revisions.length, revision - first))
   }
   has(revision: number, key: string): boolean {
     const found = this.at(this.position(revision))
@@ -64,7 +75,7 @@ export class Revisions {
   /** The first position from `position` on whose revision is at least `start` and has a key with that prefix. */
   next(position: number, start: number, prefix: string): number {
     let place = position
-    while (place < this.length && (this.#revisions[place]! < start || !this.#isUnder(place, prefix))) place++
+    while (this.#exists(place) && (this.#revisions[place]! < start || !this.#isUnder(place, prefix))) place++
     return place
   }
   #isUnder(position: number, prefix: string): boolean {
@@ -73,7 +84,7 @@ export class Revisions {
   }
 }
 
-export const watchEvents = [...revisionEvents, "etcdWatch.", "process.crashed", "process.stopped"]
+export const watchEvents = ["etcdWatch.", "process.crashed", "process.stopped"]
 
 type Sent = Extract<Line["event"], { readonly type: "etcdWatch.sent" }>
 
@@ -87,8 +98,12 @@ export interface OpenWatch {
 
 /** Follows every open watch along the history. */
 export class Watches {
-  readonly history = new Revisions()
+  readonly history: Revisions
   readonly open = new ByActor<OpenWatch>()
+
+  constructor(history: History) {
+    this.history = history.part(Revisions)
+  }
 
   /** The next revision that the watch has to send, if it is committed already. */
   next(watch: OpenWatch): Revision | undefined {
@@ -97,7 +112,6 @@ export class Watches {
   }
   /** Describes the violation in the event, if any, and which watch guarantee it concerns. */
   onEvent(line: Line): { readonly kind: "reliable" | "bookmarkable"; readonly text: string } | undefined {
-    if (this.history.onEvent(line)) return undefined
     const { actor, entity, event } = line
     switch (event.type) {
       case "etcdWatch.opened": {

@@ -34,6 +34,8 @@ export class Processes {
     "process.stopped", "elector.acquired", "elector.lost", "elector.stopped"] as const
   readonly #moment: Moment
   readonly #processes = new Map<string, ValueHistory<Process | undefined>>()
+  /** The names of each component's processes. */
+  readonly #names = new Map<string, Array<string>>()
   readonly #leaders = new Map<string, ValueHistory<Leader | undefined>>()
   #unelected: ReadonlyMap<string, string> = new Map()
 
@@ -73,6 +75,11 @@ export class Processes {
     }
   }
   #become(name: string, state: Process["state"], since_ms: number, seq: number, isStart = false): void {
+    if (!this.#processes.has(name) && name.includes("/")) {
+      const component = name.slice(0, name.indexOf("/"))
+      if (!this.#names.has(component)) this.#names.set(component, [])
+      this.#names.get(component)!.push(name)
+    }
     const values = historyOf(this.#processes, name)
     const { pauses = [], started = 0, started_ms = 0 } = isStart ? { started: seq, started_ms: since_ms }
       : values.newest ?? {}
@@ -96,8 +103,8 @@ export class Processes {
   }
   /** Yields the component's processes that have run: "api-server/0" and "api-server/1" for "api-server". */
   *of(component: string): Generator<readonly [name: string, process: Process]> {
-    for (const [name, values] of this.#processes) {
-      const process = name.startsWith(`${component}/`) ? values.at(this.#moment) : undefined
+    for (const name of this.#names.get(component) ?? []) {
+      const process = this.get(name)
       if (process !== undefined) yield [name, process]
     }
   }

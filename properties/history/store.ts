@@ -4,7 +4,7 @@ import { type Objects, type Resource, isKind } from "#model/kinds.ts"
 import { type CustomResource, isCustom, type OpenObject } from "#model/kinds/catalogue.ts"
 import { isStoredResource, type StoredResource } from "#model/kinds/stored.ts"
 import { type KeptResource, keptResources, type ObservedObjects } from "#model/observed.ts"
-import { Versioned, type Moment, View } from "#properties/history/versioned.ts"
+import { Versioned, type Moment, type Remembered, View } from "#properties/history/versioned.ts"
 
 /** The indexes: by the uid of the controlling owner, by the node that a pod is bound to, and by namespace name. */
 type By = "owner" | "node" | "namespace"
@@ -22,8 +22,12 @@ const nodeOf = (object: Objects[Resource]): string | undefined => {
   return node === "" ? undefined : node
 }
 const namespaceOf = ({ metadata }: Objects[Resource]): string | undefined => metadata.namespace
-/** Leases are renewed constantly, and no property queries their old versions. */
-const isForgetful = (resource: KeptResource): boolean => resource === "leases"
+const renewals_max = 1_000 // ASSUMED: half an hour of a leader's.
+const renewals_min = 8 // ASSUMED: more than a node's grace period. Properties read a node's last two.
+const nodeRenewals = 20_000 // ASSUMED
+/** Leases are renewed constantly, and no property queries their old versions. The nodes share one allowance. */
+const rememberedRenewals: Remembered = (key, leases) => !key.startsWith("kube-node-lease/") ? renewals_max
+  : Math.min(renewals_max, Math.max(renewals_min, Math.floor(nodeRenewals / leases)))
 
 const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf }
 const registry = "/registry/"
@@ -40,7 +44,9 @@ export class Store {
   readonly #resources: Array<string> = [...keptResources]
 
   constructor() {
-    this.#kept = ofEach((resource) => new Versioned(indexes, isForgetful(resource))) as Everything
+    this.#kept = ofEach((resource) =>
+      new Versioned(indexes, resource === "leases" ? rememberedRenewals : undefined)
+    ) as Everything
   }
 
   onEvent({ at_ms, entity, event, seq }: Line): void {

@@ -150,6 +150,9 @@ class Index<T> {
 }
 const none: ReadonlyArray<never> = []
 
+/** How many of an item's latest versions are kept besides its first, given its key and the number of items. */
+export type Remembered = (key: string, items: number) => number
+
 export class Versioned<T, By extends string = never> {
   readonly lives = new Map<string, Life<T>>()
   readonly everyone: Index<T> = new Index<T>(0, () => "")
@@ -157,14 +160,16 @@ export class Versioned<T, By extends string = never> {
   readonly holders = new Map<string, Array<Life<T>>>()
   readonly by: Readonly<Record<By, Index<T>>>
   readonly #indexes: ReadonlyArray<Index<T>>
-  readonly #isForgetful: boolean
+  readonly #remembered: Remembered | undefined
+  /** The items that have twice the versions that they need. */
+  readonly #long = new Set<Life<T>>()
 
-  /** `isForgetful` limits the versions stored per item, for items that are never queried before the batch. */
-  constructor(keys: Readonly<Record<By, KeyOf<T>>>, isForgetful = false) {
+  /** `remembered` limits the versions stored per item, for items that are never queried long before the batch. */
+  constructor(keys: Readonly<Record<By, KeyOf<T>>>, remembered?: Remembered) {
     const indexes = Object.entries<KeyOf<T>>(keys).map(([name, keyOf], i) => [name, new Index(i + 1, keyOf)])
     this.by = Object.fromEntries(indexes) as Record<By, Index<T>>
     this.#indexes = [this.everyone, ...Object.values<Index<T>>(this.by)]
-    this.#isForgetful = isForgetful
+    this.#remembered = remembered
   }
 
   put(uid: string, key: string, version: Version<T>): void {
@@ -178,11 +183,18 @@ export class Versioned<T, By extends string = never> {
     const { versions } = life
     versions.push(version)
     for (const index of this.#indexes) index.changed(life, version.object)
-    if (this.#isForgetful && versions.length > remembered_max) versions.splice(0, versions.length - remembered_min)
+    if (this.#remembered !== undefined && versions.length > 2 * this.#remembered(key, this.lives.size)) {
+      this.#long.add(life)
+    }
   }
 
   settle(): void {
     for (const index of this.#indexes) index.settle()
+    if (this.#long.size === 0) return
+    for (const { key, versions } of this.#long) {
+      versions.splice(1, Math.max(0, versions.length - 1 - this.#remembered!(key, this.lives.size)))
+    }
+    this.#long.clear()
   }
 
   /**
@@ -208,9 +220,6 @@ export class Versioned<T, By extends string = never> {
     else this.holders.set(life.key, left)
   }
 }
-/** The first exceeds the versions that one batch can add to an item. The second is how many remain after trimming. */
-const remembered_max = 2_000
-const remembered_min = 1_000
 
 /** A read-only view of the items as of a moment. */
 export class View<T, By extends string = never> {

@@ -18,6 +18,7 @@ import { beforeAnyFault, type Deadlines, isServing } from "#properties/kubelet/d
 import { machineOf, postedPod, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { mayUseInitialNode, nodeVersionsOf } from "#properties/kubelet/node-versions.ts"
+import { WatchedPods } from "#properties/kubelet/watched-pods.ts"
 import {
   always, type Checked, type Exemption, satisfied, type Property, type MonitorResult
 } from "#properties/property.ts"
@@ -34,17 +35,21 @@ const checkFit = ({ now }: History, node: string, uids: Iterable<string>): Check
   let reported: Node["status"]["allocatable"]
   for (const { object } of now.nodes.history(node)) if ((reported = object?.status.allocatable) !== undefined) break
   if (reported === undefined) return unknownCapacity
-  const pods = [...uids].flatMap((uid) => now.pods.get(uid) ?? [])
-  for (const resource of new Set(pods.flatMap(({ spec }) => Object.keys(requestsOf(spec))))) {
+  const sums = new Map<string, number>()
+  for (const uid of uids) {
+    const pod = now.pods.get(uid)
+    const requests = pod === undefined ? {} : requestsOf(pod.spec)
+    for (const resource in requests) sums.set(resource, (sums.get(resource) ?? 0) + requests[resource]!)
+  }
+  for (const [resource, used] of sums) {
     // The kubelet ignores an extended resource that its node lacks (removeMissingExtendedResources).
     const allocatable = amountsOf(reported)[resource] ?? (isExtended(resource) ? Infinity : 0)
-    const used = sumOf(pods, resource)
     if (used > allocatable) return `has pods that request ${used} of ${resource}; expected at most ${allocatable}`
   }
   return true
 }
 const admittedBy = (history: History, kubelet: string): ReadonlyArray<string> => history.part(Kubelets).workers(kubelet)
-  .flatMap((worker) => worker.admitted !== undefined && isHeld(worker) ? worker.uid : [])
+  .filter((worker) => worker.admitted !== undefined && isHeld(worker)).map(({ uid }) => uid)
 
 const admittedPodsFit = always({
   id: "kubelet.admitted-pods-fit", invariants: [53], ...using(Kubelets),
@@ -72,7 +77,7 @@ const runningPodsFit = always("kubelet.running-pods-fit",
       // A restarted kubelet may admit the pod if the rejection never reached the API.
       if (event.type === "podWorker.started") return void rejected.delete(entity)
       const node = machineOf(actor)
-      const running = history.containers.onNode(node).flatMap(({ uid }) => rejected.has(uid) ? [] : uid)
+      const running = history.containers.onNode(node).map(({ uid }) => uid).filter((uid) => !rejected.has(uid))
       const checked = checkFit(history, node, new Set(running))
       return typeof checked === "string" ? `${node} ${checked}` : typeof checked === "object" ? checked : satisfied
     }
@@ -124,11 +129,11 @@ export const isFreeingCapacity = (history: History, kubelet: string): boolean =>
 
 const decidesPromptly = (history: History, deadlines: Deadlines) => {
   const check = checksDecisions(history)
-  const undecided = new Set<string>()
+  const undecided = new WatchedPods()
   return (line: Line): MonitorResult => {
     const changed = committed(line, "pods")?.object
-    if (changed?.spec.nodeName !== undefined && !isMirror(changed)) undecided.add(line.entity)
-    for (const uid of undecided) {
+    if (changed?.spec.nodeName !== undefined && !isMirror(changed)) undecided.add(line.entity, changed.spec.nodeName)
+    for (const uid of undecided.at(line)) {
       const pod = history.now.pods.get(uid)
       const kubelet = `kubelet/${pod?.spec.nodeName}`
       if (pod === undefined || isOver(pod) || history.part(Kubelets).worker(kubelet, uid) !== undefined) {

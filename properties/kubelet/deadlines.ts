@@ -28,6 +28,8 @@ export class Deadlines {
   readonly #history: History
   readonly #kubelets: Kubelets
   readonly #open = new Map<string, Deadline>()
+  /** No open deadline is missed until then. */
+  #earliest_ms = Infinity
 
   constructor(history: History) {
     this.#history = history
@@ -38,15 +40,20 @@ export class Deadlines {
   open(pod: Pod, kind: string, what: string, since_ms = this.#history.at_ms): void {
     const key = `${kind} ${pod.metadata.uid}`
     const allowed_ms = prompt_ms + perPod_ms * this.#open.size
-    if (!this.#open.has(key)) this.#open.set(key, { pod, what, since_ms, allowed_ms })
+    if (this.#open.has(key)) return
+    this.#open.set(key, { pod, what, since_ms, allowed_ms })
+    this.#earliest_ms = Math.min(this.#earliest_ms, since_ms + allowed_ms)
   }
   close(uid: string, ...kinds: ReadonlyArray<string>): void {
-    for (const kind of kinds) this.#open.delete(`${kind} ${uid}`)
+    if (this.#open.size > 0) for (const kind of kinds) this.#open.delete(`${kind} ${uid}`)
   }
   /** Describes a missed deadline, if any. */
   missed(): string | undefined {
     const { able, at_ms } = this.#history
+    if (at_ms <= this.#earliest_ms) return undefined
+    let earliest_ms = Infinity
     for (const { allowed_ms, pod, since_ms, what } of this.#open.values()) {
+      earliest_ms = Math.min(earliest_ms, since_ms + allowed_ms)
       if (at_ms - since_ms <= allowed_ms) continue
       const kubelet = `kubelet/${pod.spec.nodeName}`
       const retry_ms = (this.#kubelets.get(kubelet).failed?.at_ms ?? -Infinity) + syncRetry_ms
@@ -56,6 +63,7 @@ export class Deadlines {
           `${kubelet} is allowed ${allowed_ms} ms)`
       }
     }
+    this.#earliest_ms = earliest_ms
     return undefined
   }
 }

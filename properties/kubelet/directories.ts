@@ -27,6 +27,10 @@ export class Directories {
     this.#used.settle()
   }
 
+  /** True if no pod has written to a directory yet. */
+  get areUnused(): boolean {
+    return this.#owners.size === 0
+  }
   /** The name of an emptyDir volume that exceeds its sizeLimit, if any. A limit of 0 means no limit. */
   overLimit({ metadata: { uid }, spec: { volumes = [] } }: Pod): string | undefined {
     return volumes.find(({ emptyDir, name }) => emptyDir?.sizeLimit !== undefined

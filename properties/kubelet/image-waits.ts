@@ -17,13 +17,15 @@ import { Images } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
+import { WatchedPods } from "#properties/kubelet/watched-pods.ts"
 import { satisfied, simulatorOnly, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** Keeps the deadlines of the bound pods for which no container has been created yet. */
 const waitsForImages = (history: History, deadlines: Deadlines, images: Images) => {
   const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
   /** By pod: the latest sync that can follow the end of its image pull backoff. */
-  const waiting = new Map<string, number>()
+  const backOffsUntil_ms = new Map<string, number>()
+  const waiting = new WatchedPods()
   const check = (pod: Pod, backOffUntil_ms: number): void => {
     const { at_ms } = history
     const { metadata: { deletionTimestamp, finalizers = [], uid }, spec: { containers, nodeName = "" } } = pod
@@ -47,17 +49,19 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
   return (line: Line): void => {
     const { at_ms, entity, event } = line
     const changed = committed(line, "pods")?.object
-    if (changed?.spec.nodeName !== undefined && !isCritical(changed)) waiting.set(entity, waiting.get(entity) ?? 0)
+    if (changed?.spec.nodeName !== undefined && !isCritical(changed)) waiting.add(entity, changed.spec.nodeName)
     if (event.type === "containerStatus.pullFailed") {
-      waiting.set(podUidOf(entity), at_ms + event.delay_ms + syncRetry_ms)
+      waiting.add(podUidOf(entity), machineOf(line.actor))
+      backOffsUntil_ms.set(podUidOf(entity), at_ms + event.delay_ms + syncRetry_ms)
     }
-    for (const [uid, backOffUntil_ms] of waiting) {
+    for (const uid of waiting.at(line)) {
       const pod = history.now.pods.get(uid)
       if (pod === undefined || isOver(pod) || isCritical(pod) || runs.ofPod(uid).length > 0
         || kubelets.worker(pod.spec.nodeName!, uid)?.rejected !== undefined) {
         waiting.delete(uid)
+        backOffsUntil_ms.delete(uid)
         deadlines.close(uid, "run", "remove")
-      } else check(pod, backOffUntil_ms)
+      } else check(pod, backOffsUntil_ms.get(uid) ?? 0)
     }
   }
 }

@@ -3,7 +3,7 @@
  * that serves as its heartbeat.
  * Source: pkg/kubelet/nodestatus/setters.go, kubelet_node_status.go, component-helpers/apimachinery/lease, v1.36.
  */
-import { epoch_ms, nodeLeaseDuration_s, nodeLeaseRenewInterval_ms } from "#model/limits.ts"
+import { epoch_ms } from "#model/limits.ts"
 import {
   daemonEndpoints, nodeInfo, nodeLeaseJitter, nodeStatusReportFrequency_ms, nodeStatusReportJitter,
   nodeStatusUpdateFrequency_ms
@@ -113,6 +113,7 @@ const renewsItsLease = always({
   says: "a kubelet holds its node Lease and, before any fault, renews it every 10 s and keeps its status fresh",
   each: "leases", while: ({ metadata }) => metadata.namespace === "kube-node-lease",
   check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, now, previous }) => {
+    const { nodeLeaseDuration_s, nodeLeaseRenewInterval_ms } = history.heartbeats
     // A Lease has no owner after its Node was deleted with --cascade=orphan.
     const isOwned = (ownerReferences.length === 1 || previous !== undefined) && ownerReferences.every((owner) =>
       owner.kind === "Node" && owner.apiVersion === "v1" && owner.name === name

@@ -12,7 +12,7 @@ import {
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Node } from "#model/objects/node.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import type { History, Part } from "#properties/history.ts"
+import { committed, type History, type Part } from "#properties/history.ts"
 import { retried_ms, slow, sync_ms } from "#properties/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import { evictable } from "#properties/kubelet/evictions.ts"
@@ -114,7 +114,9 @@ class Response {
       if (wrong !== undefined) return wrong
     }
     const isShort = Object.values(shortages).some((line) => line?.state === "short")
-    const isInNeed = evictable(history, kubelet).some((pod) => isShort || history.part(Directories).overLimit(pod))
+    const directories = history.part(Directories)
+    const isInNeed = (isShort || !directories.areUnused)
+      && evictable(history, kubelet).some((pod) => isShort || directories.overLimit(pod))
     this.#needSince_ms = isInNeed ? Math.min(this.#needSince_ms, at_ms) : Infinity
     // The kubelet runs another pass as soon as an evicted pod has terminated.
     const within_ms = this.#needSince_ms < this.#freeSince_ms ? prompt_ms : pass_ms
@@ -137,6 +139,18 @@ class Response {
   }
 }
 
+/**
+ * Up to this number of kubelets, every event is a clock tick for all of them. In a larger cluster each is checked at
+ * the faults and at its own machine's events, which include its Lease's renewals, as in a cluster of one node.
+ */
+const sharedTicks_kubelets = 16 // ASSUMED: generated runs have at most ten workers before they grow.
+
+const concerned = (responses: ReadonlyMap<string, Response>, line: Line): Iterable<Response> => {
+  if (responses.size <= sharedTicks_kubelets || line.event.type.startsWith("fault.")) return responses.values()
+  const own = responses.get(`kubelet/${committed(line, "leases")?.object.metadata.name ?? machineOf(line.actor)}`)
+  return own === undefined ? [] : [own]
+}
+
 const relievesPressure = always("kubelet.pressure-relieved",
   "if pressure is the only fault, a kubelet detects and reports it, and evicts pods until it ends", [57], (history) => {
     const faults = history.part(NodeFaults)
@@ -147,7 +161,7 @@ const relievesPressure = always("kubelet.pressure-relieved",
       if (!faults.areOnly("machine.pressure")) return undefined
       if (event.type === "kubelet.synced") responses.set(actor, new Response(history, actor))
       responses.get(actor)?.onEvent(line)
-      for (const response of responses.values()) {
+      for (const response of concerned(responses, line)) {
         const wrong = response.overdue()
         if (wrong !== undefined) return wrong
       }
@@ -171,6 +185,8 @@ const collectsUnusedImages = always("kubelet.unused-images-collected",
       } else if (event.type === "image.removed") return images.take(machineOf(actor), entity) && satisfied
       else if (event.type === "container.created") image?.users.add(entity)
       else if (image?.users.delete(entity) === true) image.idleSince_ms = Math.max(image.idleSince_ms, at_ms)
+      // Without an injected fault no disk is short, which `onlyUnderPressure` checks.
+      if (faults.areOnly()) return undefined
       for (const [machine, name, { idleSince_ms, users }] of images) {
         // The kubelet handles memory pressure first, and its pass may wait for an evicted pod to terminate.
         const { disk, memory } = kubelets.get(machine).shortages

@@ -25,8 +25,12 @@ interface Queue {
   readonly active: Map<number, number>
   /** The pods that may be popped, each with the event since which. A backoff after an error must be waited out. */
   readonly eligible: Map<string, Line>
+  /** The number of pods that are in backoff or unschedulable. */
+  waiting: number
   hasLed: boolean
 }
+
+const waits = (state: Line["state"]): boolean => state === "backoff" || state === "unschedulable"
 
 /** Each pod's state in each scheduler's queue, from the events' states. */
 class Queues {
@@ -35,7 +39,8 @@ class Queues {
   of(actor: string): Queue {
     let queue = this.byActor.get(actor)
     if (queue === undefined) {
-      this.byActor.set(actor, queue = { pods: new Map(), active: new Map(), eligible: new Map(), hasLed: false })
+      queue = { pods: new Map(), active: new Map(), eligible: new Map(), waiting: 0, hasLed: false }
+      this.byActor.set(actor, queue)
     }
     return queue
   }
@@ -47,6 +52,7 @@ class Queues {
     if (!event.type.startsWith("schedulingQueue.")) return
     const { active, eligible, pods } = this.of(actor)
     const before = pods.get(entity)
+    this.of(actor).waiting += Number(waits(state)) - Number(waits(before?.state))
     const priority = event.type === "schedulingQueue.added" ? event.priority : before?.priority ?? 0
     if (before?.state === "active") active.set(priority, active.get(priority)! - 1)
     if (state === "active") active.set(priority, (active.get(priority) ?? 0) + 1)
@@ -125,7 +131,10 @@ const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => n
     const { actor, clock_ms, entity } = line
     const pods = queues.byActor.get(actor)?.pods ?? new Map<string, Queued>()
     const own = pods.get(entity)
-    const checked = pods.size <= scanned_max ? [...pods] : own === undefined ? [] : [[entity, own] as const]
+    // Most pods are active or in flight.
+    const isWaiting = (queues.byActor.get(actor)?.waiting ?? 0) > 0
+    const checked = isWaiting && pods.size <= scanned_max ? [...pods]
+      : own === undefined ? [] : [[entity, own] as const]
     const late = checked.find(([, pod]) => pod.state === state && clock_ms > due_ms(pod) + request_ms)
     queues.line(line)
     if (late === undefined) return own?.state === state ? satisfied : undefined

@@ -8,10 +8,9 @@
  * it late, so a pause of the controller alone marks no node.
  */
 import { conditionOf, type Ready, readyOf } from "#impl/controllers/node-lifecycle/taints.ts"
-import {
-  excludeDisruptionLabel, lateHeartbeat_ms, nodeStartupGracePeriod_ms
-} from "#model/limits/controllers/node-lifecycle.ts"
-import { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } from "#model/limits.ts"
+import { excludeDisruptionLabel, nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
+import { nodeMonitorPeriod_ms } from "#model/limits.ts"
+import type { Heartbeats } from "#model/objects/heartbeats.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -51,8 +50,10 @@ export class Health {
 
   /** The Node's creation on the controller's clock, if the grace period counts from that. */
   readonly #createdAt_ms: number | undefined
+  readonly #heartbeats: Heartbeats
 
-  constructor(node: Node, now_ms: number, wall_ms: number) {
+  constructor(node: Node, now_ms: number, wall_ms: number, heartbeats: Heartbeats) {
+    this.#heartbeats = heartbeats
     this.node = node
     this.name = node.metadata.name
     this.leaseKey = `kube-node-lease/${this.name}`
@@ -88,11 +89,11 @@ export class Health {
   }
 
   get grace_ms(): number {
-    return this.ready === "none" ? nodeStartupGracePeriod_ms : nodeMonitorGracePeriod_ms
+    return this.ready === "none" ? nodeStartupGracePeriod_ms : this.#heartbeats.nodeMonitorGracePeriod_ms
   }
 
   isLate(now_ms: number): boolean {
-    return now_ms - this.probeAt_ms > lateHeartbeat_ms
+    return now_ms - this.probeAt_ms > this.#heartbeats.lateHeartbeat_ms
   }
 
   /** Whether to set the node to Unknown: it was found late, and the rest of the grace period has passed since. */
@@ -101,6 +102,6 @@ export class Health {
       return false
     }
     return this.probeAt_ms === this.#createdAt_ms
-      || now_ms - this.lateAt_ms >= this.grace_ms - lateHeartbeat_ms - nodeMonitorPeriod_ms
+      || now_ms - this.lateAt_ms >= this.grace_ms - this.#heartbeats.lateHeartbeat_ms - nodeMonitorPeriod_ms
   }
 }

@@ -55,7 +55,7 @@ const describe = (op: Known): string => {
 }
 
 /** The revisions of all known changes. An unobserved revision is none of them. */
-type Revisions = ReadonlySet<number>
+export type Revisions = Pick<ReadonlySet<number>, "has">
 
 const mayBe = ({ mod, from, until, isnt }: Configuration, seen: number, changeRevisions: Revisions): boolean =>
   mod === seen || (mod === unseen && seen >= from && seen <= until && !changeRevisions.has(seen)

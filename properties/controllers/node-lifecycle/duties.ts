@@ -4,7 +4,7 @@
  * processPodOnNode in taint_eviction.go; v1.36.
  */
 import { nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
-import { nodeLeaseRenewInterval_ms } from "#model/limits.ts"
+import type { Heartbeats } from "#model/objects/heartbeats.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { noExecuteTaints, notReadyKey, toleratedSeconds, unreachableKey } from "#model/objects/taints.ts"
@@ -36,14 +36,16 @@ const isUnhealthy = (node: Node): boolean => readyOf(node) === "False" || readyO
 const evictablePods = ({ now }: History, { metadata }: Node): ReadonlyArray<Pod> =>
   now.pods.by("node", metadata.name).filter((pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod))
 
+/** A live kubelet may miss two renewals. */
+export const tolerated_ms = ({ nodeLeaseRenewInterval_ms }: Heartbeats): number => 3 * nodeLeaseRenewInterval_ms
+
 export const markUnknown: Duty = {
   begins: becomes("Unknown"),
-  due: (node, { at_ms, limits, now }, { recovered_ms }) => {
+  due: (node, { at_ms, heartbeats, limits, now }, { recovered_ms }) => {
     const ready = readyOf(node)
     if (ready === "Unknown") return []
     const [heartbeat_ms] = heartbeats_ms(now, node)
-    // A live kubelet may miss two renewals.
-    return at_ms - heartbeat_ms < 3 * nodeLeaseRenewInterval_ms ? [] : [{
+    return at_ms - heartbeat_ms < tolerated_ms(heartbeats) ? [] : [{
       detail: `has Ready=${ready} and no heartbeat since ${heartbeat_ms} ms, expected Unknown`,
       since_ms: Math.max(heartbeat_ms, recovered_ms),
       timers_ms: ready === "none" ? nodeStartupGracePeriod_ms : limits.nodeMonitorGracePeriod_ms

@@ -6,7 +6,7 @@
  * Source: monitorNodeHealth, tryUpdateNodeHealth; node_lifecycle_controller.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
-import { lateHeartbeat_ms, nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
+import { nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
 import type { Node } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { heartbeats_ms, queued_ms, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
@@ -82,8 +82,8 @@ const ageWhenMarked_ms = (before: Node, { metadata, status }: Node): number => {
 
 const isMarkedOnTime = (history: History) => {
   const silence = new Silence(history)
-  const { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } = history.limits
   const check = (previous: Node, node: Node, revision: number): MonitorResult => {
+    const { nodeMonitorGracePeriod_ms, nodeMonitorPeriod_ms } = history.limits
     const waited = silence.of(previous, history.at(revision - 1))
     if (waited === undefined) return controlPlaneFault
     const grace_ms = readyOf(previous) === "none" ? nodeStartupGracePeriod_ms : nodeMonitorGracePeriod_ms
@@ -114,7 +114,7 @@ const isLateWhenSilent = (history: History) => {
     const waited = silence.of(node, history.now)
     if (waited === undefined) return controlPlaneFault
     const isRight = event.type === "nodeHealth.fresh" ? waited.least_ms <= latency_ms
-      : waited.most_ms >= Math.max(lateHeartbeat_ms, event.silent_ms ?? 0)
+      : waited.most_ms >= Math.max(history.heartbeats.lateHeartbeat_ms, event.silent_ms ?? 0)
     return isRight ? satisfied
       : `${actor} reported ${event.type} for ${entity}, which was silent for ${waited.least_ms} to ${waited.most_ms} ms`
   }

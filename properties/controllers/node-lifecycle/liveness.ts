@@ -3,7 +3,10 @@
  * plane is fault-free, whatever happens to the nodes. Invariants 71-73, 76.
  */
 import type { Line } from "#model/events.ts"
-import { queued_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import type { Node } from "#model/objects/node.ts"
+import {
+  checkTaints, heartbeats_ms, queued_ms, readyOf
+} from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import * as duties from "#properties/controllers/node-lifecycle/duties.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { controlPlaneFault } from "#properties/exemptions.ts"
@@ -17,11 +20,34 @@ const begun = (all: ReadonlyArray<duties.Duty>, line: Line): number => {
   return Number(change?.type === "object.updated" && all.some(({ begins }) => begins(change.object, change.previous)))
 }
 
+/** Lets a monitor pass over the nodes of a large cluster for which no duty can be due. */
+class HealthyNodes {
+  readonly #history: History
+  /** By Node version: until when it stays healthy without a further heartbeat. */
+  readonly #until_ms = new WeakMap<Node, number>()
+
+  constructor(history: History) {
+    this.#history = history
+  }
+
+  /** True if it is Ready, has a recent heartbeat, and neither has nor needs a taint. */
+  has(node: Node): boolean {
+    const { at_ms, heartbeats, now } = this.#history
+    const known_ms = this.#until_ms.get(node)
+    if (known_ms !== undefined && at_ms < known_ms) return true
+    if (readyOf(node) !== "True" || (node.spec.taints ?? []).length > 0 || checkTaints(node) !== undefined) return false
+    const until_ms = heartbeats_ms(now, node)[0] + duties.tolerated_ms(heartbeats)
+    this.#until_ms.set(node, until_ms)
+    return at_ms < until_ms
+  }
+}
+
 /** Yields what is due from the leader, with two monitor passes added to its timers. A new leader restarts them. */
-function* dueNow(all: ReadonlyArray<duties.Duty>, history: History, zones: Zones) {
+function* dueNow(all: ReadonlyArray<duties.Duty>, history: History, zones: Zones, healthy: HealthyNodes) {
   const leader = history.holders.of("kube-controller-manager", history.at_ms)
   if (leader === undefined) return
   for (const node of history.now.nodes.all()) {
+    if (healthy.has(node)) continue
     for (const { detail, since_ms, timers_ms = 0 } of all.flatMap(({ due }) => due(node, history, zones))) {
       yield { entity: `Node ${node.metadata.name}`, detail, since_ms: Math.max(since_ms, leader.since_ms),
         timers_ms: timers_ms + 2 * history.limits.nodeMonitorPeriod_ms }
@@ -43,18 +69,19 @@ interface EventualClaim extends Claim {
 
 const afterFaults = ({ duties: all, id, inCore, invariants = [], reads, says }: EventualClaim): Property =>
   needing([...reads, "leases", "times"], leadsTo(id, says, invariants, (history) => {
-    const zones = new Zones(history)
+    const [zones, healthy] = [new Zones(history), new HealthyNodes(history)]
     return {
       line: (line) => {
         zones.onEvent(line)
         return begun(all, line)
       },
       *open() {
-        for (const { timers_ms, ...due } of dueNow(all, history, zones)) {
+        let throttled_ms: number | undefined
+        for (const { timers_ms, ...due } of dueNow(all, history, zones, healthy)) {
           const within_ms = slow(timers_ms) + retried_ms
           const by = "controller-manager"
           yield inCore ? { ...due, by, within_ms: within_ms + expiredRelist_ms }
-            : { ...due, by, reads, within_ms: within_ms + queued_ms(history.now) }
+            : { ...due, by, reads, within_ms: within_ms + (throttled_ms ??= queued_ms(history.now)) }
         }
       }
     }
@@ -64,7 +91,7 @@ const afterFaults = ({ duties: all, id, inCore, invariants = [], reads, says }: 
 const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =>
   always(id, says, invariants, (history) => {
     const controlPlane = history.part(ControlPlane)
-    const zones = new Zones(history)
+    const [zones, healthy] = [new Zones(history), new HealthyNodes(history)]
     let checked_ms = 0
     return (line) => {
       const { at_ms } = line
@@ -73,9 +100,10 @@ const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =
       if (!controlPlane.isFaultFree(at_ms)) return cases > 0 ? controlPlaneFault : undefined
       if (at_ms - checked_ms < history.limits.nodeMonitorPeriod_ms) return cases
       checked_ms = at_ms
-      for (const { detail, entity, since_ms, timers_ms } of dueNow(all, history, zones)) {
+      let throttled_ms: number | undefined
+      for (const { detail, entity, since_ms, timers_ms } of dueNow(all, history, zones, healthy)) {
         const late_ms = at_ms - since_ms - timers_ms - sync_ms
-        if (late_ms > 0 && late_ms > queued_ms(history.now)) {
+        if (late_ms > 0 && late_ms > (throttled_ms ??= queued_ms(history.now))) {
           return `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`
         }
       }

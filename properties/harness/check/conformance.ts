@@ -8,6 +8,7 @@
  */
 import type { AnyStateMachine } from "xstate"
 import type { Line, StateValue } from "#model/events.ts"
+import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import {
   compile, type CompiledChart, type Configuration, type Instance, type Plan
 } from "#properties/harness/check/conformance/compile.ts"
@@ -38,6 +39,7 @@ export interface Disagreement {
 
 interface ChartChecker {
   readonly name: string
+  readonly machine: AnyStateMachine
   readonly chart: CompiledChart
   readonly counts: ChartCoverage
   /** The number of events that this chart checked. */
@@ -47,6 +49,7 @@ interface ChartChecker {
 type Instances = Map<string, Map<string, Instance>>
 
 const goneTag = "gone"
+const healthChart = "node-lifecycle.nodeHealth"
 /** Events of the run itself, such as faults and operations, belong to no component. */
 const isOfTheRun = (chart: string): boolean => chart.startsWith("run.")
 
@@ -70,7 +73,7 @@ export class Conformance {
     for (const [name, machine] of Object.entries(options.charts)) {
       const limits = options.limits?.[name]
       const chart = compile(machine, limits === undefined ? undefined : { limits })
-      this.#checkers.set(name, { name, chart, counts: this.coverage.register(name, chart), judged: 0 })
+      this.#checkers.set(name, { name, machine, chart, counts: this.coverage.register(name, chart), judged: 0 })
     }
   }
 
@@ -98,7 +101,8 @@ export class Conformance {
 
   line(line: Line): Disagreement | undefined {
     const missed = this.#obligations.next_ms < line.at_ms ? this.#overdue(line) : undefined
-    if (missed !== undefined || isOfTheRun(line.chart)) return missed
+    if (missed !== undefined) return missed
+    if (isOfTheRun(line.chart)) return void this.#configure(line)
     const checker = this.#checkers.get(line.chart)
     if (checker === undefined) {
       return { line, chart: line.chart, actor: line.actor, entity: line.entity, why: "unknown chart",
@@ -137,6 +141,15 @@ export class Conformance {
   /** Checks for overdue obligations at the end of a trace. */
   end(last: Line): Disagreement | undefined {
     return this.#overdue(last)
+  }
+
+  /** Gives the chart of a node's health the grace period that the run names. */
+  #configure({ event }: Line): void {
+    const checker = this.#checkers.get(healthChart)
+    if (event.type !== "run.started" || event.nodeHeartbeat_s === undefined || checker === undefined) return
+    const { lateHeartbeat_ms, nodeMonitorGracePeriod_ms } = heartbeatsEvery(event.nodeHeartbeat_s)
+    const chart = compile(checker.machine, { limits: { lateHeartbeat_ms, nodeMonitorGracePeriod_ms } })
+    this.#checkers.set(healthChart, { ...checker, chart })
   }
 
   #instancesOf(actor: string, chart: string): Map<string, Instance> {

@@ -35,7 +35,7 @@ const validateManifestFlags = (given: CheckFlags): void => {
   const hasManifests = given.filename.length > 0
   const misplaced = (hasManifests
     ? ["bug", "about", "shard", "selfCheck", "nodes", "pods", "machines", "podsMax", "speedup", "asJobs",
-      "crashEachWrite", "input", "corpus"] as const
+      "wholeCluster", "crashEachWrite", "input", "corpus"] as const
     : ["namespace", "cluster", "faults", "expect", "allProperties"] as const).find((key) => isGiven(given[key]))
   if (misplaced === undefined) return
   const problem = hasManifests ? "cannot be combined with -f" : "needs -f FILE"

@@ -53,6 +53,7 @@ export const flags = {
   podsMax: optional(Flag.Int("pods-max"), "Use the first N rows of --pods (default: all)"),
   speedup: optional(Flag.Finite("speedup"), "Divide the times in --pods by this factor (default: 1)"),
   asJobs: toggle("as-jobs", "Create a Job for each row of --pods, instead of a pod"),
+  wholeCluster: toggle("whole-cluster", "Run --pods with raft, idle components and the default node heartbeats"),
   crashEachWrite: optional(Flag.String("crash-each-write"),
     "Crash this controller (replicaset, job, …) after each of its writes in turn, and compare the end states"),
   input: optional(Flag.String("input"), "Trace or saved input for --crash-each-write (default: a generated run)"),

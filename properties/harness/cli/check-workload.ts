@@ -15,10 +15,10 @@ export interface Workload {
 
 /** Undefined if the flags name no workload. */
 export const workloadOf = async (given: CheckFlags, seed: number): Promise<Workload | undefined> => {
-  const { asJobs, machines, nodes, pods, podsMax, speedup } = given
+  const { asJobs, machines, nodes, pods, podsMax, speedup, wholeCluster } = given
   if (nodes === undefined && pods === undefined) {
-    const stray = Object.entries({ machines, "pods-max": podsMax, speedup, "as-jobs": asJobs ? true : undefined })
-      .find(([, value]) => value !== undefined)
+    const stray = Object.entries({ machines, "pods-max": podsMax, speedup, "as-jobs": asJobs ? true : undefined,
+      "whole-cluster": wholeCluster ? true : undefined }).find(([, value]) => value !== undefined)
     if (stray === undefined) return undefined
     throw new BadInput({ message: `--${stray[0]} needs --nodes FILE.csv and --pods FILE.csv` })
   }
@@ -30,12 +30,14 @@ export const workloadOf = async (given: CheckFlags, seed: number): Promise<Workl
   try {
     const tableOf = (file: string) => ({ file: nameOf(file), text: readText(file) })
     const { assumed, input, neverFit } = openb(tableOf(nodes), tableOf(pods), {
-      seed, asJobs, ...(machines === undefined ? {} : { machines }),
+      seed, asJobs, wholeCluster, ...(machines === undefined ? {} : { machines }),
       ...(podsMax === undefined ? {} : { pods: podsMax }), ...(speedup === undefined ? {} : { speedup })
     })
     const size = `${plural(input.operations.length, "pod")} on ${plural(input.topology.workers.length, "node")}`
     const pending = neverFit.length === 0 ? "" : `; ${count(neverFit.length)} fit on no node and must stay Pending`
-    return { input, note: ["Workload", size + pending, ...assumed] }
+    const reduced = wholeCluster ? [] : [`with the abstract store, no idle components, and node heartbeats every ${
+      input.topology.nodeHeartbeat_s} s (see --whole-cluster)`]
+    return { input, note: ["Workload", size + pending, ...reduced, ...assumed] }
   } catch (error) {
     throw error instanceof BadRow ? new BadInput({ message: error.message }) : error
   }

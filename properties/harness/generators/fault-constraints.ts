@@ -21,8 +21,10 @@ export const frozenAfter = (fault: Fault, safety_ms: number): Fault => {
   return duration_ms !== undefined && fault.at_ms + duration_ms >= safety_ms ? forEver as Fault : fault
 }
 
-const exists = (fault: Fault, machines: ReadonlySet<string>, processes: ReadonlySet<string>): boolean => {
-  const isComponent = (name: string): boolean => [...processes].some((process) => process.startsWith(`${name}/`))
+const exists = (
+  fault: Fault, machines: ReadonlySet<string>, processes: ReadonlySet<string>, components: ReadonlySet<string>
+): boolean => {
+  const isComponent = (name: string): boolean => components.has(name)
   const { upon } = fault
   if (upon !== undefined) {
     const { actor } = upon
@@ -56,11 +58,12 @@ export const validFaults = (faults: ReadonlyArray<Fault>, topology: Topology): R
   const on = processesOf(topology)
   const machines = new Set(on.keys())
   const processes = new Set([...on.values()].flat())
+  const components = new Set(Array.from(processes, (process) => process.slice(0, process.indexOf("/"))))
   const ids = new Set<number>()
   const kept: Fault[] = []
   const lost = new Set<string>()
   for (const fault of [...faults].sort((a, b) => a.at_ms - b.at_ms)) {
-    if (ids.has(fault.id) || !exists(fault, machines, processes)) continue
+    if (ids.has(fault.id) || !exists(fault, machines, processes, components)) continue
     if (fault.type === "disk.lose" && on.get(fault.machine)!.some((name) => name.startsWith("etcd/"))) {
       if (lost.size >= minority(topology.etcds) && !lost.has(fault.machine)) continue
       lost.add(fault.machine)

@@ -35,6 +35,14 @@ describe("openb", () => {
     expect(input.faults.length).toBeGreaterThan(0)
   })
 
+  it("reduces the cluster unless the whole one is requested", () => {
+    const topologyOf = (wholeCluster: boolean) =>
+      openb(nodes, pods(good), { seed: 1, faults: false, wholeCluster }).input.topology
+    const { disabled, nodeHeartbeat_s, store, ...rest } = topologyOf(false)
+    expect([store, nodeHeartbeat_s, disabled?.includes("kube-proxy")]).toEqual(["abstract", 60, true])
+    expect(topologyOf(true)).toEqual(rest)
+  })
+
   it("takes no more nodes than a cluster may have", () => {
     const rows = Array.from({ length: 5_001 }, (_, i) => `n-${i},1000,1024,0,`)
     const many = { ...nodes, text: ["sn,cpu_milli,memory_mib,gpu,model", ...rows].join("\n") }

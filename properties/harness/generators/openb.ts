@@ -12,8 +12,10 @@ import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { containerOf } from "#model/objects/programs.ts"
 import { amount } from "#model/objects/quantity.ts"
 import { core_ms, generateFaults, healed_ms } from "#properties/harness/generators.ts"
+import { withAbstractStore } from "#properties/harness/generators/abstract-store.ts"
 import { BadRow, type Layout, readTable, type Row, type Table } from "#properties/harness/generators/openb-table.ts"
 import type { RunInput, Topology, Worker } from "#properties/harness/generators/run-input.ts"
+import { withoutIdleComponents } from "#properties/harness/generators/trimmed.ts"
 
 export const gpuResource = "nvidia.com/gpu"
 /** The label that NVIDIA's GPU feature discovery puts on nodes. */
@@ -31,6 +33,8 @@ export interface Options {
   readonly faults?: boolean
   /** Creates a Job for each row instead of a pod. */
   readonly asJobs?: boolean
+  /** Runs etcd with raft, every component, and the default heartbeats. See `focused`. */
+  readonly wholeCluster?: boolean
 }
 
 export interface Workload {
@@ -168,6 +172,16 @@ const faultEvery_ms = 60_000 // ASSUMED: about one fault a minute, within these 
 const faults_min = 25
 const faults_max = 200
 
+const nodeHeartbeat_s = 60 // ASSUMED: a grace period of five minutes.
+
+/**
+ * Nearly all the work of a large cluster is its heartbeats, and what etcd does for them.
+ * Deviates: A workload's cluster has the abstract store and no idle components. Its nodes renew their Leases every 60 s
+ * and become Unknown after 5 minutes, instead of 10 s and 50 s. `--whole-cluster` restores all that.
+ */
+const focused = (input: RunInput): RunInput =>
+  withoutIdleComponents(withAbstractStore({ ...input, topology: { ...input.topology, nodeHeartbeat_s } }))
+
 /** Throws BadRow or BadInput. */
 export const openb = (nodes: Table, pods: Table, options: Options): Workload => {
   const speedup = options.speedup ?? 1
@@ -190,9 +204,10 @@ export const openb = (nodes: Table, pods: Table, options: Options): Workload => 
     : generateFaults(options.seed, topology, operations.map(({ at_ms }) => at_ms), safety_ms, limit)
   // A pod that loses its node in the last fault starts again, and needs its whole run time.
   const longest_ms = recorded.reduce((most_ms, { run_ms }) => Math.max(most_ms, run_ms), 0)
+  const input: RunInput = { seed: options.seed, topology, swarm: ["openb"], operations, persistentUsers: true, faults,
+    choices: [], safety_ms, core_ms, healed_ms: healed_ms + longest_ms }
   return {
-    input: { seed: options.seed, topology, swarm: ["openb"], operations, persistentUsers: true, faults, choices: [],
-      safety_ms, core_ms, healed_ms: healed_ms + longest_ms },
+    input: options.wholeCluster === true ? input : focused(input),
     neverFit: recorded.filter(({ spec }) => !distinct.some((worker) => fits(spec, worker))).map(({ name }) => name),
     assumed
   }

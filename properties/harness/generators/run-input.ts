@@ -58,6 +58,11 @@ export const Topology = Schema.Struct({
   endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
   /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */
   controllerRequests_per_s: Schema.optionalKey(Schema.Number),
+  /**
+   * The seconds between two renewals of a node's Lease, if more than the default of 10. The kubelets'
+   * nodeLeaseDurationSeconds is four times that, and --node-monitor-grace-period five times.
+   */
+  nodeHeartbeat_s: Schema.optionalKey(Schema.Int.check(Schema.isBetween({ minimum: 10, maximum: 60 }))),
   /** Whether a CSI driver for network storage is installed. */
   hasStorage: Schema.optionalKey(Schema.Boolean),
   /** False if the driver installs none of its own StorageClasses. */

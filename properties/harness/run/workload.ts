@@ -69,6 +69,7 @@ export class Workload {
       ...(topology.disabled === undefined ? {} : { disabled: topology.disabled }),
       ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
       ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
+      ...(topology.nodeHeartbeat_s === undefined ? {} : { nodeHeartbeat_s: topology.nodeHeartbeat_s }),
       ...(topology.resources === undefined ? {} : { resources: topology.resources }),
       ...(topology.programs === undefined ? {} : { programs: topology.programs }),
       ...(cloud === undefined ? {} : { cloud })
