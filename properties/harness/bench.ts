@@ -1,20 +1,28 @@
 /**
  * npm run bench. Ratios within one run are comparable; absolute numbers depend on the machine. Times are the CPU time
- * of the main thread (bench/measured.ts).
+ * of the main thread (bench/measured.ts), or of a whole process (bench/process.ts).
  *
- * Usage: npm run bench -- [--json] [--only NAME] [--base DIR]
- * NAME is a key of `benches`. DIR is a checkout of another release, with which `campaign` compares this one.
+ * Usage: npm run bench -- [--json] [--only NAME] [--base DIR] [--openb DIR]
+ * NAME is a key of `benches`. --base is a checkout of another release, with which `campaign` and `openb` compare this
+ * one. --openb is a directory with the two tables of that trace.
  */
 import "#properties/harness/run/v8.ts"
 import { existsSync } from "node:fs"
 import { campaignBench, mainOf } from "#properties/harness/bench/campaign.ts"
 import type { Measured } from "#properties/harness/bench/measured.ts"
+import { tablesIn, wholeWorkloadBench, workloadBench } from "#properties/harness/bench/workload.ts"
 
 const args = process.argv.slice(2)
 const asJson = args.includes("--json")
 const base = args.includes("--base") ? args[args.indexOf("--base") + 1] ?? "" : undefined
 if (base !== undefined && (base === "" || !existsSync(mainOf(base)))) {
   console.error(`bench: --base ${base}: expected a checkout of Plimsoll, with properties/main.ts`)
+  process.exit(64)
+}
+const openb = args.includes("--openb") ? args[args.indexOf("--openb") + 1] ?? "" : undefined
+const missing = openb === undefined ? undefined : tablesIn(openb).find((file) => !existsSync(file))
+if (missing !== undefined) {
+  console.error(`bench: --openb ${openb}: there is no ${missing}`)
   process.exit(64)
 }
 
@@ -27,7 +35,10 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   cluster: async () => (await import("#properties/harness/bench/cluster.ts")).clusterBench(),
   campaign: async () => campaignBench(base),
   traffic: async () => (await import("#properties/harness/bench/traffic.ts")).trafficBench(),
-  size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(),
+  size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(500),
+  "size-limit": async () => (await import("#properties/harness/bench/size.ts")).sizeBench(5_000),
+  openb: async () => workloadBench(openb!, base),
+  "openb-whole": async () => wholeWorkloadBench(openb!),
   answers: async () => (await import("#properties/harness/bench/api-responses.ts")).answersBench(print),
   decisions: async () => (await import("#properties/harness/bench/decisions.ts")).decisionsBench(print),
   judge: async () => (await import("#properties/harness/bench/judge.ts")).judgeBench(),
@@ -40,10 +51,17 @@ if (only !== undefined && benches[only] === undefined) {
   console.error(`bench: --only ${only}: there are ${Object.keys(benches).join(", ")}`)
   process.exit(64)
 }
+if (only?.startsWith("openb") === true && openb === undefined) {
+  console.error(`bench: --only ${only} needs --openb DIR`)
+  process.exit(64)
+}
+/** The large benchmarks take up to half an hour each, so they run only when they are named. */
+const isSelected = (group: string): boolean => only !== undefined ? group === only
+  : group !== "size-limit" && group !== "openb-whole" && (group !== "openb" || openb !== undefined)
 
 const results: Array<Measured & { readonly group: string }> = []
 for (const [group, bench] of Object.entries(benches)) {
-  if (only === undefined || group === only) results.push(...(await bench()).map((one) => ({ group, ...one })))
+  if (isSelected(group)) results.push(...(await bench()).map((one) => ({ group, ...one })))
 }
 const ok = ({ value, least, most }: Measured): boolean =>
   (least === undefined || value >= least) && (most === undefined || value <= most)

@@ -1,17 +1,24 @@
-/** Scale: 500 nodes and 15,000 pods from creation to Running, compared with a tenth of that size. */
-import type { Line } from "#model/events.ts"
+/** Scale: a cluster with 30 pods per node, from its boot to quiescence, compared with one of a tenth of its size. */
 import type { Operation } from "#model/events/operations.ts"
-import type { Pod } from "#model/objects/pod.ts"
-import { cost_ms, type Measured } from "#properties/harness/bench/measured.ts"
-import { Run } from "#properties/harness/run.ts"
+import type { Measured } from "#properties/harness/bench/measured.ts"
+import { largeBudget_s, measureProcess } from "#properties/harness/bench/process.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { withoutIdleComponents } from "#properties/harness/generators/trimmed.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
 
 const podsPerNode = 30
 const perSet = 250
+/** The rate at which the simulated scheduler places them. */
+const setEvery_ms = 1_250
+const booted_ms = 20_000
 /** At the default rate limit a controller creates 20 pods a second, and the benchmark would measure idle nodes. */
 const controllerRequests_per_s = 500 // As in Kubernetes' own scale tests: kubernetes/kops#18070.
+const memory_max_GB = 8
+/** Node's default is too small for 150,000 pods. This leaves room for the memory outside the old generation. */
+const heapFlag = "--max-old-space-size=6900"
 
-const inputOf = (nodes: number): RunInput => {
+/** One control-plane machine with the abstract store, and only the components that ReplicaSets need. */
+export const inputOf = (nodes: number): RunInput => {
   const workers = Array.from({ length: nodes }, (_, i) =>
     ({ name: `worker-${i}`, zone: `zone-${i % 3}`, capacity: { cpu: "32", memory: "128Gi" } }))
   const template = {
@@ -19,50 +26,42 @@ const inputOf = (nodes: number): RunInput => {
   }
   const sets = Math.ceil(nodes * podsPerNode / perSet)
   const operations = Array.from({ length: sets }, (_, i): Operation =>
-    ({ type: "replicaSet.create", id: i, at_ms: 60_000 + i * 1_000, name: `web-${i}`,
+    ({ type: "replicaSet.create", id: i, at_ms: booted_ms + i * setEvery_ms, name: `web-${i}`,
       replicas: Math.min(perSet, nodes * podsPerNode - i * perSet), template }))
-  return {
-    seed: 1, swarm: ["bench"],
-    topology: { etcds: 3, apiServers: 2, schedulers: 2, controllerManagers: 2, workers, controllerRequests_per_s },
-    operations, faults: [], choices: [], safety_ms: 3_600_000, core_ms: 0, healed_ms: 0
-  }
-}
-
-interface Sized { readonly pods: number; readonly cost: number; readonly heap_MB: number; readonly virtual_s: number }
-
-/** Measures until the last pod runs. */
-export const sized = (nodes: number): Sized => {
-  const desiredPods = nodes * podsPerNode
-  let running = 0
-  let heap_MB = 0
-  let done_ms = 0
-  const onEvent = (line: Line): void => {
-    const { event } = line
-    if (event.type !== "object.updated" || event.resource !== "pods") return
-    if ((event.object as Pod).status.phase !== "Running" || (event.previous as Pod).status.phase === "Running") return
-    running++
-    if (running % 1000 === 0) heap_MB = Math.max(heap_MB, process.memoryUsage().heapUsed / 2 ** 20)
-    if (running === desiredPods) done_ms = line.at_ms
-  }
-  const cost = cost_ms(() => {
-    const one = new Run(inputOf(nodes), { properties: [], record: onEvent })
-    while (done_ms === 0 && one.step()) { /* goes on */ }
+  return withoutIdleComponents({
+    seed: 1, swarm: ["bench"], operations, faults: [], choices: [],
+    topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1, workers, store: "abstract",
+      controllerRequests_per_s },
+    safety_ms: 2 * booted_ms + sets * setEvery_ms, core_ms: 0, healed_ms: 1_500_000
   })
-  heap_MB = Math.max(heap_MB, process.memoryUsage().heapUsed / 2 ** 20)
-  return { pods: running, cost, heap_MB, virtual_s: done_ms / 1000 }
 }
 
-export const sizeBench = (): ReadonlyArray<Measured> => {
-  sized(10)
-  const small = sized(50)
-  const large = sized(500)
-  const growth = (large.cost / large.pods) / (small.cost / small.pods)
-  return [
-    { name: "50 nodes, 1,500 pods: create to Running", value: small.pods / (small.cost / 1000), unit: "pods/s" },
-    { name: "500 nodes, 15,000 pods: create to Running", value: large.pods / (large.cost / 1000), unit: "pods/s" },
-    { name: "running pods, of 15,000", value: large.pods, unit: "pods", least: 15_000 },
-    { name: "simulated time until they run", value: large.virtual_s, unit: "s" },
-    { name: "peak heap", value: large.heap_MB, unit: "MB" },
-    { name: "cost per pod at 500 nodes / at 50 nodes", value: growth, unit: "ratio", most: 2 }
-  ]
+export interface Sized {
+  /** The pods that became Running. */
+  readonly running: number
+  /** True if it became quiescent with every property holding. */
+  readonly isQuiescent: boolean
+  readonly virtual_s: number
+}
+
+const measure = (nodes: number): { readonly perPod_ms: number; readonly rows: ReadonlyArray<Measured> } => {
+  const { cpu_s, memory_GB, stdout } =
+    measureProcess([heapFlag, packageFile("properties/harness/bench/size-run.ts"), String(nodes)], largeBudget_s)
+  const { isQuiescent, running, virtual_s } = JSON.parse(stdout) as Sized
+  const name = `${nodes.toLocaleString("en")} nodes`
+  const perPod_ms = 1000 * cpu_s / running
+  return { perPod_ms, rows: [
+    { name: `${name}: pods that run`, value: running, unit: "pods", least: nodes * podsPerNode },
+    { name: `${name}: quiescent, and every property held`, value: Number(isQuiescent), unit: "of 1", least: 1 },
+    { name: `${name}: simulated time`, value: virtual_s, unit: "s" },
+    { name: `${name}: CPU time`, value: cpu_s, unit: "s" },
+    { name: `${name}: CPU time per pod`, value: perPod_ms, unit: "ms" },
+    { name: `${name}: peak resident memory`, value: memory_GB, unit: "GB", most: memory_max_GB }
+  ] }
+}
+
+export const sizeBench = (nodes: number): ReadonlyArray<Measured> => {
+  const [small, large] = [measure(nodes / 10), measure(nodes)]
+  return [...small.rows, ...large.rows, { name: "CPU time per pod / that at a tenth of the size",
+    value: large.perPod_ms / small.perPod_ms, unit: "ratio", most: 2 }]
 }
