@@ -129,7 +129,7 @@ export class SchedulerCache implements Snapshot {
       this.#writeNode(info, node)
       return { kind: "nodeAdded", node: { ...info } }
     }
-    const isSame = before.spec.unschedulable === node.spec.unschedulable && sameTaints(before, node) &&
+    const isSame = !before.spec.unschedulable === !node.spec.unschedulable && sameTaints(before, node) &&
       sameRecord(before.status.allocatable, node.status.allocatable) &&
       sameRecord(before.metadata.labels, node.metadata.labels)
     if (isSame) return undefined
