@@ -56,6 +56,15 @@ run({ ...input, topology: { ...input.topology, hasStorage: true, cloud, resource
     containers: [{ name: "main", image: "job", args: ["--run-ms=5000"] }] } }
 ] }, { properties: [], patient: true, record: (line) => others.push(line) })
 
+/** A StatefulSet that deletes a claim when it scales down. */
+const scaledDown: Array<Line> = []
+run({ ...input, topology: { ...input.topology, hasStorage: true, resources }, safety_ms: 60_000, operations: [
+  { id: 1, at_ms: 10_000, type: "statefulSet.create", name: "db", image: "web", spec: { replicas: 2,
+    persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" }, volumeClaimTemplates: [{ metadata: { name: "data" },
+      spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }] } },
+  { id: 2, at_ms: 50_000, type: "statefulSet.scale", name: "db", replicas: 1 }
+] }, { properties: [], patient: true, record: (line) => scaledDown.push(line) })
+
 const says = (property: Property, told: ReadonlyArray<Line>): string | undefined => {
   const monitors = new Monitors([property])
   monitors.onEvent(told)
@@ -142,6 +151,11 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "kubelet.pod-workers-converge": [
     [without(of("podWorker.", pod)), /has no worker for/],
     [without(ofPod), /has a worker for .*, which is not bound to its node/]],
+  "kubelet.pod-ip-converges": [
+    [altered(ofPod, (one) => ({ ...one, status: { ...one.status, podIP: "10.0.0.9" } })), /has podIP 10.0.0.9/]],
+  "controller.ownership-matches-selector": [
+    [altered(ofPod, (one) => ({ ...one, metadata: { ...one.metadata, ownerReferences: [] } })), /has no controller/],
+    [altered(ofPod, (one) => ({ ...one, metadata: { ...one.metadata, labels: {} } })), /selector does not match/]],
   "cluster.no-pending-requests": [
     [withoutLast((line) => line.event.type === "kv.returned" && line.at_ms < end_ms - 20_000), /has had no response/]],
   "cluster.quiesces": [
@@ -162,6 +176,10 @@ const ofBatch: Which = (line) => change("pods")(line)
 const aside = others.find(({ event }) => event.type === "container.started" && event.name === "aside")!.entity
 const withFields = (resource: string, part: string, fields: object): Lie =>
   altered(change(resource), (one) => ({ ...one, [part]: { ...one[part], ...fields } }))
+const withPrefix = (resource: string, prefix: string): Which => (line) =>
+  change(resource)(line) && (line.event as { readonly object: any }).object.metadata.name.startsWith(prefix)
+const withOtherTemplate = (resource: string): Lie => altered(change(resource), (one) => ({ ...one, spec: { ...one.spec,
+  template: { ...one.spec.template, spec: { containers: [{ name: "main", image: "other" }] } } } }))
 /** Adds an older revision beside the set's only one. */
 const withUnusedRevision = (set: string): Lie => (told) => told.flatMap((line) => {
   const { key, object } = line.event as { readonly key: string; readonly object: any }
@@ -186,6 +204,18 @@ const liesOfOthers: typeof lies = {
     [withFields("statefulsets", "spec", { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }),
       /does not own data-db-0, but whenDeleted is Delete/]],
   "stateful-set.history-limited": [[withUnusedRevision("db"), /has 1 unused revisions, expected at most 0/]],
+  "stateful-set.newest-revision-matches-template": [[withOtherTemplate("statefulsets"), /has another template/]],
+  "stateful-set.claims-created": [[without(named("persistentvolumeclaims", "data-db-0")), /never created .*data-db-0/]],
+  "daemon-set.newest-revision-matches-template": [[withOtherTemplate("daemonsets"), /has another template/]],
+  "daemon-set.unready-old-pod-replaced": [
+    [altered(withPrefix("pods", "logger-"), (one) => ({ ...one, status: { ...one.status, conditions: [] },
+      metadata: { ...one.metadata, labels: { app: "logger", "controller-revision-hash": "old" } } })),
+      /keeps the outdated pod logger-/]],
+  "deployment.rollout-advances": [
+    [withFields("deployments", "spec", { replicas: 3 }), /has not scaled shop-0-.* from 2 toward 3/]],
+  "endpoint-slice.visible-to-proxies": [
+    [altered(change("endpointslices"), (one) => ({ ...one, metadata: { ...one.metadata,
+      labels: { ...one.metadata.labels, "service.kubernetes.io/headless": "" } } })), /was never headless/]],
   "daemon-set.converges": [
     [withFields("daemonsets", "status", { numberReady: 7 }), /numberReady 7/]],
   "daemon-set.rollout-finishes": [
@@ -257,17 +287,23 @@ const liesOfOthers: typeof lies = {
     [altered(change("endpointslices"), (one) => ({ ...one, endpoints: [] })), /./]]
 }
 
+const liesOfScaledDown: typeof lies = {
+  "stateful-set.scaled-down-claim-deleted": [
+    [without((line) => named("persistentvolumeclaims", "data-db-1")(line) && line.at_ms > 50_000), /keeps data-db-1/]]
+}
+const allLies = { ...lies, ...liesOfOthers, ...liesOfScaledDown }
+
 const conditions = properties.filter(({ kind }) => kind === "eventually")
 
 describe("at quiescence", () => {
   it("each property has a mutation", () => {
     expect(verdict).toBe("held")
-    expect(Object.keys({ ...lies, ...liesOfOthers }).toSorted()).toEqual(conditions.map(({ id }) => id).toSorted())
+    expect(Object.keys(allLies).toSorted()).toEqual(conditions.map(({ id }) => id).toSorted())
   })
   it.each(conditions.map((property) => [property.id, property] as const))("%s", (name, property) => {
-    const told = lies[name] === undefined ? others : lines
+    const told = name in lies ? lines : name in liesOfOthers ? others : scaledDown
     expect(says(property, told)).toBeUndefined()
-    for (const [lie, what] of lies[name] ?? liesOfOthers[name]!) expect(says(property, lie(told))).toMatch(what)
+    for (const [lie, what] of allLies[name]!) expect(says(property, lie(told))).toMatch(what)
   })
 })
 

@@ -157,6 +157,13 @@ export const words: Words = {
       by: ["cluster.deletion-justified", "cluster.user-fields-preserved"] }
   },
   unchecked: {
+    // stateful-set
+    "stateful-set.scaled-down-claim-deleted":
+      "when its sync began, which selects the cached StatefulSet that is held to have wanted the scale-down",
+    "stateful-set.no-creation-while-terminating":
+      "when its sync began, which selects the cached StatefulSet that must not be terminating",
+    "stateful-set.current-pod-not-deleted":
+      "which StatefulSet a sync was for: a request does not name the object that it serves",
     // controller
     "controller.failed-sync-retried":
       "a sync's outcome: its chart compares that with the failed writes, but a read may fail too, and reads emit no "

@@ -79,6 +79,10 @@ export const words: Words = {
       by: ["cluster.user-fields-preserved"] }
   },
   unchecked: {
+    "api-server.watch-reset-needs-compaction":
+      "the reason for which it closed a watch: a reset that it reports with another reason is not checked",
+    "informer.no-relist-without-fault":
+      "that it began a list: a list that it does not report is not counted",
     "etcd.commit-needs-current-term":
       "the term in which it accepted an entry: messages between members emit no events",
     "etcd.leaderless-watch-cancelled":
