@@ -3,8 +3,8 @@
  * of the main thread (bench/measured.ts), or of a whole process (bench/process.ts).
  *
  * Usage: npm run bench -- [--json] [--only NAME] [--base DIR] [--openb DIR]
- * NAME is a key of `benches`. --base is a checkout of another release, with which `campaign` and `openb` compare this
- * one. --openb is a directory with the two tables of that trace.
+ * NAME is a key of `benches`. --base is a checkout of another release, with which `campaign`, `cluster` and `openb`
+ * compare this one. --openb is a directory with the two tables of that trace.
  */
 import "#properties/harness/run/v8.ts"
 import { existsSync } from "node:fs"
@@ -32,7 +32,7 @@ const print = (line: string): void => {
 }
 const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> = {
   kernel: async () => (await import("#properties/harness/bench/kernel.ts")).kernelBench(),
-  cluster: async () => (await import("#properties/harness/bench/cluster.ts")).clusterBench(),
+  cluster: async () => (await import("#properties/harness/bench/cluster.ts")).clusterBench(base),
   campaign: async () => campaignBench(base),
   traffic: async () => (await import("#properties/harness/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(500),
