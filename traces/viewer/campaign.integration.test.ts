@@ -41,7 +41,11 @@ it("shows a failure, draws a chart's coverage, filters the properties, and links
   expect(await text("#properties [role=status]")).toBe(`${neverIds.length} properties`)
   await page.getByRole("button", { name: /^skipped/ }).click()
   await page.getByRole("button", { name: "Property", exact: true }).click()
-  expect(await text(".properties tbody th")).toMatch(/^etcd\./)
+  // The properties of controllers that the run does not start are skipped too.
+  const skipped = (await page.locator(".properties tbody th").allInnerTexts()).map((row) => row.split("\n")[0]!)
+  expect(skipped).toContain("etcd.one-leader-per-term")
+  expect(skipped).not.toContain("index")
+  expect(skipped.map((id) => id[0])).toEqual(skipped.map((id) => id[0]).toSorted())
   await page.getByRole("button", { name: /^skipped/ }).click()
   await page.getByLabel("Filter the properties").fill("ONERROR")
   expect(await page.locator(".properties tbody th").allInnerTexts()).toEqual([`index\n${markup}`])

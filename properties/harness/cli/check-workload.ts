@@ -37,7 +37,7 @@ export const workloadOf = async (given: CheckFlags, seed: number): Promise<Workl
     const pending = neverFit.length === 0 ? "" : `; ${count(neverFit.length)} fit on no node and must stay Pending`
     const reduced = wholeCluster ? [] : [`with the abstract store, no idle components, and node heartbeats every ${
       input.topology.nodeHeartbeat_s} s (see --whole-cluster)`]
-    return { input, note: ["Workload", size + pending, ...reduced, ...assumed] }
+    return { input, note: ["Workload", size + pending, ...assumed, ...reduced] }
   } catch (error) {
     throw error instanceof BadRow ? new BadInput({ message: error.message }) : error
   }
