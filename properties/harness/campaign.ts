@@ -2,7 +2,7 @@
  * A campaign: many runs from one seed, limited by a number of runs or by time.
  *
  * A campaign with a number of runs is reproducible: each generated run depends only on the seed, its index and the
- * weights of its epoch, which come from the coverage of earlier epochs. The corpus runs first, and its variations run
+ * weights of its epoch, which come from the coverage of earlier epochs. The corpus runs early, and its variations run
  * in between. They have no index and give no feedback, so a new corpus entry changes no generated run. Inputs that
  * reach new (fault, state) pairs join the corpus (campaign/kept-inputs.ts). A failure does not end the campaign, so
  * that the other runs show how often it occurs and what else fails. This file prints nothing: runs and progress go to
@@ -75,6 +75,11 @@ export interface Progress {
 const variationEvery = 19 // ASSUMED: about one run in twenty.
 /** A variation of a kept input follows every this many of a worker's generated runs. */
 const keptEvery = 4 // ASSUMED
+/**
+ * Without a number of runs, this many corpus entries precede each generated run. If the whole corpus came first, a
+ * short campaign would be the same for every seed.
+ */
+const entriesPerRun = 4 // ASSUMED
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
 const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
@@ -121,12 +126,12 @@ class Campaign {
     const givenInputs = this.#options.inputs?.[Symbol.iterator]()
     const { first = 0, every = 1 } = this.#options
     const corpusEntries = this.#options.examples?.all ?? []
-    for (let i = first; i < corpusEntries.length && this.#shouldContinue(0); i += every) {
-      const { input, name } = corpusEntries[i]!
-      await this.#runOne(input, { kind: "example", run: first, example: name }, this.#options.examples!.options)
-    }
+    const waiting = corpusEntries.filter((_, i) => i % every === first)
+    if (Number.isFinite(this.#options.runs)) await this.#runEntries(waiting.splice(0), first)
     for (let count = 0; this.#shouldContinue(count); count++) {
       const index = first + count * every
+      await this.#runEntries(waiting.splice(0, entriesPerRun), index)
+      if (!this.#shouldContinue(count)) break
       if (index > (this.#options.lastRun?.() ?? Infinity)) break
       const next = givenInputs?.next()
       if (next?.done === true) break
@@ -147,6 +152,13 @@ class Campaign {
     }
     if (this.#options.signal?.aborted === true) this.#tally.aborted()
     return this.#tally.summary()
+  }
+
+  async #runEntries(entries: ReadonlyArray<Example>, run: number): Promise<void> {
+    for (const entry of entries) {
+      if (!this.#shouldContinue(0)) return
+      await this.#runOne(entry.input, { kind: "example", run, example: entry.name }, this.#options.examples!.options)
+    }
   }
 
   async #varyKept(index: number): Promise<void> {

@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from "node:path"
 import { globSync } from "tinyglobby"
 import { beforeAll, describe, expect, it } from "vitest"
 import { newDirectory } from "#properties/testing/cli.ts"
-import { examples } from "#properties/harness/generators/corpus.ts"
+import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 const { dependencies, devDependencies } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
@@ -107,7 +107,7 @@ describe("the tarball", () => {
   it("has the whole corpus, runs a shard of it, and checks its own determinism, on Node 20", () => {
     // The tests of the corpus run each of its entries.
     expect(succeeds(project, nodes[20], `${plimsoll} check --seed 1 --runs 1 --shard 1/16 --out shard`))
-      .toContain(`${Math.ceil(examples().length / 16)} from the corpus`)
+      .toContain(`${Math.ceil(wholeCorpus(1).length / 16)} from the corpus`)
     const corpus = globSync(["traces/regressions/*.json", "properties/harness/generators/corpus.ndjson"],
       { cwd: packageFile(".") })
     expect(Object.keys(fromTarball.files)).toEqual(expect.arrayContaining(corpus))

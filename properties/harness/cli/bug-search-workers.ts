@@ -8,7 +8,7 @@ import {
 } from "#properties/harness/strength/bug-search.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 import { judging, record } from "#properties/harness/cli/checks.ts"
-import { examples } from "#properties/harness/generators/corpus.ts"
+import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import type { CampaignOptions } from "#properties/harness/campaign.ts"
 import { writeText } from "#properties/harness/cli/outcome.ts"
 import { encodeRegression, regressionFormat } from "#traces/regression.ts"
@@ -93,7 +93,8 @@ const campaignWith = ({ about, parts }: Bug, { hint, seed }: BugSearchOptions, s
   if (hint === true) return { ...options, ...share, seed, ...about === undefined ? {} : { about } }
   const corpus = judging(parts).options
   return {
-    ...options, ...share, seed, coverage, examples: { all: examples(), options: corpus }, kept: { options: corpus }
+    ...options, ...share, seed, coverage, examples: { all: wholeCorpus(), options: corpus },
+    kept: { options: corpus }
   }
 }
 

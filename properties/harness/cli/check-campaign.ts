@@ -109,10 +109,10 @@ interface Ended {
 }
 
 const runCampaign = async (plan: Plan, workers: ReadonlyArray<Worker>, input: RunInput | undefined): Promise<Ended> => {
-  const [{ work }, { plannedRuns }, { examples }] = await Promise.all([
+  const [{ work }, { plannedRuns }, { wholeCorpus }] = await Promise.all([
     loadWorker(), import("#properties/harness/campaign.ts"), import("#properties/harness/generators/corpus.ts")])
   const { runs } = plan
-  const corpus = plan.examples ? examples().length : 0
+  const corpus = plan.examples ? wholeCorpus(runs).length : 0
   const keeps = plan.examples || plan.corpus !== undefined
   const progress = new CampaignProgress(plan, runs === undefined ? undefined
     : workers.reduce((sum, worker) => sum + plannedRuns(worker, runs, corpus, keeps), 0))

@@ -35,7 +35,7 @@ export const flags = {
   minutes: optional(Flag.Finite("minutes"), "Wall time limit, in minutes (default: none; 5 with --bug)"),
   failFast: toggle("fail-fast", "Stop all workers at the first violation, then shrink it"),
   examples: Flag.Boolean("examples").pipe(Flag.withDefault(true), Flag.withDescription(
-    "Also run the corpus of some 60 saved inputs, and variations of it and of the runs that reach new states " +
+    "Also run the corpus of saved inputs, and variations of it and of the runs that reach new states " +
     "(default: on; --no-examples disables)")),
   corpus: optional(Flag.String("corpus"),
     "Directory that carries the inputs that reach new (fault, state) pairs from one campaign to the next"),

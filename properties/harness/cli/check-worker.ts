@@ -3,7 +3,7 @@ import { judging } from "#properties/harness/cli/checks.ts"
 import { loadCorpus, saveEntry } from "#properties/harness/cli/corpus-directory.ts"
 import { Writer } from "#properties/harness/cli/results.ts"
 import type { Controls, Plan, Worker } from "#properties/harness/cli/workers.ts"
-import { examples } from "#properties/harness/generators/corpus.ts"
+import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
 import { campaign } from "#properties/harness/campaign.ts"
@@ -37,7 +37,7 @@ export const work = async (
     ...(minutes === undefined ? {} : { wall_ms: minutes * 60_000 }),
     ...(runs === undefined ? {} : { runs: Math.ceil((runs - worker.first) / worker.every) }),
     ...(input === undefined ? {} : { inputs: [input] }),
-    ...(plan.examples ? { examples: { all: examples(), options: corpus.options } } : {}),
+    ...(plan.examples ? { examples: { all: wholeCorpus(plan.runs), options: corpus.options } } : {}),
     ...(plan.corpus !== undefined ? { kept: {
       options: corpus.options, loaded: loadCorpus(plan.corpus), save: (entry) => saveEntry(plan.corpus!, entry)
     } } : plan.examples ? { kept: { options: corpus.options } } : {}),

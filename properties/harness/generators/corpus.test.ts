@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
-import { corpus, examples } from "#properties/harness/generators/corpus.ts"
+import { corpus, examples, wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import { variation } from "#properties/harness/generators/variations.ts"
 import { properties } from "#properties/all.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
@@ -18,8 +18,20 @@ describe("the corpus", () => {
     expect(coverage.taken().find((one) => one.name === name)?.count).toBeGreaterThan(0)
   })
   it("has unique names", () => {
-    const names = examples().map(({ name }) => name)
+    const names = wholeCorpus().map(({ name }) => name)
     expect(new Set(names).size).toBe(names.length)
+  })
+  it("has every written entry in a campaign of any length, and more distilled ones in a longer campaign", () => {
+    const [short, long] = [1, 50].map((runs) => wholeCorpus(runs).map(({ name }) => name))
+    expect(short).toEqual(expect.arrayContaining(examples().map(({ name }) => name)))
+    expect(short.length).toBeLessThanOrEqual(examples().length + 2)
+    expect(long.length).toBeGreaterThan(short.length + 50)
+  })
+  it("decodes every distilled input, and the first ones hold", () => {
+    const inputs = wholeCorpus().map(({ input }) => input)
+    const verdicts = inputs.slice(0, 5).map((input) =>
+      run(input, { properties, judge: () => new Conformance({ charts }) }).verdict)
+    expect(verdicts).toEqual(Array(5).fill("held"))
   })
 })
 

@@ -32,7 +32,7 @@ type Sites = Omit<Measurement, "campaigns">
 const ownFile = (name: string): string => packageFile(`properties/harness/strength/branch-coverage/${name}`)
 
 /** All of impl/ but its tests, whether or not a campaign loads the file. Unchanged files come from a cache. */
-const instrumentAll = (): ReadonlyMap<string, Instrumented> => {
+export const instrumentAll = (): ReadonlyMap<string, Instrumented> => {
   const cache = packageFile("node_modules/.cache/plimsoll-coverage")
   mkdirSync(cache, { recursive: true })
   const tool = readFileSync(ownFile("instrument.ts"))
@@ -59,15 +59,16 @@ export const count = (
   return { branches: sum(({ branches }) => branches, "b"), functions: sum(({ functions }) => functions, "f") }
 }
 
-/** Runs `plimsoll check` with these arguments from source. The campaign prints as usual. */
-export const measure = async (flags: ReadonlyArray<string>): Promise<Sites & { readonly exitCode: number }> => {
+type Ended = Sites & { readonly exitCode: number }
+
+/** Runs Node with these arguments, on the instrumented source. The process prints as usual. */
+export const runInstrumented = async (args: ReadonlyArray<string>): Promise<Ended> => {
   const files = instrumentAll()
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-coverage-"))
   try {
     const codeByUrl = Object.fromEntries([...files].map(([file, { code }]) => [pathToFileURL(packageFile(file)), code]))
     writeFileSync(join(directory, "code.json"), JSON.stringify({ codeByUrl, countersName }))
-    const child = spawn(process.execPath,
-      ["--import", pathToFileURL(ownFile("preload.ts")).href, packageFile("properties/main.ts"), "check", ...flags],
+    const child = spawn(process.execPath, ["--import", pathToFileURL(ownFile("preload.ts")).href, ...args],
       { stdio: "inherit", env: { ...process.env, PLIMSOLL_COVERAGE: directory } })
     // Ctrl-C reaches the campaign too, which ends in order. What it covered until then is reported.
     process.on("SIGINT", () => {})
@@ -80,8 +81,12 @@ export const measure = async (flags: ReadonlyArray<string>): Promise<Sites & { r
   }
 }
 
+/** Runs `plimsoll check` with these arguments. */
+export const measure = (flags: ReadonlyArray<string>): Promise<Ended> =>
+  runInstrumented([packageFile("properties/main.ts"), "check", ...flags])
+
 /** Keys that stay the same when lines move. Sites with the same text are numbered. */
-const keysOf = (sites: ReadonlyArray<Counted>): ReadonlyArray<string> => {
+export const keysOf = (sites: ReadonlyArray<Omit<Counted, "hits">>): ReadonlyArray<string> => {
   const seen = new Map<string, number>()
   return sites.map(({ file, text, within }) => {
     const key = `${file} ${within} ${text}`

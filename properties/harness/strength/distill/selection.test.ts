@@ -1,0 +1,17 @@
+import { expect, it } from "vitest"
+import { idOf } from "#properties/harness/strength/distill/pool.ts"
+import { select } from "#properties/harness/strength/distill/selection.ts"
+
+const candidate = (name, cost, ...branches) =>
+  ({ name, cost, features: Uint32Array.from(branches, (one) => idOf(`branch ${one}`)) })
+const pool = [candidate("long", 100, "a", "b", "c", "d"), candidate("repeat", 20, "a"),
+  candidate("short", 10, "a", "b"), candidate("rare", 10, "e")]
+const names = (budget) => select(pool, budget).map(({ name }) => name)
+
+it("orders inputs by their gain per event, and leaves out one that adds nothing", () => {
+  expect(names(1_000)).toEqual(["short", "rare", "long"])
+})
+
+it("stays within the budget", () => {
+  expect(names(50)).toEqual(["short", "rare"])
+})

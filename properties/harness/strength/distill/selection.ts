@@ -1,0 +1,30 @@
+/** Orders a pool's inputs greedily, by the worth of the features that each adds per event (weighted set cover). */
+import { type Candidate, weightOf } from "#properties/harness/strength/distill/pool.ts"
+
+/** A bug that one run executes may do no harm there, so each further run with a feature still has this share. */
+const repeatShare = 0.3 // ASSUMED
+
+/** The best inputs first, until their costs add up to `budget`. An input that adds nothing new is left out. */
+export const select = <C extends Pick<Candidate, "cost" | "features">>(
+  pool: ReadonlyArray<C>, budget: number
+): ReadonlyArray<C> => {
+  const shares = new Map<number, number>()
+  const gainOf = ({ cost, features }: C): number =>
+    features.reduce((sum, id) => sum + weightOf(id) * (shares.get(id) ?? 1), 0) / cost
+  const waiting = pool.map((candidate) => ({ candidate, gain: gainOf(candidate) })).sort((a, b) => a.gain - b.gain)
+  const chosen: Array<C> = []
+  for (let left = budget, best = waiting.pop(); best !== undefined; best = waiting.pop()) {
+    const { candidate } = best
+    if (candidate.cost > left) continue
+    // Gains only fall, so only the best needs to be computed again.
+    const gain = gainOf(candidate)
+    if (gain < (waiting.at(-1)?.gain ?? 0)) {
+      waiting.splice(waiting.findLastIndex((other) => other.gain <= gain) + 1, 0, { candidate, gain })
+    } else if (candidate.features.some((id) => !shares.has(id))) {
+      chosen.push(candidate)
+      left -= candidate.cost
+      for (const id of candidate.features) shares.set(id, (shares.get(id) ?? 1) * repeatShare)
+    }
+  }
+  return chosen
+}
