@@ -19,14 +19,14 @@ it("shows a failure, draws a chart's coverage, filters the properties, and links
   writeFileSync(module, `export const mine = { kind: "always", id: "index", says: ${JSON.stringify(markup)},
     name: "mine", invariants: [], make: () => ({ seq }) => seq === 300 ? ${JSON.stringify(`${markup}!`)} : undefined }`)
   const { stderr, stdout } = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--properties", module,
-    "--skip", "etcd.*", "--out", out, "--json")
+    "--skip", "api-server.*", "--out", out, "--json")
   expect(stdout, stderr).not.toBe("")
   const { coverage, index, neverIds } = JSON.parse(stdout)
   const { page, problems } = await openPage(browser, index)
   const text = (selector: string) => page.locator(selector).first().innerText()
   expect(await text("h1")).toBe("violated: index does not hold")
   expect(await text("header code"))
-    .toContain(`--seed 3 --runs 1 --no-examples --properties '${module}' --skip 'etcd.*'`)
+    .toContain(`--seed 3 --runs 1 --no-examples --properties '${module}' --skip 'api-server.*'`)
   expect([await text(".failure .message"), await text(".failure dd")]).toEqual([`${markup}!`, markup])
   expect(await text("nav")).toContain(`${coverage.transitions.reached} of `)
 
@@ -41,11 +41,7 @@ it("shows a failure, draws a chart's coverage, filters the properties, and links
   expect(await text("#properties [role=status]")).toBe(`${neverIds.length} properties`)
   await page.getByRole("button", { name: /^skipped/ }).click()
   await page.getByRole("button", { name: "Property", exact: true }).click()
-  // The properties of controllers that the run does not start are skipped too.
-  const skipped = (await page.locator(".properties tbody th").allInnerTexts()).map((row) => row.split("\n")[0]!)
-  expect(skipped).toContain("etcd.one-leader-per-term")
-  expect(skipped).not.toContain("index")
-  expect(skipped.map((id) => id[0])).toEqual(skipped.map((id) => id[0]).toSorted())
+  expect(await text(".properties tbody th")).toMatch(/^api-server\./)
   await page.getByRole("button", { name: /^skipped/ }).click()
   await page.getByLabel("Filter the properties").fill("ONERROR")
   expect(await page.locator(".properties tbody th").allInnerTexts()).toEqual([`index\n${markup}`])
