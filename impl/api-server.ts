@@ -6,7 +6,7 @@
  * `managedFields`.
  */
 import { Effect } from "effect"
-import { Admission, type Plugin } from "#impl/api-server/admission.ts"
+import { Admission } from "#impl/api-server/admission.ts"
 import { Cacher } from "#impl/api-server/cacher.ts"
 import { Catalogue } from "#impl/api-server/catalogue.ts"
 import { compactor } from "#impl/api-server/compactor.ts"
@@ -41,7 +41,9 @@ export interface Config extends Flags {
   /** The built-in resources that are served, as by --runtime-config (default: those of every cluster). */
   readonly resources?: ReadonlyArray<string>
   /** --disable-admission-plugins. */
-  readonly disabledAdmissionPlugins?: ReadonlyArray<Plugin>
+  readonly disabledAdmissionPlugins?: ReadonlyArray<string>
+  /** --authorization-mode=RBAC. */
+  readonly rbac?: boolean
 }
 type State = StateOf<(typeof charts)["api-server.instance"]>
 

@@ -93,6 +93,19 @@ export interface Topology {
   readonly programs?: ProgramRules
   /** The cloud provider that runs the workers, if any. */
   readonly cloud?: CloudConfig
+  /** The Unix time at which the run starts, if not the default. */
+  readonly epoch_ms?: number
+  /** If present, only these controllers are started. */
+  readonly controllers?: ReadonlyArray<string>
+  readonly disabledAdmissionPlugins?: ReadonlyArray<string>
+  /** --service-cluster-ip-range. */
+  readonly serviceRange?: string
+  /** Whether the API servers store the bootstrap roles and authorize users by RBAC. */
+  readonly rbac?: boolean
+  /** Whether the components write Events, and the controller managers write Endpoints. */
+  readonly events?: boolean
+  /** The certificate that is published in each namespace as kube-root-ca.crt. */
+  readonly rootCertificate?: string
 }
 
 /** Override points for planted bugs, by component. */
@@ -170,7 +183,7 @@ const elects = ({ leaderElect = true }: Topology, instances: number): boolean =>
 
 const addControlPlane = (world: World, topology: Topology, parts: Parts): void => {
   const members = times(topology.etcds).map((i) => `etcd/${i}`)
-  const { hasStorage = false } = topology
+  const { hasStorage = false, serviceRange } = topology
   const served = servedResources(topology.resources)
   const machines = Math.max(topology.etcds, topology.apiServers, topology.schedulers, topology.controllerManagers)
   for (const i of times(machines)) {
@@ -182,7 +195,9 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
       name: `api-server/${i}`, machine: `cp-${i}`,
       program: apiServer.program({
         id: i, etcdEndpoints: members, resources: served,
-        disabledAdmissionPlugins: topology.programs === undefined ? disabledAdmissionPlugins : [],
+        disabledAdmissionPlugins: topology.disabledAdmissionPlugins
+          ?? (topology.programs === undefined ? disabledAdmissionPlugins : []),
+        rbac: topology.rbac === true, ...(serviceRange === undefined ? {} : { serviceRange }),
         ...(topology.etcdCompaction_ms === undefined ? {} : { etcdCompaction_ms: topology.etcdCompaction_ms })
       }, parts.apiServer)
     })
@@ -215,6 +230,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
   if (topology.resources?.includes("horizontalpodautoscalers") === true) {
     controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler, served))
   }
+  const started = controllers.filter(({ name }) => topology.controllers?.includes(name) !== false)
   const { controllerRequests_per_s: rate_per_s } = topology
   const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }
   const leaderElect = elects(topology, topology.controllerManagers)
@@ -225,7 +241,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     }
     world.addProcess({
       name: `controller-manager/${i}`, machine: `cp-${i}`,
-      program: controllerManager.program({ controllers, leaderElect, ...limitConfig }, parts.controllerManager)
+      program: controllerManager.program({ controllers: started, leaderElect, ...limitConfig }, parts.controllerManager)
     })
   }
 }
@@ -256,7 +272,8 @@ const addWorker = (
 /** Builds the simulation. `cluster.world.start()` starts it. */
 export const build = ({ topology, parts = {}, ...options }: Options): Cluster => {
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
-  const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined })
+  const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined,
+    epoch_ms: topology.epoch_ms })
   addControlPlane(world, topology, parts)
   const { cloud, workers } = topology
   for (const worker of workers) addWorker(world, worker, parts, topology)

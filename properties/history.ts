@@ -9,6 +9,7 @@
  * monitor is thus a function of an event and the history at that event, and stores only its own state.
  */
 import type { Line } from "#model/events.ts"
+import { epoch_ms } from "#model/limits.ts"
 import { type Heartbeats, heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { AnyObjects, AnyResource, KeptResource } from "#model/observed.ts"
 import { Able } from "#properties/history/able.ts"
@@ -95,6 +96,8 @@ export class History {
   /** The timer settings of the cluster being checked. A run's first event may change them, and `heartbeats`. */
   limits: Readonly<Limits>
   heartbeats: Heartbeats = heartbeatsEvery()
+  /** The Unix time at which `at_ms` is 0. */
+  epoch_ms = epoch_ms
 
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
   end_ms: number | undefined = undefined
@@ -156,6 +159,7 @@ export class History {
   onEvent(line: Line): void {
     if (this.#heard++ === 0 && line.event.type === "run.started") {
       const { nodeHeartbeat_s, terminatedPods_max } = line.event
+      this.epoch_ms = line.event.epoch_ms ?? epoch_ms
       if (terminatedPods_max !== undefined) this.limits = { ...this.limits, terminatedPods_max }
       if (nodeHeartbeat_s !== undefined) {
         this.heartbeats = heartbeatsEvery(nodeHeartbeat_s)

@@ -45,9 +45,9 @@ export class Admission {
   readonly #base: Base
   readonly #lifecycle: NamespaceLifecycle
   readonly #quotas: Quotas
-  readonly #disabled: ReadonlySet<Plugin>
+  readonly #disabled: ReadonlySet<string>
 
-  constructor(base: Base, disabled: ReadonlyArray<Plugin>) {
+  constructor(base: Base, disabled: ReadonlyArray<string>) {
     this.#base = base
     this.#lifecycle = new NamespaceLifecycle(base)
     this.#quotas = new Quotas(base)

@@ -2,10 +2,13 @@
 import type { CallResult, WatchMail } from "#impl/client/transport.ts"
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import type { Request } from "#impl/ports/api.ts"
+import type { ApiObject } from "#model/kinds.ts"
 
 export interface Backend {
   /** The same array for as long as the resources do not change. */
   resources(): ReadonlyArray<ApiResource>
+  /** The committed objects of a resource, by "namespace/name" or, without a namespace, by name. */
+  committed(resource: string): ReadonlyMap<string, ApiObject>
   /** The cluster's wall clock, as Unix time. */
   now_ms(): number
   /** A watch's events go to `onMail`, and `cancel` ends it. */

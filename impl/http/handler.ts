@@ -1,15 +1,17 @@
 /** Answers one HTTP request. Every failure is a Status. */
-import { createHash, timingSafeEqual } from "node:crypto"
 import type { Http2ServerRequest, Http2ServerResponse } from "node:http2"
 import { stringify } from "yaml"
 import { failure, internalError, methodNotAllowed, outcomeUnknown } from "#impl/api-server/status.ts"
 import type { CallResult } from "#impl/client/transport.ts"
+import type { Access } from "#impl/http/access.ts"
 import type { Backend } from "#impl/http/backend.ts"
-import { mediaTypeOf, readBody } from "#impl/http/bodies.ts"
+import { decodeBody, mediaTypeOf, readBody } from "#impl/http/bodies.ts"
+import type { Call, Reply } from "#impl/http/call.ts"
 import { discoveryAt } from "#impl/http/discovery.ts"
+import { logAt } from "#impl/http/logs.ts"
 import { openApiAt } from "#impl/http/openapi.ts"
 import { targetOf } from "#impl/http/paths.ts"
-import { invalidRequest, notSimulated, Refusal, unauthorized } from "#impl/http/refusals.ts"
+import { invalidRequest, Refusal } from "#impl/http/refusals.ts"
 import { requestOf } from "#impl/http/requests.ts"
 import { type Accepted, eventIn, type Form, listIn, negotiate, objectIn } from "#impl/http/responses.ts"
 import type { Request } from "#impl/ports/api.ts"
@@ -23,7 +25,6 @@ const advance_max_s = 86_400
 const healthPaths: ReadonlySet<string> = new Set(["/healthz", "/livez", "/readyz"])
 const aggregated = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
-const digestOf = (text: string): Buffer => createHash("sha256").update(text).digest()
 /** "kubectl/v1.36.3 (linux/amd64)" is "kubectl". */
 const clientOf = (userAgent = ""): string => /^[\w.-]{1,63}/.exec(userAgent)?.[0] ?? "unknown"
 
@@ -39,14 +40,18 @@ class Exchange {
     this.#response = response
   }
 
-  async answer(token: string): Promise<void> {
+  async answer(access: Access): Promise<void> {
     const { headers, method, url } = this.#request
     const [, given = "", search = ""] = /^([^?]*)\??(.*)$/s.exec(url)!
     const [path, query] = [given.replace(/(?<=.)\/$/, ""), new URLSearchParams(search)]
     if (healthPaths.has(path)) return void this.#response.writeHead(200, { "content-type": "text/plain" }).end("ok")
-    const isKnown = timingSafeEqual(digestOf(headers.authorization ?? ""), digestOf(`Bearer ${token}`))
-    if (!isKnown && path !== "/version") throw unauthorized()
-    if (Object.keys(headers).some((name) => name.startsWith("impersonate-"))) throw notSimulated("impersonation")
+    const [user, client] = [access.userOf(this.#request, path, this.#backend), clientOf(headers["user-agent"])]
+    const closed = new AbortController()
+    this.#response.on("close", () => closed.abort("closed"))
+    const call: Call = { backend: this.#backend, user, client, method, path, query, signal: closed.signal,
+      body: async () => decodeBody(await readBody(this.#request), mediaTypeOf(headers["content-type"])) }
+    const reply = access.answer(call) ?? logAt(call)
+    if (reply !== undefined) return this.#reply(await reply)
     // Deviates: The OpenAPI v2 document is empty. kubectl asks for it to validate a List, and fails without one.
     if (path === "/openapi/v2") {
       return void this.#response.writeHead(200, { "content-type": "application/octet-stream" }).end()
@@ -61,10 +66,10 @@ class Exchange {
     if (document !== undefined) return this.#send(200, document, isAggregated ? aggregated : mediaType)
     const target = targetOf(path, resources)
     const body = await readBody(this.#request)
-    const request = requestOf(target, { method, query, body, mediaType: mediaTypeOf(headers["content-type"]) })
+    const received = { method, query, body, client, mediaType: mediaTypeOf(headers["content-type"]) }
+    const request = { ...requestOf(target, received), user }
     const form: Form = { resource: target.resource, as, includeObject: query.get("includeObject"),
       now_ms: () => this.#backend.now_ms() }
-    const client = clientOf(headers["user-agent"])
     if (request.verb === "watch") return this.#watch(client, request, form)
     this.#sendResult(await this.#backend.send(client, request).result, form, target.subresource === "scale")
   }
@@ -73,6 +78,13 @@ class Exchange {
     if (this.#response.headersSent) return void this.#response.destroy()
     this.#sendStatus(error instanceof Refusal ? error.status
       : internalError(error instanceof Error ? error.message : String(error)))
+  }
+
+  async #reply(reply: Reply): Promise<void> {
+    if ("object" in reply) return this.#send(reply.code, reply.object)
+    this.#response.writeHead(200, { "content-type": "text/plain" }).write("")
+    for await (const text of reply.text) this.#response.write(text)
+    this.#response.end()
   }
 
   async #advance(query: URLSearchParams): Promise<void> {
@@ -138,11 +150,10 @@ class Exchange {
   }
 }
 
-/** Every request but those for health and the version must carry the bearer token. */
-export const handlerOf = (backend: Backend, token: string) =>
+export const handlerOf = (backend: Backend, access: Access) =>
   (request: Http2ServerRequest, response: Http2ServerResponse): void => {
     // A client may go away at any time.
     response.on("error", () => {})
     const exchange = new Exchange(backend, request, response)
-    exchange.answer(token).catch((error: unknown) => exchange.fail(error))
+    exchange.answer(access).catch((error: unknown) => exchange.fail(error))
   }

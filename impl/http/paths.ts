@@ -13,11 +13,10 @@ export interface Target {
   readonly isWatch: boolean
 }
 
-/** Kubernetes has these subresources and resources, and the simulator does not. */
-const missingSubresources: ReadonlySet<string> = new Set(["pods/attach", "pods/exec", "pods/log", "pods/portforward",
+/** Kubernetes has these subresources, and the simulator does not. */
+const missingSubresources: ReadonlySet<string> = new Set(["pods/attach", "pods/exec", "pods/portforward",
   "pods/proxy", "pods/resize", "nodes/proxy", "services/proxy", "serviceaccounts/token",
   "certificatesigningrequests/approval"])
-const missingGroups: ReadonlySet<string> = new Set(["authentication.k8s.io", "authorization.k8s.io"])
 
 const decoded = (segment: string): string => {
   let text: string
@@ -34,7 +33,6 @@ const decoded = (segment: string): string => {
 export const targetOf = (path: string, resources: ReadonlyArray<ApiResource>): Target => {
   const [root, ...rest] = path.split("/").slice(1).map(decoded)
   const [group, version] = root === "api" ? ["", rest.shift()] : root === "apis" ? rest.splice(0, 2) : []
-  if (missingGroups.has(group ?? "")) throw notSimulated(`the API group ${group}`)
   const isWatch = rest[0] === "watch"
   if (isWatch) rest.shift()
   const hasNamespace = rest[0] === "namespaces" && rest.length > 2 && rest[2] !== "status" && rest[2] !== "finalize"

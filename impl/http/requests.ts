@@ -16,6 +16,8 @@ export interface Received {
   readonly query: URLSearchParams
   readonly mediaType: string
   readonly body: Buffer
+  /** The first word of the user agent. */
+  readonly client: string
 }
 type Fields = Readonly<Record<string, unknown>>
 

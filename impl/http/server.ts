@@ -1,9 +1,9 @@
 /** The HTTPS server on loopback, with HTTP/2 and HTTP/1.1. Its key and its token exist in memory only. */
-import { randomBytes } from "node:crypto"
 import { once } from "node:events"
 import { createSecureServer } from "node:http2"
 import type { AddressInfo, Socket } from "node:net"
 import { generate } from "selfsigned"
+import { Access } from "#impl/http/access.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { handlerOf } from "#impl/http/handler.ts"
 
@@ -26,7 +26,7 @@ export const listen = async (port: number): Promise<Listening> => {
     keyType: "ec", algorithm: "sha256", extensions: [{ name: "basicConstraints", cA: true },
       { name: "subjectAltName", altNames: [{ type: 2, value: "localhost" }, { type: 7, ip: host }] }]
   })
-  const token = randomBytes(24).toString("base64url")
+  const access = new Access()
   const server = createSecureServer({ cert, key, allowHTTP1: true, maxSessionMemory: 256 })
   const sockets = new Set<Socket>()
   server.on("connection", (socket: Socket) => {
@@ -34,8 +34,8 @@ export const listen = async (port: number): Promise<Listening> => {
   })
   await once(server.listen(port, host), "listening")
   return {
-    url: `https://${host}:${(server.address() as AddressInfo).port}`, certificate: cert, token,
-    serve: (backend) => void server.on("request", handlerOf(backend, token)),
+    url: `https://${host}:${(server.address() as AddressInfo).port}`, certificate: cert, token: access.token,
+    serve: (backend) => void server.on("request", handlerOf(backend, access)),
     close: () => {
       server.close()
       for (const socket of sockets) socket.destroy()

@@ -30,7 +30,14 @@ interface DeleteOptions extends WriteOptions {
   readonly propagationPolicy?: PropagationPolicy
 }
 
-export type Request =
+/** An authenticated client. */
+export interface User {
+  readonly name: string
+  readonly groups: ReadonlyArray<string>
+}
+
+/** A request without a user comes from a component of the cluster, and is always authorized. */
+export type Request = { readonly user?: User } & (
   | { readonly verb: "get"; readonly resource: Resource; readonly namespace: string; readonly name: string
       readonly resourceVersion?: string; readonly subresource?: "scale" }
   | { readonly verb: "list"; readonly resource: Resource; readonly namespace?: string
@@ -66,6 +73,7 @@ export type Request =
   /** Deletes the matching objects one by one, not atomically. */
   | { readonly verb: "deletecollection"; readonly resource: Resource; readonly namespace?: string
       readonly fieldSelector?: FieldSelector; readonly labelSelector?: LabelSelector } & DeleteOptions
+)
 
 export type ClientFrame =
   | { readonly type: "request"; readonly id: number; readonly userAgent: string; readonly request: Request }

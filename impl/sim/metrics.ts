@@ -9,7 +9,6 @@ import type { Metrics, PodMetrics } from "#impl/ports/metrics.ts"
 import type { EventOf, StoreChange } from "#model/events.ts"
 import type { OperationOf } from "#model/events/operations.ts"
 import { isKind } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { idleCpu_m, idleMemory_bytes, metricsWindow_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
 import { selects } from "#model/objects/label-selector.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
@@ -20,6 +19,7 @@ import { amount } from "#model/objects/quantity.ts"
 
 export type Load = Pick<OperationOf<"load.set">, "namespace" | "kind" | "name" | "cpu_m" | "memory_mib">
 interface Surroundings {
+  readonly epoch_ms: number
   readonly now_ms: () => number
   readonly isUp: (machine: string) => boolean
   readonly wrote: (reader: string, event: EventOf<"metrics">) => void
@@ -72,7 +72,7 @@ export class SimMetrics implements Metrics {
         return { name: container.name, cpu_m: usage(container, "cpu", idleCpu_m, cpu_m),
           memory_bytes: usage(container, "memory", idleMemory_bytes, memory_bytes) }
       })
-      return [{ uid, wall_ms: epoch_ms + now_ms, containers }]
+      return [{ uid, wall_ms: this.#on.epoch_ms + now_ms, containers }]
     })
     this.#on.wrote(reader, { type: "metrics.served", pods })
     return pods

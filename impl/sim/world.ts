@@ -22,6 +22,7 @@ import { SimStorage } from "#impl/sim/storage.ts"
 import type { Surroundings } from "#impl/sim/surroundings.ts"
 import type { Event, Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
+import { epoch_ms } from "#model/limits.ts"
 
 export type { GroundTruth } from "#impl/sim/journal.ts"
 export { Livelock } from "#impl/sim/kernel.ts"
@@ -44,6 +45,8 @@ export interface WorldOptions {
   readonly hasEveryImage?: boolean
   /** The maximum number of steps in one simulated second, beyond which a Livelock is thrown. */
   readonly stepsPerSecond?: number
+  /** The Unix time at simulated time 0, if not the default. */
+  readonly epoch_ms?: number | undefined
 }
 
 export interface ProcessConfig {
@@ -72,6 +75,7 @@ export class World {
   readonly #surroundings: Surroundings
   readonly #faults: Faults
   readonly #hardware: Partial<HardwareParts>
+  readonly #epoch_ms: number
   #started = false
 
   constructor(options: WorldOptions) {
@@ -102,6 +106,7 @@ export class World {
     }
     this.#faults = new Faults(this.#surroundings, this.machines, this.processes)
     this.#hardware = options.hardware ?? {}
+    this.#epoch_ms = options.epoch_ms ?? epoch_ms
   }
 
   // Setup.
@@ -109,6 +114,7 @@ export class World {
   addMachine(config: MachineConfig): SimMachine {
     if (this.machines.has(config.name)) throw new Error(`there is a machine ${config.name} already`)
     const machine = new SimMachine(this.#surroundings, config, this.#hardware)
+    machine.clock.offset_ms += this.#epoch_ms - epoch_ms
     this.machines.set(config.name, machine)
     return machine
   }
@@ -133,6 +139,7 @@ export class World {
 
   addMetrics(): SimMetrics {
     const metrics = this.metrics = new SimMetrics({
+      epoch_ms: this.#epoch_ms,
       now_ms: () => this.now_ms, isUp: (machine) => this.machines.get(machine)?.isOnline === true,
       wrote: (reader, event) => this.wrote("run.metrics", reader, event, "served")
     })

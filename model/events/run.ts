@@ -45,7 +45,13 @@ export const RunEvent = [
     /** Present if the cluster runs any image: the settings by image. */
     programs: Schema.optionalKey(Schema.Array(ProgramRule)),
     /** The cloud of the workers: each node group's template and size limits, and the total quota. */
-    cloud: Schema.optionalKey(Cloud) }),
+    cloud: Schema.optionalKey(Cloud),
+    /** The Unix time at which the run starts, if not 2026-01-01T00:00:00Z. */
+    epoch_ms: Schema.optionalKey(Schema.Number),
+    /** Present if the controller managers start only these controllers. */
+    controllers: Schema.optionalKey(Schema.Array(Schema.String)),
+    /** The admission plugins that were switched off for this run, if any. */
+    disabledAdmissionPlugins: Schema.optionalKey(Schema.Array(Schema.String)) }),
   /** safety: operations and faults. core: operations stopped, a survivable core healed. healed: everything healed. */
   Schema.Struct({ type: Schema.tag("phase.began"), phase: Schema.Literals(["safety", "core", "healed"]),
     /** The machines whose faults stay in force during this phase. */

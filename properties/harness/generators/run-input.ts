@@ -76,7 +76,21 @@ export const Topology = Schema.Struct({
   /** If present, the cluster runs any image, with these settings by image. See docs/programs.md. */
   programs: Schema.optionalKey(Schema.Array(ProgramRule)),
   /** The cloud that provides the workers, if any. */
-  cloud: Schema.optionalKey(Cloud)
+  cloud: Schema.optionalKey(Cloud),
+  /** The Unix time at which the run starts, if not 2026-01-01T00:00:00Z. */
+  epoch_ms: Schema.optionalKey(Schema.Int),
+  /** If present, the controller managers start only these controllers, as with --controllers=NAME,NAME. */
+  controllers: Schema.optionalKey(Schema.Array(Schema.String)),
+  /** --disable-admission-plugins of the API servers. */
+  disabledAdmissionPlugins: Schema.optionalKey(Schema.Array(Schema.String)),
+  /** --service-cluster-ip-range of the API servers, if it is not the default. */
+  serviceRange: Schema.optionalKey(Schema.String),
+  /** If true, the API servers store the bootstrap roles and authorize the requests of users by RBAC. */
+  rbac: Schema.optionalKey(Schema.Boolean),
+  /** If true, the components write Events, and the controller managers write Endpoints. */
+  events: Schema.optionalKey(Schema.Boolean),
+  /** If present, the controller managers publish this PEM certificate in each namespace as kube-root-ca.crt. */
+  rootCertificate: Schema.optionalKey(Schema.String)
 })
 export type Topology = typeof Topology.Type
 

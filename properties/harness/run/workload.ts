@@ -1,5 +1,5 @@
 /** Plays the safety phase of an input: its users' operations and its faults, at their times or event triggers. */
-import { Effect } from "effect"
+import { Effect, Struct } from "effect"
 import { layer } from "#impl/client.ts"
 import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
@@ -87,7 +87,8 @@ export class Workload {
       ...(topology.nodeHeartbeat_s === undefined ? {} : { nodeHeartbeat_s: topology.nodeHeartbeat_s }),
       ...(topology.resources === undefined ? {} : { resources: topology.resources }),
       ...(topology.programs === undefined ? {} : { programs: topology.programs }),
-      ...(cloud === undefined ? {} : { cloud })
+      ...(cloud === undefined ? {} : { cloud }),
+      ...Struct.pick(topology, ["epoch_ms", "controllers", "disabledAdmissionPlugins"])
     }, "started")
     world.wrote("run.phase", "run", { type: "phase.began", phase: "safety", frozen: [] }, "safety")
     for (let i = 0; i < users; i++) this.#addUser(i)

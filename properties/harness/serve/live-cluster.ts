@@ -8,6 +8,7 @@ import { type ApiResource, builtInApiResource, customApiResources } from "#impl/
 import type { Backend } from "#impl/http/backend.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { definitions, servedResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { asDefinition } from "#model/objects/custom-resource-definition.ts"
@@ -41,6 +42,7 @@ export class LiveCluster implements Backend {
   readonly #builtIn: ReadonlyArray<ApiResource>
   readonly #custom = new Map<string, ReadonlyArray<ApiResource>>()
   #resources: ReadonlyArray<ApiResource>
+  readonly #committed = new Map<string, Map<string, ApiObject>>()
   readonly #waiting = new Map<number, Waiting>()
   /** Calls to clients, which wait until the simulation has returned. */
   #outgoing: Array<() => void> = []
@@ -77,13 +79,18 @@ export class LiveCluster implements Backend {
   }
 
   now_ms(): number {
-    return epoch_ms + this.#now_ms
+    return (this.#options.input.topology.epoch_ms ?? epoch_ms) + this.#now_ms
   }
 
   /** As of the last commit, so that a client finds the kinds of a definition that it has seen established. */
   resources(): ReadonlyArray<ApiResource> {
     if (this.#isOpen) this.#run.violations()
     return this.#resources
+  }
+
+  committed(resource: string): ReadonlyMap<string, ApiObject> {
+    if (this.#isOpen) this.#run.violations()
+    return this.#committed.get(resource) ?? new Map()
   }
 
   send(userAgent: string, request: Request, onMail?: Waiting["onMail"]): ReturnType<Backend["send"]> {
@@ -158,7 +165,13 @@ export class LiveCluster implements Backend {
   #onEvent(line: Line): void {
     this.#options.files.addEvent(line)
     const { event } = line
-    if (!isChange(event) || event.resource !== definitions) return
+    if (!isChange(event)) return
+    const objects = this.#committed.get(event.resource) ?? new Map<string, ApiObject>()
+    const key = event.key.slice(`/registry/${event.resource}/`.length)
+    this.#committed.set(event.resource, objects)
+    if (event.type === "object.deleted") objects.delete(key)
+    else objects.set(key, event.object as ApiObject)
+    if (event.resource !== definitions) return
     const definition = asDefinition(event.object as object)
     if (event.type === "object.deleted") this.#custom.delete(definition.metadata.name)
     else this.#custom.set(definition.metadata.name, customApiResources(definition))
