@@ -1,17 +1,29 @@
-/** The HTTPS server on loopback, with HTTP/2 and HTTP/1.1. Its key and its token exist in memory only. */
+/** The HTTPS server, with HTTP/2 and HTTP/1.1. Its key and its token exist in memory only. */
 import { once } from "node:events"
 import { createSecureServer } from "node:http2"
-import type { AddressInfo, Socket } from "node:net"
-import { generate } from "selfsigned"
+import { type AddressInfo, isIPv6, type Socket } from "node:net"
+import { networkInterfaces } from "node:os"
 import { Access } from "#impl/http/access.ts"
 import type { Backend } from "#impl/http/backend.ts"
+import { certify } from "#impl/http/certificates.ts"
 import { handlerOf } from "#impl/http/handler.ts"
 
-const host = "127.0.0.1"
+const loopback = "127.0.0.1"
+
+/** The certificates and the key are in PEM. */
+export interface ListenOptions {
+  /** An IP address or a DNS name. The default is 127.0.0.1. */
+  readonly host?: string
+  /** Without `certificate` and `key`, a self-signed certificate is generated. */
+  readonly certificate?: string
+  readonly key?: string
+  /** A client certificate that this authority signed authenticates its subject. */
+  readonly clientAuthority?: string
+}
 
 export interface Listening {
   readonly url: string
-  /** The server's certificate in PEM, which is its own authority. */
+  /** The server's certificate in PEM. A generated one is its own authority. */
   readonly certificate: string
   readonly token: string
   /** Must be called before control returns to the event loop. */
@@ -20,21 +32,34 @@ export interface Listening {
   readonly close: () => void
 }
 
-/** Port 0 is any free port. Rejects with Node's error if the port cannot be used. */
-export const listen = async (port: number): Promise<Listening> => {
-  const { cert, private: key } = await generate([{ name: "commonName", value: "plimsoll" }], {
-    keyType: "ec", algorithm: "sha256", extensions: [{ name: "basicConstraints", cA: true },
-      { name: "subjectAltName", altNames: [{ type: 2, value: "localhost" }, { type: 7, ip: host }] }]
-  })
+const isWildcard = (host: string): boolean => host === "0.0.0.0" || (isIPv6(host) && /^[0:]+$/.test(host))
+
+/** The names and addresses at which clients reach a server that listens on `host`. */
+export const namesOf = (host: string): Array<string> => [...new Set(["localhost", loopback, ...isWildcard(host)
+  ? Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)) : [host]])]
+
+/** Port 0 is any free port. Rejects with Node's error if the address, a certificate or the key cannot be used. */
+export const listen = async (port: number, options: ListenOptions = {}): Promise<Listening> => {
+  const { host = loopback, certificate, clientAuthority } = options
+  // Node listens on every address if the host is empty.
+  if (host === "") throw new Error("the host to listen on is empty")
+  if ((certificate === undefined) !== (options.key === undefined)) {
+    throw new Error("the server's certificate and its key must be given together")
+  }
+  const { cert, key } = certificate === undefined ? await certify({ name: "plimsoll", hosts: namesOf(host) })
+    : { cert: certificate, key: options.key! }
   const access = new Access()
-  const server = createSecureServer({ cert, key, allowHTTP1: true, maxSessionMemory: 256 })
+  // The handshake accepts any client certificate, so that an invalid one gets a Status.
+  const server = createSecureServer({ cert, key, allowHTTP1: true, maxSessionMemory: 256,
+    ...clientAuthority === undefined ? {} : { ca: clientAuthority, requestCert: true, rejectUnauthorized: false } })
   const sockets = new Set<Socket>()
   server.on("connection", (socket: Socket) => {
     sockets.add(socket.setNoDelay().on("close", () => sockets.delete(socket)))
   })
   await once(server.listen(port, host), "listening")
+  const reachedAt = isWildcard(host) ? loopback : isIPv6(host) ? `[${host}]` : host
   return {
-    url: `https://${host}:${(server.address() as AddressInfo).port}`, certificate: cert, token: access.token,
+    url: `https://${reachedAt}:${(server.address() as AddressInfo).port}`, certificate: cert, token: access.token,
     serve: (backend) => void server.on("request", handlerOf(backend, access)),
     close: () => {
       server.close()
