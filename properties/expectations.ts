@@ -2,7 +2,6 @@
 import type { Line } from "#model/events.ts"
 import { duration_ms, type Expectation } from "#model/events/expectation.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { createdAt_ms } from "#model/objects/time.ts"
 import { keptResources, kindOf } from "#model/observed.ts"
 import { compileCel, type Expression } from "#properties/expectations/cel.ts"
@@ -25,8 +24,8 @@ interface Case {
 /** A recording may end while an object of this age is still starting. */
 const starting_ms = 5 * 60_000 // ASSUMED: an image pull and a slow start.
 
-const isStartingAt = (end_ms: number, { objects }: Case): boolean =>
-  objects.some(({ metadata }) => epoch_ms + end_ms - createdAt_ms(metadata) < starting_ms)
+const isStartingAt = (wall_ms: number, { objects }: Case): boolean =>
+  objects.some(({ metadata }) => wall_ms - createdAt_ms(metadata) < starting_ms)
 
 /** Follows the selected objects through one run. */
 class Cases {
@@ -85,9 +84,9 @@ export const propertiesOf = (expectation: Expectation, where = expectation.name)
     eventually(id, says(when), [], (history) => {
       const cases = new Cases(compiled)
       return { line: (line) => void cases.onEvent(line), holds: () => {
-        const { end_ms } = history
+        const { end_ms, epoch_ms } = history
         const all = [...cases.all.values()]
-          .filter((one) => isMet(one) || end_ms === undefined || isExempt?.(end_ms, one) !== true)
+          .filter((one) => isMet(one) || end_ms === undefined || isExempt?.(epoch_ms + end_ms, one) !== true)
         const unmet = all.find((one) => !isMet(one))
         return unmet === undefined ? all.length : `${unmet.entity} ${detail(unmet)}`
       } }

@@ -11,7 +11,6 @@ import { expiresAt_ms } from "#model/controllers/ttl-after-finished.ts"
 import {
   type ApiObject, keyOf, kinds, type Objects, type Resource, resourceOfKind, typedResources
 } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -62,7 +61,7 @@ const reasons: { readonly [R in Resource]?: (past: Past, object: Objects[R]) => 
       exceedsHistory(past.dependents("controllerrevisions", owner).length, owner.spec.revisionHistoryLimit)
       && !past.dependents("pods", owner).some((versions) => isUsedThroughout(past, versions, hashOf(revision), owner))),
   jobs: (past, job) => {
-    const { at_ms, faultFree } = past.history
+    const { at_ms, epoch_ms, faultFree } = past.history
     if ((expiresAt_ms(job) ?? Infinity) - epoch_ms <= (faultFree.doClocksAgree ? at_ms : Number.MAX_VALUE)) return true
     const outcome = ["Complete", "Failed"].find((one) => hasCondition(job.status, one))
     return past.owner("cronjobs", job).some((owner) => {

@@ -37,7 +37,7 @@ export interface Controller<R extends Resource = Resource, W extends Resource = 
   readonly lawful: (
     object: Objects[R], owned: ReadonlyArray<Objects[W]>, written: Written<Objects[W]>
   ) => string | undefined
-  /** The simulated time at which a dependent requires a sync of its owner even if nothing changes. */
+  /** The Unix time at which a dependent requires a sync of its owner even if nothing changes. */
   readonly due_ms?: (object: Objects[R], owned: Objects[W]) => number | undefined
 }
 

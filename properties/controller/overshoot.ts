@@ -5,7 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, kinds } from "#model/kinds.ts"
-import { epoch_ms, requestTimeout_ms } from "#model/limits.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
 import { createdAt_ms } from "#model/objects/time.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { dependentCounts } from "#properties/controller/dependent-counts.ts"
@@ -84,7 +84,7 @@ const monitor = (controller: Controller, Counted: ReturnType<typeof dependentCou
     const { predecessors = 0, since_ms = 0 } = history.holders.of("kube-controller-manager", at_ms) ?? {}
     if (predecessors > 0 && at_ms - since_ms < takeOver_ms) return leaderChange
     if (at_ms - resumed_ms < takeOver_ms) return resumedLeader
-    if (at_ms + epoch_ms - createdAt_ms(created.metadata) > requestTimeout_ms) return slowCommit
+    if (at_ms + history.epoch_ms - createdAt_ms(created.metadata) > requestTimeout_ms) return slowCommit
     const doubt = doubts.get(key)
     if (doubt !== undefined && at_ms - doubt.at_ms < caughtUp_ms) return doubt.exemption
     return inFlight.takeLate(identity) ? lateCreation : undefined

@@ -107,8 +107,8 @@ const hasTrigger = (controller: Controller) => (history: History) => {
   const changed_ms = new Map<string, number>()
   const timers = new Map<string, Set<number>>()
   let listed_ms = -Infinity
-  const arm = (key: string, at_ms: number | undefined): void => {
-    if (at_ms !== undefined) timers.set(key, (timers.get(key) ?? new Set()).add(at_ms))
+  const arm = (key: string, wall_ms: number | undefined): void => {
+    if (wall_ms !== undefined) timers.set(key, (timers.get(key) ?? new Set()).add(wall_ms - history.epoch_ms))
   }
   const onChange = (line: Line, versions: ReadonlyArray<ApiObject>): void => {
     for (const owner of ownersAffected(controller, history, line)) {

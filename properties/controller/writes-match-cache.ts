@@ -7,7 +7,6 @@
 import { controllerOf, type Written } from "#model/controller.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Resource } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -68,7 +67,7 @@ class Syncs {
       case "sync.failed": {
         const sync = this.#syncs.get(actor, entity)
         if (sync === undefined) return `${actor} wrote for ${key} outside a sync`
-        const now_ms = this.#history.faultFree.doClocksAgree ? epoch_ms + at_ms : undefined
+        const now_ms = this.#history.faultFree.doClocksAgree ? this.#history.epoch_ms + at_ms : undefined
         const what = this.#responded(actor, entity, sync, event, now_ms)
         return what === undefined ? satisfied : `${actor}, syncing ${key}, ${what}`
       }

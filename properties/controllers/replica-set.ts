@@ -8,7 +8,6 @@ import { lawful, selects } from "#model/controllers/replica-set.ts"
 import { readySince_ms, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
@@ -30,9 +29,9 @@ const isActiveAndReady = (pod: Pod): boolean => isActive(pod) && isReady(pod)
 const haveSameController = (a: Pod, b: Pod): boolean => controllerOf(a)?.uid === controllerOf(b)?.uid
 const hasMinReady = ({ spec }: ReplicaSet): boolean => (spec.minReadySeconds ?? 0) > 0
 
-/** The simulated time at which a ready pod becomes available. */
+/** The Unix time at which a ready pod becomes available. */
 const availableAt_ms = ({ spec }: ReplicaSet, pod: Pod): number =>
-  readySince_ms(pod) - epoch_ms + (spec.minReadySeconds ?? 0) * 1_000
+  readySince_ms(pod) + (spec.minReadySeconds ?? 0) * 1_000
 
 const replicaSet: Controller<"replicasets", "pods"> = {
   component: "replica-set", name: "a ReplicaSet", queue: "replicaset", of: "replicasets", owns: "pods",
@@ -51,11 +50,12 @@ const replicaSet: Controller<"replicasets", "pods"> = {
 }
 
 /** No event marks the time at which a pod becomes available, so any committed change triggers the check. */
-const becomesAvailable = ({ faultFree, now }: History) => {
+const becomesAvailable = (history: History) => {
+  const { faultFree, now } = history
   const timed = new Map<string, ReplicaSet>()
   /** An adopted pod may have been ready earlier, so its deadline counts from the adoption. */
   const isOverdue = (pod: Pod, set: ReplicaSet, at_ms: number): boolean => isActiveAndReady(pod)
-    && at_ms - availableAt_ms(set, pod) > sync_ms
+    && history.epoch_ms + at_ms - availableAt_ms(set, pod) > sync_ms
     && at_ms - now.pods.since(pod.metadata.uid, haveSameController)!.at_ms > sync_ms
   return (line: Line): MonitorResult => {
     if (!faultFree.isSinceStart) return undefined
@@ -99,7 +99,7 @@ const prefersCrowdedNodes = always({
     const own = related.filter((pod) => controllerOf(pod)?.uid === set.metadata.uid && selects(set, pod))
     const onSameNode = ({ spec }: Pod): number =>
       related.filter((other) => (other.spec.nodeName ?? "") === (spec.nodeName ?? "")).length
-    const wrong = wrongVictim(own, new Set(deletes), epoch_ms + at_ms, onSameNode)
+    const wrong = wrongVictim(own, new Set(deletes), history.epoch_ms + at_ms, onSameNode)
     return wrong && `${wrong}, in a sync of ${entity}`
   }
 })

@@ -65,7 +65,7 @@ const statusMatchesCache = always({
     if (replaced > cached("resourcequotas")) {
       return `overwrote revision ${replaced} of ${keyOf(quota)}, which it had not observed`
     }
-    const when = { at_ms: began.at_ms, late_ms: 0, doClocksAgree: history.faultFree.doClocksAgree }
+    const when = { wall_ms: history.epoch_ms + began.at_ms, late_ms: 0, doClocksAgree: history.faultFree.doClocksAgree }
     // The usage of a custom resource is carried over until its informer has synced.
     const wrong = checkUsage(quota, (name) => customIn(name) !== undefined && cached(customIn(name)) === 0 ? undefined
       : usageIn(history.at(cached(countedResource(name))), quota, name, when))
@@ -90,7 +90,8 @@ const usageConverges = eventually({
   invariants: [33], each: "resourcequotas", needs: ["pods", "times"],
   while: (quota) => !hasDeletionTimestamp(quota),
   check: (quota, { at_ms, history, now }) => {
-    const when = { at_ms, late_ms: 1.5 * syncPeriod_ms, doClocksAgree: history.faultFree.doClocksAgree }
+    const when = { wall_ms: history.epoch_ms + at_ms, late_ms: 1.5 * syncPeriod_ms,
+      doClocksAgree: history.faultFree.doClocksAgree }
     // The charge of a creation that then failed stays until the next resync.
     const mayBeOvercharged = changedBeforeEnd(history, now.resourcequotas, quota.metadata.uid, when.late_ms)
     const uncounted = Object.keys(quota.status.hard ?? {}).find((name) =>

@@ -2,7 +2,6 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { expiresAt_ms } from "#model/controllers/ttl-after-finished.ts"
 import type { Line } from "#model/events.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
@@ -17,14 +16,14 @@ export const properties: ReadonlyArray<Property> = [
     id: "ttl-after-finished.no-early-deletion",
     says: "the TTL controller deletes a finished Job no earlier than ttlSecondsAfterFinished allows",
     each: "sync.wrote", while: isDeletion, unless: [clockSkew],
-    check: ({ uid }, { at_ms, entity, now }) => {
+    check: ({ uid }, { at_ms, entity, history, now }) => {
       const job = now.jobs.versions(uid).findLast(({ object }) =>
         object !== undefined && !hasDeletionTimestamp(object))?.object
       if (job === undefined) return true
       const due_ms = expiresAt_ms(job)
       if (due_ms === undefined) return `deleted ${keyIn(queue, entity)}, which has not finished or has no TTL`
-      return due_ms - epoch_ms <= at_ms
-        || `deleted ${keyIn(queue, entity)} before its TTL expired at ${due_ms - epoch_ms} ms`
+      return due_ms - history.epoch_ms <= at_ms
+        || `deleted ${keyIn(queue, entity)} before its TTL expired at ${due_ms - history.epoch_ms} ms`
     }
   })),
   leadsTo({
@@ -32,9 +31,10 @@ export const properties: ReadonlyArray<Property> = [
     says: "a finished Job is eventually deleted after its ttlSecondsAfterFinished have passed",
     each: "jobs", while: (job) => !hasDeletionTimestamp(job) && expiresAt_ms(job) !== undefined,
     restarts: (job, previous) => expiresAt_ms(job) !== expiresAt_ms(previous),
-    from_ms: (job) => expiresAt_ms(job)! - epoch_ms,
+    from_ms: (job, { history }) => expiresAt_ms(job)! - history.epoch_ms,
     by: "controller-manager", queue, within_ms: caughtUp_ms, unless: [clockSkew],
-    detail: (job) => `it still exists, although its TTL expired at ${expiresAt_ms(job)! - epoch_ms} ms`
+    detail: (job, { history }) =>
+      `it still exists, although its TTL expired at ${expiresAt_ms(job)! - history.epoch_ms} ms`
   }),
   sometimes({ id: "ttl-after-finished.job-deleted", says: "a finished Job is deleted because its TTL has expired",
     each: "sync.wrote", while: isDeletion })

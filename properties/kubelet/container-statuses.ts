@@ -3,12 +3,10 @@
  * and how it terminated.
  * Source: convertToAPIContainerStatuses in pkg/kubelet/kubelet_pods.go, v1.36; the reasons of ends are containerd's.
  */
-import { epoch_ms } from "#model/limits.ts"
 import type { ContainerState, ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { environmentReferences } from "#model/objects/pod/references.ts"
 import { containerNamed, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { timeOf } from "#model/objects/time.ts"
-import type { FaultFree } from "#properties/history/fault-free.ts"
 import type { History } from "#properties/history.ts"
 import { ofPostedPods, statusesOf, using } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -21,32 +19,34 @@ const reasonOf = ({ byNode, exitCode, reason }: Exited): string => reason === "u
   : reason === "oomKilled" && byNode === undefined ? "OOMKilled" : exitCode === 0 ? "Completed" : "Error"
 
 /** Valid for a clock that has never jumped. */
-const startedAtOf = ({ started }: Run): string | undefined => started && timeOf(epoch_ms + started.clock_ms)
+const startedAtOf = ({ started }: Run, epoch_ms: number): string | undefined =>
+  started && timeOf(epoch_ms + started.clock_ms)
 
 /** The status of a container that never ran, or whose record the runtime has lost. */
 const isUnknown = ({ containerID, exitCode, reason }: Terminated): boolean =>
   containerID === undefined && exitCode === 137 && reason === "ContainerStatusUnknown"
 
-const isTrueEnd = (end: Terminated, run: Run | undefined, doClocksAgree: boolean): boolean =>
+const isTrueEnd = (end: Terminated, run: Run | undefined, { epoch_ms, faultFree }: History): boolean =>
   run?.exits.some(({ event: one }) => {
     // A power loss may drop the start time.
     const startedAt = end.startedAt ?? undefined
     const hasCorrectTimes = end.finishedAt === timeOf(epoch_ms + one.finished_ms)
-      && (startedAt === startedAtOf(run) || (startedAt === undefined && one.reason === "unknown"))
+      && (startedAt === startedAtOf(run, epoch_ms) || (startedAt === undefined && one.reason === "unknown"))
     return end.exitCode === one.exitCode && end.signal === one.signal && end.reason === reasonOf(one)
-      && (hasCorrectTimes || !doClocksAgree)
+      && (hasCorrectTimes || !faultFree.doClocksAgree)
   }) === true
 
 /** Returns the name of the part of the status that is wrong, if any. */
-const firstWrongField = (one: ContainerStatus, uid: string, runs: Runs, { doClocksAgree, isSinceStart }: FaultFree
-): string | undefined => {
+const firstWrongField = (one: ContainerStatus, uid: string, runs: Runs, history: History): string | undefined => {
+  const { epoch_ms, faultFree: { doClocksAgree, isSinceStart } } = history
   const { containerID, lastState: { terminated: before }, name, restartCount, state } = one
   const isOfContainer = (run: Run | undefined): run is Run => run?.podUid === uid && run.name === name
   const run = runs.get(containerID)
   if (containerID !== undefined && (!isOfContainer(run) || run.attempt !== restartCount)) return "containerID"
   if (Object.keys(state).length !== 1) return "state"
   const { running } = state
-  if (running !== undefined && (run === undefined || (doClocksAgree && running.startedAt !== startedAtOf(run)))) {
+  if (running !== undefined
+    && (run === undefined || (doClocksAgree && running.startedAt !== startedAtOf(run, epoch_ms)))) {
     return "state.running"
   }
   for (const end of [state.terminated, before]) {
@@ -57,7 +57,7 @@ const firstWrongField = (one: ContainerStatus, uid: string, runs: Runs, { doCloc
       continue
     }
     const ended = runs.get(end.containerID)
-    if (!isOfContainer(ended) || !isTrueEnd(end, ended, doClocksAgree)) return "terminated"
+    if (!isOfContainer(ended) || !isTrueEnd(end, ended, history)) return "terminated"
   }
   if (containerID === undefined || (state.terminated !== undefined && isUnknown(state.terminated))) return undefined
   // `state` describes the current run. `lastState` describes that run if the container waits, else an earlier one.
@@ -115,7 +115,7 @@ const matchesRuntime = ofPostedPods({
     }
     for (const one of allOf(pod)) {
       const { name, state: { waiting } } = one
-      const wrong = firstWrongField(one, entity, history.part(Runs), history.faultFree)
+      const wrong = firstWrongField(one, entity, history.part(Runs), history)
         ?? (hadImage(history, pod, one) ? undefined : "image")
         ?? (hasValidReadiness(pod, one) ? undefined : "ready")
         ?? (waiting === undefined || waitingReasons[waiting.reason ?? ""]?.(pod, one) === true ? undefined

@@ -3,7 +3,6 @@
  * that serves as its heartbeat.
  * Source: pkg/kubelet/nodestatus/setters.go, kubelet_node_status.go, component-helpers/apimachinery/lease, v1.36.
  */
-import { epoch_ms } from "#model/limits.ts"
 import {
   daemonEndpoints, nodeInfo, nodeLeaseJitter, nodeStatusReportFrequency_ms, nodeStatusReportJitter,
   nodeStatusUpdateFrequency_ms
@@ -43,7 +42,7 @@ const hasKnownReason = ({ message = "", reason = "", status, type }: NodeConditi
     knownReason === reason && knownMessage === message) !== false
 
 /** Checks a condition's timestamps. Valid only before any fault. */
-const hasValidTimes = (one: NodeCondition, before: NodeCondition | undefined, at_ms: number): boolean => {
+const hasValidTimes = (one: NodeCondition, before: NodeCondition | undefined, wall_ms: number): boolean => {
   const { lastHeartbeatTime, lastTransitionTime } = one
   if (explanations[`${one.type} ${one.status}`] === undefined) return true
   if (before === undefined || before.lastHeartbeatTime === lastHeartbeatTime) return true
@@ -51,7 +50,7 @@ const hasValidTimes = (one: NodeCondition, before: NodeCondition | undefined, at
   const isLost = one.type === "Ready" && one.status === "False" && before.status === "True"
   if (isLost && one.message !== "node is shutting down") return false
   const since = before.status === one.status ? before.lastTransitionTime : lastHeartbeatTime
-  return Math.abs(millisOf(lastHeartbeatTime!) - epoch_ms - at_ms) <= prompt_ms
+  return Math.abs(millisOf(lastHeartbeatTime!) - wall_ms) <= prompt_ms
     // The kubelet may not have observed that a controller set the condition to Unknown.
     && (lastTransitionTime === since || before.status === "Unknown")
 }
@@ -86,14 +85,15 @@ const reportsItsNode = always({
   id: "kubelet.node-status-correct", isOurs: true,
   says: "a Node's status has valid system info, addresses and timestamps, and Kubernetes' reasons and messages",
   each: "nodes",
-  check: (node, { at_ms, entity, history: { faultFree }, now, previous }) => {
+  check: (node, { at_ms, entity, history: { epoch_ms, faultFree }, now, previous }) => {
     if (!isDescribed(node)) return `has wrong system info, resources or addresses: ${JSON.stringify(node.status)}`
     if (previous !== undefined && faultFree.isSinceStart
       && isTooOften(previous, node, now.nodes.first(entity)?.object)) {
       return `reported an unchanged status again within ${period_ms_min} ms`
     }
+    const wall_ms = epoch_ms + at_ms
     const wrong = node.status.conditions?.find((one) => !hasKnownReason(one) || (faultFree.isSinceStart
-      && !hasValidTimes(one, previous?.status.conditions?.find(({ type }) => type === one.type), at_ms)))
+      && !hasValidTimes(one, previous?.status.conditions?.find(({ type }) => type === one.type), wall_ms)))
     return wrong === undefined || `has a condition with a wrong reason, message or timestamp: ${JSON.stringify(wrong)}`
   }
 })
@@ -124,7 +124,7 @@ const renewsItsLease = always({
     // The garbage collector may also update the Lease during a deletion. Times are checked only before any fault.
     if (!history.faultFree.isSinceStart || previous?.spec.renewTime === spec.renewTime) return true
     const renewed_ms = millisOf(spec.renewTime!)
-    if (Math.abs(renewed_ms - epoch_ms - at_ms) > prompt_ms) {
+    if (Math.abs(renewed_ms - history.epoch_ms - at_ms) > prompt_ms) {
       return `has renewTime ${spec.renewTime}, more than ${prompt_ms} ms from the time of the write`
     }
     const since_ms = previous === undefined ? nodeLeaseRenewInterval_ms

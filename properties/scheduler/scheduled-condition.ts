@@ -5,7 +5,6 @@
  */
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
@@ -50,7 +49,7 @@ const timestampTolerance_ms = 2 * 1_000
  * status does. A new time is that of the cycle, however long the API server or etcd delayed the patch.
  */
 const checkConditionList = (
-  pod: Pod, previous: Pod, findings: ReadonlyArray<Finding>, doClocksAgree: boolean
+  pod: Pod, previous: Pod, findings: ReadonlyArray<Finding>, { epoch_ms, faultFree }: History
 ): string | undefined => {
   const before = previous.status.conditions ?? []
   const after = pod.status.conditions ?? []
@@ -63,13 +62,13 @@ const checkConditionList = (
   if (was?.status === "False") {
     return since === was.lastTransitionTime ? undefined : "with a new lastTransitionTime but the same status"
   }
-  const isTime = since !== undefined && (!doClocksAgree
+  const isTime = since !== undefined && (!faultFree.doClocksAgree
     || findings.some(({ at_ms }) => Math.abs(epoch_ms + at_ms - millisOf(since)) <= timestampTolerance_ms))
   return isTime ? undefined : `since ${since}, but no cycle failed at that time`
 }
 
 /** The condition's content is the result of some cycle. */
-export const conditionIsTrue = ({ faultFree }: History): (line: Line) => MonitorResult => {
+export const conditionIsTrue = (history: History): (line: Line) => MonitorResult => {
   /** By pod: what its failed cycles found. */
   const failed = new Map<string, Array<Finding>>()
   return (line) => {
@@ -88,7 +87,7 @@ export const conditionIsTrue = ({ faultFree }: History): (line: Line) => Monitor
       if (current === before || current?.status !== "False" || current.message === before?.message) return undefined
       const findings = failed.get(entity)?.filter((one) => one.reason === current.reason && describes(current, one))
         ?? []
-      const wrong = findings.length > 0 ? checkConditionList(pod, previous, findings, faultFree.doClocksAgree)
+      const wrong = findings.length > 0 ? checkConditionList(pod, previous, findings, history)
         : `with reason ${current.reason} and a message that no cycle produced: ${current.message}`
       return wrong === undefined ? satisfied : `pod ${key} is reported as unschedulable ${wrong}`
     }

@@ -4,7 +4,6 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { type CronJob, scheduledAnnotation } from "#model/objects/cron-job.ts"
 import { scheduleOf } from "#model/objects/cron-schedule.ts"
 import { isFinished, type Job } from "#model/objects/job.ts"
@@ -24,8 +23,9 @@ const objection = ({ from_ms, history }: Past, cronJob: CronJob, due_ms: number)
     return `the schedule "${schedule}" has no such time`
   }
   if (!history.faultFree.doClocksAgree) return undefined
-  if (due_ms > epoch_ms + history.at_ms) return "that time has not come yet"
-  return due_ms + 1_000 * startingDeadlineSeconds < epoch_ms + from_ms ? "its starting deadline has passed" : undefined
+  if (due_ms > history.epoch_ms + history.at_ms) return "that time has not come yet"
+  return due_ms + 1_000 * startingDeadlineSeconds < history.epoch_ms + from_ms
+    ? "its starting deadline has passed" : undefined
 }
 
 const isScheduled = (job: Job, { history, line }: EventContext<"jobs.created">): boolean =>

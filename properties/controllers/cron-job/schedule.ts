@@ -5,7 +5,6 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
 import { scheduleOf } from "#model/objects/cron-schedule.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
@@ -48,7 +47,7 @@ const firstAfter = (cronJob: CronJob, from_ms: number): number => {
 /** `open_ms`: since when the CronJob has had its spec, and has been allowed to start a Job. */
 const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obligation | undefined => {
   const { metadata, spec: { startingDeadlineSeconds }, status } = cronJob
-  const { isSinceStart, since_ms = Infinity } = history.faultFree
+  const { epoch_ms, faultFree: { isSinceStart, since_ms = Infinity } } = history
   // With a deadline, the times that pass before the controller is sure to work may be skipped.
   const skipped_ms = startingDeadlineSeconds === undefined ? -Infinity
     : epoch_ms + Math.max(open_ms, since_ms + (isSinceStart ? 0 : unable_max_ms))

@@ -5,7 +5,6 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { conditionOf } from "#model/api-server/status-laws.ts"
 import type { Line } from "#model/events.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { scaled } from "#model/objects/int-or-string.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -66,7 +65,7 @@ const wasAvailable = ({ from_ms, history }: Past, set: DaemonSet, versions: Read
   const { lastTransitionTime } = conditionOf(live[0]?.status.conditions, "Ready") ?? {}
   return Boolean(lastTransitionTime) && live.every(isReady) && (!set.spec.minReadySeconds
     || (history.faultFree.doClocksAgree
-      && millisOf(lastTransitionTime!) - epoch_ms + 1_000 * set.spec.minReadySeconds < from_ms))
+      && millisOf(lastTransitionTime!) - history.epoch_ms + 1_000 * set.spec.minReadySeconds < from_ms))
 }
 
 /**

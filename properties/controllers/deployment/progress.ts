@@ -5,7 +5,6 @@
  * DeploymentTimedOut), v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { deploymentsOf, setCreationRejected } from "#properties/controller/rejections.ts"
@@ -84,8 +83,8 @@ const progressReported = leadsTo({
   restarts: (deployment, previous) => isComplete(deployment) !== isComplete(previous)
     || deployment.metadata.generation !== previous.metadata.generation,
   related: { replicasets: (set, { history }) => [deploymentOf(history, set)], resourcequotas: deploymentsOf },
-  from_ms: (deployment) => isComplete(deployment) ? -Infinity
-    : updatedAt_ms(deployment) - epoch_ms + deployment.spec.progressDeadlineSeconds * 1_000,
+  from_ms: (deployment, { history }) => isComplete(deployment) ? -Infinity
+    : updatedAt_ms(deployment) - history.epoch_ms + deployment.spec.progressDeadlineSeconds * 1_000,
   by: "controller-manager", reads: ["deployments", "replicasets"], queue: "deployment", within_ms: retried_ms,
   unless: [clockSkew, setCreationRejected,
     { ...stuckInScaling, when: (deployment, { history }) => isStuckInScaling(history, deployment) }],

@@ -6,7 +6,6 @@
  */
 import { conditionOf } from "#model/api-server/status-laws.ts"
 import { isSelected } from "#model/controller.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { deletion_ms } from "#model/limits/controllers/disruption.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -48,7 +47,7 @@ export function* removedEntries(
     const taken = poddisruptionbudgets.versions(object.metadata.uid)
       .find((version) => version.object?.status.disruptedPods?.[name] === timestamp)
     // The timestamp is that of the budget lookup. A paused etcd member may commit it later.
-    if (taken === undefined || at_ms + epoch_ms - millisOf(timestamp) >= expires_ms) continue
+    if (taken === undefined || at_ms + history.epoch_ms - millisOf(timestamp) >= expires_ms) continue
     let goneSince: number | undefined
     for (const version of pods.history(`${object.metadata.namespace}/${name}`)) {
       // An eviction takes a permit for the pod as it read it. The pod may have begun terminating since.
@@ -71,7 +70,7 @@ export function* removedEntries(
 
 /** The oldest permit sets the deadline. */
 const oldest_ms = ({ status }: Budget): number =>
-  Math.min(...Object.values(status.disruptedPods ?? {}).map(millisOf)) - epoch_ms
+  Math.min(...Object.values(status.disruptedPods ?? {}).map(millisOf))
 
 export const entryIsRemoved = leadsTo({
   id: "disruption.disrupted-pod-entry-removed",

@@ -2,7 +2,6 @@
  * An autoscaler's target ends with the replicas that its load calls for. A run therefore does not end while a change
  * waits for a stabilization window or a policy.
  */
-import { epoch_ms } from "#model/limits.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -51,7 +50,8 @@ export const followsLoad = eventually({
       return `has not read the metrics of its ${current} replicas in the last sync period`
     }
     if (pods.some((pod) => changesByItself(history.programs, pod, pod))) return { name: "pods-change-by-themselves" }
-    const proposal = proposalOf({ spec, current, pods, samples: served.event.pods, wall_ms: epoch_ms + served.at_ms })
+    const wall_ms = history.epoch_ms + served.at_ms
+    const proposal = proposalOf({ spec, current, pods, samples: served.event.pods, wall_ms })
     if (proposal === undefined) return { name: "no-usable-metric" }
     const wanted = withinBounds(spec, proposal)
     if (wanted === current) return true

@@ -8,7 +8,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
-import { epoch_ms, requestTimeout_ms } from "#model/limits.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
@@ -27,7 +27,7 @@ const timestampTolerance_ms = 1_000 // Whole seconds.
  * When the pod finished, in simulated time; undefined if a container may still be running. A deleted pod counts as
  * failed from its deletion or from when it became unready, before it terminates (getFinishedTime).
  */
-const endOf_ms = ({ metadata, status: { containerStatuses = [] } }: Pod): number | undefined => {
+const endOf_ms = ({ metadata, status: { containerStatuses = [] } }: Pod, epoch_ms: number): number | undefined => {
   if (metadata.deletionTimestamp !== undefined) return undefined
   const ends = containerStatuses.map(({ state }) => state?.terminated?.finishedAt ?? undefined)
   return ends.length === 0 || ends.includes(undefined) ? undefined
@@ -71,7 +71,7 @@ const monitor = (history: History) => {
     if (job === undefined || failures === undefined || job.spec.backoffLimitPerIndex !== undefined) return undefined
     const pods = history.now.pods.by("owner", job.metadata.uid)
     const ends = pods.filter(({ metadata, status }) => status.phase === "Failed" && failures.all.has(metadata.uid))
-      .map((pod) => endOf_ms(pod) ?? -Infinity).filter((end_ms) => at_ms - end_ms < failureMemory_ms)
+      .map((pod) => endOf_ms(pod, history.epoch_ms) ?? -Infinity).filter((end_ms) => at_ms - end_ms < failureMemory_ms)
     // A succeeded pod may have been deleted, so check the status too.
     const hasSucceeded = (job.status.succeeded ?? 0) + uncountedOf(job, "succeeded").length > 0
       || pods.some(({ status }) => status.phase === "Succeeded")

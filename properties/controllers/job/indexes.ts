@@ -6,7 +6,6 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isIndexed } from "#model/controllers/job/laws.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -91,7 +90,7 @@ const timestampTolerance_ms = 1_000 // Whole seconds.
  * failures. A deleted pod counts as failed from its deletion, before it terminates.
  */
 const checkIndexBackoff = (
-  job: Job, pod: Pod, before: ReadonlyArray<Pod>, { faultFree, now }: History, at_ms: number
+  job: Job, pod: Pod, before: ReadonlyArray<Pod>, { epoch_ms, faultFree, now }: History, at_ms: number
 ): string | undefined => {
   const { counted, ignored } = failuresOf(pod)
   const last = before.filter((one) => isTracked(one) && one.status.phase === "Failed" && !hasDeletionTimestamp(one)

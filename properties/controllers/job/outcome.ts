@@ -8,7 +8,6 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { conditionOf } from "#model/api-server/status-laws.ts"
 import { keyOf } from "#model/kinds.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { uncounted_max } from "#model/limits/controllers/job.ts"
 import type { Job } from "#model/objects/job.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -131,7 +130,7 @@ const justified = always({
     const { conditions, failed = 0, succeeded = 0 } = job.status
     const { lastTransitionTime, message = "", reason = "", type } =
       conditions!.find((one) => one.status === "True" && decisions.includes(one.type))!
-    const decided_ms = lastTransitionTime ? millisOf(lastTransitionTime) : at_ms + epoch_ms
+    const decided_ms = lastTransitionTime ? millisOf(lastTransitionTime) : at_ms + history.epoch_ms
     // The deciding pod may have been deleted without the controller having observed that yet.
     const wasTrue = [...recentPodRevisions(history, committed(line, "jobs")!.revision, at_ms)].some((revision) =>
       ownValue(criteria, reason)?.(job, history.at(revision).pods.by("owner", entity), decided_ms) === true)
@@ -210,7 +209,7 @@ const reported = leadsTo({
   while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job) && !hasOutcomeCondition(job)
     && (isDue(job) || deadline_ms(job) < Infinity),
   restarts: (job, previous) => isDue(job) !== isDue(previous) || deadline_ms(job) !== deadline_ms(previous),
-  from_ms: (job) => isDue(job) ? -Infinity : deadline_ms(job) - epoch_ms,
+  from_ms: (job, { history }) => isDue(job) ? -Infinity : deadline_ms(job) - history.epoch_ms,
   by: "controller-manager", reads: ["jobs", "pods"], within_ms: retriedSync_ms,
   unless: [clockSkew, unsatisfiedExpectations("job")],
   detail: (job) => `${isDue(job) ? "its counts decide its outcome" : "its deadline has passed"}, but it has neither `

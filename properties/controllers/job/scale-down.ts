@@ -7,7 +7,6 @@
 import { isSelected } from "#model/controller.ts"
 import { isIndexed } from "#model/controllers/job/laws.ts"
 import { alone, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -30,7 +29,7 @@ const order = always({
       .filter((pod) => isActive(pod) && isSelected(job.spec.selector ?? {}, pod))
       // Unlike a ReplicaSet, a Job ignores the pod-deletion-cost annotation.
       .map((pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: {} } }))
-    const wrong = wrongVictim(pods, new Set(deletes), epoch_ms + at_ms, alone)
+    const wrong = wrongVictim(pods, new Set(deletes), history.epoch_ms + at_ms, alone)
     return wrong && `${wrong}, in a sync of ${entity}`
   }
 })

@@ -10,7 +10,6 @@ import { isFinished, isIndexed } from "#model/controllers/job/laws.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { burst_max, podBackOff_ms_max, workers } from "#model/limits/controllers/job.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { Job } from "#model/objects/job.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -32,10 +31,10 @@ import { always, satisfied, needing, type Property, type MonitorResult } from "#
  * Whether the Job keeps running. Undefined if its deadline is near or has passed, or if it has a backoffLimitPerIndex
  * or a successPolicy: this function does not evaluate those.
  */
-const keepsRunning = ({ failed, job, pods }: Observed, at_ms: number): boolean | undefined => {
+const keepsRunning = ({ failed, job, pods }: Observed, wall_ms: number): boolean | undefined => {
   if (hasOutcomeCondition(job)) return false
   const { activeDeadlineSeconds, backoffLimit, backoffLimitPerIndex, successPolicy } = job.spec
-  if (epoch_ms + at_ms > deadline_ms(job) - timestampTolerance_ms || activeDeadlineSeconds === 0
+  if (wall_ms > deadline_ms(job) - timestampTolerance_ms || activeDeadlineSeconds === 0
     || backoffLimitPerIndex !== undefined || successPolicy !== undefined) return undefined
   return failed <= backoffLimit && !exceedsBackoffLimit(job, pods.filter((pod) => !isOver(pod)))
     && !pods.some((pod) => hasFailed(job, pod) && ruleOf(job, pod)?.action === "FailJob")
@@ -59,7 +58,7 @@ const missingPods = (observed: Observed): number => {
 
 type Planned = Extract<EventOf<"sync">, { readonly type: "sync.planned" }>
 interface PlanContext {
-  readonly at_ms: number
+  readonly wall_ms: number
   readonly expectationsSatisfied: boolean
   /** The remaining backoff; undefined if it is unknown. */
   readonly backoffRemaining_ms: number | undefined
@@ -67,9 +66,9 @@ interface PlanContext {
   readonly hasWaited: boolean
 }
 const checkPlan = (observed: Observed, { creates, deletes }: Planned, planContext: PlanContext): string | undefined => {
-  const { at_ms, hasWaited, backoffRemaining_ms, expectationsSatisfied } = planContext
+  const { wall_ms, hasWaited, backoffRemaining_ms, expectationsSatisfied } = planContext
   const { active, failed, job, pods } = observed
-  const isRunning = keepsRunning(observed, at_ms)
+  const isRunning = keepsRunning(observed, wall_ms)
   if (isRunning === undefined) return undefined
   const plan = `planned ${creates} creations and ${deletes.length} deletions`
   if (!isRunning) return creates === 0 && deletes.length === active.length ? undefined
@@ -191,7 +190,8 @@ class Syncs {
   planContext(line: Line, { observed }: CurrentSync, creates: number): PlanContext {
     const { actor, at_ms, clock_ms, entity } = line
     const { generation } = observed.job.metadata
-    const backoffRemaining_ms = this.#backOffs.backoffRemaining_ms(line, epoch_ms + at_ms)
+    const wall_ms = this.#history.epoch_ms + at_ms
+    const backoffRemaining_ms = this.#backOffs.backoffRemaining_ms(line, wall_ms)
     const { faultFree, now } = this.#history
     // With more Jobs than workers, a sync may have to wait for a worker.
     const hasWaited = this.#waiting.take(actor, entity) === generation && faultFree.isSinceStart
@@ -200,7 +200,7 @@ class Syncs {
       generation!)
     // Expectations expire by the process's own clock, which stops while its machine is migrated.
     const since_ms = this.#waits.since(actor, entity)?.clock_ms ?? -Infinity
-    return { at_ms, hasWaited, backoffRemaining_ms,
+    return { wall_ms, hasWaited, backoffRemaining_ms,
       expectationsSatisfied: clock_ms - since_ms > expectationsTimeout_ms }
   }
 }

@@ -8,7 +8,6 @@
  */
 import type { Resource } from "#model/kinds.ts"
 import { builtInKind, isCustom, isNamespaced, isOpenResource } from "#model/kinds/catalogue.ts"
-import { epoch_ms } from "#model/limits.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { amount } from "#model/objects/quantity.ts"
@@ -24,7 +23,7 @@ export interface Range {
 }
 /** When usage was calculated, how much earlier that may really have been, and whether clocks agree. */
 export interface UsageTime {
-  readonly at_ms: number
+  readonly wall_ms: number
   readonly late_ms: number
   readonly doClocksAgree: boolean
 }
@@ -59,14 +58,14 @@ export const hasSupportedScopes = ({ scopeSelector, scopes = [] }: ResourceQuota
 
 const clocksApart_ms = 2_000 // Timestamps are truncated by up to a second. ASSUMED
 /** Returns undefined if both results are valid. */
-const isCharged = ({ metadata, status: { phase } }: Pod, { at_ms, doClocksAgree, late_ms }: UsageTime
+const isCharged = ({ metadata, status: { phase } }: Pod, { doClocksAgree, late_ms, wall_ms }: UsageTime
 ): boolean | undefined => {
   const { deletionGracePeriodSeconds = 0, deletionTimestamp } = metadata
   if (phase === "Succeeded" || phase === "Failed") return false
   if (deletionTimestamp === undefined) return true
-  const over_ms = millisOf(deletionTimestamp) + deletionGracePeriodSeconds * 1_000 - epoch_ms
+  const over_ms = millisOf(deletionTimestamp) + deletionGracePeriodSeconds * 1_000
   if (!doClocksAgree) return undefined
-  return at_ms < over_ms - clocksApart_ms ? true : at_ms > over_ms + clocksApart_ms + late_ms ? false : undefined
+  return wall_ms < over_ms - clocksApart_ms ? true : wall_ms > over_ms + clocksApart_ms + late_ms ? false : undefined
 }
 
 /** The total usage for one quota name; undefined if it is not supported. */

@@ -10,7 +10,6 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
-import { epoch_ms } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
 import {
@@ -29,7 +28,7 @@ const minReady_s = (history: History, set: StatefulSet, at_ms: number): number =
   Math.min(...recentVersions(history.now.statefulsets, set, at_ms).map(({ spec }) => spec.minReadySeconds ?? 0))
 
 /** How long the pod has been Ready: by its condition's timestamp or by its commit, whichever is longer. */
-const readyFor_ms = ({ now }: History, pod: Pod, at_ms: number): number => {
+const readyFor_ms = ({ epoch_ms, now }: History, pod: Pod, at_ms: number): number => {
   const readyTimestamp_ms = readySince_ms(pod)
   const committed_ms = now.pods.versions(pod.metadata.uid)
     .find(({ object }) => object !== undefined && isUp(object) && readySince_ms(object) === readyTimestamp_ms)?.at_ms
