@@ -71,8 +71,10 @@ const describe = (type) => {
 }
 
 describe(root.lookupType(".k8s.io.apimachinery.pkg.runtime.Unknown"))
+// Metadata-only responses have no published schema.
+describe(root.lookupType(".k8s.io.apimachinery.pkg.apis.meta.v1.PartialObjectMetadataList"))
 for (const [name, schema] of Object.entries(schemas)) {
-  if (schema["x-kubernetes-group-version-kind"] === undefined || name.endsWith(".WatchEvent")) continue
+  if (schema["x-kubernetes-group-version-kind"] === undefined) continue
   describe(root.lookupType(name.replace("io.k8s", ".k8s.io").replaceAll("-", "_")))
 }
 

@@ -3,6 +3,19 @@ import type { Resource } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { type Definition, isEstablished, type Version } from "#model/objects/custom-resource-definition.ts"
 
+type Fields = Readonly<Record<string, unknown>>
+
+/** Converts between a served version of a kind and the stored one. No function changes apiVersion. */
+export interface View {
+  readonly storedVersion: string
+  readonly fromStored: (object: Fields) => Fields
+  /** Takes an object or a merge patch, which has not been validated. */
+  readonly toStored: (given: Fields) => Fields
+  /** Converts a JSON pointer. Throws Refusal. */
+  readonly pointer: (given: string) => string
+  readonly fieldSelector: (given: string) => string
+}
+
 export interface ApiResource {
   /** The identifier in requests: the plural of a built-in kind, or "plural.group". */
   readonly resource: Resource
@@ -17,6 +30,8 @@ export interface ApiResource {
   readonly subresources: ReadonlyArray<string>
   /** Of a built-in kind: the name of its schema in model/objects/schemas.json. */
   readonly schema?: string
+  /** Of a built-in kind that is stored in another group or version. */
+  readonly view?: View
   /** Of a custom resource: its definition, and this version in it. */
   readonly custom?: { readonly definition: Definition; readonly version: Version }
 }

@@ -7,13 +7,19 @@ import type { Access } from "#impl/http/access.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { decodeBody, mediaTypeOf, readBody } from "#impl/http/bodies.ts"
 import type { Call, Reply } from "#impl/http/call.ts"
+import { componentStatusAt } from "#impl/http/component-statuses.ts"
 import { discoveryAt } from "#impl/http/discovery.ts"
 import { logAt } from "#impl/http/logs.ts"
 import { openApiAt } from "#impl/http/openapi.ts"
+import { gnosticOf } from "#impl/http/openapi/gnostic.ts"
+import { openApiV2 } from "#impl/http/openapi/v2.ts"
+import { inKeyOrder, Paging, withoutToken } from "#impl/http/pages.ts"
 import { targetOf } from "#impl/http/paths.ts"
-import { invalidRequest, Refusal } from "#impl/http/refusals.ts"
+import { encodeProtobuf, encodeWatchEvent } from "#impl/http/protobuf/encode.ts"
+import { invalidRequest, notAcceptable, Refusal } from "#impl/http/refusals.ts"
 import { requestOf } from "#impl/http/requests.ts"
-import { type Accepted, eventIn, type Form, listIn, negotiate, objectIn } from "#impl/http/responses.ts"
+import { type Accepted, eventIn, type Form, listIn, negotiate, objectIn, protobufType } from "#impl/http/responses.ts"
+import { podBindingPath, storedRequest, withViews } from "#impl/http/views.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Status } from "#model/objects/status.ts"
@@ -24,6 +30,8 @@ const unread_max_bytes = 32 * 1024 * 1024 // ASSUMED
 const advance_max_s = 86_400
 const healthPaths: ReadonlySet<string> = new Set(["/healthz", "/livez", "/readyz"])
 const aggregated = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
+/** Clients ask for it by this name or by an older one with "@", which is not a valid media type. */
+const gnostic = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf"
 
 /** "kubectl/v1.36.3 (linux/amd64)" is "kubectl". */
 const clientOf = (userAgent = ""): string => /^[\w.-]{1,63}/.exec(userAgent)?.[0] ?? "unknown"
@@ -52,26 +60,40 @@ class Exchange {
       body: async () => decodeBody(await readBody(this.#request), mediaTypeOf(headers["content-type"])) }
     const reply = access.answer(call) ?? logAt(call)
     if (reply !== undefined) return this.#reply(await reply)
-    // Deviates: The OpenAPI v2 document is empty. kubectl asks for it to validate a List, and fails without one.
-    if (path === "/openapi/v2") {
-      return void this.#response.writeHead(200, { "content-type": "application/octet-stream" }).end()
-    }
+    if (path === "/openapi/v2") return this.#openApiV2()
     const { as, mediaType } = negotiate(headers.accept)
     this.#mediaType = mediaType
     if (path === "/plimsoll/advance") return this.#advance(query)
-    const resources = this.#backend.resources()
+    const resources = withViews(this.#backend.resources())
     const isAggregated = as === "APIGroupDiscoveryList" && (path === "/api" || path === "/apis")
     const document = discoveryAt(path, resources, isAggregated) ?? openApiAt(path, resources)
     if (document !== undefined && method !== "GET") throw new Refusal(methodNotAllowed)
     if (document !== undefined) return this.#send(200, document, isAggregated ? aggregated : mediaType)
-    const target = targetOf(path, resources)
-    const body = await readBody(this.#request)
-    const received = { method, query, body, client, mediaType: mediaTypeOf(headers["content-type"]) }
-    const request = { ...requestOf(target, received), user }
-    const form: Form = { resource: target.resource, as, includeObject: query.get("includeObject"),
-      now_ms: () => this.#backend.now_ms() }
+    const computed = componentStatusAt(call, as === "Table")
+    return computed === undefined ? this.#forward(call, as) : this.#reply(computed)
+  }
+
+  /** Sends the request to the simulated API server. */
+  async #forward({ client, method, path, query, user }: Call, as: Accepted["as"]): Promise<void> {
+    const [body, mediaType] = [await readBody(this.#request), mediaTypeOf(this.#request.headers["content-type"])]
+    const podBinding = method === "POST" ? podBindingPath(path, () => decodeBody(body, mediaType)) : undefined
+    const target = targetOf(podBinding ?? path, withViews(this.#backend.resources()))
+    const { resource, subresource } = target
+    if (this.#mediaType === protobufType && resource.custom !== undefined && as === undefined) {
+      this.#mediaType = "application/json"
+      throw notAcceptable()
+    }
+    const received = { method, query: withoutToken(query), body, client, mediaType }
+    const request = { ...storedRequest(target, requestOf(target, received)), user }
+    const form: Form = { resource, as, includeObject: query.get("includeObject"), now_ms: () => this.#backend.now_ms() }
     if (request.verb === "watch") return this.#watch(client, request, form)
-    this.#sendResult(await this.#backend.send(client, request).result, form, target.subresource === "scale")
+    const paging = request.verb === "list" ? new Paging(request, query) : undefined
+    const result = await this.#backend.send(client, paging?.request ?? request).result
+    if (result.type === "status" && paging !== undefined) return this.#sendStatus(paging.failure(result.status))
+    if (result.type !== "list") return this.#sendResult(result, form, subresource === "scale")
+    const { items, resourceVersion } = result
+    this.#send(200, listIn(form, paging?.page(items, resourceVersion)
+      ?? { items: inKeyOrder(items), metadata: { resourceVersion } }))
   }
 
   fail(error: unknown): void {
@@ -81,10 +103,19 @@ class Exchange {
   }
 
   async #reply(reply: Reply): Promise<void> {
-    if ("object" in reply) return this.#send(reply.code, reply.object)
+    const { accept } = this.#request.headers
+    if ("object" in reply) return this.#send(reply.code, reply.object, negotiate(accept).mediaType)
     this.#response.writeHead(200, { "content-type": "text/plain" }).write("")
     for await (const text of reply.text) this.#response.write(text)
     this.#response.end()
+  }
+
+  #openApiV2(): void {
+    const { headers: { accept = "" }, method } = this.#request
+    if (method !== "GET") throw new Refusal(methodNotAllowed)
+    const document = openApiV2(withViews(this.#backend.resources()))
+    if (!accept.replaceAll("@", ".").includes(gnostic)) return this.#send(200, document, negotiate(accept).mediaType)
+    this.#response.writeHead(200, { "content-type": gnostic }).end(gnosticOf(document))
   }
 
   async #advance(query: URLSearchParams): Promise<void> {
@@ -98,16 +129,18 @@ class Exchange {
   }
 
   async #watch(client: string, request: Request, form: Form): Promise<void> {
-    const response = this.#response
+    const [response, isBinary] = [this.#response, this.#mediaType === protobufType]
+    const mediaType = isBinary ? `${protobufType};stream=watch` : "application/json"
     const open = (): void => {
       // An empty write sends the headers, for which the client waits.
-      if (!response.headersSent) response.writeHead(200, { "content-type": "application/json" }).write("")
+      if (!response.headersSent) response.writeHead(200, { "content-type": mediaType }).write("")
     }
     const { cancel, result } = this.#backend.send(client, request, (mail) => {
       try {
         open()
         if (mail === "closed") return void response.end()
-        response.write(`${JSON.stringify(eventIn(form, mail))}\n`)
+        const event = eventIn(form, mail)
+        response.write(isBinary ? encodeWatchEvent(event.type, event.object) : `${JSON.stringify(event)}\n`)
         if (response.writableLength > unread_max_bytes) response.destroy()
       } catch (error) {
         this.fail(error)
@@ -126,8 +159,6 @@ class Exchange {
           this.#response.appendHeader("warning", `299 - ${JSON.stringify(warning.replace(/[^ -~]/g, "?"))}`)
         }
         return this.#send(result.code, isScale ? result.object : objectIn(form, result.object as ApiObject))
-      case "list":
-        return this.#send(200, listIn(form, result.items, result.resourceVersion))
       case "status":
         return this.#sendStatus(result.status)
       case "unknown":
@@ -143,10 +174,13 @@ class Exchange {
     this.#send(status.code, status)
   }
 
+  /** A document that has no protobuf message, such as the version, is sent as JSON. */
   #send(code: number, body: object, mediaType: string = this.#mediaType): void {
-    const text = mediaType === "application/yaml" ? stringify(body, { version: "1.1", aliasDuplicateObjects: false })
-      : `${JSON.stringify(body)}\n`
-    this.#response.writeHead(code, { "content-type": mediaType }).end(text)
+    const binary = mediaType === protobufType ? encodeProtobuf(body) : undefined
+    if (mediaType === protobufType && binary === undefined) return this.#send(code, body, "application/json")
+    const encoded = binary ?? (mediaType === "application/yaml"
+      ? stringify(body, { version: "1.1", aliasDuplicateObjects: false }) : `${JSON.stringify(body)}\n`)
+    this.#response.writeHead(code, { "content-type": mediaType }).end(encoded)
   }
 }
 

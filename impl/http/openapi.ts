@@ -13,7 +13,7 @@ import schemas from "#model/objects/schemas.json" with { type: "json" }
 type Entries = ReadonlyArray<readonly [name: string, value: object]>
 
 /** What one resource contributes to the document of its group version. */
-interface Part {
+export interface Part {
   readonly paths: Entries
   readonly schemas: Entries
   readonly hash: string
@@ -27,7 +27,7 @@ interface Subject {
 }
 
 const root = "/openapi/v3"
-const refPrefix = "#/components/schemas/"
+export const refPrefix = "#/components/schemas/"
 const meta = "io.k8s.apimachinery.pkg.apis.meta.v1"
 const published: ReadonlyMap<string, object> = new Map(Object.entries(schemas))
 const subresourceSchemas: ReadonlyMap<string, string> = new Map([
@@ -171,7 +171,7 @@ const buildPart = (resource: ApiResource): Part => {
 /** By the origin of the schemas. A definition is immutable, so its parts are valid for as long as it is referenced. */
 const parts = new WeakMap<object, Map<string, Part>>()
 
-const partOf = (resource: ApiResource): Part => {
+export const partOf = (resource: ApiResource): Part => {
   const origin = resource.custom?.definition ?? published
   const key = JSON.stringify({ ...resource, custom: undefined })
   const known = parts.get(origin) ?? new Map<string, Part>()

@@ -7,40 +7,12 @@
  * Source: apimachinery pkg/runtime/serializer/protobuf, and MarshalJSON of the types in `ownFormats`, v1.36.
  * Deviates: an int64 beyond 2^53 is rounded, and embedded documents (RawExtension, FieldsV1) must be JSON, not CBOR.
  */
-import protobuf, { type Field, type INamespace, type Root, type Type } from "protobufjs"
-import messages from "#impl/http/protobuf/messages.json" with { type: "json" }
-import schemas from "#model/objects/schemas.json" with { type: "json" }
+import protobuf, { type Field, type Type } from "protobufjs"
+import { type GoField, magic, messageNamed, messageOfKind } from "#impl/http/protobuf/descriptors.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 /** As protobufjs decodes it: the fields that were sent are own properties, and the others inherit their zero value. */
 type Message = Readonly<Record<string, unknown>>
-
-interface GoField {
-  readonly name?: string
-  readonly json?: "omitempty" | "omitzero" | "inline"
-  readonly pointer?: true
-}
-
-interface KindSchema {
-  readonly "x-kubernetes-group-version-kind"?: ReadonlyArray<{ group: string; version: string; kind: string }>
-}
-
-interface Descriptors {
-  readonly root: Root
-  /** Message names by "apps/v1 Deployment". */
-  readonly byKind: ReadonlyMap<string, string>
-}
-
-let loaded: Descriptors | undefined
-
-const descriptors = (): Descriptors => loaded ??= {
-  root: protobuf.Root.fromJSON({ nested: messages } as INamespace),
-  byKind: new Map(Object.entries(schemas as Record<string, KindSchema>).flatMap(([schema, one]) => {
-    const name = schema.split(".").slice(-3).join("_")
-    return !Object.hasOwn(messages, name) ? [] : (one["x-kubernetes-group-version-kind"] ?? [])
-      .map(({ group, kind, version }) => [`${group === "" ? "" : `${group}/`}${version} ${kind}`, name] as const)
-  }))
-}
 
 /** protobufjs gives an int64 as a Long, and absent bytes as an empty array. */
 const numberOf = (value: unknown): number => Number(String(value))
@@ -147,23 +119,19 @@ const decoding = <T>(what: string, decode: () => T): T => {
   }
 }
 
-const magic = Buffer.from("k8s\0")
-
 /** The object in a request body, with its apiVersion and kind. Throws an Error if the body is malformed. */
 export const decodeProtobuf = (body: Uint8Array): object => {
   if (!magic.equals(body.subarray(0, magic.length))) {
     throw new Error("the body is not Kubernetes protobuf: it does not start with the bytes 6b 38 73 00")
   }
-  const { byKind, root } = descriptors()
   const { raw, typeMeta }: Message =
-    decoding("envelope", () => root.lookupType("pkg_runtime_Unknown").decode(body.subarray(magic.length)) as Message)
+    decoding("envelope", () => messageNamed("pkg_runtime_Unknown").decode(body.subarray(magic.length)) as Message)
   const { apiVersion = "", kind = "" } = (typeMeta ?? {}) as { readonly apiVersion?: string; readonly kind?: string }
   // Clients send DeleteOptions in the group version of the object to delete.
-  const name = kind === "DeleteOptions" ? "meta_v1_DeleteOptions" : byKind.get(`${apiVersion} ${kind}`)
-  if (name === undefined) {
+  const type = kind === "DeleteOptions" ? messageNamed("meta_v1_DeleteOptions") : messageOfKind(apiVersion, kind)
+  if (type === undefined) {
     throw new Error(`no protobuf message is known for kind "${kind}" in version "${apiVersion}"; send JSON instead`)
   }
-  const type = root.lookupType(name)
   return decoding(kind, () =>
     ({ apiVersion, kind, ...messageToJson(type, type.decode(bufferOf(raw)) as Message) as object }))
 }

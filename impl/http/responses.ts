@@ -1,10 +1,11 @@
 /**
  * Chooses the form of a response from the Accept header, and puts objects, lists and watch events into that form.
  *
- * Deviates: No response is in protobuf; client-go accepts JSON instead. A custom resource is converted to another
- * version by changing its apiVersion alone.
+ * Deviates: A response is in protobuf only if the client accepts neither JSON nor YAML, which cost less here. A custom
+ * resource is converted to another version by changing its apiVersion alone.
  */
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
+import type { Page } from "#impl/http/pages.ts"
 import { notAcceptable } from "#impl/http/refusals.ts"
 import { tableOf } from "#impl/http/tables.ts"
 import type { WatchFrameEvent } from "#impl/ports/api.ts"
@@ -12,13 +13,16 @@ import type { ApiObject } from "#model/kinds.ts"
 
 const conversions = ["Table", "PartialObjectMetadata", "PartialObjectMetadataList", "APIGroupDiscoveryList"] as const
 
+export const protobufType = "application/vnd.kubernetes.protobuf"
+
 export interface Accepted {
-  readonly mediaType: "application/json" | "application/yaml"
+  readonly mediaType: "application/json" | "application/yaml" | typeof protobufType
   readonly as: typeof conversions[number] | undefined
 }
 
-/** The first media range that can be served. Throws Refusal. */
+/** The first media range that can be served as text, or else the first in protobuf. Throws Refusal. */
 export const negotiate = (header: string | undefined): Accepted => {
+  let binary: Accepted | undefined
   for (const range of (header || "*/*").split(",")) {
     const [type, ...parameters] = range.split(";").map((part) => part.trim())
     const valueOf = (key: string): string | undefined =>
@@ -29,8 +33,10 @@ export const negotiate = (header: string | undefined): Accepted => {
     if (type === "application/json" || type === "application/*" || type === "*/*") {
       return { mediaType: "application/json", as }
     }
+    if (type === protobufType && as !== "Table" && as !== "APIGroupDiscoveryList") binary ??= { mediaType: type, as }
   }
-  throw notAcceptable()
+  if (binary === undefined) throw notAcceptable()
+  return binary
 }
 
 export interface Form {
@@ -44,35 +50,47 @@ export interface Form {
 const metadataOnly = ({ metadata }: { readonly metadata: object }): object =>
   ({ kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata })
 const isMetadataOnly = ({ as }: Form): boolean => as?.startsWith("PartialObjectMetadata") === true
-const inVersion = ({ resource }: Form, object: ApiObject): ApiObject =>
-  resource.custom === undefined ? object : { ...object, apiVersion: groupVersionOf(resource) } as ApiObject
-
-const table = (form: Form, objects: ReadonlyArray<ApiObject>, resourceVersion: string): object =>
-  tableOf(form.resource, objects.map((one) => inVersion(form, one)), { now_ms: form.now_ms(), resourceVersion,
-    includeObject: form.includeObject === "None" || form.includeObject === "Object" ? form.includeObject : "Metadata" })
-
-export const objectIn = (form: Form, object: ApiObject): object => isMetadataOnly(form) ? metadataOnly(object)
-  : form.as === "Table" ? table(form, [object], object.metadata.resourceVersion) : inVersion(form, object)
-
-/** Items are in the order of their keys, as etcd returns them. */
-export const listIn = (form: Form, given: ReadonlyArray<ApiObject>, resourceVersion: string): object => {
-  const keyOf = ({ metadata: { name, namespace = "" } }: ApiObject): string => `${namespace}/${name}`
-  const items = given.toSorted((a, b) => keyOf(a) < keyOf(b) ? -1 : 1)
-  return form.as === "Table" ? table(form, items, resourceVersion) : {
-    ...isMetadataOnly(form) ? { kind: "PartialObjectMetadataList", apiVersion: "meta.k8s.io/v1" }
-      : { kind: form.resource.listKind, apiVersion: groupVersionOf(form.resource) },
-    metadata: { resourceVersion }, items: items.map((one) => objectIn(form, one))
-  }
+const inVersion = ({ resource }: Form, object: ApiObject): ApiObject => {
+  if (resource.custom === undefined && resource.view === undefined) return object
+  return { ...resource.view?.fromStored({ ...object }) ?? object, apiVersion: groupVersionOf(resource) } as ApiObject
 }
 
-export const eventIn = (form: Form, event: WatchFrameEvent): object => {
+const table = (form: Form, objects: ReadonlyArray<ApiObject>, metadata: Page["metadata"]): object => {
+  const { resourceVersion, ...rest } = metadata
+  return tableOf(form.resource, objects, {
+    now_ms: form.now_ms(), resourceVersion, rest, inVersion: (object) => inVersion(form, object),
+    includeObject: form.includeObject === "None" || form.includeObject === "Object" ? form.includeObject : "Metadata"
+  })
+}
+
+export const objectIn = (form: Form, object: ApiObject): object => isMetadataOnly(form) ? metadataOnly(object)
+  : form.as === "Table" ? table(form, [object], { resourceVersion: object.metadata.resourceVersion })
+  : inVersion(form, object)
+
+const withoutType = ({ apiVersion: _apiVersion, kind: _kind, ...rest }: ApiObject): object => rest
+
+/** The items of a built-in kind have no apiVersion and kind. */
+export const listIn = (form: Form, { items, metadata }: Page): object => {
+  const { resource } = form
+  return form.as === "Table" ? table(form, items, metadata) : isMetadataOnly(form)
+    ? { kind: "PartialObjectMetadataList", apiVersion: "meta.k8s.io/v1", metadata, items: items.map(metadataOnly) }
+    : { kind: resource.listKind, apiVersion: groupVersionOf(resource), metadata,
+      items: items.map((one) => resource.custom ? inVersion(form, one) : withoutType(inVersion(form, one))) }
+}
+
+export interface WatchEvent {
+  readonly type: string
+  readonly object: object
+}
+
+export const eventIn = (form: Form, event: WatchFrameEvent): WatchEvent => {
   const { type } = event
   if (event.type === "ERROR") return { type, object: event.status }
   if (event.type !== "BOOKMARK") return { type, object: objectIn(form, event.object) }
   const { initialEventsEnd, resourceVersion } = event
   const metadata =
     { resourceVersion, ...initialEventsEnd ? { annotations: { "k8s.io/initial-events-end": "true" } } : {} }
-  return { type, object: form.as === "Table" ? table(form, [], resourceVersion)
+  return { type, object: form.as === "Table" ? table(form, [], { resourceVersion })
     : isMetadataOnly(form) ? metadataOnly({ metadata })
     : { kind: form.resource.kind, apiVersion: groupVersionOf(form.resource), metadata } }
 }

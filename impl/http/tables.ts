@@ -54,17 +54,21 @@ const layoutOf = ({ custom, resource }: ApiResource): Layout => {
 export const tableOf = (resource: ApiResource, objects: ReadonlyArray<ApiObject>, options: {
   readonly now_ms: number
   readonly resourceVersion: string
+  /** The `continue` and `remainingItemCount` of a page. */
+  readonly rest?: object
+  /** Converts a stored object to the version that the client has asked for. */
+  readonly inVersion?: (object: ApiObject) => object
   readonly includeObject: "None" | "Metadata" | "Object"
 }): object => {
-  const { includeObject, now_ms, resourceVersion } = options
+  const { includeObject, inVersion = (object) => object, now_ms, resourceVersion, rest } = options
   const { cellsOf, columns } = layoutOf(resource)
   const rows = objects.map((object) => {
     const conditions = isKind(object, "Pod") ? podRowConditions(object) : undefined
     return {
       cells: cellsOf(object, now_ms), ...conditions === undefined ? {} : { conditions },
-      object: includeObject === "None" ? null : includeObject === "Object" ? object
+      object: includeObject === "None" ? null : includeObject === "Object" ? inVersion(object)
         : { kind: "PartialObjectMetadata", apiVersion, metadata: object.metadata }
     }
   })
-  return { kind: "Table", apiVersion, metadata: { resourceVersion }, columnDefinitions: columns, rows }
+  return { kind: "Table", apiVersion, metadata: { resourceVersion, ...rest }, columnDefinitions: columns, rows }
 }

@@ -1,0 +1,73 @@
+/**
+ * Encodes a response as `application/vnd.kubernetes.protobuf`: the inverse of impl/http/protobuf.ts.
+ *
+ * Source: apimachinery pkg/runtime/serializer/protobuf and pkg/util/framer, v1.36.
+ * Deviates: Go also sends the fields that have their zero value. The decoded objects are the same.
+ */
+import protobuf, { type Field, type Type } from "protobufjs"
+import { type GoField, magic, messageNamed, messageOfKind } from "#impl/http/protobuf/descriptors.ts"
+import { millisOf } from "#model/objects/time.ts"
+
+type Fields = Readonly<Record<string, unknown>>
+
+const secondsOf = (time: unknown): number => Math.floor(millisOf(time as string) / 1_000)
+const nanosOf = (time: unknown): number => Number((/\.(\d{1,9})/.exec(time as string)?.[1] ?? "").padEnd(9, "0"))
+const embedded = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
+const schemaOf = (value: unknown): object => messageOf(messageNamed("apiextensions_v1_JSONSchemaProps"), value)
+
+/** The types that do not appear in JSON as an object of their fields. */
+const ownFormats = new Map<string, (value: unknown) => object>([
+  ["meta_v1_Time", (time) => ({ seconds: secondsOf(time), nanos: 0 })],
+  ["meta_v1_MicroTime", (time) => ({ seconds: secondsOf(time), nanos: nanosOf(time) })],
+  ["meta_v1_FieldsV1", (value) => ({ Raw: embedded(value) })],
+  ["pkg_runtime_RawExtension", (value) => ({ raw: embedded(value) })],
+  ["api_resource_Quantity", (value) => ({ string: String(value) })],
+  ["util_intstr_IntOrString", (value) =>
+    typeof value === "number" ? { type: 0, intVal: value } : { type: 1, strVal: value }],
+  ["apiextensions_v1_JSON", (value) => ({ raw: embedded(value) })],
+  ["apiextensions_v1_JSONSchemaPropsOrArray", (value) =>
+    Array.isArray(value) ? { jSONSchemas: value.map(schemaOf) } : { schema: schemaOf(value) }],
+  ["apiextensions_v1_JSONSchemaPropsOrBool", (value) =>
+    typeof value === "boolean" ? { allows: value } : { allows: true, schema: schemaOf(value) }],
+  ["apiextensions_v1_JSONSchemaPropsOrStringArray", (value) =>
+    Array.isArray(value) ? { property: value } : { schema: schemaOf(value) }]
+])
+
+/** protobufjs takes bytes in base64, as JSON has them. */
+const valueOf = ({ resolvedType }: Field, value: unknown): unknown =>
+  resolvedType instanceof protobuf.Type ? messageOf(resolvedType, value) : value
+
+const messageOf = (type: Type, json: unknown): object => {
+  if (json === null) return {}
+  const ownFormat = ownFormats.get(type.name)
+  if (ownFormat !== undefined) return ownFormat(json)
+  const object = (type.options?.["list"] === true ? { items: json } : json) as Fields
+  const message: Record<string, unknown> = {}
+  for (const field of type.fieldsArray) {
+    const { json: tag, name = field.name }: GoField = field.resolve().options ?? {}
+    const value = tag === "inline" ? object : object[name]
+    if (value === undefined || value === null) continue
+    message[field.name] = field.repeated ? (value as ReadonlyArray<unknown>).map((one) => valueOf(field, one))
+      : field.map ? Object.fromEntries(Object.entries(value).map(([key, one]) => [key, valueOf(field, one)]))
+      : valueOf(field, value)
+  }
+  return message
+}
+
+/** Undefined if the kind has no protobuf message. Discovery documents of the core group name no apiVersion. */
+export const encodeProtobuf = (object: object): Buffer | undefined => {
+  const { apiVersion = "v1", kind = "" } = object as { readonly apiVersion?: string; readonly kind?: string }
+  const type = messageOfKind(apiVersion, kind)
+  if (type === undefined) return undefined
+  const raw = type.encode(messageOf(type, object)).finish()
+  const envelope = messageNamed("pkg_runtime_Unknown").encode({ typeMeta: { apiVersion, kind }, raw }).finish()
+  return Buffer.concat([magic, envelope])
+}
+
+/** One frame of a watch: the length, and a WatchEvent without an envelope that holds the object with one. */
+export const encodeWatchEvent = (type: string, object: object): Buffer => {
+  const event = messageNamed("meta_v1_WatchEvent").encode({ type, object: { raw: encodeProtobuf(object) } }).finish()
+  const length = Buffer.alloc(4)
+  length.writeUInt32BE(event.length)
+  return Buffer.concat([length, event])
+}
