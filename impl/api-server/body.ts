@@ -8,6 +8,7 @@ import { badRequest } from "#impl/api-server/status.ts"
 import type { FieldValidation } from "#impl/ports/api.ts"
 import { apiVersionOf, type ApiObject, type Kind, resourceOfKind } from "#model/kinds.ts"
 import { locate } from "#model/kinds/catalogue.ts"
+import type { CustomSchema } from "#model/objects/custom-schema.ts"
 import { asVersion2 } from "#model/objects/horizontal-pod-autoscaler.ts"
 import type { Status } from "#model/objects/status.ts"
 
@@ -15,6 +16,7 @@ import type { Status } from "#model/objects/status.ts"
 export type Form = Pick<Kind, "group" | "version" | "kind" | "schema"> & {
   /** Replaces the published schema, for a custom kind. */
   readonly decode?: (body: unknown) => Decoded
+  readonly customSchema?: CustomSchema
 }
 export type Body<O> =
   | { readonly type: "body"; readonly object: O; readonly warnings: ReadonlyArray<string> }

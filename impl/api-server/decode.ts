@@ -55,9 +55,12 @@ const nulls: Readonly<Record<string, ReadonlyArray<string>>> = {
   "io.k8s.api.core.v1.ContainerStateTerminated": ["startedAt", "finishedAt"],
   "io.k8s.api.discovery.v1.EndpointSlice": ["endpoints", "ports"]
 }
-/** String fields that are pointers, so that "" is kept. A name is qualified if it is not a pointer in other schemas. */
+/**
+ * String fields that are pointers, so that "" is kept. A name is qualified if it is not a pointer in other schemas.
+ * An empty managedFields is kept too, because it clears the entries.
+ */
 const pointers: ReadonlySet<string> = new Set(["holderIdentity", "volumeName", "storageClassName", "runtimeClassName",
-  "default",
+  "default", "managedFields",
   "failedIndexes", "io.k8s.api.discovery.v1.EndpointPort.name", "io.k8s.api.core.v1.HostPathVolumeSource.type"])
 
 const reportWrongType = (problems: Problems, path: string, value: unknown, expected: string): undefined => {
@@ -116,9 +119,10 @@ const quantity: Decoder = (value, path, problems) => {
 
 const isRecord = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value)
-const isEmpty = (value: unknown, { isPointer, schema }: Field): boolean => Array.isArray(value) ? value.length === 0
+const isEmpty = (value: unknown, { isPointer, schema }: Field): boolean => isPointer ? false
+  : Array.isArray(value) ? value.length === 0
   : schema.additionalProperties !== undefined ? isRecord(value) && Object.keys(value).length === 0
-  : value === "" && !isPointer
+  : value === ""
 
 /** The schemas whose values are worth caching. For smaller ones the cache costs more than decoding again. */
 const isLarge = (schemaName: string): boolean => /\.Pod(Template)?Spec$/.test(schemaName)

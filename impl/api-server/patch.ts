@@ -40,7 +40,10 @@ const applyJson = (target: object, operations: ReadonlyArray<Operation>): object
   return operations.every(isWellFormed) && structuredClone(operations).every(applies) ? copy : undefined
 }
 
-const apply = (schema: string, existing: object, patch: object, type: PatchType): unknown => {
+/** apply/apply.ts handles server-side apply. */
+type PlainType = Exclude<PatchType, "apply">
+
+const apply = (schema: string, existing: object, patch: object, type: PlainType): unknown => {
   switch (type) {
     case "merge": return mergePatch(existing, patch)
     case "strategic": return strategicMerge(schema, existing as never, patch as never)
@@ -49,7 +52,7 @@ const apply = (schema: string, existing: object, patch: object, type: PatchType)
 }
 
 export const patchObject = <O = ApiObject>(
-  form: Form, existing: object, patch: object, type: PatchType = "merge", validation: FieldValidation = "Warn"
+  form: Form, existing: object, patch: object, type: PlainType = "merge", validation: FieldValidation = "Warn"
 ): Patched<O> => {
   const { kind, schema } = form
   if (Array.isArray(patch) !== (type === "json")) {

@@ -6,6 +6,10 @@
  * Source: registry/apps/deployment/storage/storage.go ScaleREST and scaleUpdatedObjectInfo, v1.36.
  */
 import { Effect } from "effect"
+import { applyConfiguration } from "#impl/api-server/apply/apply.ts"
+import { withEntries } from "#impl/api-server/apply/entries.ts"
+import { entriesAfterScaling, managedScaleOf } from "#impl/api-server/apply/scale.ts"
+import { isTracked, recordUpdate } from "#impl/api-server/apply/updates.ts"
 import { bodyOf } from "#impl/api-server/body.ts"
 import type { ServerContext } from "#impl/api-server/context.ts"
 import { patchObject } from "#impl/api-server/patch.ts"
@@ -13,7 +17,7 @@ import { checkNamespace } from "#impl/api-server/registry.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
 import { ApiFailed, badRequest, conflict, invalidKind, noSuchPath, notFound } from "#impl/api-server/status.ts"
 import type { Written } from "#impl/api-server/storage.ts"
-import { change } from "#impl/api-server/writes.ts"
+import { change, writerOf } from "#impl/api-server/writes.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { type GivenScale, type Scale, scaledTo, scaleKind, scaleOf, validateScale } from "#model/objects/scale.ts"
@@ -50,18 +54,30 @@ export const rescale = (
   let warnings = body?.warnings ?? []
   const requestedScale = (scale: Scale): GivenScale | Status => {
     if (request.verb === "update") return body!.object
-    const result = patchObject<GivenScale>(scaleKind, scale, request.patch, request.type, fieldValidation)
+    const result = request.type === "apply"
+      ? applyConfiguration<GivenScale>(writerOf(context, scaleKind, request), scale, request.patch, !!request.force)
+      : patchObject<GivenScale>(scaleKind, scale, request.patch, request.type, fieldValidation)
     if (result.type === "refused") return result.status
     warnings = result.warnings
     return result.object
   }
   const written = change(context, { resource, namespace, name, part: undefined, dryRun, deadline_ms }, (existing) => {
     if (existing === undefined) return notFound(`${resource}/scale`, name)
-    const scale = requestedScale(scaleOf(existing, paths))
+    const tracks = isTracked(request.fieldManager, existing)
+    const before = tracks ? managedScaleOf(existing, paths) : scaleOf(existing, paths)
+    const scale = requestedScale(before)
     if (isStatus(scale)) return scale
     // A Scale without a resourceVersion is written unconditionally, also where the object itself cannot be.
     const resourceVersion = scale.metadata?.resourceVersion || existing.metadata.resourceVersion
-    return checkScale(served, existing, scale) ?? scaledTo(existing, { ...scale, metadata: { resourceVersion } }, paths)
+    const refusal = checkScale(served, existing, scale)
+    if (refusal !== undefined) return refusal
+    const scaled = scaledTo(existing, { ...scale, metadata: { resourceVersion } }, paths)
+    if (!tracks) return scaled
+    // Go omits 0 replicas, so an update to 0 leaves them without an owner.
+    const encoded = scale.spec?.replicas ? scale : { ...scale, spec: {} }
+    const after = request.verb === "patch" && request.type === "apply" ? scale
+      : recordUpdate(writerOf(context, scaleKind, request), before, encoded)
+    return withEntries(scaled, entriesAfterScaling(existing, after, paths))
   })
   return Effect.map(written, ({ object, ...rest }) => ({ ...rest, object: scaleOf(object, paths), warnings }))
 }

@@ -5,6 +5,9 @@
  * Source: apiserver registry/generic/registry/store.go; endpoints/handlers/{create,update,patch}.go.
  */
 import { Effect } from "effect"
+import { applyConfiguration } from "#impl/api-server/apply/apply.ts"
+import { entriesOf, withEntries, withFinalEntries } from "#impl/api-server/apply/entries.ts"
+import { componentManager, isTracked, recordUpdate, type Writer } from "#impl/api-server/apply/updates.ts"
 import { withBinding } from "#impl/api-server/binding.ts"
 import { bodyOf } from "#impl/api-server/body.ts"
 import { keyFor, revisionOf } from "#impl/api-server/codec.ts"
@@ -15,7 +18,7 @@ import { defaulted, withIdentity, type Part, prepareForCreate, prepareForUpdate,
   from "#impl/api-server/registry.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
 import {
-  ApiFailed, badRequest, invalidKind, modified, noStrategicMerge, noSuchPath, notFound, plainError
+  ApiFailed, badRequest, conflict, invalidKind, modified, noStrategicMerge, noSuchPath, notFound, plainError
 } from "#impl/api-server/status.ts"
 import type { Decide, Decision, Written } from "#impl/api-server/storage.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
@@ -45,18 +48,41 @@ export const releaseAllocations = (context: ServerContext, deadline_ms: number, 
 const withWarnings = (result: Result, warnings: ReadonlyArray<string>): Result =>
   warnings.length === 0 ? result : Effect.map(result, (written) => ({ ...written, warnings }))
 
-/** Tries another generated name when the first is taken. */
+interface Authored {
+  readonly fieldManager?: string
+  readonly subresource?: string
+}
+export const writerOf = (context: ServerContext, kind: Writer["kind"], request: Authored): Writer => ({
+  kind, manager: request.fieldManager ?? componentManager, subresource: request.subresource,
+  now_ms: context.process.wall_ms()
+})
+/** Sets the managedFields of a defaulted object. Admission follows, so what it adds has no owner. */
+const managed = (
+  context: ServerContext, served: Served, request: Authored, existing: ApiObject | undefined, given: ApiObject
+): ApiObject => isTracked(request.fieldManager, existing)
+  ? recordUpdate(writerOf(context, served.kind, request), existing, given)
+  : given.metadata.managedFields === undefined ? given : withEntries(given, [])
+
 export const create = (context: ServerContext, request: CreateObject, deadline_ms: number): Result => {
-  const { dryRun = false, fieldValidation, namespace, resource } = request
+  const { fieldValidation, namespace, resource } = request
   const served = context.catalogue.of(resource, request.object)
   const body = bodyOf(served.kind, request.object, fieldValidation)
   if (body.type === "refused") return fail(body.status)
   const mismatch = checkNamespace(served, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
-  const { metadata } = body.object
+  const given = managed(context, served, request, undefined, defaulted(served, body.object))
+  return withWarnings(insert(context, served, request, given, deadline_ms), body.warnings)
+}
+
+/** Admits and stores a new, defaulted object. Tries another generated name when the first is taken. */
+const insert = (
+  context: ServerContext, served: Served, request: CreateObject | RequestOf<"patch">, given: ApiObject,
+  deadline_ms: number
+): Result => {
+  const { dryRun = false, namespace, resource } = request
+  const { metadata } = given
   const isVersioned = (metadata.resourceVersion ?? "") !== ""
   const attempts_max = (metadata.name ?? "") === "" ? generateNameAttempts_max : 1
-  const given = defaulted(served, body.object)
   const attempt = (number: number): Result => Effect.suspend(() => {
     const now_ms = context.process.wall_ms()
     const object = withIdentity(served, namespace, given, now_ms, context.draws)
@@ -76,7 +102,7 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
     return number >= attempts_max ? created : created.pipe(Effect.catchTag("ApiFailed", (failure) =>
       failure.status.reason === "AlreadyExists" ? attempt(number + 1) : Effect.fail(failure)))
   })
-  return withWarnings(attempt(1), body.warnings)
+  return attempt(1)
 }
 
 /** Deviates: kube-apiserver also rejects a Binding whose name differs from the name in the URL. */
@@ -154,7 +180,10 @@ const decideReplacement = (
   const prepared = prepareForUpdate(served, existing, admitted, part, context.process.wall_ms())
   if (prepared.type === "refused") return refuse(prepared.status)
   const rejection = context.admission.validateSync(prepared.object, existing)
-  return rejection === undefined ? writeOrRemove(context, existing, prepared.object) : refuse(rejection)
+  if (rejection !== undefined) return refuse(rejection)
+  const hasEntries = (existing.metadata.managedFields ?? given.metadata.managedFields) !== undefined
+  return writeOrRemove(context, existing,
+    hasEntries ? withFinalEntries(existing, prepared.object, entriesOf(given)) : prepared.object)
 }
 
 /** Updates an object. A Service's allocations are made first. */
@@ -186,6 +215,9 @@ const hasPart = (served: Served, part: Part): boolean => {
     || (part === "status" ? status : part === "finalize" ? validateFinalize : ephemeral) !== undefined
 }
 
+const nameMismatch = (given: string, name: string): Status =>
+  badRequest(`the name of the object (${given}) does not match the name on the URL (${name})`)
+
 export const update = (context: ServerContext, request: RequestOf<"update">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part } = request
   const served = context.catalogue.of(resource, request.object)
@@ -197,13 +229,12 @@ export const update = (context: ServerContext, request: RequestOf<"update">, dea
   const body = bodyOf(served.kind, request.object, fieldValidation, stored)
   if (body.type === "refused") return fail(body.status)
   const { name: bodyName = "", resourceVersion = "", uid = "" } = body.object.metadata
-  if (bodyName !== name) {
-    return fail(badRequest(`the name of the object (${bodyName}) does not match the name on the URL (${name})`))
-  }
+  if (bodyName !== name) return fail(nameMismatch(bodyName, name))
   const mismatch = checkNamespace(served, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
-  const given = defaulted(served, body.object)
+  const object = defaulted(served, body.object)
   const make: Make = (existing) => {
+    const given = managed(context, served, request, existing, object)
     if (existing !== undefined) return context.parts.checkPreconditions(resource, existing, { uid }, key) ?? given
     if (!strategy.allowsCreateOnUpdate) return notFound(resource, name)
     if (uid !== "") return uidMismatch(resource, key, name, uid, "")
@@ -213,10 +244,45 @@ export const update = (context: ServerContext, request: RequestOf<"update">, dea
   return withWarnings(change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make), body.warnings)
 }
 
+/** Updates the object, or else creates it. Starts again if another request creates it first. */
+const apply = (context: ServerContext, request: RequestOf<"patch">, deadline_ms: number): Result => {
+  const { dryRun = false, force = false, name, namespace, resource, subresource: part } = request
+  const served = context.catalogue.of(resource, request.patch)
+  const applied: Make = (existing) => {
+    const made = applyConfiguration<ApiObject>(writerOf(context, served.kind, request), existing, request.patch, force)
+    if (made.type === "refused") return made.status
+    const { name: bodyName = "" } = made.object.metadata
+    if (bodyName === "") {
+      return badRequest(`the name of the object (${name} based on URL) was undeterminable: name must be provided`)
+    }
+    return checkNamespace(served, namespace, made.object)
+      ?? (bodyName === name ? defaulted(served, made.object) : nameMismatch(bodyName, name))
+  }
+  const missing = notFound(resource, name)
+  const created: Result = Effect.suspend(() => {
+    const given = applied(undefined)
+    if (isStatus(given)) return fail(given)
+    const { resourceVersion = "", uid = "" } = given.metadata
+    if (uid !== "") {
+      return fail(conflict(resource, name,
+        `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`))
+    }
+    // Deviates: Kubernetes ignores the resourceVersion of an apply that creates the object.
+    if (resourceVersion !== "") return fail(modified(resource, name))
+    const opened = context.catalogue.open({ verb: "create", resource, namespace, object: given }, deadline_ms)
+    return Effect.andThen(opened ?? Effect.void, insert(context, served, request, given, deadline_ms))
+  }).pipe(Effect.catchTag("ApiFailed", ({ status }) =>
+    status.reason === "AlreadyExists" ? apply(context, request, deadline_ms) : fail(status)))
+  const target = { resource, namespace, name, part, dryRun, deadline_ms }
+  return change(context, target, (existing) => existing === undefined ? missing : applied(existing)).pipe(
+    Effect.catchTag("ApiFailed", ({ status }) => status === missing && part === undefined ? created : fail(status)))
+}
+
 /** Without a resourceVersion the patch is applied to the current object, and retried on conflict. */
 export const patch = (context: ServerContext, request: RequestOf<"patch">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part, type } = request
   if (!hasPart(context.catalogue.of(resource), part)) return fail(noSuchPath)
+  if (type === "apply") return apply(context, request, deadline_ms)
   if (type === "strategic" && isCustom(resource)) return fail(noStrategicMerge)
   let warnings: ReadonlyArray<string> = []
   const make: Make = (existing) => {
@@ -227,8 +293,8 @@ export const patch = (context: ServerContext, request: RequestOf<"patch">, deadl
     if (made.type === "refused") return made.status
     warnings = made.warnings
     const bodyName = made.object.metadata.name
-    return bodyName === name ? defaulted(served, made.object)
-      : badRequest(`the name of the object (${bodyName}) does not match the name on the URL (${name})`)
+    return bodyName === name ? managed(context, served, request, existing, defaulted(served, made.object))
+      : nameMismatch(bodyName, name)
   }
   const result = change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make)
   return Effect.flatMap(result, (written) => withWarnings(Effect.succeed(written), warnings))

@@ -1,14 +1,11 @@
-/**
- * Turns a method, a target, a query and a body into a request of the simulated API server.
- *
- * Deviates: A list ignores `limit` and returns all items, which the API permits.
- */
-import { failure, methodNotAllowed } from "#impl/api-server/status.ts"
+/** Turns a method, a target, a query and a body into a request of the simulated API server. */
+import { failure, invalidKind, methodNotAllowed } from "#impl/api-server/status.ts"
 import { groupVersionOf } from "#impl/http/api-resources.ts"
 import { decodeBody } from "#impl/http/bodies.ts"
 import type { Target } from "#impl/http/paths.ts"
-import { invalidRequest, notSimulated, Refusal, unsupportedMediaType } from "#impl/http/refusals.ts"
+import { invalidRequest, Refusal, unsupportedMediaType } from "#impl/http/refusals.ts"
 import type { PatchType, Request } from "#impl/ports/api.ts"
+import { type Causes, forbidden, invalidValue, required, tooLong } from "#model/objects/causes.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
 
 export interface Received {
@@ -22,7 +19,10 @@ export interface Received {
 type Fields = Readonly<Record<string, unknown>>
 
 const patchTypes = new Map<string, PatchType>([["application/json-patch+json", "json"],
-  ["application/merge-patch+json", "merge"], ["application/strategic-merge-patch+json", "strategic"]])
+  ["application/merge-patch+json", "merge"], ["application/strategic-merge-patch+json", "strategic"],
+  ["application/apply-patch+yaml", "apply"]])
+/** FieldManagerMaxLength. */
+const fieldManager_max_bytes = 128
 
 /** The options come from the query as text, or from the DeleteOptions in the body with their types. */
 const oneOf = (name: string, value: unknown, allowed: ReadonlyArray<string>): string | undefined => {
@@ -58,7 +58,6 @@ const read = (target: Target, { query }: Received): Fields => {
   if (name !== "" && (!isWatch || subresource !== "")) {
     return { verb: "get", namespace, name, resourceVersion, subresource: subresource === "scale" ? "scale" : undefined }
   }
-  if (query.get("continue")) throw invalidRequest("continue key is not valid: this server issues none")
   const match = query.get("resourceVersionMatch")
   return !isWatch && flag(query, "watch") !== true
     ? { verb: "list", ...selection(target, query), resourceVersion,
@@ -108,18 +107,52 @@ const podAction = (object: Fields, subresource: string): Fields => {
   return { object }
 }
 
+/** Without a fieldManager in the query, the client's name is used. An apply must have one. */
+const fieldManagerOf = ({ client, mediaType, method, query }: Received): string => {
+  const [field, given] = ["fieldManager", query.get("fieldManager") ?? ""]
+  const isApply = method === "PATCH" && patchTypes.get(mediaType) === "apply"
+  const causes: Causes = [
+    ...isApply && given === "" ? [required(field, "is required for apply patch")] : [],
+    ...method === "PATCH" && !isApply && query.has("force")
+      ? [forbidden("force", "may not be specified for non-apply patch")] : [],
+    ...Buffer.byteLength(given) > fieldManager_max_bytes ? [tooLong(field, fieldManager_max_bytes)] : [],
+    ...[...given.matchAll(/(?! )[\p{C}\p{Z}]/gu)].map(({ 0: character, index }) => invalidValue(field, given,
+      `invalid character U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")} (at position ${
+        Buffer.byteLength(given.slice(0, index))})`))
+  ]
+  if (causes.length === 0) return given || client
+  const kind = method === "PATCH" ? "PatchOptions" : method === "PUT" ? "UpdateOptions" : "CreateOptions"
+  throw new Refusal(invalidKind(kind, "meta.k8s.io", "", causes))
+}
+
+/** Most clients apply JSON, which is YAML too but much faster to parse. */
+const configurationIn = (received: Received, apiVersion: string | undefined): Fields => {
+  let given: Fields
+  try {
+    given = objectIn({ ...received, mediaType: "application/json" })
+  } catch {
+    given = objectIn({ ...received, mediaType: "application/yaml" })
+  }
+  if (apiVersion === undefined || given["apiVersion"] === apiVersion) return given
+  const [version = "/", kind = ""] = ["apiVersion", "kind"].map((key) => optionalText(key, given[key]))
+  throw invalidRequest(`invalid object type: ${version}, Kind=${kind}`)
+}
+
 const write = ({ name, namespace, resource, subresource }: Target, received: Received): Fields => {
   const { body, mediaType, method, query } = received
-  const options = { namespace, dryRun: dryRunOf(query.getAll("dryRun")),
+  const options = { namespace, dryRun: dryRunOf(query.getAll("dryRun")), fieldManager: fieldManagerOf(received),
     fieldValidation: oneOf("fieldValidation", query.get("fieldValidation"), ["Ignore", "Strict", "Warn"]) }
   const named = { ...options, name, subresource: subresource || undefined }
   // The simulated server takes the version of a custom resource from the body.
   const versioned = resource.custom === undefined || subresource === "scale" ? {}
     : { apiVersion: groupVersionOf(resource) }
   if (method === "PATCH") {
-    if (mediaType.startsWith("application/apply-patch+")) throw notSimulated("server-side apply")
     const type = patchTypes.get(mediaType)
     if (type === undefined) throw unsupportedMediaType(patchTypes.keys())
+    if (type === "apply") {
+      return { verb: "patch", ...named, type, force: flag(query, "force"),
+        patch: configurationIn(received, versioned.apiVersion) }
+    }
     const patch = decodeBody(body, "application/json")
     return { verb: "patch", ...named, type, patch: Array.isArray(patch) ? patch : { ...versioned, ...patch } }
   }

@@ -15,7 +15,7 @@ export type LabelSelector = string
 
 /** How unknown and duplicate fields are handled. Kubernetes' default is Warn. */
 export type FieldValidation = "Strict" | "Warn" | "Ignore"
-export type PatchType = "merge" | "json" | "strategic"
+export type PatchType = "merge" | "json" | "strategic" | "apply"
 export type PropagationPolicy = "Background" | "Foreground" | "Orphan"
 interface WriteOptions {
   /** Processes the request without persisting it. */
@@ -23,6 +23,12 @@ interface WriteOptions {
 }
 interface BodyOptions extends WriteOptions {
   readonly fieldValidation?: FieldValidation
+  /** The writer's name in `managedFields`. Without it, only an object that already has entries gets new ones. */
+  readonly fieldManager?: string
+}
+interface PatchOptions extends BodyOptions {
+  /** Lets an apply take fields from other managers. */
+  readonly force?: boolean
 }
 interface DeleteOptions extends WriteOptions {
   readonly gracePeriodSeconds?: number
@@ -61,13 +67,13 @@ export type Request = { readonly user?: User } & (
       readonly namespace: string; readonly name: string; readonly object: GivenScale } & BodyOptions
   /**
    * `type` defaults to a JSON merge patch (RFC 7386). A metadata.resourceVersion in the patched object is a
-   * precondition.
+   * precondition. An apply creates a missing object.
    */
   | { readonly verb: "patch"; readonly resource: Resource; readonly subresource?: "status" | "ephemeralcontainers"
       readonly type?: PatchType
-      readonly namespace: string; readonly name: string; readonly patch: object } & BodyOptions
+      readonly namespace: string; readonly name: string; readonly patch: object } & PatchOptions
   | { readonly verb: "patch"; readonly resource: Resource; readonly subresource: "scale"; readonly type?: PatchType
-      readonly namespace: string; readonly name: string; readonly patch: object } & BodyOptions
+      readonly namespace: string; readonly name: string; readonly patch: object } & PatchOptions
   | { readonly verb: "delete"; readonly resource: Resource; readonly namespace: string
       readonly name: string } & DeleteOptions
   /** Deletes the matching objects one by one, not atomically. */

@@ -41,7 +41,8 @@ export const servedBy = (definition: Definition, apiVersion: unknown): Served =>
   const converted = (object: ApiObject): ApiObject => conversion?.strategy === "Webhook" ? object
     : normalized(schemaOf(storage), { ...object, apiVersion: `${group}/${storage.name}` }, []) as ApiObject
   return {
-    resource: `${names.plural}.${group}` as Resource, kind: { ...kind, decode }, scale: version.subresources?.scale,
+    resource: `${names.plural}.${group}` as Resource, kind: { ...kind, decode, customSchema: schema },
+    scale: version.subresources?.scale,
     strategy: {
       ...common, allowsUnconditionalUpdate: false,
       prepareForCreate: (object) => hasStatus ? withoutStatus(object) : object,

@@ -1,7 +1,6 @@
 /**
  * The metadata that the server sets itself. Spec: model/api-server.ts, chart api-server.object.
  *
- * Deviates: `metadata.managedFields` is dropped.
  * Source: apiserver registry/rest/{meta,create,update}.go.
  */
 import type { Types } from "effect"
@@ -33,8 +32,7 @@ type Owned = Pick<GivenMeta, "namespace" | "generation"> & Pick<ObjectMeta, "nam
 
 /** The metadata of a new object. */
 export const metaForCreate = (given: GivenMeta, owned: Owned): ObjectMeta => {
-  const { deletionGracePeriodSeconds: _grace, deletionTimestamp: _deletion, managedFields: _managed, selfLink: _self,
-    ...rest } = given
+  const { deletionGracePeriodSeconds: _grace, deletionTimestamp: _deletion, selfLink: _self, ...rest } = given
   return { ...rest, ...owned, resourceVersion: "" }
 }
 
@@ -42,7 +40,7 @@ export const metaForCreate = (given: GivenMeta, owned: Owned): ObjectMeta => {
 export const metaForUpdate = (existing: ObjectMeta, given: GivenMeta): ObjectMeta => {
   if (given === existing) return existing
   const { deletionGracePeriodSeconds = existing.deletionGracePeriodSeconds, deletionTimestamp, generation: _generation,
-    managedFields: _managed, namespace: _namespace, selfLink: _self, uid = existing.uid, ...rest } = given
+    namespace: _namespace, selfLink: _self, uid = existing.uid, ...rest } = given
   const { creationTimestamp, generation, name, resourceVersion } = existing
   const end = existing.deletionTimestamp ?? deletionTimestamp
   // `rest` is already a copy, and this is on the path of every write.
