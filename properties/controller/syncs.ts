@@ -107,13 +107,16 @@ const hasTrigger = (controller: Controller) => (history: History) => {
   const changed_ms = new Map<string, number>()
   const timers = new Map<string, Set<number>>()
   let listed_ms = -Infinity
-  const arm = (key: string, wall_ms: number | undefined): void => {
-    if (wall_ms !== undefined) timers.set(key, (timers.get(key) ?? new Set()).add(wall_ms - history.epoch_ms))
+  const arm = (key: string, at_ms: number | undefined): void => {
+    if (at_ms !== undefined) timers.set(key, (timers.get(key) ?? new Set()).add(at_ms))
   }
   const onChange = (line: Line, versions: ReadonlyArray<ApiObject>): void => {
     for (const owner of ownersAffected(controller, history, line)) {
       changed_ms.set(keyOf(owner), line.at_ms)
-      for (const owned of versions) arm(keyOf(owner), due_ms?.(owner, owned))
+      for (const owned of versions) {
+        const wall_ms = due_ms?.(owner, owned)
+        if (wall_ms !== undefined) arm(keyOf(owner), wall_ms - history.epoch_ms)
+      }
     }
     for (const owned of versions) {
       const { name, namespace } = { namespace: owned.metadata.namespace, ...controllerOf(owned) }
