@@ -2,11 +2,12 @@
  * The API server, through which all objects are read and written. Any number of instances run on one etcd. Each has a
  * watch cache per resource, and serves as soon as all of them are initialized. Spec: model/api-server.ts.
  *
- * Deviates: There is no authentication, authorization, audit logging, API Priority and Fairness, server-side apply or
+ * Deviates: There is no authentication, audit logging, API Priority and Fairness, server-side apply or
  * `managedFields`.
  */
 import { Effect } from "effect"
 import { Admission } from "#impl/api-server/admission.ts"
+import { Authorization } from "#impl/api-server/authorization.ts"
 import { Cacher } from "#impl/api-server/cacher.ts"
 import { Catalogue } from "#impl/api-server/catalogue.ts"
 import { compactor } from "#impl/api-server/compactor.ts"
@@ -16,6 +17,8 @@ import { EtcdClient } from "#impl/api-server/etcd-client.ts"
 import { Gate } from "#impl/api-server/gate.ts"
 import { watchHealth } from "#impl/api-server/health.ts"
 import { defaultParts, type Parts } from "#impl/api-server/parts.ts"
+import { keepAggregatedRoles } from "#impl/api-server/rbac/aggregation.ts"
+import { storeBootstrapPolicy } from "#impl/api-server/rbac/bootstrap.ts"
 import { Allocation } from "#impl/api-server/services/allocation.ts"
 import { type Flags, keepSystemServices } from "#impl/api-server/services/system.ts"
 import { Session } from "#impl/api-server/session.ts"
@@ -28,6 +31,7 @@ import type { EventOf } from "#model/events.ts"
 import { etcdCompaction_ms } from "#model/limits/api-server.ts"
 import { type Resource, resources } from "#model/kinds.ts"
 import { definitions } from "#model/kinds/catalogue.ts"
+import { rbacResources } from "#model/objects/rbac.ts"
 
 export type { Parts }
 export { defaultParts }
@@ -47,6 +51,16 @@ export interface Config extends Flags {
 }
 type State = StateOf<(typeof charts)["api-server.instance"]>
 
+const servedBy = ({ rbac, resources: listed = resources }: Config): ReadonlyArray<Resource> =>
+  (rbac === true ? [...new Set([...listed, ...rbacResources])] : listed) as ReadonlyArray<Resource>
+
+/** Stores the bootstrap policy, and starts the aggregation of ClusterRoles. */
+const startRbac = (context: ServerContext): Effect.Effect<Authorization> =>
+  Effect.map(storeBootstrapPolicy(context), () => {
+    keepAggregatedRoles(context)
+    return new Authorization(context)
+  })
+
 export const program = (
   config: Config, parts: Partial<Parts> = {}
 ): Effect.Effect<never, never, Process | Network | Journal | Draws> => Effect.gen(function* () {
@@ -61,7 +75,7 @@ export const program = (
   wrote({ type: "apiServer.started" }, "starting")
   const etcd = new EtcdClient(process, network, draws, config.etcdEndpoints)
   const storage = new Storage(etcd, journal, allParts, `${process.name}#${process.incarnation}`)
-  const served = (config.resources ?? resources) as ReadonlyArray<Resource>
+  const served = servedBy(config)
   const cacherOf = (resource: Resource): Cacher => new Cacher(resource, process, journal, etcd, allParts)
   const cachers = Object.fromEntries(served.map((one) => [one, cacherOf(one)])) as ServerContext["cachers"]
   const base = { process, draws, storage, parts: allParts, cachers }
@@ -80,6 +94,7 @@ export const program = (
   yield* Effect.forEach(served, (resource) => context.cachers[resource].initialise, { concurrency: "unbounded" })
 
   yield* makeSystemNamespaces(context)
+  const authorization = config.rbac === true ? yield* startRbac(context) : undefined
   yield* Effect.forkChild(keepSystemServices(context, config))
   yield* Effect.forkChild(keepSystemNamespaces(context))
   yield* Effect.forkChild(compactor(process, etcd, config.etcdCompaction_ms ?? etcdCompaction_ms))
@@ -89,7 +104,7 @@ export const program = (
     network.listen((connection) => {
       connections += 1
       sessions.add(new Session(context, connection, `${process.incarnation}.${connections}`,
-        (session) => sessions.delete(session)))
+        (session) => sessions.delete(session), authorization))
     })
     wrote({ type: "apiServer.becameReady" }, "ready")
   }

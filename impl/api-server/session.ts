@@ -1,5 +1,6 @@
 /** One client's connection: its requests, each in its own fiber, and its watches. Spec: model/api-server.ts. */
 import { Effect } from "effect"
+import type { Authorization } from "#impl/api-server/authorization.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
 import { type Incoming, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
 import { evict } from "#impl/api-server/eviction.ts"
@@ -33,14 +34,18 @@ export class Session implements Client {
   /** The watches that are being opened and have not been cancelled. */
   readonly #openingWatches = new Set<number>()
   readonly #closed: (session: Session) => void
+  /** Undefined if every request is allowed. */
+  readonly #authorization: Authorization | undefined
 
   constructor(
-    context: ServerContext, connection: Connection, name: string, closed: (session: Session) => void
+    context: ServerContext, connection: Connection, name: string, closed: (session: Session) => void,
+    authorization?: Authorization
   ) {
     this.#context = context
     this.connection = connection
     this.#name = name
     this.#closed = closed
+    this.#authorization = authorization
     connection.handle({
       frame: (frame: ClientFrame) => {
         if (frame.type === "cancel") this.#cancelled(frame.id)
@@ -92,7 +97,8 @@ export class Session implements Client {
     if (gate.isClosed) return this.#send(statusFrame(id, new ApiFailed({ status: shuttingDown })), request)
     const isCounted = request.verb !== "watch"
     if (isCounted) gate.entered()
-    const handling = Effect.match(this.#route(incoming), {
+    const routed = this.#authorization?.guard(incoming, (allowed) => this.#route(allowed)) ?? this.#route(incoming)
+    const handling = Effect.match(routed, {
       onSuccess: (frame) => {
         if (frame !== undefined) this.#send(frame, request)
       },
