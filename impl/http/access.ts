@@ -1,39 +1,112 @@
-/** Decides who a client is, and what the HTTP server may answer to it. */
-import { createHash, randomBytes, timingSafeEqual } from "node:crypto"
+/**
+ * Decides who a client is, and what the HTTP server may answer to it. The simulated API server authorizes the requests
+ * for stored objects; all others are authorized here, by the committed roles and bindings.
+ *
+ * Deviates: A request without credentials gets 401, except for /version and the health checks. Kubernetes would
+ * authorize it as system:anonymous.
+ */
 import type { Http2ServerRequest } from "node:http2"
 import type { TLSSocket } from "node:tls"
+import { methodNotAllowed } from "#impl/api-server/status.ts"
+import { actionOf, isPassedOn } from "#impl/http/actions.ts"
 import type { Backend } from "#impl/http/backend.ts"
+import { BodyFields } from "#impl/http/body-fields.ts"
 import type { Call, Reply } from "#impl/http/call.ts"
-import { notSimulated, unauthorized } from "#impl/http/refusals.ts"
+import {
+  anonymous, authenticationGroup, certifiedIdentity, type Identity, impersonationIn
+} from "#impl/http/identities.ts"
+import { invalidRequest, Refusal, unauthorized } from "#impl/http/refusals.ts"
+import { reviewed, reviewResources } from "#impl/http/reviews.ts"
+import { Tokens } from "#impl/http/tokens.ts"
 import type { User } from "#impl/ports/api.ts"
+import { type Action, denialOf, isPrivileged, type Policy, type Requester } from "#model/objects/rbac.ts"
 
-const digestOf = (text: string): Buffer => createHash("sha256").update(text).digest()
+const tokenPath = /^\/api\/v1\/namespaces\/([^/]+)\/serviceaccounts\/([^/]+)\/token$/
+const reviewPath = /^\/apis\/([^/]+)\/v1\/(?:namespaces\/([^/]+)\/)?([a-z]+reviews)$/
 
-/** The subject of the connection's client certificate, if the server's client authority signed it. */
-const certifiedUser = (socket: TLSSocket): User | undefined => {
-  // A resumed TLS session without a certificate also counts as authorized, and has no subject.
-  const subject = socket.authorized ? socket.getPeerCertificate()?.subject : undefined
-  const name = [subject?.CN ?? []].flat().at(-1)
-  return name ? { name, groups: [...new Set([subject?.O ?? [], "system:authenticated"].flat())] } : undefined
+/** Answers the creation of an object that is not stored. */
+const created = async (call: Call, group: string, kind: string, fill: (body: BodyFields) => object): Promise<Reply> => {
+  if (call.method !== "POST") throw new Refusal(methodNotAllowed)
+  const body = new BodyFields(await call.body())
+  const type = { kind, apiVersion: `${group}/v1` }
+  for (const [field, expected] of Object.entries(type)) {
+    const given = body.text(field) || expected
+    if (given !== expected) throw invalidRequest(`${field}: expected "${expected}", not ${JSON.stringify(given)}`)
+  }
+  return { code: 201, object: { ...type, ...fill(body) } }
 }
 
 export class Access {
+  readonly #tokens = new Tokens()
   /** The administrator's bearer token. */
-  readonly token = randomBytes(24).toString("base64url")
+  readonly token = this.#tokens.administrator
+  readonly #hasRbac: boolean
+  /** By connection, because reading a certificate is slow. */
+  readonly #certified = new WeakMap<object, Identity | undefined>()
+  /** A user goes into the trace, and so lacks the uid and the extra fields, which identify a credential. */
+  readonly #identities = new WeakMap<User, Identity>()
 
-  /** Throws Refusal. */
-  userOf({ headers, socket }: Http2ServerRequest, path: string, _backend: Backend): User {
-    const isKnown = timingSafeEqual(digestOf(headers.authorization ?? ""), digestOf(`Bearer ${this.token}`))
-    const certified = certifiedUser(socket as TLSSocket)
-    if (certified === undefined && !isKnown && path !== "/version") throw unauthorized()
-    if (Object.keys(headers).some((name) => name.startsWith("impersonate-"))) throw notSimulated("impersonation")
-    return certified ?? { name: "plimsoll-admin", groups: ["system:masters", "system:authenticated"] }
+  constructor(hasRbac: boolean) {
+    this.#hasRbac = hasRbac
+  }
+
+  /** Authenticates a request, and authorizes it unless the simulated API server can. Throws Refusal. */
+  userOf(request: Http2ServerRequest, path: string, backend: Backend): User {
+    const own = this.#authenticate(request, backend)
+    if (own === undefined && path !== "/version") throw unauthorized()
+    const { groups, username } = own ?? anonymous
+    const impersonation = impersonationIn(request.rawHeaders)
+    for (const action of impersonation?.needs ?? []) this.#require(backend, { name: username, groups }, action)
+    const identity = impersonation?.identity ?? own ?? anonymous
+    let user: Requester = { name: identity.username, groups: identity.groups }
+    if (own !== undefined && !isPrivileged(user)) {
+      const action = actionOf(request.method, path, new URLSearchParams(/\?(.*)/s.exec(request.url)?.[1]))
+      if ("path" in action || !isPassedOn(action, backend.resources())) {
+        this.#require(backend, user, action)
+        if (!("path" in action)) user = { ...user, requested: action }
+      }
+    }
+    this.#identities.set(user, identity)
+    return user
   }
 
   /** Sees each call first. Returns undefined to pass it on. Throws Refusal. */
-  answer({ path }: Call): Promise<Reply> | undefined {
-    const group = /^\/apis\/(auth(?:entic|oriz)ation\.k8s\.io)\/v1\/./.exec(path)?.[1]
-    if (group !== undefined) throw notSimulated(`the API group ${group}`)
-    return undefined
+  answer(call: Call): Promise<Reply> | undefined {
+    const { backend, path, user } = call
+    const account = tokenPath.exec(path)
+    if (account !== null) {
+      return created(call, authenticationGroup, "TokenRequest",
+        (body) => this.#tokens.issue(backend, account[1]!, account[2]!, body))
+    }
+    const [, group, namespace = "", plural] = reviewPath.exec(path) ?? []
+    const resource = reviewResources.find((one) =>
+      one.group === group && one.plural === plural && one.namespaced === (namespace !== ""))
+    return resource && created(call, resource.group, resource.kind, (body) => reviewed(resource.kind, {
+      spec: body.object("spec"), namespace, identity: this.#identities.get(user)!, policy: this.#policyOf(backend),
+      reviewToken: (token, audiences) => this.#tokens.review(backend, token, audiences)
+    }))
+  }
+
+  #authenticate({ headers, socket, stream }: Http2ServerRequest, backend: Backend): Identity | undefined {
+    // A request over HTTP/1.1 has no stream.
+    const connection = stream?.session ?? socket
+    if (!this.#certified.has(connection)) this.#certified.set(connection, certifiedIdentity(socket as TLSSocket))
+    const [certified, token] = [this.#certified.get(connection), /^bearer (\S+)$/i.exec(headers.authorization ?? "")]
+    if (certified !== undefined || token === null) return certified
+    const status = this.#tokens.review(backend, token[1]!)
+    return status.authenticated === true ? status.user : undefined
+  }
+
+  #policyOf(backend: Backend): Policy | undefined {
+    return !this.#hasRbac ? undefined : {
+      all: (resource) => backend.committed(resource).values(),
+      get: (resource, key) => backend.committed(resource).get(key)
+    }
+  }
+
+  #require(backend: Backend, user: Requester, action: Action): void {
+    const policy = this.#policyOf(backend)
+    const denial = policy && denialOf(policy, user, action)
+    if (denial !== undefined) throw new Refusal(denial)
   }
 }

@@ -21,7 +21,8 @@ describe("plain discovery", () => {
 
   it("lists built-in groups by priority, then custom groups by name", () => {
     const names = at("/apis").groups.map(({ name }) => name)
-    expect(names.slice(0, 4)).toEqual(["apiregistration.k8s.io", "apps", "autoscaling", "batch"])
+    expect(names.slice(0, 4))
+      .toEqual(["apiregistration.k8s.io", "apps", "authentication.k8s.io", "authorization.k8s.io"])
     expect(names.slice(-3)).toEqual(["flowcontrol.apiserver.k8s.io", "a.example", "b.example"])
     expect(at("/api").versions).toEqual(["v1"])
   })

@@ -6,6 +6,7 @@
  * Deviates: resources have no storageVersionHash, and /api lists no server addresses.
  */
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
+import { reviewResources } from "#impl/http/reviews.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 
 export interface GroupVersionKind {
@@ -65,6 +66,7 @@ export const subresourcesOf = ({ subresources }: ApiResource): ReadonlyArray<Sub
   subresources.toSorted().map((name) => ({ name, verbs: readAndWrite, ...specialSubresources.get(name) }))
 
 export const verbsOf = ({ custom, resource }: ApiResource): ReadonlyArray<string> => {
+  if (reviewResources.some((one) => one.resource === resource)) return ["create"]
   if (custom !== undefined && hasCondition(custom.definition.status ?? {}, "Terminating")) {
     return ["delete", "deletecollection", "get", "list", "watch"]
   }
@@ -153,14 +155,25 @@ const aggregated = (groups: ReadonlyArray<string>, resources: ReadonlyArray<ApiR
   }))
 })
 
+/** The subresources that the HTTP server answers itself. */
+const answeredSubresources: ReadonlyMap<string, string> = new Map([["pods", "log"], ["serviceaccounts", "token"]])
+
+const withAnswered = (served: ReadonlyArray<ApiResource>): ReadonlyArray<ApiResource> =>
+  [...new Set([...served, ...reviewResources])].map((one) => {
+    const added = answeredSubresources.get(one.plural)
+    return added === undefined || one.group !== "" ? one
+      : { ...one, subresources: [...new Set([...one.subresources, added])] }
+  })
+
 /**
  * The document at a path without trailing slash or query, or undefined if there is none. Only "/api" and "/apis" have
  * an aggregated form; other paths ignore `isAggregated`.
  */
 export const discoveryAt = (
-  path: string, resources: ReadonlyArray<ApiResource>, isAggregated: boolean
+  path: string, given: ReadonlyArray<ApiResource>, isAggregated: boolean
 ): object | undefined => {
   if (path === "/version") return serverVersion
+  const resources = withAnswered(given)
   const groups = groupsIn(resources)
   const named = groups.filter((group) => group !== "")
   if (path === "/api") {

@@ -19,6 +19,8 @@ export interface ListenOptions {
   readonly key?: string
   /** A client certificate that this authority signed authenticates its subject. */
   readonly clientAuthority?: string
+  /** Must be false for a cluster without RBAC, where every authenticated user may do everything. */
+  readonly rbac?: boolean
 }
 
 export interface Listening {
@@ -48,7 +50,7 @@ export const listen = async (port: number, options: ListenOptions = {}): Promise
   }
   const { cert, key } = certificate === undefined ? await certify({ name: "plimsoll", hosts: namesOf(host) })
     : { cert: certificate, key: options.key! }
-  const access = new Access()
+  const access = new Access(options.rbac ?? true)
   // The handshake accepts any client certificate, so that an invalid one gets a Status.
   const server = createSecureServer({ cert, key, allowHTTP1: true, maxSessionMemory: 256,
     ...clientAuthority === undefined ? {} : { ca: clientAuthority, requestCert: true, rejectUnauthorized: false } })

@@ -5,8 +5,9 @@ import { Agent, request } from "node:https"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { text } from "node:stream/consumers"
-import { listen } from "#impl/http/server.ts"
+import { listen, type ListenOptions } from "#impl/http/server.ts"
 import { headerOf, judging } from "#properties/harness/cli/checks.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { SessionFiles } from "#properties/harness/serve/session-files.ts"
@@ -24,9 +25,14 @@ export interface Answer {
   readonly body: unknown
 }
 
-export const served = async (checks = judging().options) => {
+export const served = async (
+  checks = judging().options, topology: Partial<RunInput["topology"]> = {}, options: ListenOptions = {}
+) => {
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-serve-"))
-  const [input, server, violations] = [sessionInput(1), await listen(0), new Array<Broken>()]
+  const base = sessionInput(1)
+  const input = { ...base, topology: { ...base.topology, ...topology } }
+  const server = await listen(0, { rbac: input.topology.rbac === true, ...options })
+  const violations = new Array<Broken>()
   const files = new SessionFiles(directory, "session", input)
   const cluster = new LiveCluster({ input, checks, files, onViolation: (broken) => violations.push(broken),
     onFailure: (error) => { throw error } })

@@ -81,7 +81,6 @@ describe("a served cluster", () => {
       await send("POST", configMaps, named("large", { data: { a: "a".repeat(4 << 20) } })),
       await send("POST", configMaps, { body: `${"[".repeat(200)}${"]".repeat(200)}` }),
       await send("POST", "/api/v1/namespaces/default/pods/a/exec"),
-      await send("GET", configMaps, { headers: { "impersonate-user": "someone" } }),
       await send("GET", configMaps, { headers: { accept: "text/html" } })
     ]
     expect(refused.map(({ body }) => body.code)).toEqual([413, 400, 501, 501, 406])
