@@ -83,7 +83,7 @@ describe("a served cluster", () => {
       await send("POST", "/api/v1/namespaces/default/pods/a/exec"),
       await send("GET", configMaps, { headers: { accept: "text/html" } })
     ]
-    expect(refused.map(({ body }) => body.code)).toEqual([413, 400, 501, 501, 406])
+    expect(refused.map(({ body }) => body.code)).toEqual([413, 400, 501, 406])
     await finish()
   })
 })

@@ -5,16 +5,14 @@ import operations from "#properties/harness/serve/operations.json" with { type: 
 import { served } from "#properties/testing/served.ts"
 
 const notSimulated = /^\/api\/v1\/.*\/(attach|exec|portforward|proxy|proxy\/\{path\}|resize)$/
-const mayBeNotSimulated = /\/(log|token)$|^\/apis\/auth(entic|oriz)ation\.k8s\.io\//
-/** Discovery omits a group that is not simulated. */
-const undiscovered = /^\/apis\/auth(entic|oriz)ation\.k8s\.io\/(v1\/)?$/
+const mayBeNotSimulated = /\/log$/
 
 it("serves each operation of Kubernetes' API, or says that it is not simulated", async () => {
   const session = await served()
   onTestFinished(session.remove)
   const all = Object.entries(operations).flatMap(([path, methods]) => methods.split(" ").map((one) => [one, path]))
   const wrong = []
-  for (const [method, template] of all.filter(([, path]) => !undiscovered.test(path))) {
+  for (const [method, template] of all) {
     const path = `${template.replace(/\{\w+\}/g, "absent")}${method === "GET" ? "" : "?dryRun=All"}`
     const headers = { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" }
     const body = method.startsWith("P") ? { metadata: { name: "absent" } } : ""

@@ -82,6 +82,27 @@ it("requires create for an update that creates", async () => {
   expect([made.code, (await user("PUT", path, made.body)).code]).toEqual([201, 200])
 })
 
+it("requires create for an apply that creates, and prevents escalation by an apply", async () => {
+  const user = await granted("applier", rule("patch", "", "configmaps,services"),
+    rule("create,patch", "rbac.authorization.k8s.io", "clusterroles"))
+  const apply = (send: typeof user, path: string, object: object) =>
+    send("PATCH", `${path}/p?fieldManager=test`, { ...object, metadata: { name: "p" } }, "application/apply-patch+yaml")
+  for (const [plural, object] of [["configmaps", { apiVersion: "v1", kind: "ConfigMap" }],
+    ["services", { apiVersion: "v1", kind: "Service", spec: { ports: [{ port: 80 }] } }]] as const) {
+    const path = `${core}/${plural}`
+    expect((await apply(user, path, object)).body.message).toContain(`cannot create resource "${plural}"`)
+    expect([(await apply(admin, path, object)).code, (await apply(user, path, object)).code]).toEqual([201, 200])
+  }
+  const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", rules: [rule("get", "", "pods")] }
+  expect((await apply(user, `${rbac}/clusterroles`, role)).body.message).toContain("not currently held")
+})
+
+it("authorizes the group in the URL, not that of the stored kind", async () => {
+  const user = await granted("recorder", rule("list", "events.k8s.io", "events"))
+  expect([(await user("GET", "/apis/events.k8s.io/v1/events")).code, (await user("GET", "/api/v1/events")).code])
+    .toEqual([200, 403])
+})
+
 it("prevents escalation by a creation and by a patch", async () => {
   const user = await granted("granter", rule("create,patch", "rbac.authorization.k8s.io", "roles,rolebindings"),
     rule("get", "", "pods"))
