@@ -7,8 +7,12 @@
 import { addCloud, type CloudConfig, type CloudParts } from "#impl/cluster/cloud.ts"
 import * as apiServer from "#impl/api-server.ts"
 import { groundTruth } from "#impl/api-server/ground-truth.ts"
+import { withEvents } from "#impl/client/events.ts"
 import * as containerRuntime from "#impl/container-runtime.ts"
 import * as controllerManager from "#impl/controller-manager.ts"
+import { eventExpiry } from "#impl/controller-manager/event-expiry.ts"
+import { recordingEvents } from "#impl/controller-manager/events.ts"
+import { rootCaPublisher } from "#impl/controller-manager/root-ca-publisher.ts"
 import * as etcd from "#impl/etcd.ts"
 import * as abstractEndpoint from "#impl/etcd/abstract-endpoint.ts"
 import { AbstractStore } from "#impl/etcd/abstract-store.ts"
@@ -28,6 +32,7 @@ import * as horizontalPodAutoscaler from "#impl/controllers/horizontal-pod-autos
 import * as job from "#impl/controllers/job.ts"
 import * as namespace from "#impl/controllers/namespace.ts"
 import * as endpointSlice from "#impl/controllers/endpoint-slice.ts"
+import { endpointsController } from "#impl/controllers/endpoint-slice/core-endpoints.ts"
 import * as nodeIpam from "#impl/controllers/node-ipam.ts"
 import * as nodeLifecycle from "#impl/controllers/node-lifecycle.ts"
 import * as podGc from "#impl/controllers/pod-gc.ts"
@@ -37,6 +42,7 @@ import * as serviceAccount from "#impl/controllers/service-account.ts"
 import * as ttlAfterFinished from "#impl/controllers/ttl-after-finished.ts"
 import * as storage from "#impl/storage.ts"
 import * as scheduler from "#impl/scheduler.ts"
+import type { Controller } from "#impl/ports/controllers.ts"
 import { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import { servedResources } from "#model/kinds/catalogue.ts"
@@ -102,7 +108,7 @@ export interface Topology {
   readonly serviceRange?: string
   /** Whether the API servers store the bootstrap roles and authorize users by RBAC. */
   readonly rbac?: boolean
-  /** Whether the components write Events, and the controller managers write Endpoints. */
+  /** Whether the components write Events, and the controller managers Endpoints. `resources` must list both. */
   readonly events?: boolean
   /** The certificate that is published in each namespace as kube-root-ca.crt. */
   readonly rootCertificate?: string
@@ -181,6 +187,36 @@ const addStore = (world: World, members: ReadonlyArray<string>, topology: Topolo
 
 const elects = ({ leaderElect = true }: Topology, instances: number): boolean => leaderElect || instances > 1
 
+const controllersOf = (world: World, topology: Topology, parts: Parts): ReadonlyArray<Controller> => {
+  const { events = false, hasStorage = false, rootCertificate } = topology
+  const served = servedResources(topology.resources)
+  const controllers = [
+    nodeLifecycle.controller(parts.nodeLifecycle, heartbeatsEvery(topology.nodeHeartbeat_s)),
+    podGc.controller(topology, parts.podGc),
+    replicaSet.controller(parts.replicaSet),
+    serviceAccount.controller(parts.serviceAccount), namespace.controller(parts.namespace, served),
+    nodeIpam.controller(parts.nodeIpam),
+    endpointSlice.controller(topology, parts.endpointSlice), job.controller(parts.job),
+    garbageCollector.controller(parts.garbageCollector, served),
+    deployment.controller(parts.deployment), disruption.controller(parts.disruption),
+    ttlAfterFinished.controller(parts.ttlAfterFinished), resourceQuota.controller(parts.resourceQuota, served)
+  ].filter(({ name }) => topology.disabled?.includes(name) !== true)
+  if (served.includes("statefulsets")) controllers.push(statefulSet.controller(parts.statefulSet))
+  if (served.includes("daemonsets")) controllers.push(daemonSet.controller(parts.daemonSet))
+  if (hasStorage) {
+    controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),
+      volumeProtection.controller(parts.volumeProtection))
+  }
+  if (topology.resources?.includes("cronjobs") === true) controllers.push(cronJob.controller(parts.cronJob))
+  if (topology.resources?.includes("horizontalpodautoscalers") === true) {
+    controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler, served))
+  }
+  if (events && served.includes("endpoints")) controllers.push(endpointsController())
+  if (rootCertificate !== undefined) controllers.push(rootCaPublisher(rootCertificate))
+  const started = controllers.filter(({ name }) => topology.controllers?.includes(name) !== false)
+  return events && served.includes("events") ? [...started.map(recordingEvents), eventExpiry] : started
+}
+
 const addControlPlane = (world: World, topology: Topology, parts: Parts): void => {
   const members = times(topology.etcds).map((i) => `etcd/${i}`)
   const { hasStorage = false, serviceRange } = topology
@@ -207,30 +243,10 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     const spreadsByDefault = topology.programs !== undefined
     const leaderElect = elects(topology, topology.schedulers)
     const program = scheduler.program({ hasStorage, leaderElect, spreadsByDefault }, parts.scheduler)
-    world.addProcess({ name: `scheduler/${i}`, machine: `cp-${i}`, program })
+    world.addProcess({ name: `scheduler/${i}`, machine: `cp-${i}`,
+      program: topology.events === true ? withEvents("kube-scheduler", program) : program })
   }
-  const controllers = [
-    nodeLifecycle.controller(parts.nodeLifecycle, heartbeatsEvery(topology.nodeHeartbeat_s)),
-    podGc.controller(topology, parts.podGc),
-    replicaSet.controller(parts.replicaSet),
-    serviceAccount.controller(parts.serviceAccount), namespace.controller(parts.namespace, served),
-    nodeIpam.controller(parts.nodeIpam),
-    endpointSlice.controller(topology, parts.endpointSlice), job.controller(parts.job),
-    garbageCollector.controller(parts.garbageCollector, served),
-    deployment.controller(parts.deployment), disruption.controller(parts.disruption),
-    ttlAfterFinished.controller(parts.ttlAfterFinished), resourceQuota.controller(parts.resourceQuota, served)
-  ].filter(({ name }) => topology.disabled?.includes(name) !== true)
-  if (served.includes("statefulsets")) controllers.push(statefulSet.controller(parts.statefulSet))
-  if (served.includes("daemonsets")) controllers.push(daemonSet.controller(parts.daemonSet))
-  if (hasStorage) {
-    controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),
-      volumeProtection.controller(parts.volumeProtection))
-  }
-  if (topology.resources?.includes("cronjobs") === true) controllers.push(cronJob.controller(parts.cronJob))
-  if (topology.resources?.includes("horizontalpodautoscalers") === true) {
-    controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler, served))
-  }
-  const started = controllers.filter(({ name }) => topology.controllers?.includes(name) !== false)
+  const controllers = controllersOf(world, topology, parts)
   const { controllerRequests_per_s: rate_per_s } = topology
   const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }
   const leaderElect = elects(topology, topology.controllerManagers)
@@ -239,10 +255,9 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
       const program = storage.program(parts.storage, topology.hasStorageClasses)
       world.addProcess({ name: `csi-driver/${i}`, machine: `cp-${i}`, program })
     }
-    world.addProcess({
-      name: `controller-manager/${i}`, machine: `cp-${i}`,
-      program: controllerManager.program({ controllers: started, leaderElect, ...limitConfig }, parts.controllerManager)
-    })
+    const program = controllerManager.program({ controllers, leaderElect, ...limitConfig }, parts.controllerManager)
+    world.addProcess({ name: `controller-manager/${i}`, machine: `cp-${i}`,
+      program: topology.events === true ? withEvents("kube-controller-manager", program) : program })
   }
 }
 
@@ -251,7 +266,7 @@ const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd
 
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { cloud, disabled = [], hasStorage = false, nodeHeartbeat_s, programs }: Topology
+  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, programs }: Topology
 ): void => {
   const isOfCloud = cloud !== undefined
   world.addMachine({
@@ -264,7 +279,8 @@ const addWorker = (
   const runtime = containerRuntime.program({}, parts.containerRuntime)
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
   const agent = kubelet.program({ node: name, programs, heartbeats: heartbeatsEvery(nodeHeartbeat_s) }, parts.kubelet)
-  world.addProcess({ name: `kubelet/${name}`, machine: name, program: agent })
+  world.addProcess({ name: `kubelet/${name}`, machine: name,
+    program: events === true ? withEvents("kubelet", agent) : agent })
   if (disabled.includes("kube-proxy")) return
   world.addProcess({ name: `kube-proxy/${name}`, machine: name, program: kubeProxy.program(parts.kubeProxy) })
 }

@@ -7,9 +7,11 @@
  */
 import { Effect } from "effect"
 import * as client from "#impl/client.ts"
+import { Events } from "#impl/client/events.ts"
 import type { Informer } from "#impl/informer.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
 import { nodeInfoOf } from "#impl/kubelet/admission.ts"
+import { ContainerEvents } from "#impl/kubelet/events.ts"
 import { Evictions } from "#impl/kubelet/evictions.ts"
 import { ImageCollector } from "#impl/kubelet/image-collector.ts"
 import { NodeAgent } from "#impl/kubelet/node-agent.ts"
@@ -95,13 +97,12 @@ const connect = (
 }
 
 const run = (parts: Parts, programs: ProgramRules | undefined, heartbeats: Heartbeats) => Effect.gen(function*() {
-  const process = yield* Process
-  const machine = yield* Machine
-  const journal = yield* Journal
-  const draws = yield* Draws
+  const [process, machine, journal, draws] = [yield* Process, yield* Machine, yield* Journal, yield* Draws]
   const api = yield* client.Client
   const runtime = new RuntimeClient(process, yield* Network, `container-runtime/${machine.name}`, parts.hears)
-  const workerJournal = new WorkerJournal(journal, process)
+  const recorder = yield* Events
+  const workerJournal = new WorkerJournal(journal, process,
+    recorder && new ContainerEvents(recorder, machine.name, programs !== undefined))
   const statuses = new StatusManager(process, api, workerJournal, parts)
   const shutdown = new Shutdown({ process, machine, journal, began: () => agent.postNow() })
   const problem = problemOf(process, runtime, () => shutdown.isUnderWay)

@@ -11,12 +11,14 @@
 import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"
 import { type ApiError, messageOf as errorMessageOf, reasonOf } from "#impl/client/errors.ts"
+import { Events } from "#impl/client/events.ts"
 import { make as makeInformers } from "#impl/informer.ts"
 import { Journal } from "#impl/journal.ts"
 import { run as runElected } from "#impl/leader-election.ts"
 import { Draws, type Network, Process } from "#impl/ports.ts"
 import { SchedulerCache } from "#impl/scheduler/cache.ts"
 import { type Failure, failurePatch, messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
+import { type PodEvents, podEvents } from "#impl/scheduler/events.ts"
 import { execute } from "#impl/scheduler/executor.ts"
 import { nodeHandlers, podHandlers } from "#impl/scheduler/handlers.ts"
 import type { NodeInfo, PodInfo } from "#impl/scheduler/node-info.ts"
@@ -52,6 +54,7 @@ interface Instance extends SchedulerState {
   readonly parts: Parts
   readonly placer: Placer
   readonly record: Recorder
+  readonly events: PodEvents | undefined
   readonly draws: typeof Draws.Service
   readonly binding: Set<string>
   /** The PodDisruptionBudgets, for preemption. */
@@ -67,6 +70,7 @@ const pendingPod = ({ current }: Instance, { key, uid }: PodInfo): Pod | undefin
 }
 
 const updateCondition = (scheduler: Instance, pod: Pod, failure: Failure): void => {
+  scheduler.events?.failed(pod, failure.message)
   const nominated = scheduler.nominator.nodeOf(pod.metadata.uid) ?? ""
   const patch = failurePatch(pod, failure, nominated, scheduler.process.wall_ms())
   if (patch === undefined) return
@@ -108,6 +112,7 @@ const bindingEnded = (scheduler: Instance, entry: QueuedPod, node: string, failu
     return
   }
   record.binding(uid, { type: "podBinding.succeeded", node }, "bound")
+  scheduler.events?.scheduled(entry.info.pod, node)
   queue.remove(uid, "bound")
   // The pod was deleted before the informer observed its binding, so no confirmation will come.
   if (current(key)?.metadata.uid !== uid && cache.forget(entry.info.pod)) {
@@ -139,14 +144,15 @@ const bind = (scheduler: Instance, entry: QueuedPod, node: string): void => {
 
 /** Deletes the victims asynchronously, while scheduling cycles continue. */
 const startPreemption = (scheduler: Instance, pod: PodInfo, candidate: Candidate): void => {
-  const { client, nominator, process, queue, record } = scheduler
+  const { client, events, nominator, process, queue, record } = scheduler
   const { node, victims, violations } = candidate
   // There is nothing to delete if all victims are already terminating.
   if (victims.every((victim) => victim.pod.metadata.deletionTimestamp !== undefined)) return
   record.preemption(pod.uid, { type: "preemption.began", pod: pod.key, node: node.name,
     victims: victims.map(({ uid }) => uid), violations }, "evicting")
   queue.preemptionBegan(pod.uid)
-  process.fork(Effect.map(execute(client, nominator, pod, candidate, process.wall_ms()), (hasSucceeded) => {
+  const onDeleted = (victim: Pod): void => events?.preempted(victim, pod.pod, node.name)
+  process.fork(Effect.map(execute(client, nominator, pod, candidate, process.wall_ms(), onDeleted), (hasSucceeded) => {
     record.preemption(pod.uid, { type: "preemption.ended", hasFailed: !hasSucceeded }, "idle")
     queue.preemptionEnded(pod.uid, !hasSucceeded)
   }))
@@ -234,6 +240,7 @@ export const program = (
     const draws = yield* Draws
     const record = recorder(yield* Journal)
     const client = yield* makeClient("kube-scheduler")
+    const eventRecorder = yield* Events
     const allParts: Parts = { ...defaultParts, ...parts }
     record.process({ type: "schedulerProcess.started", incarnation: process.incarnation }, "standby")
 
@@ -270,6 +277,7 @@ export const program = (
         const scheduler: Instance = {
           budgets: () => budgets.values(), queue, cache, nominator, draws, client, process,
           current: (key) => pods.get(key), parts: allParts, record, binding,
+          events: eventRecorder && podEvents(eventRecorder),
           observedVersion: () => pods.resourceVersion(),
           placer: new Placer(allParts.plugins,
             (pod, feasible, snapshot) => allParts.best(allParts.plugins, pod, feasible, snapshot),

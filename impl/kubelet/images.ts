@@ -38,15 +38,17 @@ export class Images {
 
   /**
    * Pulls the container's image if its pull policy requires it. `onCancel` receives a function that cancels the wait.
+   * `onPull` is called if a pull is needed.
    */
   ensure(
-    uid: string, { image, imagePullPolicy }: Container, onCancel: (stop: () => void) => void
+    uid: string, { image, imagePullPolicy }: Container, onCancel: (stop: () => void) => void, onPull?: () => void
   ): Effect.Effect<NoImage | undefined, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
       if (imagePullPolicy !== "Always" && (yield* this.#isPresent(image))) return undefined
       if (imagePullPolicy === "Never") return { reason: "ErrImageNeverPull" } satisfies NoImage
       const key = `${uid}_${image}`
       if (this.#isInBackOff(key)) return { reason: "ImagePullBackOff" } satisfies NoImage
+      onPull?.()
       const outcome = this.#process.cell<boolean>()
       onCancel(() => outcome.succeed(false))
       this.#queue.push({ image, outcome })

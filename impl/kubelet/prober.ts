@@ -152,6 +152,10 @@ export class Prober {
   #completed(worker: Worker, probe: Probe, run: Run, asked_ms: number, outcome: Outcome | undefined): void {
     probe.isProbing = false
     const before = probe.state
+    if (outcome?.isSuccess === false) {
+      this.#on.journal.events?.unhealthy(worker.pod!, probe, outcome.why,
+        this.#on.runtime.view(worker.uid).sandboxes.get(run.sandbox)?.ip)
+    }
     // An outcome counts only for the instance that was probed, and only while the probe still applies.
     if (outcome !== undefined && this.#target(worker, probe) === run && probe.take(outcome)) {
       this.#on.journal.probe(worker, probe, outcome.isSuccess ? { type: "probe.succeeded", id: run.id, asked_ms }

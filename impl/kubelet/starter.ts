@@ -96,17 +96,27 @@ export class Starter {
   #startOne(worker: Worker, sandbox: string, start: Start): Effect.Effect<void, RuntimeFailed> {
     const runtime = this.#runtime
     const { container } = start
+    const { events } = this.#journal
     return Effect.gen({ self: this }, function*() {
       yield* abortIfTerminating(worker)
       this.#decide(worker, start)
-      const missing = yield* this.#images.ensure(worker.uid, container, cancelOnTermination(worker))
+      let pullBegan_ms: number | undefined
+      const missing = yield* this.#images.ensure(worker.uid, container, cancelOnTermination(worker), events && (() => {
+        pullBegan_ms = this.#process.monotonic_ms()
+        events.pulling(worker.pod!, container)
+      }))
       yield* abortIfTerminating(worker)
       if (missing !== undefined) return this.#withoutImage(worker, container, missing)
+      events?.pulled(worker.pod!, container,
+        pullBegan_ms === undefined ? undefined : this.#process.monotonic_ms() - pullBegan_ms)
       if (environmentReferences(container).length > 0) {
         const message = yield* this.#environment.problem(worker, container)
         yield* abortIfTerminating(worker)
         const reason = "CreateContainerConfigError"
-        if (message !== undefined) return this.#defer(worker, container.name, { reason, message })
+        if (message !== undefined) {
+          events?.record(worker.pod, container.name, "Warning", "Failed", `Error: ${message}`)
+          return this.#defer(worker, container.name, { reason, message })
+        }
       }
       worker.startRetry.delete(container.name)
       const program = this.#programs && programIn(this.#programs, worker.pod!, container)
@@ -115,11 +125,13 @@ export class Starter {
         args: container.args ?? [], mounts: (container.volumeMounts ?? []).map(({ name }) => name),
         ...allowanceOf(worker.pod!, container, this.#memory_bytes), ...(program === undefined ? {} : { program })
       })
+      events?.record(worker.pod, container.name, "Normal", "Created", "Container created")
       yield* abortIfTerminating(worker)
       const hasPostStart = container.lifecycle?.postStart !== undefined
       if (hasPostStart) worker.hooked = container.name
       const { id } = (created as ResponseOf<"container">).container
       const started = yield* runtime.call({ verb: "startContainer", id })
+      events?.record(worker.pod, container.name, "Normal", "Started", "Container started")
       if (hasPostStart) yield* this.#hook(worker, container, (started as ResponseOf<"container">).container)
     })
   }
@@ -130,6 +142,7 @@ export class Starter {
       const isDone = yield* this.#hooks.postStart(worker, container, run)
       worker.hooked = undefined
       if (isDone) return
+      this.#journal.events?.record(worker.pod, container.name, "Warning", "FailedPostStartHook", "PostStartHook failed")
       yield* this.#stopper.kill(worker, run, worker.pod!.spec.terminationGracePeriodSeconds)
       worker.waiting.set(container.name, { reason: "PostStartHookError" })
     })
@@ -151,7 +164,9 @@ export class Starter {
     worker.startRetry.set(name, this.#process.monotonic_ms() + limits.syncErrorBackOff_ms)
     worker.waiting.set(name, waiting)
   }
-  #withoutImage(worker: Worker, { image, name }: Container, { delay_ms, reason }: NoImage): void {
+  #withoutImage(worker: Worker, container: Container, missing: NoImage): void {
+    const [{ image, name }, { delay_ms, reason }] = [container, missing]
+    this.#journal.events?.noImage(worker.pod!, container, missing)
     this.#defer(worker, name, { reason })
     if (delay_ms !== undefined) this.#journal.pullFailed(worker, name, image, delay_ms)
   }

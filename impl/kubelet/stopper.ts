@@ -11,7 +11,7 @@ import { newestSandbox, runsOf } from "#impl/kubelet/runs.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import { TerminationOrder } from "#impl/kubelet/termination-order.ts"
-import { stopGrace_ms, abortIfTerminating, type Worker } from "#impl/kubelet/worker.ts"
+import { stopGrace_ms, abortIfTerminating, type Worker, type WorkerJournal } from "#impl/kubelet/worker.ts"
 import type { Process } from "#impl/ports.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import { runtimeRequestTimeout_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
@@ -21,8 +21,13 @@ export class Stopper {
   readonly #process: Process["Service"]
   readonly #runtime: RuntimeClient
   readonly #hooks: Hooks
+  readonly #journal: WorkerJournal
 
-  constructor(on: { readonly process: Process["Service"]; readonly runtime: RuntimeClient }, hooks: Hooks) {
+  constructor(
+    on: { readonly process: Process["Service"]; readonly runtime: RuntimeClient; readonly journal: WorkerJournal },
+    hooks: Hooks
+  ) {
+    this.#journal = on.journal
     this.#process = on.process
     this.#hooks = hooks
     this.#runtime = on.runtime
@@ -45,6 +50,7 @@ export class Stopper {
     const container = worker.pod && containerNamed(worker.pod.spec, run.name)
     return Effect.gen({ self: this }, function*() {
       yield* abortIfTerminating(worker)
+      this.#journal.events?.killing(worker.pod, run.name, worker.probes)
       const hookDuration_s = yield* this.#hooks.preStop(worker, container, run, grace_s)
       const waited_s = order === undefined ? 0 : yield* order.wait(run.name, grace_s - hookDuration_s)
       yield* abortIfTerminating(worker)

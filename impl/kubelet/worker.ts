@@ -5,6 +5,7 @@
 import { Effect } from "effect"
 import type { Actions } from "#impl/kubelet/actions.ts"
 import type { Rejection } from "#impl/kubelet/admission.ts"
+import type { ContainerEvents } from "#impl/kubelet/events.ts"
 import type { Probe } from "#impl/kubelet/probe.ts"
 import { policyFor } from "#impl/kubelet/runs.ts"
 import type { RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
@@ -104,8 +105,11 @@ export const stopGrace_ms = (grace_s: number): number => Math.max(stopGrace_min_
 export class WorkerJournal {
   readonly #journal: Journal["Service"]
   readonly #process: Process["Service"]
+  /** Undefined if the kubelet writes no Events. */
+  readonly events: ContainerEvents | undefined
 
-  constructor(journal: Journal["Service"], process: Process["Service"]) {
+  constructor(journal: Journal["Service"], process: Process["Service"], events?: ContainerEvents) {
+    this.events = events
     this.#journal = journal
     this.#process = process
   }
@@ -186,6 +190,7 @@ export class WorkerJournal {
     if (before?.id === id && before.delay_ms === delay_ms) return
     worker.backedOff.set(name, { id, delay_ms })
     worker.waiting.set(name, { reason: "CrashLoopBackOff" })
+    this.events?.backedOff(worker.pod!, name)
     this.#container(worker, name, { type: "containerStatus.backedOff", delay_ms }, "crashLoopBackOff")
   }
 

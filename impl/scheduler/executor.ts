@@ -14,7 +14,7 @@ import type { PodInfo } from "#impl/scheduler/node-info.ts"
 import type { Nominator } from "#impl/scheduler/nominator.ts"
 import type { Candidate } from "#impl/scheduler/preemption.ts"
 import * as limits from "#model/limits/scheduler.ts"
-import type { PodCondition } from "#model/objects/pod.ts"
+import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 type Api = typeof Client.Service
@@ -50,12 +50,16 @@ const withRetries = Effect.fnUntraced(function*(request: () => Effect.Effect<unk
 })
 
 /** Adds the DisruptionTarget condition to the victim, then deletes it with its grace period. */
-const deleteVictim = Effect.fnUntraced(function*(client: Api, victim: PodInfo, condition: PodCondition) {
+const deleteVictim = Effect.fnUntraced(function*(
+  client: Api, victim: PodInfo, condition: PodCondition, onDeleted?: (victim: Pod) => void
+) {
   const { generation, name, namespace, uid } = victim.pod.metadata
   const patch = { metadata: { uid }, status: { conditions: [{ ...condition, observedGeneration: generation }] } }
   const exists = hasDisruptionCondition(victim, condition) ||
     (yield* unlessGone(withRetries(() => client.patchStatus("pods", namespace, name, patch, "strategic"))))
-  if (exists) yield* unlessGone(client.delete("pods", namespace, name, { preconditions: { uid } }))
+  if (exists && (yield* unlessGone(client.delete("pods", namespace, name, { preconditions: { uid } })))) {
+    onDeleted?.(victim.pod)
+  }
 })
 
 const isNominated = ({ status }: PodInfo["pod"]): boolean => status.nominatedNodeName !== undefined
@@ -71,7 +75,8 @@ const clearLowerNominations = (client: Api, preemptor: PodInfo, nominated: Reado
 
 /** Returns true if all requests succeeded. The last victim is deleted only after all the others. */
 export const execute = (
-  client: Api, nominator: Nominator, preemptor: PodInfo, { node, victims }: Candidate, now_ms: number
+  client: Api, nominator: Nominator, preemptor: PodInfo, { node, victims }: Candidate, now_ms: number,
+  onDeleted?: (victim: Pod) => void
 ): Effect.Effect<boolean> => {
   const condition = disruptionCondition(preemptor.pod.spec.schedulerName, now_ms)
   const victimsToDelete = victims.filter(({ pod }) => pod.metadata.deletionTimestamp === undefined)
@@ -79,10 +84,10 @@ export const execute = (
   return Effect.match(Effect.gen(function*() {
     const clearing = yield* Effect.result(clearLowerNominations(client, preemptor, nominator.on(node.name)))
     const deletions = yield* Effect.forEach(victimsToDelete.slice(0, -1), (victim) =>
-      Effect.result(deleteVictim(client, victim, condition)), { concurrency: "unbounded" })
+      Effect.result(deleteVictim(client, victim, condition, onDeleted)), { concurrency: "unbounded" })
     const failed = deletions.find(Result.isFailure)
     if (failed !== undefined) return yield* Effect.fail(failed.failure)
-    if (last !== undefined) yield* deleteVictim(client, last, condition)
+    if (last !== undefined) yield* deleteVictim(client, last, condition, onDeleted)
     return clearing._tag === "Success"
   }), { onSuccess: (hasCleared) => hasCleared, onFailure: () => false })
 }

@@ -1,0 +1,99 @@
+/**
+ * The endpoints controller: maintains the core/v1 Endpoints of each Service that has a selector, and deletes the
+ * Endpoints of any Service with it.
+ *
+ * Source: pkg/controller/endpoint/endpoints_controller.go syncService, v1.36.
+ * Deviates: Endpoints are not truncated at 1,000 addresses and have no trigger time. Pods share a subset if all their
+ * ports are equal; Kubernetes groups each port separately. Endpoints without a Service are deleted at the controller's
+ * start only if they have its label, and then also at any later time.
+ */
+import { Effect } from "effect"
+import { controller as make, together, type Write } from "#impl/controller.ts"
+import { groupsOf } from "#impl/controllers/endpoint-slice/endpoints.ts"
+import type { Informers } from "#impl/informer.ts"
+import type { Controller } from "#impl/ports/controllers.ts"
+import { type ApiObject, type GivenObject, keyOf, type Resource } from "#model/kinds.ts"
+import type { Endpoint } from "#model/objects/endpoint-slice.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import type { Service } from "#model/objects/service.ts"
+
+type View = Informers["Service"]
+type Endpoints = ApiObject & { readonly subsets?: ReadonlyArray<object> }
+
+const name = "endpoints-controller"
+const resource = "endpoints" as Resource
+const [managedBy, manager] = ["endpoints.kubernetes.io/managed-by", "endpoint-controller"]
+const headless = "service.kubernetes.io/headless"
+const workers = 5 // --concurrent-endpoint-syncs
+
+const inNamespace = ({ metadata }: ApiObject): ReadonlyArray<string> => [metadata.namespace ?? ""]
+const selects = ({ spec: { selector, type } }: Service, { metadata: { labels = {} } }: Pod): boolean =>
+  type !== "ExternalName" && selector !== undefined
+  && Object.entries(selector).every(([key, value]) => labels[key] === value)
+
+const addressesOf = (endpoints: ReadonlyArray<Endpoint>, field: string, isReady: boolean): object => {
+  const addresses = endpoints.filter(({ conditions }) => conditions?.ready === isReady)
+    .map(({ addresses: [ip], hostname, nodeName, targetRef }) =>
+      ({ ip: ip!, ...hostname && { hostname }, ...nodeName && { nodeName }, targetRef }))
+  return addresses.length === 0 ? {} : { [field]: addresses.toSorted((a, b) => a.ip < b.ip ? -1 : 1) }
+}
+
+const subsetsOf = (service: Service, view: View): ReadonlyArray<object> => {
+  const { metadata: { namespace }, spec: { ports: wanted = [], publishNotReadyAddresses } } = service
+  const pods = view.of("pods").index("namespace", inNamespace)(namespace).filter((pod) =>
+    selects(service, pod) && (publishNotReadyAddresses === true || pod.metadata.deletionTimestamp === undefined))
+  const { groups } = groupsOf(service, pods, (node) => view.of("nodes").get(node))
+  return [...groups].toSorted(([a], [b]) => a < b ? -1 : 1).flatMap(([, group]) => {
+    const endpoints = [...group.endpoints.values()]
+    const ports = group.ports.map(({ name, ...port }) => name ? { name, ...port } : port)
+    return endpoints.length === 0 || (ports.length === 0 && wanted.length > 0) ? [] : [{
+      ...addressesOf(endpoints, "addresses", true), ...addressesOf(endpoints, "notReadyAddresses", false),
+      ...ports.length === 0 ? {} : { ports }
+    }]
+  })
+}
+
+const labelsOf = ({ metadata, spec }: Service): Readonly<Record<string, string>> => {
+  const { [headless]: _, ...labels } = metadata.labels ?? {}
+  return { ...labels, ...spec.clusterIP === "None" ? { [headless]: "" } : {}, [managedBy]: manager }
+}
+
+const writer = make<"services">(name, {
+  queue: "endpoint", of: "services", workers, parts: {},
+  also: {
+    pods: (pod, view, _, before = pod) => view.of("services").index("namespace", inNamespace)(pod.metadata.namespace)
+      .filter((service) => selects(service, pod) || selects(service, before)).map(keyOf),
+    nodes: () => [],
+    [resource as never]: (endpoints: ApiObject) => [keyOf(endpoints)]
+  },
+  act: (sync, { object: service, view }, { client }) => Effect.gen(function*() {
+    if (service.spec.type === "ExternalName" || service.spec.selector === undefined) return undefined
+    const found: Endpoints | undefined = view.of(resource).get(sync.key)
+    const [labels, subsets] = [labelsOf(service), subsetsOf(service, view)]
+    const { name, namespace } = service.metadata
+    const object = { apiVersion: "v1", kind: "Endpoints", metadata: { ...found?.metadata, name, namespace, labels },
+      ...subsets.length === 0 ? {} : { subsets } } as unknown as GivenObject
+    if (found === undefined) {
+      const writes: ReadonlyArray<Write> = [{ verb: "create", resource, object }]
+      sync.plan(writes, false, false)
+      yield* sync.perform(writes)
+    } else if (!equal(found.subsets ?? [], subsets) || !equal(found.metadata.labels, labels)) {
+      sync.acts()
+      yield* sync.write({ verb: "update", resource, uid: found.metadata.uid }, client.update(resource, object))
+    }
+    return undefined
+  })
+})
+
+/** The framework syncs only objects that exist, so a second queue holds the Endpoints that may have no Service. */
+const remover = make<Resource>(name, {
+  queue: "endpoint_removal", of: resource, workers, parts: {},
+  wakes: ({ metadata }) => metadata.labels?.[managedBy] === manager,
+  also: { services: (service, _, change) => change === "deleted" ? [keyOf(service)] : [] },
+  act: (sync, { object, view }) =>
+    view.of("services").get(sync.key) !== undefined || object.metadata.deletionTimestamp !== undefined
+      ? Effect.undefined : Effect.as(sync.remove(resource, object), undefined)
+})
+
+export const endpointsController = (): Controller => together(writer(), remover())
