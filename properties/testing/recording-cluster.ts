@@ -21,7 +21,7 @@ const checks = judging(undefined, { skip: ["api-server.write-served-once"] }).op
 export const recordingCluster = (description?: ClusterDescription, faults: RunInput["faults"] = []) => {
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-events-"))
   const plain = sessionInput(1, description)
-  const input = { ...plain, faults, topology: { ...plain.topology, events: true, rootCertificate } }
+  const input = { ...plain, faults, topology: { ...plain.topology, events: true, rbac: true, rootCertificate } }
   const [files, violations] = [new SessionFiles(directory, "session", input), new Array<Broken>()]
   const cluster = new LiveCluster({ input, checks, files,
     onViolation: (broken) => violations.push(broken), onFailure: (error) => { throw error } })
