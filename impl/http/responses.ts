@@ -9,7 +9,7 @@ import type { Page } from "#impl/http/pages.ts"
 import { notAcceptable } from "#impl/http/refusals.ts"
 import { tableOf } from "#impl/http/tables.ts"
 import type { WatchFrameEvent } from "#impl/ports/api.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 
 const conversions = ["Table", "PartialObjectMetadata", "PartialObjectMetadataList", "APIGroupDiscoveryList"] as const
 
@@ -50,9 +50,21 @@ export interface Form {
 const metadataOnly = ({ metadata }: { readonly metadata: object }): object =>
   ({ kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata })
 const isMetadataOnly = ({ as }: Form): boolean => as?.startsWith("PartialObjectMetadata") === true
-const inVersion = ({ resource }: Form, object: ApiObject): ApiObject => {
-  if (resource.custom === undefined && resource.view === undefined) return object
-  return { ...resource.view?.fromStored({ ...object }) ?? object, apiVersion: groupVersionOf(resource) } as ApiObject
+
+/** Go writes these fields as null if they are unset. The simulator does not store them then. */
+const withNulls = (object: ApiObject): ApiObject => {
+  if (isKind(object, "HorizontalPodAutoscaler")) {
+    return { ...object, status: { currentMetrics: null, ...object.status } } as ApiObject
+  }
+  return (object.kind as string) !== "Event" ? object
+    : { ...object, ...{ firstTimestamp: null, lastTimestamp: null, eventTime: null, ...object as object } }
+}
+
+const inVersion = ({ resource }: Form, stored: ApiObject): ApiObject => {
+  if (resource.custom !== undefined) return { ...stored, apiVersion: groupVersionOf(resource) } as ApiObject
+  const object = withNulls(stored)
+  return resource.view === undefined ? object
+    : { ...resource.view.fromStored({ ...object }), apiVersion: groupVersionOf(resource) } as ApiObject
 }
 
 const table = (form: Form, objects: ReadonlyArray<ApiObject>, metadata: Page["metadata"]): object => {

@@ -15,7 +15,7 @@ export type ControllerRevision = Replace<GivenControllerRevision, {
 export const guaranteedControllerRevision: ReadonlyArray<string> = ["metadata.namespace"]
 
 export const validateControllerRevision = ({ data, metadata, revision }: ControllerRevision): Causes => [
-  ...validateMeta(metadata, true, dnsSubdomain), ...notNegative("revision", revision),
+  ...validateMeta(metadata, true, dnsSubdomain, true), ...notNegative("revision", revision),
   ...(data === undefined ? [required("data", "data is mandatory")]
     : typeof data !== "object" || Array.isArray(data) ? [required("data", "data must be a valid JSON object")] : [])
 ]

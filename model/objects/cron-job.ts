@@ -59,7 +59,7 @@ const validateSpec = (spec: CronJob["spec"]): Causes => {
 }
 
 export const validateCronJob = ({ metadata, spec }: CronJob): Causes => [
-  ...validateMeta(metadata, true, dnsSubdomain), ...validateSpec(spec),
+  ...validateMeta(metadata, true, dnsSubdomain, true), ...validateSpec(spec),
   ...(metadata.name ?? "").length <= name_max ? []
     : [invalidValue("metadata.name", metadata.name, `must be no more than ${name_max} characters`)]
 ]

@@ -61,7 +61,7 @@ const validateSpec = (spec: DaemonSetSpec): Causes => [
 ]
 
 export const validateDaemonSet = ({ metadata, spec }: DaemonSet): Causes =>
-  [...validateMeta(metadata, true, dnsSubdomain), ...validateSpec(spec)]
+  [...validateMeta(metadata, true, dnsSubdomain, true), ...validateSpec(spec)]
 
 export const validateDaemonSetUpdate = ({ metadata, spec }: DaemonSet, existing: DaemonSet): Causes => [
   ...validateMetaUpdate(metadata, existing.metadata),

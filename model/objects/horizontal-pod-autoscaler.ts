@@ -100,6 +100,8 @@ const validateMetric = (metric: MetricSpec, i: number): Causes => [
 
 const validateSpec = ({ behavior, maxReplicas, metrics = [], minReplicas = 1, scaleTargetRef }: Spec): Causes => [
   ...minReplicas < 1 ? [invalidValue("spec.minReplicas", minReplicas, "must be greater than or equal to 1")] : [],
+  ...minReplicas !== 0 || metrics.some(({ type }) => type === "Object" || type === "External") ? [] : [forbidden(
+    "spec.metrics", "must specify at least one Object or External metric to support scaling to zero replicas")],
   ...maxReplicas === 0 ? [required("spec.maxReplicas", "must be set and greater than 0")] : [],
   ...maxReplicas >= minReplicas ? []
     : [invalidValue("spec.maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`")],
@@ -112,7 +114,7 @@ const validateSpec = ({ behavior, maxReplicas, metrics = [], minReplicas = 1, sc
 ]
 
 export const validateHorizontalPodAutoscaler = ({ metadata, spec }: HorizontalPodAutoscaler): Causes =>
-  [...validateMeta(metadata, true, dnsSubdomain), ...validateSpec(spec)]
+  [...validateMeta(metadata, true, dnsSubdomain, true), ...validateSpec(spec)]
 
 export const validateHorizontalPodAutoscalerUpdate = (
   { metadata, spec, status }: HorizontalPodAutoscaler, existing: HorizontalPodAutoscaler

@@ -90,7 +90,7 @@ const validateSpec = (spec: StatefulSetSpec): Causes => {
 }
 
 export const validateStatefulSet = ({ metadata, spec }: StatefulSet): Causes =>
-  [...validateMeta(metadata, true, dnsLabel), ...validateSpec(spec)]
+  [...validateMeta(metadata, true, dnsLabel, true), ...validateSpec(spec)]
 
 const mutable = ["replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit",
   "persistentVolumeClaimRetentionPolicy", "minReadySeconds"]

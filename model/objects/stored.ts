@@ -1,10 +1,11 @@
 /**
  * The defaults and validation of the built-in kinds that are only stored, by kind.
- * Deviates: Of the built-in kinds that are only stored, Ingresses, NetworkPolicies, ReplicationControllers, RBAC and
- * webhook configurations have defaults and the most common validation rules. Of the others, the API server checks field
- * types and metadata.
+ * Deviates: Of the built-in kinds that are only stored, Events, Ingresses, NetworkPolicies, ReplicationControllers,
+ * RBAC and webhook configurations have defaults and the most common validation rules. Of the others, the API server
+ * checks field types and metadata.
  */
 import type { Causes } from "#model/objects/causes.ts"
+import { validateEvent } from "#model/objects/stored/event.ts"
 import { validateIngress } from "#model/objects/stored/ingress.ts"
 import { defaultNetworkPolicy, validateNetworkPolicy } from "#model/objects/stored/network-policy.ts"
 import { defaultBinding, validateBinding, validateRole } from "#model/objects/stored/rbac.ts"
@@ -23,6 +24,7 @@ const binding = { defaulted: defaultBinding, validate: validateBinding }
 const webhooks = { defaulted: defaultWebhooks, validate: validateWebhooks }
 
 export const storedRules: Readonly<Record<string, Rules<never>>> = {
+  Event: { validate: validateEvent },
   Ingress: { validate: validateIngress },
   NetworkPolicy: { defaulted: defaultNetworkPolicy, validate: validateNetworkPolicy },
   ReplicationController: { defaulted: defaultReplicationController, validate: validateReplicationController },

@@ -9,9 +9,10 @@ import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.
 import { dnsSubdomain, pathSegment } from "#model/objects/names.ts"
 import { type Rules, storedRules } from "#model/objects/stored.ts"
 
+const isRbac = ({ group }: Kind): boolean => group === "rbac.authorization.k8s.io"
 /** The names of these kinds may be any path segment, such as "system:auth-delegator". */
-const hasFreeNames = ({ group, kind }: Kind): boolean =>
-  group === "rbac.authorization.k8s.io" || ["APIService", "CertificateSigningRequest", "Event"].includes(kind)
+const hasFreeNames = (kind: Kind): boolean =>
+  isRbac(kind) || ["APIService", "CertificateSigningRequest", "Event"].includes(kind.kind)
 
 export const withoutStatus = (object: ApiObject): ApiObject => {
   const { status: _status, ...rest } = object as { readonly status?: unknown }
@@ -22,13 +23,15 @@ export const storedStrategy = (kind: Kind, rules = storedRules[kind.kind]): Stra
   const { defaulted = (object) => object, validate = () => [] } = (rules ?? {}) as Partial<Rules<ApiObject>>
   const validateUpdate = (object: ApiObject, existing: ApiObject): Causes =>
     [...validateMetaUpdate(object.metadata, existing.metadata), ...validate(object, existing)]
-  const hasStatus = kind.subresources.includes("status")
+  const [hasStatus, isEvent] = [kind.subresources.includes("status"), kind.kind === "Event"]
   return {
-    allowsCreateOnUpdate: false, allowsUnconditionalUpdate: true, returnsDeleted: false, validateUpdate,
+    allowsCreateOnUpdate: isRbac(kind) || isEvent, allowsUnconditionalUpdate: true, returnsDeleted: false,
+    // The metadata of an Event is checked only by the rules for all kinds.
+    validateUpdate: isEvent ? validate : validateUpdate,
     defaulted: (object) => defaulted(object) as ApiObject,
     prepareForCreate: (object) => hasStatus ? { ...object, status: {} } as ApiObject : object,
     validate: (object) => [
-      ...validateMeta(object.metadata, kind.namespaced, hasFreeNames(kind) ? pathSegment : dnsSubdomain),
+      ...validateMeta(object.metadata, kind.namespaced, hasFreeNames(kind) ? pathSegment : dnsSubdomain, isRbac(kind)),
       ...validate(object)
     ],
     ...(hasStatus ? { status: { validate: validateUpdate } } : {})
