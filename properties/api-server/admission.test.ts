@@ -18,12 +18,12 @@ const ask = (method: string, what: string, body: Body | undefined, code: number,
 const reasons: Readonly<Record<number, string>> = { 403: "Forbidden", 404: "NotFound", 409: "Conflict" }
 const at_ms = Date.UTC(2026, 0, 1)
 /** Returns the requests whose response differs from the expected one. */
-const parted = (asked: ReadonlyArray<Asked>): ReadonlyArray<string> =>
-  play(asked.map(({ answer, body, code, method, path }, i) => ({
+const parted = async (asked: ReadonlyArray<Asked>): Promise<ReadonlyArray<string>> =>
+  (await play(asked.map(({ answer, body, code, method, path }, i) => ({
     at_ms: at_ms + i * 100, why: "", method, path, accept: "", body, code, warning: "", by: "",
     type: method === "PATCH" ? "application/merge-patch+json" : "",
     answer: typeof answer === "string" ? { kind: "Status", message: answer, reason: reasons[code], code } : answer
-  }))).flatMap(({ differs, recorded, sameWords }) => [
+  })))).flatMap(({ differs, recorded, sameWords }) => [
     ...(sameWords === false ? [`${recorded.path}: other words`] : []),
     // Compare only the fields that the expectation lists.
     ...differs.filter((text) => !text.includes("real nothing")).map((text) => `${recorded.path} ${text}`)
@@ -41,11 +41,11 @@ const counted = (hard: Body, used: Body): Asked =>
 const service = (name: string, type: string): Body => ({ apiVersion: "v1", kind: "Service", metadata: { name },
   spec: { type, ports: [{ port: 80 }] } })
 
-it("charges a quota before a pod is written, and rejects the pod that exceeds it", () => {
+it("charges a quota before a pod is written, and rejects the pod that exceeds it", async () => {
   const hard = { pods: "2", "requests.memory": "100Mi" }
   const used = (pods: string, memory: string) => ask("GET", "resourcequotas/q", undefined, 200,
     { status: { hard, used: { pods, "requests.memory": memory } } })
-  expect(parted([
+  expect(await parted([
     account, ask("POST", "resourcequotas", quota(hard), 201),
     // Usage has not been calculated yet, so nothing is charged.
     ask("POST", "pods", pod("a", { memory: "10Mi" }), 201),
@@ -62,9 +62,9 @@ it("charges a quota before a pod is written, and rejects the pod that exceeds it
   ])).toEqual([])
 })
 
-it("charges only what the quota covers, and nothing while its usage is unknown", () => {
+it("charges only what the quota covers, and nothing while its usage is unknown", async () => {
   const hard = { pods: "1" }
-  expect(parted([
+  expect(await parted([
     account, ask("POST", "resourcequotas", quota(hard, { scopes: ["BestEffort"] }), 201), counted(hard, { pods: "0" }),
     ask("POST", "pods", pod("a", { memory: "10Mi" }), 201), ask("POST", "pods", pod("b"), 201),
     ask("POST", "pods", pod("c"), 403,
@@ -74,9 +74,9 @@ it("charges only what the quota covers, and nothing while its usage is unknown",
   ])).toEqual([])
 })
 
-it("charges a Service by its type, also when that changes, and counts objects of any kind", () => {
+it("charges a Service by its type, also when that changes, and counts objects of any kind", async () => {
   const hard = { "services.nodeports": "1", "count/serviceaccounts": "1" }
-  expect(parted([
+  expect(await parted([
     ask("POST", "resourcequotas", quota(hard), 201),
     counted(hard, { "services.nodeports": "0", "count/serviceaccounts": "0" }),
     account, ask("POST", "serviceaccounts", { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "b" } }, 403,
@@ -88,12 +88,12 @@ it("charges a Service by its type, also when that changes, and counts objects of
   ])).toEqual([])
 })
 
-it("applies a LimitRange's defaults to containers and enforces its limits", () => {
+it("applies a LimitRange's defaults to containers and enforces its limits", async () => {
   const range = { apiVersion: "v1", kind: "LimitRange", metadata: { name: "r" }, spec: { limits: [
     { type: "Container", max: { cpu: "1" }, min: { cpu: "100m" }, default: { cpu: "400m" },
       defaultRequest: { cpu: "200m" } },
     { type: "Pod", maxLimitRequestRatio: { cpu: "2" } }] } }
-  expect(parted([
+  expect(await parted([
     account, ask("POST", "limitranges", range, 201),
     ask("POST", "pods", pod("a"), 201, {
       metadata: { annotations: { "kubernetes.io/limit-ranger":
@@ -107,7 +107,7 @@ it("applies a LimitRange's defaults to containers and enforces its limits", () =
   ])).toEqual([])
 })
 
-it("writes a Deployment's scale to the Deployment, with the client's precondition", () => {
+it("writes a Deployment's scale to the Deployment, with the client's precondition", async () => {
   const web = "/apis/apps/v1/namespaces/default/deployments"
   const [labels, scale] = [{ app: "web" }, `${web}/web/scale`]
   const scaled = (replicas: number, metadata: Body = {}): Body =>
@@ -115,7 +115,7 @@ it("writes a Deployment's scale to the Deployment, with the client's preconditio
   const has = (replicas: number) => ask("GET", `${web}/web`, undefined, 200, { spec: { replicas } })
   const negative = "must be greater than or equal to 0"
   const selector = { matchLabels: labels, matchExpressions: [{ key: "a", operator: "NotIn", values: ["z", "y"] }] }
-  expect(parted([
+  expect(await parted([
     ask("POST", web, { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { selector,
       template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "nginx" }] } } } }, 201),
     ask("GET", scale, undefined, 200,
@@ -132,13 +132,13 @@ it("writes a Deployment's scale to the Deployment, with the client's preconditio
   ])).toEqual([])
 })
 
-it("rejects a second default PriorityClass, whether it is created or updated", () => {
+it("rejects a second default PriorityClass, whether it is created or updated", async () => {
   const classes = "/apis/scheduling.k8s.io/v1/priorityclasses"
   const priorityClass = (name: string, globalDefault: boolean): Body =>
     ({ apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value: 1, globalDefault })
   const rejection = "priorityclasses.scheduling.k8s.io \"b\" is forbidden: PriorityClass a is already marked as "
     + "default. Only one default can exist"
-  expect(parted([
+  expect(await parted([
     ask("POST", classes, priorityClass("a", true), 201),
     ask("POST", classes, priorityClass("b", true), 403, rejection),
     ask("POST", classes, priorityClass("b", false), 201),

@@ -101,19 +101,19 @@ const sent = (requests) => play([account, ...requests].map((request, i) => ({
   body: request.body && JSON.parse(JSON.stringify(request.body))
 })))
 
-it.each(resources)("answers every mutation of valid %s", (resource) => {
+it.each(resources)("answers every mutation of valid %s", async (resource) => {
   const seeds = fc.sample(fc.noBias(fc.integer()), { seed: 42, numRuns })
-  const verdicts = sent(seeds.flatMap((seed, number) => requestsFor(resource, seed, number)))
+  const verdicts = await sent(seeds.flatMap((seed, number) => requestsFor(resource, seed, number)))
   const otherCode = ({ differs }) => differs.some((text) => text.startsWith("code"))
-  expect(verdicts.filter(({ differs }) => differs.some((text) => text.startsWith("no answer")))).toEqual([])
+  expect(verdicts.filter(({ differs }) => differs.some((text) => text.includes("simulated InternalError")))).toEqual([])
   // The updates reach validation only if the valid objects exist.
   expect(verdicts.filter((one) => one.recorded.isValid && !otherCode(one)).length).toBeGreaterThan(numRuns / 4)
 }, 600_000)
 
-it("rejects an endpoint without addresses", () => {
+it("rejects an endpoint without addresses", async () => {
   const message = "EndpointSlice.discovery.k8s.io \"s\" is invalid: endpoints[0].addresses: Required value: "
     + "must contain at least 1 address"
-  const [, { sameWords }] = sent([{
+  const [, { sameWords }] = await sent([{
     method: "POST", path: "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", code: 422,
     body: { metadata: { name: "s" }, addressType: "IPv4", endpoints: [{ addresses: [] }] },
     answer: { kind: "Status", code: 422, reason: "Invalid", message }

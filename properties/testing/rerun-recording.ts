@@ -5,13 +5,16 @@
 import { Effect } from "effect"
 import { type CallResult, Transport } from "#impl/client/transport.ts"
 import { build } from "#impl/cluster.ts"
+import { builtInApiResource } from "#impl/http/api-resources.ts"
+import { targetOf } from "#impl/http/paths.ts"
+import { requestOf } from "#impl/http/requests.ts"
+import type { Request } from "#impl/ports/api.ts"
 import { Network, Process } from "#impl/ports.ts"
 import type { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { resources } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import { translate } from "#properties/harness/fidelity/request.ts"
 import { conditionOf, type EndState, EndStateTracker, type Stored } from "#properties/harness/run/end-state.ts"
 import { kubectl } from "#properties/testing/kubectl.ts"
 import type { Step } from "#properties/testing/recordings.ts"
@@ -45,6 +48,7 @@ const playable = (body: string): unknown => {
 
 /** A rerun serves these if its scenario uses them. */
 const optional = ["statefulsets", "daemonsets"]
+const served = [...resources, ...optional].map(builtInApiResource)
 const capacity = { cpu: "4", memory: "8Gi", pods: "20" }
 const workers = ["w1", "w2", "w3", "w4", "w5"]
 /** The Node that a step creates. Its kubelet starts at that step. */
@@ -152,27 +156,23 @@ class Player {
     if (node !== undefined) return Effect.sync(() => this.#later(() => this.#world.heal([node])))
     if (what.startsWith("kubectl ")) {
       const done = kubectl(what, { seen: this.#seen, until: (sight, came) => this.#until(sight, came),
-        ask: (request, object) => this.#call(request, 200, JSON.stringify(object)) })
+        ask: (request, object) => this.#call(request, JSON.stringify(object)) })
       if (done === undefined) this.lacks = `a way to say "${what}"`
       return done === undefined ? Effect.void : Effect.asVoid(done)
     }
-    return Effect.map(this.#call(what, code, body), (ours) => {
+    return Effect.map(this.#call(what, body), (ours) => {
       if (ours < 300 !== code < 300) this.surprises.push(`${what}: ${ours}, not ${code}`)
     })
   }
 
-  /** Returns the status code. */
-  #call(what: string, code: number, body: string | undefined): Effect.Effect<number> {
-    const [method = "", path = ""] = what.split(" ")
-    const asking = translate({ method, path: this.#named(path), code,
-      type: method === "PATCH" ? "application/strategic-merge-patch+json" : "",
-      body: body === undefined ? undefined : playable(body),
-      at_ms: 0, why: "", accept: "", warning: "", by: "", answer: undefined }, optional)
-    if (asking.type === "later") {
-      this.lacks = `${asking.feature} ${asking.resource}`
-      return Effect.succeed(501)
-    }
-    const { request } = asking
+  /** Returns the status code. Throws Refusal for a request that the rerun's cluster cannot serve. */
+  #call(what: string, body: string | undefined): Effect.Effect<number> {
+    const [method = "", url = ""] = what.split(" ")
+    const [path = "", search] = this.#named(url).split("?")
+    const given = requestOf(targetOf(path, served), { method, query: new URLSearchParams(search), client: "",
+      mediaType: method === "PATCH" ? "application/strategic-merge-patch+json" : "application/json",
+      body: Buffer.from(body === undefined ? "" : JSON.stringify(playable(body))) })
+    const request = JSON.parse(JSON.stringify({ ...given, fieldManager: undefined })) as Request
     const call = this.#transport.call(this.#id++, request, request.verb, { timeout_ms: requestTimeout_ms })
     return Effect.map(call, codeOf)
   }

@@ -5,18 +5,16 @@ import { answers, audited } from "#properties/harness/fidelity/recorded-requests
 import { agrees, report } from "#properties/harness/fidelity/report.ts"
 import { fullAuditLogs } from "#traces/fixtures/real.ts"
 
-/** The required agreement, among the requests whose feature is simulated. */
-const agreement_min = 0.97
+const agreement_min = 0.98
 
-const share = (name: string, verdicts: ReadonlyArray<Verdict>): Measured => {
-  const compared = verdicts.filter(({ later }) => later === undefined)
-  return { name, value: compared.filter(agrees).length / compared.length, unit: "of 1", least: agreement_min }
-}
+const share = (name: string, verdicts: ReadonlyArray<Verdict>): Measured =>
+  ({ name, value: verdicts.filter(agrees).length / verdicts.length, unit: "of 1", least: agreement_min })
 
 /** `print` receives the lines of the report. */
-export const answersBench = (print: (line: string) => void): ReadonlyArray<Measured> => {
-  const requestVerdicts = play(answers())
-  const auditVerdicts = fullAuditLogs.flatMap((file) => play(audited(file)))
+export const answersBench = async (print: (line: string) => void): Promise<ReadonlyArray<Measured>> => {
+  const requestVerdicts = await play(answers())
+  const auditVerdicts: Array<Verdict> = []
+  for (const file of fullAuditLogs) auditVerdicts.push(...await play(audited(file)))
   for (const [title, verdicts] of [["answers", requestVerdicts], ["audit logs", auditVerdicts]] as const) {
     print(`${title}:`)
     for (const line of report(verdicts)) print(`  ${line}`)

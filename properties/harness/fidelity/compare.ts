@@ -1,9 +1,8 @@
-/** Compares two responses to one request: code, reason, causes (field and reason), and the object. */
-import type { ServerFrame } from "#impl/ports/api.ts"
-import type { Json } from "#properties/harness/fidelity/recorded-requests.ts"
+/** Compares two responses to one request: code, reason, causes (field and reason), and the object, list or Table. */
+import type { Json, Recorded } from "#properties/harness/fidelity/recorded-requests.ts"
 import type { Names } from "#properties/harness/fidelity/names.ts"
 
-/** Server-set fields that cannot agree. */
+/** Revisions cannot agree, and `sameManagers` compares the managedFields. */
 const ignoredFields: ReadonlySet<string> = new Set(["managedFields", "resourceVersion", "selfLink"])
 const timestampPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
 /** Both clocks start at the same instant, but a response may fall into the next second. */
@@ -63,32 +62,22 @@ const inRealOrder = (real: unknown, simulated: unknown, names: Names): unknown =
   return simulated.toSorted((a, b) => realIndex(a) - realIndex(b))
 }
 
-/** Drops kind and apiVersion, which a real server omits from the items of a list. */
-const withoutTypeMeta = (items: ReadonlyArray<Json>): unknown =>
-  items.map(({ apiVersion: _version, kind: _kind, ...rest }) => rest)
+export const comparable = ({ answer, code }: Pick<Recorded, "answer" | "code">): ComparableResponse =>
+  isRecord(answer) && answer["kind"] === "Status" ? statusResponse(answer, code)
+    : { code, reason: "", causes: [], object: answer, message: "" }
 
-/** This form of response is not simulated, so only the metadata is compared. */
-const metadataOnly = "PartialObjectMetadata"
+const withItemsInRealOrder = (real: unknown, simulated: unknown, names: Names): unknown =>
+  isRecord(real) && isRecord(simulated) && "items" in simulated
+    ? { ...simulated, items: inRealOrder(real["items"], simulated["items"], names) } : simulated
 
-export const realResponse = (code: number, response: unknown): ComparableResponse => {
-  const json = (isRecord(response) ? response : {}) as Json
-  if (json["kind"] === "Status") return statusResponse(json, code)
-  const object = Array.isArray(json["items"]) ? withoutTypeMeta(json["items"] as ReadonlyArray<Json>)
-    : json["kind"] === metadataOnly ? { metadata: json["metadata"] } : response
-  return { code, reason: "", causes: [], object, message: "" }
-}
-
-type ResponseFrame = Extract<ServerFrame, { readonly type: "object" | "list" | "status" }>
-export const simulatedResponse = (response: ResponseFrame): ComparableResponse => {
-  if (response.type === "status") return statusResponse(response.status as unknown as Json, response.status.code)
-  const object = response.type === "list" ? withoutTypeMeta(response.items as unknown as ReadonlyArray<Json>)
-    : response.object
-  return { code: response.type === "list" ? 200 : response.code, reason: "", causes: [], object, message: "" }
-}
-
-const inRealShape = (real: unknown, simulated: unknown, names: Names): unknown => {
-  const isMetadataOnly = isRecord(real) && Object.keys(real).join() === "metadata" && isRecord(simulated)
-  return isMetadataOnly ? { metadata: simulated["metadata"] } : inRealOrder(real, simulated, names)
+/** Whether two objects have the same managedFields, apart from their times. Undefined if the real one has none. */
+export const sameManagers = (
+  real: ComparableResponse, simulated: ComparableResponse, names: Names
+): boolean | undefined => {
+  const [expected, actual] = [real, simulated].map(({ object }) =>
+    (object as { readonly metadata?: { readonly managedFields?: ReadonlyArray<Json> } } | undefined)
+      ?.metadata?.managedFields?.map(({ time: _time, ...entry }) => entry))
+  return expected && differences(expected, actual, names).length === 0
 }
 
 /** The differences between the real and the simulated response. */
@@ -101,5 +90,5 @@ export const compare = (real: ComparableResponse, simulated: ComparableResponse,
   ...(real.causes.join() === simulated.causes.join() ? []
     : [`causes: real ${real.causes.join(", ")}; simulated ${simulated.causes.join(", ")}`]),
   ...(real.code !== simulated.code ? []
-    : differences(real.object, inRealShape(real.object, simulated.object, names), names))
+    : differences(real.object, withItemsInRealOrder(real.object, simulated.object, names), names))
 ]

@@ -20,6 +20,8 @@ export interface Recorded {
   readonly warning: string
   readonly answer: unknown
   readonly by: string
+  /** It names the field manager of a write. */
+  readonly userAgent?: string | undefined
 }
 
 interface ResponseLine {
@@ -43,6 +45,7 @@ export const answers = (): ReadonlyArray<Recorded> => realRecords<ResponseLine>(
 interface AuditLine {
   readonly verb: string
   readonly requestURI: string
+  readonly userAgent?: string
   readonly user: { readonly username: string }
   readonly objectRef: { readonly resource: string; readonly subresource?: string }
   readonly responseStatus: { readonly code: number }
@@ -53,9 +56,13 @@ interface AuditLine {
 const methods: Readonly<Record<string, string>> = {
   create: "POST", update: "PUT", patch: "PATCH", delete: "DELETE", deletecollection: "DELETE"
 }
-/** The log omits the patch type. A JSON patch is an array, and Kubernetes' own clients send strategic merge patches. */
-const patchType = (body: unknown): string => Array.isArray(body) ? "application/json-patch+json"
-  : "application/strategic-merge-patch+json"
+/**
+ * The log omits the patch type. A JSON patch is an array, only an apply has the parameter `force`, and Kubernetes' own
+ * clients send strategic merge patches otherwise.
+ */
+const patchType = ({ requestObject, requestURI }: AuditLine): string =>
+  Array.isArray(requestObject) ? "application/json-patch+json"
+    : /[?&]force=/.test(requestURI) ? "application/apply-patch+yaml" : "application/strategic-merge-patch+json"
 
 interface BudgetStatus { readonly disruptedPods?: Json }
 /** Moves each eviction before the server's own write to the PodDisruptionBudget, which the log has first. */
@@ -69,13 +76,24 @@ const evictionsFirst = (recorded: ReadonlyArray<Recorded>): ReadonlyArray<Record
   }
   return ordered
 }
+/** The log omits the Accept header too. */
+const metadataOnly = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
 const requestOf = (file: string, line: AuditLine): Recorded => {
   const body = line.requestObject as Json | undefined
   return {
     at_ms: Date.parse(line.requestReceivedTimestamp), why: `${file}: ${line.verb} by ${line.user.username}`,
-    method: methods[line.verb]!, path: line.requestURI, type: line.verb === "patch" ? patchType(body) : "", accept: "",
-    body, code: line.responseStatus.code, warning: "", answer: line.responseObject, by: line.user.username
+    method: methods[line.verb]!, path: line.requestURI, type: line.verb === "patch" ? patchType(line) : "",
+    accept: (line.responseObject as Json | undefined)?.["kind"] === "PartialObjectMetadata" ? metadataOnly : "",
+    body, code: line.responseStatus.code, warning: "", answer: line.responseObject, by: line.user.username,
+    userAgent: line.userAgent
   }
 }
+/**
+ * False for a token request, whose bodies the log omits, and for the real server's own writes before its namespaces
+ * exist. The simulated server serves no request that early.
+ */
+const isReplayable = ({ answer, by, code, path }: Recorded): boolean => !/\/serviceaccounts\/[^/]+\/token\b/.test(path)
+  && !(by === "system:apiserver" && code === 404 && (answer as { details?: Json }).details?.["kind"] === "namespaces")
+
 export const audited = (file: string): ReadonlyArray<Recorded> =>
-  evictionsFirst(realRecords<AuditLine>(file).map((line) => requestOf(file, line)))
+  evictionsFirst(realRecords<AuditLine>(file).map((line) => requestOf(file, line)).filter(isReplayable))

@@ -18,22 +18,20 @@ const sortedGroups = <T>(
 
 export const agrees = ({ differs }: Verdict): boolean => differs.length === 0
 
+const share = (verdicts: ReadonlyArray<Verdict>, key: "sameWords" | "sameWarnings" | "sameManagers"): string =>
+  `${verdicts.filter((one) => one[key]).length} of ${verdicts.filter((one) => one[key] !== undefined).length}`
+
 /** Returns the lines of the report. */
-export const report = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<string> => {
-  const compared = verdicts.filter(({ later }) => later === undefined)
-  const failures = compared.filter(({ sameWords }) => sameWords !== undefined)
-  return [
-    `${compared.filter(agrees).length} of ${compared.length} requests agree; of ${failures.length} failures ` +
-      `${failures.filter(({ sameWords }) => sameWords).length} have the same message`,
-    ...sortedGroups(compared, ({ resource }) => resource).flatMap(([resource, ofResource]) => [
-      `${resource.padEnd(18)} ${ofResource.filter(agrees).length} of ${ofResource.length}`,
-      ...sortedGroups(ofResource, ({ verb }) => verb).map(([verb, ofVerb]) =>
-        `  ${verb.padEnd(24)} ${ofVerb.filter(agrees).length} of ${ofVerb.length}`)
-    ]),
-    ...sortedGroups(verdicts.filter(({ later }) => later !== undefined), ({ later }) => later!)
-      .map(([feature, skipped]) => `later: ${feature.padEnd(26)} ${skipped.length}`),
-    ...compared.filter((one) => !agrees(one)).flatMap(({ differs, recorded, verb }) => [
-      `differs: ${verb} ${recorded.path}, ${recorded.why}`, ...differs.slice(0, 4).map((text) => `    ${text}`)
-    ])
-  ]
-}
+export const report = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<string> => [
+  `${verdicts.filter(agrees).length} of ${verdicts.length} requests agree`,
+  `also the same: ${share(verdicts, "sameWords")} error messages, ${share(verdicts, "sameWarnings")} warnings, ` +
+    `${share(verdicts, "sameManagers")} managedFields`,
+  ...sortedGroups(verdicts, ({ resource }) => resource).flatMap(([resource, ofResource]) => [
+    `${resource.padEnd(18)} ${ofResource.filter(agrees).length} of ${ofResource.length}`,
+    ...sortedGroups(ofResource, ({ verb }) => verb).map(([verb, ofVerb]) =>
+      `  ${verb.padEnd(40)} ${ofVerb.filter(agrees).length} of ${ofVerb.length}`)
+  ]),
+  ...verdicts.filter((one) => !agrees(one)).flatMap(({ differs, recorded, verb }) => [
+    `differs: ${verb} ${recorded.path}, ${recorded.why}`, ...differs.slice(0, 4).map((text) => `    ${text}`)
+  ])
+]

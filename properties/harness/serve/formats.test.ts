@@ -120,6 +120,8 @@ describe("another form of a stored kind", () => {
     expect(await get(`${core}/e`))
       .toMatchObject({ apiVersion: "v1", involvedObject: { name: "a" }, message: "two", count: 2 })
     expect((await get(`${path}?fieldSelector=metadata.name=e`)).items).toMatchObject([{ note: "two" }])
+    const applied = { apiVersion: "events.k8s.io/v1", kind: "Event", metadata: { name: "g" }, ...fields }
+    expect((await patch(`${path}/g?fieldManager=test`, "apply-patch+yaml", applied)).body).toMatchObject(applied)
     expect((await send("POST", path, named("f", { apiVersion: "v1" }))).code).toBe(400)
   })
 
