@@ -60,13 +60,21 @@ const specialSubresources: ReadonlyMap<string, Omit<Subresource, "name">> = new 
   ["token", { verbs: ["create"], kind: { group: "authentication.k8s.io", version: "v1", kind: "TokenRequest" } }]
 ])
 
+const unstored = (plural: string, kind: string, more: Pick<ApiResource, "namespaced" | "shortNames">): ApiResource => ({
+  resource: plural as ApiResource["resource"], group: "", version: "v1", plural, kind, listKind: `${kind}List`,
+  singular: kind.toLowerCase(), subresources: [], ...more
+})
+const bindings = unstored("bindings", "Binding", { namespaced: true, shortNames: [] })
+const componentStatuses = unstored("componentstatuses", "ComponentStatus", { namespaced: false, shortNames: ["cs"] })
+
 const compareText = (a: string, b: string): number => a < b ? -1 : a > b ? 1 : 0
 
 export const subresourcesOf = ({ subresources }: ApiResource): ReadonlyArray<Subresource> =>
   subresources.toSorted().map((name) => ({ name, verbs: readAndWrite, ...specialSubresources.get(name) }))
 
 export const verbsOf = ({ custom, resource }: ApiResource): ReadonlyArray<string> => {
-  if (reviewResources.some((one) => one.resource === resource)) return ["create"]
+  if ([...reviewResources, bindings].some((one) => one.resource === resource)) return ["create"]
+  if (resource === componentStatuses.resource) return ["get", "list"]
   if (custom !== undefined && hasCondition(custom.definition.status ?? {}, "Terminating")) {
     return ["delete", "deletecollection", "get", "list", "watch"]
   }
@@ -159,7 +167,7 @@ const aggregated = (groups: ReadonlyArray<string>, resources: ReadonlyArray<ApiR
 const answeredSubresources: ReadonlyMap<string, string> = new Map([["pods", "log"], ["serviceaccounts", "token"]])
 
 const withAnswered = (served: ReadonlyArray<ApiResource>): ReadonlyArray<ApiResource> =>
-  [...new Set([...served, ...reviewResources])].map((one) => {
+  [...new Set([...served, ...reviewResources, bindings, componentStatuses])].map((one) => {
     const added = answeredSubresources.get(one.plural)
     return added === undefined || one.group !== "" ? one
       : { ...one, subresources: [...new Set([...one.subresources, added])] }

@@ -43,4 +43,5 @@ it("explains kinds, and validates the items of a List", async () => {
   expect(await apply({ ...widget, sise: 1 })).toContain('unknown field "sise" in com.example.v1.Widget')
   expect(await apply({ ...pod, spec: {} })).toContain('missing required field "containers"')
   expect(await kubectl("get nodes --chunk-size 1 -o name")).toMatch(/^(node\/\S+\n){3}$/)
+  expect(await kubectl("get cs scheduler")).toMatch(/scheduler +Healthy +ok/)
 }, 120_000)
