@@ -17,6 +17,8 @@ export type Form = Pick<Kind, "group" | "version" | "kind" | "schema"> & {
   /** Replaces the published schema, for a custom kind. */
   readonly decode?: (body: unknown) => Decoded
   readonly customSchema?: CustomSchema
+  /** Warnings for every write of this kind. */
+  readonly warnings?: ReadonlyArray<string>
 }
 export type Body<O> =
   | { readonly type: "body"; readonly object: O; readonly warnings: ReadonlyArray<string> }
@@ -72,5 +74,6 @@ export const bodyOf = <O = ApiObject>(
     return reject(badRequest(`${messagePrefix}: strict decoding error: ${unknown.map(unknownField).join(", ")}`))
   }
   const named = { kind, apiVersion: apiVersionOf(form), ...(object as object) } as O
-  return { type: "body", object: named, warnings: validation === "Warn" ? unknown.map(unknownField) : [] }
+  const warnings = validation === "Warn" ? unknown.map(unknownField) : []
+  return { type: "body", object: named, warnings: form.warnings?.concat(warnings) ?? warnings }
 }

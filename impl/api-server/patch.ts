@@ -77,5 +77,6 @@ export const patchObject = <O = ApiObject>(
   if (patchedKind !== kind || apiVersion !== apiVersionOf(form)) {
     return invalid(`no kind "${patchedKind}" is registered for version "${apiVersion}"`)
   }
-  return { type: "patched", object: object as O, warnings: validation === "Warn" ? messages : [] }
+  const warnings = validation === "Warn" ? messages : []
+  return { type: "patched", object: object as O, warnings: form.warnings?.concat(warnings) ?? warnings }
 }

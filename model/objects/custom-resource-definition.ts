@@ -47,6 +47,11 @@ export const terminating = (given: Definition, deletionTimestamp: string): Defin
 const types = ["array", "boolean", "integer", "number", "object", "string"]
 const junctors = ["allOf", "anyOf", "oneOf"] as const
 
+/** The decoder leaves schemas below `items` and `additionalProperties` as they are. */
+const isRule = (given: unknown): boolean => isRecord(given) && typeof given["rule"] === "string"
+  && ["message", "messageExpression", "reason", "fieldPath"].every((key) => typeof given[key] === "string"
+    || given[key] === undefined)
+
 /** Within allOf, anyOf, oneOf and not, a schema only constrains values and needs no type. */
 const validateSchema = (given: unknown, field: string, isConstraint = false): Causes => {
   if (!isRecord(given)) return [forbidden(field, "must be a schema object")]
@@ -57,6 +62,10 @@ const validateSchema = (given: unknown, field: string, isConstraint = false): Ca
   if (lists.some((one) => one !== undefined && !Array.isArray(one)) || !isRecord(properties)) {
     return [unfit(field,
       "required, enum, allOf, anyOf, oneOf and x-kubernetes-list-map-keys must be arrays, and properties an object")]
+  }
+  const { "x-kubernetes-validations": rules = [] } = schema
+  if (!Array.isArray(rules) || !rules.every(isRule)) {
+    return [unfit(`${field}.x-kubernetes-validations`, "must be a list of rules, whose fields are strings")]
   }
   const isUntyped = isConstraint || schema["x-kubernetes-int-or-string"] === true
     || schema["x-kubernetes-preserve-unknown-fields"] === true

@@ -1,8 +1,8 @@
 /**
  * Prunes, defaults and validates a custom object by the structural schema of its CustomResourceDefinition.
+ * impl/api-server/cel/rules.ts evaluates the CEL rules.
  *
  * Source: apiextensions-apiserver pkg/apiserver/schema/{pruning,defaulting,listtype}, pkg/apiserver/validation, v1.36.
- * Deviates: In the schema of a custom resource, `x-kubernetes-validations` is accepted and not evaluated.
  */
 import { RE2JS } from "re2js"
 import { type Causes, duplicate, invalidValue, required, tooLong, tooMany } from "#model/objects/causes.ts"
@@ -14,6 +14,14 @@ type Bound = "minimum" | "maximum" | "minLength" | "maxLength" | "minItems" | "m
   | "minProperties" | "maxProperties"
 type Flag = "nullable" | "exclusiveMinimum" | "exclusiveMaximum" | "x-kubernetes-int-or-string"
   | "x-kubernetes-preserve-unknown-fields" | "x-kubernetes-embedded-resource"
+export interface Rule {
+  readonly rule: string
+  readonly message?: string
+  readonly messageExpression?: string
+  readonly reason?: string
+  readonly fieldPath?: string
+  readonly optionalOldSelf?: boolean
+}
 export interface CustomSchema extends Readonly<Partial<Record<Bound, number> & Record<Flag, boolean>>> {
   readonly type?: string
   readonly properties?: Readonly<Record<string, CustomSchema>>
@@ -30,15 +38,18 @@ export interface CustomSchema extends Readonly<Partial<Record<Bound, number> & R
   readonly not?: CustomSchema
   readonly "x-kubernetes-list-type"?: string
   readonly "x-kubernetes-list-map-keys"?: ReadonlyArray<string>
+  readonly "x-kubernetes-validations"?: ReadonlyArray<Rule>
 }
 type Fields = Readonly<Record<string, unknown>>
 
 export const isRecord = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value)
 const anything: CustomSchema = { "x-kubernetes-preserve-unknown-fields": true, nullable: true }
-const fieldOf = ({ additionalProperties: rest, properties }: CustomSchema, key: string): CustomSchema | undefined =>
+export const fieldOf = (
+  { additionalProperties: rest, properties }: CustomSchema, key: string
+): CustomSchema | undefined =>
   ownValue(properties, key) ?? (rest === true ? anything : rest === false ? undefined : rest)
-const child = (path: string, key: string): string => path === "" ? key : `${path}.${key}`
+export const child = (path: string, key: string): string => path === "" ? key : `${path}.${key}`
 const identity = ["apiVersion", "kind", "metadata"]
 
 /** Drops unknown fields, whose paths are added to `unknown`, and forbidden nulls, and fills in the defaults. */

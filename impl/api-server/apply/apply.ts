@@ -122,6 +122,6 @@ export const applyConfiguration = <O extends Managed>(
   const time = equal(live, merged) ? previous?.time : owner.time
   const own = owning({ ...owner, time }, difference(applied, serverFields))
   const result = manager === "kubectl" ? withLastApplied(object as Managed, given) : object
-  return { type: "patched", warnings: [],
+  return { type: "patched", warnings: kind.warnings ?? [],
     object: withEntries(result as O, sorted([...dispossessed(others, changes), ...own])) }
 }

@@ -5,6 +5,7 @@
  * Deviates: Requests name no version, so a custom object is returned in its stored version. No conversion webhook is
  * called: with the strategy Webhook, an object is stored in the version in which it was written.
  */
+import { unevaluatedRules, withRuleFailures } from "#impl/api-server/cel/rules.ts"
 import { decodeBody, type Decoded } from "#impl/api-server/decode.ts"
 import { storedStrategy, withoutStatus } from "#impl/api-server/registry/stored.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
@@ -37,11 +38,13 @@ export const servedBy = (definition: Definition, apiVersion: unknown): Served =>
     ({ ...hasStatus ? withoutStatus(object) : object, apiVersion: "", metadata: {} })
   const withStatusOf = (object: ApiObject, source: ApiObject): ApiObject =>
     ({ ...withoutStatus(object), ..."status" in source ? { status: source.status } : {} }) as ApiObject
-  const common = storedStrategy(kind, { validate: (object) => validateValue(schema, object) })
+  const common = storedStrategy(kind, { validate: (object: ApiObject, existing?: ApiObject) =>
+    withRuleFailures(schema, validateValue(schema, object), object, existing) })
   const converted = (object: ApiObject): ApiObject => conversion?.strategy === "Webhook" ? object
     : normalized(schemaOf(storage), { ...object, apiVersion: `${group}/${storage.name}` }, []) as ApiObject
   return {
-    resource: `${names.plural}.${group}` as Resource, kind: { ...kind, decode, customSchema: schema },
+    resource: `${names.plural}.${group}` as Resource, kind: { ...kind, decode, customSchema: schema,
+      warnings: unevaluatedRules(schema) },
     scale: version.subresources?.scale,
     strategy: {
       ...common, allowsUnconditionalUpdate: false,

@@ -1,9 +1,10 @@
 /** The strategies of the built-in kinds that are only stored, and of CustomResourceDefinitions. */
+import { checkRules } from "#impl/api-server/cel/rules.ts"
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"
 import type { ApiObject, Kind } from "#model/kinds.ts"
 import type { Causes } from "#model/objects/causes.ts"
 import {
-  asDefinition, defaultDefinition, validateDefinition, withStoredVersion
+  asDefinition, defaultDefinition, type Definition, schemaOf, validateDefinition, withStoredVersion
 } from "#model/objects/custom-resource-definition.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain, pathSegment } from "#model/objects/names.ts"
@@ -40,8 +41,14 @@ export const storedStrategy = (kind: Kind, rules = storedRules[kind.kind]): Stra
 
 const withVersions = (object: ApiObject): ApiObject => withStoredVersion(asDefinition(object)) as unknown as ApiObject
 
+const validateWithRules = (definition: Definition, existing?: Definition): Causes => {
+  const causes = validateDefinition(definition, existing)
+  return causes.length > 0 ? causes : definition.spec.versions.flatMap((version, i) =>
+    checkRules(schemaOf(version), `spec.versions[${i}].schema.openAPIV3Schema`))
+}
+
 export const definitionStrategy = (kind: Kind): Strategy<ApiObject> => ({
-  ...storedStrategy(kind, { defaulted: defaultDefinition, validate: validateDefinition }),
+  ...storedStrategy(kind, { defaulted: defaultDefinition, validate: validateWithRules }),
   allowsUnconditionalUpdate: false, prepareForUpdate: withVersions,
   prepareForCreate: (object) =>
     withVersions({ ...object, status: { acceptedNames: { kind: "", plural: "" } } } as unknown as ApiObject)

@@ -1,6 +1,8 @@
 /** Turns manifests into an application that can be run: its objects in order, its cluster, and what was assumed. */
+import { unevaluatedRules } from "#impl/api-server/cel/rules.ts"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { builtInKind, builtInResources, isDefinition, isSimulated, locate, noMatches } from "#model/kinds/catalogue.ts"
+import { asDefinition, schemaOf } from "#model/objects/custom-resource-definition.ts"
 import { selects } from "#model/objects/label-selector.ts"
 import { notSimulated } from "#model/objects/not-simulated.ts"
 import { validateProgramAnnotations } from "#model/objects/programs/settings.ts"
@@ -114,7 +116,6 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
   const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
   const uncheckedServices =
     operatorServices(kept, [...skipped, ...stored].filter((one) => !builtInGroups.has(groupOf(one))))
-  const hasRules = JSON.stringify(definitions).includes('"x-kubernetes-validations"')
   return {
     application: { topology, uncheckedServices,
       objects: [...namespaces, ...included, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b)) },
@@ -126,7 +127,8 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
       skipped.length > 0
         && `skipped, because the manifests lack their CustomResourceDefinition: ${kindCounts(skipped)}`,
       ...unlessMalformed(() => notSimulated(kept), []),
-      hasRules && "the CEL rules of CustomResourceDefinitions are not evaluated",
+      ...unlessMalformed(() => [...new Set(definitions.flatMap((one) =>
+        asDefinition(one).spec.versions.flatMap((version) => unevaluatedRules(schemaOf(version)))))], []),
       uncheckedServices.length > 0
         && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`
     ].filter((one) => one !== false)
