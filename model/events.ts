@@ -81,4 +81,5 @@ export interface StoreChange {
   readonly key: string
   readonly value: ApiObject | undefined
   readonly previous: ApiObject | undefined
+  readonly writer?: string | undefined
 }

@@ -174,11 +174,12 @@ export class History {
 
   /** Runs `ask` while `now.<resource>.all()` omits the objects with these uids. Lookups still find them. */
   without<T>(uids: ReadonlySet<string>, ask: () => T): T {
-    this.#now.unlisted = uids
+    const outer = this.#now.unlisted
+    this.#now.unlisted = outer === undefined ? uids : new Set([...outer, ...uids])
     try {
       return ask()
     } finally {
-      this.#now.unlisted = undefined
+      this.#now.unlisted = outer
     }
   }
 

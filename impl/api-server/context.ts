@@ -8,6 +8,7 @@ import type { ApiFailed } from "#impl/api-server/status.ts"
 import type { EtcdClient } from "#impl/api-server/etcd-client.ts"
 import type { Journal } from "#impl/journal.ts"
 import type { Request, ServerFrame } from "#impl/ports/api.ts"
+import { externalWriter } from "#model/events/api-server.ts"
 
 export interface ServerContext extends Base {
   readonly journal: Journal["Service"]
@@ -27,6 +28,18 @@ export interface Incoming<R extends Request = Request> {
   readonly request: R
   /** On the process's monotonic clock. */
   readonly deadline_ms: number
+}
+
+const byWriter = new WeakMap<ServerContext, Map<string, ServerContext>>()
+
+/** The context in which a request runs, so that its commits name their writer. */
+export const contextFor = (context: ServerContext, { agent, request }: Incoming): ServerContext => {
+  const writer = request.user === undefined ? agent : externalWriter + agent
+  let known = byWriter.get(context)
+  if (known === undefined) byWriter.set(context, known = new Map())
+  let own = known.get(writer)
+  if (own === undefined) known.set(writer, own = { ...context, storage: context.storage.writtenBy(writer) })
+  return own
 }
 
 export const statusFrame = (id: number, failure: ApiFailed): ServerFrame =>

@@ -2,7 +2,7 @@
 import { Effect } from "effect"
 import type { Authorization } from "#impl/api-server/authorization.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
-import { type Incoming, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
+import { contextFor, type Incoming, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
 import { evict } from "#impl/api-server/eviction.ts"
 import { get, list } from "#impl/api-server/reads.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
@@ -117,7 +117,7 @@ export class Session implements Client {
 
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
     const { deadline_ms, id, request } = incoming
-    const context = this.#context
+    const context = contextFor(this.#context, incoming)
     switch (request.verb) {
       case "get": {
         const paths = request.subresource === "scale" ? context.catalogue.of(request.resource).scale : undefined
@@ -156,8 +156,8 @@ export class Session implements Client {
     }
   }
 
-  #mutate({ deadline_ms, request }: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
-    const context = this.#context
+  #mutate(incoming: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
+    const [context, { deadline_ms, request }] = [contextFor(this.#context, incoming), incoming]
     if (request.verb !== "delete" && request.subresource === "scale") return rescale(context, request, deadline_ms)
     if (request.verb === "update") return update(context, request, deadline_ms)
     return request.verb === "patch" ? patch(context, request, deadline_ms)

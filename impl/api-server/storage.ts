@@ -48,13 +48,22 @@ export class Storage {
   readonly #journal: Journal["Service"]
   readonly #parts: Parts
   readonly #idPrefix: string
-  #operations = 0
+  #operations = { count: 0 }
+  #writer: string | undefined
 
   constructor(client: EtcdClient, journal: Journal["Service"], parts: Parts, idPrefix: string) {
     this.#client = client
     this.#journal = journal
     this.#parts = parts
     this.#idPrefix = idPrefix
+  }
+
+  /** The same storage, whose commits are attributed to this client. */
+  writtenBy(writer: string): Storage {
+    const storage = new Storage(this.#client, this.#journal, this.#parts, this.#idPrefix)
+    storage.#operations = this.#operations
+    storage.#writer = writer
+    return storage
   }
 
   /** The object at etcd's latest revision. */
@@ -177,7 +186,7 @@ export class Storage {
         : { type: "kv.invoked", id, kind, key, expected, linearizable: true, value }, "pending")
       return this.#send(id, {
         type: "txn", compare: this.#parts.compareRevision(key, expected), success: [operation],
-        failure: [{ type: "range", key }]
+        failure: [{ type: "range", key }], writer: this.#writer
       }, spaced("txn", key), deadline_ms, (response) => this.#attempted(id, kind, response, done))
     })
   }
@@ -208,7 +217,7 @@ export class Storage {
   }
 
   #nextId(): string {
-    return `${this.#idPrefix}.${++this.#operations}`
+    return `${this.#idPrefix}.${++this.#operations.count}`
   }
   #returned(id: string, outcome: "ok" | "failed", revision: number, modRevision: number): void {
     this.#wrote(id, { type: "kv.returned", id, outcome, revision, modRevision }, outcome)

@@ -26,7 +26,9 @@ export type Request =
   | { readonly type: "range"; readonly key: string; readonly prefix?: boolean; readonly revision?: number
       readonly limit?: number; readonly serializable?: boolean }
   | { readonly type: "txn"; readonly compare: ReadonlyArray<Compare>
-      readonly success: ReadonlyArray<Operation>; readonly failure: ReadonlyArray<Operation> }
+      readonly success: ReadonlyArray<Operation>; readonly failure: ReadonlyArray<Operation>
+      /** The API client for which the transaction is made. Only the ground truth reads it. */
+      readonly writer?: string | undefined }
   /** Drops the history that no read or watch at this revision or later needs. */
   | { readonly type: "compact"; readonly revision: number }
 

@@ -15,6 +15,7 @@ import {
 import { type ChartCoverage, Coverage, countStep } from "#properties/harness/check/conformance/coverage.ts"
 import { type Emitted, Obligations } from "#properties/harness/check/conformance/obligations.ts"
 import { reasonOf, describeContextAndEvent } from "#properties/harness/check/conformance/failure-message.ts"
+import { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 
 export type Charts = Readonly<Record<string, AnyStateMachine>>
 
@@ -58,6 +59,7 @@ export class Conformance {
   readonly #checkers = new Map<string, ChartChecker>()
   readonly #actors = new Map<string, Instances>()
   readonly #obligations = new Obligations()
+  readonly #released = new ReleasedObjects()
   #judged = 0
   #lastState: StateValue | undefined
   #lastPlan: Plan | undefined
@@ -102,6 +104,12 @@ export class Conformance {
   line(line: Line): Disagreement | undefined {
     const missed = this.#obligations.next_ms < line.at_ms ? this.#overdue(line) : undefined
     if (missed !== undefined) return missed
+    this.#released.onEvent(line)
+    const found = this.#step(line)
+    return found === undefined || this.#released.covers(found.chart, found.entity) ? undefined : found
+  }
+
+  #step(line: Line): Disagreement | undefined {
     if (isOfTheRun(line.chart)) return void this.#configure(line)
     const checker = this.#checkers.get(line.chart)
     if (checker === undefined) {
@@ -197,6 +205,7 @@ export class Conformance {
   #overdue(line: Line): Disagreement | undefined {
     const missed = this.#obligations.overdue(line.at_ms)
     if (missed === undefined) return undefined
+    if (this.#released.covers(missed.chart, missed.entity)) return this.#overdue(line)
     const checker = this.#checkers.get(missed.chart)
     const instance = this.#actors.get(missed.actor)?.get(missed.chart)?.get(missed.entity)
     const configuration = instance?.configuration

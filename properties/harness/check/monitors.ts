@@ -9,6 +9,7 @@ import type { Line } from "#model/events.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { leftOutBy } from "#properties/harness/check/left-out.ts"
+import { foreignWrite, ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { renewalsFor } from "#properties/harness/check/renewals.ts"
 import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
 import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/violation.ts"
@@ -53,6 +54,7 @@ export class Monitors {
   readonly reached = new Set<string>()
   /** What monitors could not decide, as "id: cause". */
   readonly undecided: Array<string> = []
+  readonly released = new ReleasedObjects()
   readonly #history: History
   readonly #all: ReadonlyArray<Monitor>
   #leadsTo: ReadonlyArray<Monitor>
@@ -93,6 +95,7 @@ export class Monitors {
       const { event } = lines[i]!
       if (event.type === "run.started" && event.disabled !== undefined) this.#leaveOut(leftOutBy(event.disabled))
       this.#history.onEvent(lines[i]!)
+      this.released.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!, i)
     }
     const found: Array<readonly [index: number, broken: BrokenAt]> = []
@@ -128,6 +131,8 @@ export class Monitors {
         else if (result === true && property.kind === "sometimes") {
           monitor.isDone = true
           this.reached.add(property.id)
+        } else if (typeof result === "string" && this.released.covers(property.id, `${line.entity} ${result}`, line.seq)) {
+          countExemption(monitor, foreignWrite)
         } else if (typeof result === "string") {
           monitor.isDone = !this.#keepsGoing
           into.push([index, { ...brokenOf("safety", property, result, line.at_ms), line }])
@@ -145,7 +150,9 @@ export class Monitors {
   }
 
   #stateOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline["state"] {
-    const { exemptions, state } = deadlineOf(this.#history, obligation, healed_ms, now_ms)
+    const { exemptions, state } = this.released.covers(monitor.property.id, obligation.entity)
+      ? { exemptions: [foreignWrite], state: "exempt" as const }
+      : deadlineOf(this.#history, obligation, healed_ms, now_ms)
     // An obligation counts once, under the first exemption that applies to it.
     const key = exemptions.length === 0 ? undefined : `${obligation.entity} ${obligation.seq ?? obligation.since_ms}`
     if (key !== undefined && !monitor.counted.has(key)) {
@@ -194,11 +201,21 @@ export class Monitors {
     }
   }
 
+  /** The first violation was about a released object, so the property is evaluated for the other objects. */
+  #withoutReleased(monitor: Monitor): MonitorResult {
+    const { id } = monitor.property
+    const result = this.#history.without(new Set(this.released.uidsFor(id)), () => monitor.holds())
+    countExemption(monitor, foreignWrite)
+    return typeof result === "string" && this.released.covers(id, result) ? undefined : result
+  }
+
   /** Counts only the latest evaluation, because the same objects are evaluated again and again. */
   #evaluate(monitor: Monitor, now_ms: number): Broken | undefined {
     monitor.exempted.clear()
     try {
-      const result = monitor.holds()
+      const found = monitor.holds()
+      const result = typeof found === "string" && this.released.covers(monitor.property.id, found)
+        ? this.#withoutReleased(monitor) : found
       monitor.cases = typeof result === "number" ? result : 0
       if (typeof result === "object") countExemption(monitor, result)
       return typeof result === "string" ? brokenOf("liveness", monitor.property, result, now_ms) : undefined

@@ -8,6 +8,7 @@ import { admissionSessions } from "#properties/harness/generators/sessions/admis
 import { apiSessions } from "#properties/harness/generators/sessions/api.ts"
 import { batchSessions } from "#properties/harness/generators/sessions/batch.ts"
 import { customSessions } from "#properties/harness/generators/sessions/custom-resources.ts"
+import { foreignWriteSessions } from "#properties/harness/generators/sessions/foreign-writes.ts"
 import { podSessions } from "#properties/harness/generators/sessions/pods.ts"
 import { schedulingSessions } from "#properties/harness/generators/sessions/scheduling.ts"
 import { serviceSessions } from "#properties/harness/generators/sessions/services.ts"
@@ -18,7 +19,7 @@ import { workloadSessions } from "#properties/harness/generators/sessions/worklo
 
 export const sessions: Sessions = {
   ...apiSessions, ...admissionSessions, ...podSessions, ...schedulingSessions, ...workloadSessions, ...batchSessions,
-  ...serviceSessions, ...storageSessions, ...customSessions, ...setSessions
+  ...serviceSessions, ...storageSessions, ...customSessions, ...setSessions, ...foreignWriteSessions
 }
 
 /** The swarm option that a topic needs, by its first part. Most of them give the cluster the kinds that it uses. */
