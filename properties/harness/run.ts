@@ -8,6 +8,7 @@ import { build, type Cluster } from "#impl/cluster.ts"
 import { Livelock } from "#impl/sim/world.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
+import type { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { type Broken, textOf } from "#properties/harness/check/violation.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { Checker } from "#properties/harness/run/checker.ts"
@@ -47,6 +48,7 @@ export class Run {
       seed: input.seed, topology: input.topology, choices: input.choices,
       listen: (line) => {
         this.#workload.onEvent(line)
+        options.listen?.(line)
         this.#checker.write(line)
       },
       ...(options.parts === undefined ? {} : { parts: options.parts }),
@@ -90,6 +92,10 @@ export class Run {
   /** Ends the safety phase at the current time, and returns that time. */
   endSafetyPhase(): number {
     return this.#phases.ends_ms = this.#now_ms
+  }
+
+  get released(): ReleasedObjects {
+    return this.#checker.monitors.released
   }
 
   get external(): ExternalClients | undefined {

@@ -1,9 +1,23 @@
 /** The properties that are not checked in a run because it does not start their component. */
-import type { OptionalComponent } from "#model/events/run.ts"
-import { controllers } from "#properties/controllers.ts"
-import { properties as kubeProxy } from "#properties/kube-proxy.ts"
+import type { EventOf } from "#model/events.ts"
+import { byComponent } from "#properties/all.ts"
+import { controllers, controllersOfSets, controllersOfStorage } from "#properties/controllers.ts"
+
+type Started = Extract<EventOf<"run">, { readonly type: "run.started" }>
+
+/** The keys of `byComponent` that need nothing but etcd and the API server. */
+const ofApi: ReadonlySet<string> = new Set(["hardware", "etcd", "linearizability", "api-server", "client"])
+const ofControllerManager: ReadonlySet<string> =
+  new Set(["informer", "work-queue", "leader-election", "controller", "controller-manager"])
+const controllerNames = Object.keys({ ...controllers, ...controllersOfSets, ...controllersOfStorage })
+
+/** A run without a scheduler has no nodes either: it has the API server, and perhaps a few controllers. */
+const absentComponents = ({ controllerManagers, controllers: started, disabled = [], schedulers }: Started) => {
+  const isStarted = (name: string): boolean => ofApi.has(name)
+    || (controllerManagers > 0 && (ofControllerManager.has(name) || started?.includes(name) !== false))
+  return [...disabled, ...(schedulers === 0 ? Object.keys(byComponent) : controllerNames).filter((one) => !isStarted(one))]
+}
 
 /** Returns their ids. */
-export const leftOutBy = (disabled: ReadonlyArray<OptionalComponent>): ReadonlySet<string> =>
-  new Set(disabled.flatMap((name) => name === "kube-proxy" ? kubeProxy.map(({ id }) => id)
-    : [`controller-manager.starts-${name}`, ...controllers[name]!.map(({ id }) => id)]))
+export const leftOutBy = (started: Started): ReadonlySet<string> => new Set(absentComponents(started)
+  .flatMap((name) => [`controller-manager.starts-${name}`, ...byComponent[name]!.map(({ id }) => id)]))

@@ -93,7 +93,7 @@ export class Monitors {
     this.#history.settle()
     for (let i = 0; i < lines.length; i++) {
       const { event } = lines[i]!
-      if (event.type === "run.started" && event.disabled !== undefined) this.#leaveOut(leftOutBy(event.disabled))
+      if (event.type === "run.started") this.#leaveOut(leftOutBy(event))
       this.#history.onEvent(lines[i]!)
       this.released.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!, i)

@@ -13,7 +13,7 @@ import { rates } from "#properties/harness/cli/rates.ts"
 import { record } from "#properties/harness/cli/record.ts"
 import { replay } from "#properties/harness/cli/replay.ts"
 import { run } from "#properties/harness/cli/run.ts"
-import { serve } from "#properties/harness/cli/serve.ts"
+import { envtest, serve } from "#properties/harness/cli/serve.ts"
 import { show } from "#properties/harness/cli/show.ts"
 import { spec } from "#properties/harness/cli/spec.ts"
 import { teeth } from "#properties/harness/cli/teeth-command.ts"
@@ -22,7 +22,7 @@ export const plimsoll = Command.make("plimsoll").pipe(
   Command.withDescription(
     "An executable specification of a Kubernetes cluster, and a harness that checks implementations against it."),
   Command.withSubcommands([
-    check, run, serve, replay, show, modelCheck, record, judge, merge, spec, digest,
+    check, run, serve, envtest, replay, show, modelCheck, record, judge, merge, spec, digest,
     { group: "For contributors", commands: [bugs, aim, teeth, draw, rates] }
   ]),
   Command.withExamples([

@@ -21,6 +21,7 @@ const isId = (argument: string): boolean =>
 export const withRepeatedFlags = (given: ReadonlyArray<string>): ReadonlyArray<string> => {
   let currentFlag: string | undefined
   return given.flatMap((argument, i) => {
+    if (given.slice(0, i).includes("--")) return [argument]
     const before = given[i - 1]
     if (before === "--only" || before === "--skip") currentFlag = before
     else if (currentFlag !== undefined && isId(argument)) return [currentFlag, argument]

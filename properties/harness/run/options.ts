@@ -25,6 +25,8 @@ export interface Options {
   readonly parts?: Parts
   /** Receives every event up to the violating one. */
   readonly record?: (line: Line) => void
+  /** Receives every event as it is written, before it is checked. */
+  readonly listen?: (line: Line) => void
   /** Freezes every message between processes. Slow; for tests. */
   readonly freeze?: boolean
   /** Runs every phase to its time limit, and checks no liveness property. */

@@ -1,16 +1,30 @@
 /** The kubeconfig of a served cluster. */
-import { stringify } from "yaml"
-import type { Listening } from "#impl/http/server.ts"
+import { parse, stringify } from "yaml"
+
+export interface Credentials {
+  readonly url: string
+  /** The server's certificate in PEM. */
+  readonly certificate: string
+  /** The administrator's bearer token. */
+  readonly token: string
+}
 
 const name = "plimsoll"
 const heading = "# Written by plimsoll serve. It is valid until that process ends.\n"
 
-export const kubeconfigOf = ({ certificate, token, url }: Listening): string => heading + stringify({
+export const kubeconfigOf = ({ certificate, token, url }: Credentials): string => heading + stringify({
   apiVersion: "v1", kind: "Config", "current-context": name,
   clusters: [{ name, cluster: { server: url, "certificate-authority-data": btoa(certificate) } }],
   users: [{ name, user: { token } }],
   contexts: [{ name, context: { cluster: name, user: name } }]
 }, { lineWidth: 0 })
+
+/** Reads what `kubeconfigOf` wrote. */
+export const credentialsIn = (text: string): Credentials => {
+  const { clusters: [{ cluster }], users: [{ user }] } = parse(text) as {
+    clusters: [{ cluster: Record<"server" | "certificate-authority-data", string> }]; users: [{ user: Credentials }] }
+  return { url: cluster.server, certificate: atob(cluster["certificate-authority-data"]), token: user.token }
+}
 
 /** False for a file that may hold someone's other clusters. kubectl drops the heading when it edits a kubeconfig. */
 export const isOwnKubeconfig = (text: string): boolean => text.trim() === "" || text.startsWith(heading)

@@ -17,10 +17,15 @@ import { type Broken, type Options, Run, type RunResult } from "#properties/harn
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { isChange } from "#properties/history.ts"
 
-const boot_ms = 10_000 // ASSUMED: the nodes have registered and are Ready by then.
+/** ASSUMED: by then the nodes have registered and are Ready, or without nodes the API server is. */
+const bootOf = ({ topology }: RunInput): number => topology.workers.length > 0 ? 10_000 : 2_000
 const catchUp_max_ms = 1_000
 /** Checking costs less in batches, and a violation is reported this much later at most. */
 const checkEvery_ms = 250
+
+/** Sets the cluster's clock, so that after the boot it shows the time of day. */
+export const startingNow = (input: RunInput): RunInput =>
+  ({ ...input, topology: { ...input.topology, epoch_ms: Math.floor(Date.now() / 1_000) * 1_000 - bootOf(input) } })
 
 interface Waiting {
   readonly resolve: (result: CallResult) => void
@@ -46,7 +51,7 @@ export class LiveCluster implements Backend {
   readonly #waiting = new Map<number, Waiting>()
   /** Calls to clients, which wait until the simulation has returned. */
   #outgoing: Array<() => void> = []
-  #now_ms = boot_ms
+  #now_ms: number
   /** The reading of `performance.now()` at simulated time 0. */
   #zero_ms: number
   #checked_ms = 0
@@ -58,7 +63,7 @@ export class LiveCluster implements Backend {
   constructor(options: LiveOptions) {
     this.#options = options
     this.#resources = this.#builtIn = servedResources(options.input.topology.resources).map(builtInApiResource)
-    this.#run = new Run(options.input, { ...options.checks, record: (line) => this.#onEvent(line) })
+    this.#run = new Run(options.input, { ...options.checks, listen: (line) => this.#onEvent(line) })
     this.#run.external!.listener = {
       answered: (id, result) => this.#outgoing.push(() => {
         this.#waiting.get(id)?.resolve(result)
@@ -69,8 +74,10 @@ export class LiveCluster implements Backend {
         if (mail === "closed") this.#waiting.delete(id)
       })
     }
-    this.#run.advanceTo(boot_ms)
-    this.#zero_ms = performance.now() - boot_ms
+    this.#run.advanceTo(this.#now_ms = bootOf(options.input))
+    const { epoch_ms: given_ms } = options.input.topology
+    // Simulated time catches up with the time that the boot took, up to the usual limit.
+    this.#zero_ms = performance.now() - (given_ms === undefined ? this.#now_ms : Date.now() - given_ms)
     this.#tick()
   }
 
@@ -84,12 +91,10 @@ export class LiveCluster implements Backend {
 
   /** As of the last commit, so that a client finds the kinds of a definition that it has seen established. */
   resources(): ReadonlyArray<ApiResource> {
-    if (this.#isOpen) this.#run.violations()
     return this.#resources
   }
 
   committed(resource: string): ReadonlyMap<string, ApiObject> {
-    if (this.#isOpen) this.#run.violations()
     return this.#committed.get(resource) ?? new Map()
   }
 
@@ -115,10 +120,15 @@ export class LiveCluster implements Backend {
     }
   }
 
-  /** Takes no more requests, and runs until the cluster is quiescent. Returns the input that repeats the session. */
-  async finish(): Promise<{ readonly input: RunInput; readonly result: RunResult }> {
+  /** Takes no more requests, and stops the clock. */
+  close(): void {
     this.#isOpen = false
     clearTimeout(this.#timer)
+  }
+
+  /** Closes, and runs until the cluster is quiescent. Returns the input that repeats the session. */
+  async finish(): Promise<{ readonly input: RunInput; readonly result: RunResult } & Pick<Run, "released">> {
+    this.close()
     const safety_ms = this.#run.endSafetyPhase()
     while (this.#run.step()) {
       this.#report()
@@ -126,7 +136,7 @@ export class LiveCluster implements Backend {
     }
     this.#report()
     const input = decodeRunInput({ ...this.#options.input, safety_ms, external: this.#run.external!.inputs })
-    return { input, result: this.#run.result() }
+    return { input, result: this.#run.result(), released: this.#run.released }
   }
 
   #readClock(): number {

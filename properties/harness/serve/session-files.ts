@@ -27,7 +27,7 @@ export class SessionFiles {
     this.trace = join(directory, `${name}.ndjson`)
     this.#events = create(`${this.trace}.part`)
     rmSync(`${this.trace}.part`)
-    this.#log = create(this.requestLog)
+    this.#log = openSync(this.requestLog, "w", 0o600)
     writeFileSync(this.#log, `${requestLogHeader(input)}\n`)
   }
 
@@ -44,6 +44,12 @@ export class SessionFiles {
   flush(): void {
     writeFileSync(this.#events, this.#unwritten)
     this.#unwritten = ""
+  }
+
+  /** For a session that did not start. */
+  discard(): void {
+    for (const file of [this.#events, this.#log]) closeSync(file)
+    rmSync(this.requestLog, { force: true })
   }
 
   /** Writes the trace, which replaces the request log. */

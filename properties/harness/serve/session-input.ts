@@ -1,18 +1,33 @@
 /** The run input with which a served session starts: a cluster that serves every kind, and no requests yet. */
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import { healed_ms } from "#properties/harness/generators.ts"
-import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 import { clusterFor } from "#properties/harness/read/cluster-description.ts"
 import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
 import { runLimits } from "#properties/harness/read/files/run-limits.ts"
+import type { Profile } from "#properties/harness/serve/profile-names.ts"
+
+export const defaultCluster: ClusterDescription = { nodes: 3 }
+
+const cleaningControllers = ["garbage-collector-controller", "namespace-controller", "serviceaccount-controller",
+  "persistentvolumeclaim-protection", "root-ca-certificate-publisher-controller"]
+
+/** Without the ServiceAccount controller, the plugin of that name would refuse every pod. */
+const inProfile = (topology: Topology, profile: Profile): Topology => {
+  const { cloud: _cloud, ...rest } = topology
+  const withoutNodes = { ...rest, workers: [], schedulers: 0, hasStorageClasses: false, events: false }
+  return profile === "cluster" ? topology
+    : profile === "controllers" ? { ...withoutNodes, controllers: cleaningControllers }
+    : { ...withoutNodes, controllerManagers: 0, hasStorage: false, disabledAdmissionPlugins: ["ServiceAccount"] }
+}
 
 /** A single control-plane machine needs neither raft nor leader election. */
-export const sessionInput = (seed: number, description: ClusterDescription = { nodes: 3 }): RunInput => {
-  const { topology } = clusterFor([], description)
-  return {
-    seed, swarm: [], operations: [], faults: [], choices: [], external: [],
-    topology: { ...topology, resources: builtInResources, hasStorageClasses: true,
-      ...topology.etcds === 1 ? { store: "abstract", leaderElect: false } : { etcdSnapshotCount: 10_000 } },
-    safety_ms: runLimits["simulated days"] * 86_400_000, core_ms: 0, healed_ms
-  }
-}
+export const sessionInput = (
+  seed: number, { profile = "cluster", topology = clusterFor([], defaultCluster).topology }:
+  { readonly profile?: Profile; readonly topology?: Topology } = {}
+): RunInput => ({
+  seed, swarm: [], operations: [], faults: [], choices: [], external: [],
+  topology: inProfile({ ...topology, resources: builtInResources, hasStorageClasses: true, rbac: true, events: true,
+    ...topology.etcds === 1 ? { store: "abstract", leaderElect: false } : { etcdSnapshotCount: 10_000 } }, profile),
+  safety_ms: runLimits["simulated days"] * 86_400_000, core_ms: 0, healed_ms
+})

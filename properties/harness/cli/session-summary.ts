@@ -1,0 +1,18 @@
+/** The summary that is printed after a served session. */
+import { commandText } from "#properties/harness/cli/command-text.ts"
+import { duration, plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
+
+export const releasedRows = (writes: number, objects: number): ReadonlyArray<string> => writes === 0 ? []
+  : [row("Released", `${plural(objects, "object")} from the properties of their components, by ${
+    plural(writes, "write")} of clients`)]
+
+export const summaryOf = (session: SessionVerdict): string => [
+  row("Session", `${plural(session.requests, "request")} in ${duration(session.session_ms)} of simulated time`),
+  row("Quiescence", `${session.isQuiescent ? "reached" : "not reached"} ${duration(session.after_ms)} after the session`),
+  row("Checked", plural(session.lines, "event")),
+  ...releasedRows(session.foreignWrites, session.releasedObjects),
+  row("Replay", commandText(["replay", session.trace], {})),
+  row("Explain", commandText(["show", session.trace], { why: session.violations.length > 0 })),
+  "", verdictLine(session.verdict, sentenceOf(session))
+].join("\n")
