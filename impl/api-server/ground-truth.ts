@@ -9,6 +9,7 @@ import { type ChartState, stateOf } from "#impl/api-server/ground-truth/states.t
 import type { StateOf } from "#impl/journal.ts"
 import type { charts as etcdCharts } from "#model/etcd.ts"
 import type { EventOf, StoreChange } from "#model/events.ts"
+import { ownWriter } from "#model/events/api-server.ts"
 
 type HistoryState = StateOf<(typeof etcdCharts)["etcd.history"]>
 
@@ -16,8 +17,6 @@ export interface TruthLine extends ChartState {
   readonly entity: string
   readonly event: EventOf<"object" | "history">
 }
-
-const ownWriter = "kube-apiserver"
 
 const marked = (revision: number, value: { readonly revision: number }): TruthLine => {
   const state: HistoryState = "marked"

@@ -22,6 +22,8 @@ const delivered = { events: number, digest: number }
 
 /** The `writer` of a commit for a client that is no part of the cluster is this prefix and its user agent. */
 export const externalWriter = "external/"
+/** The `writer` of what the API server writes by itself, such as the allocations of a Service. */
+export const ownWriter = "kube-apiserver"
 /** The user agent of the client whose request caused the commit. Absent if the trace does not say. */
 const writer = Schema.optionalKey(Schema.String)
 

@@ -2,10 +2,11 @@
  * No two Services share a cluster IP or node port, and both are eventually released.
  *
  * Exemption: etcd may commit a write long after its server abandoned it. By then the repair loop has freed the address
- * or port, and another Service may have it.
+ * or port, and another Service may have it. A client may also delete an IPAddress, which is the allocator's only record.
  * Source: invariant 102; kubernetes pkg/registry/core/service/ipallocator/controller/repairip.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
+import { ownWriter } from "#model/events/api-server.ts"
 import { keyOf } from "#model/kinds.ts"
 import { leakGrace_ms, systemNamespaces_ms } from "#model/limits/api-server.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
@@ -39,6 +40,8 @@ const holdingsOf = (service: Service): ReadonlyArray<readonly [what: string, all
 /** Tracks allocations that were freed before their Service committed, which it still may. Each exempts one write. */
 class Leaks {
   readonly #history: History
+  /** The allocations whose IPAddress a client has deleted, until the repair loop restores it. */
+  readonly deletedByClients = new Set<string>()
   readonly #exemptionsRemaining = new Map<string, number>()
   /** When each allocation was made; Infinity if a Service has used it since. */
   readonly #taken_ms = new Map<string, number>()
@@ -53,6 +56,9 @@ class Leaks {
     const address = committed(line, "ipaddresses")
     if (address !== undefined) {
       const allocation = `${address.object.metadata.name} ${parentOf(address.object)}`
+      const { writer = ownWriter } = event as { readonly writer?: string }
+      if (address.type === "object.deleted" && writer !== ownWriter) this.deletedByClients.add(allocation)
+      else this.deletedByClients.delete(allocation)
       if (address.type === "object.deleted") this.#free(allocation, at_ms)
       else this.#take(allocation, at_ms)
     } else if (isChange(event) && event.resource === "ranges") {
@@ -104,11 +110,13 @@ const belongsToOne = (history: History) => {
           : holdingsOf(other).find(([one]) => one === what)
         if (otherHolding === undefined) continue
         const both = [object, other].map(({ metadata: { uid } }) => `${uid} ${what}`)
-        if (!both.some((one) => sharers.has(one)) && !leaks.spend(allocation) && !leaks.spend(otherHolding[1])) {
+        const isDeleted = leaks.deletedByClients.has(otherHolding[1])
+        if (!isDeleted && !both.some((one) => sharers.has(one)) && !leaks.spend(allocation)
+          && !leaks.spend(otherHolding[1])) {
           return `${keyOf(object)} and ${keyOf(other)} both have ${what}`
         }
         for (const one of both) sharers.add(one)
-        result = { name: "late-commit" }
+        result = { name: isDeleted ? "foreign-write" : "late-commit" }
       }
     }
     return result

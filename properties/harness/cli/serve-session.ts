@@ -28,10 +28,10 @@ export interface SessionOptions {
 
 const parentCheck_ms = 250
 
-const listenOn = async ({ listening, port = 0 }: SessionOptions): Promise<Listening> => {
+const listenOn = async ({ input, listening, port = 0 }: SessionOptions): Promise<Listening> => {
   if (port < 0 || port > 65_535) throw new BadInput({ message: `--port ${port}: must be between 0 and 65535` })
   try {
-    return await listen(port, listening)
+    return await listen(port, { ...listening, rbac: input.topology.rbac === true })
   } catch (error) {
     throw new BadInput({ message: errorCode(error) === "EADDRINUSE" ? `--port ${port}: the port is in use`
       : `cannot listen on "${listening.host ?? "127.0.0.1"}", port ${port}: ${(error as Error).message}` })

@@ -28,5 +28,4 @@ export const credentialsIn = (text: string): Credentials => {
 
 /** False for a file that may hold someone's other clusters. kubectl drops the heading when it edits a kubeconfig. */
 export const isOwnKubeconfig = (text: string): boolean => text.trim() === "" || text.startsWith(heading)
-  || (text.match(/^\s*server:/gm)?.length === 1 && /^current-context: plimsoll$/m.test(text)
-    && /^\s*server: https:\/\/127\.0\.0\.1:/m.test(text))
+  || (text.match(/^\s*server:/gm)?.length === 1 && /^current-context: plimsoll$/m.test(text))
