@@ -25,6 +25,7 @@ import { Session } from "#impl/api-server/session.ts"
 import { Storage } from "#impl/api-server/storage.ts"
 import { keepSystemNamespaces, makeSystemNamespaces } from "#impl/api-server/system-namespaces.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
+import type { WebhookPort } from "#impl/ports/webhooks.ts"
 import { Draws, Network, Process } from "#impl/ports.ts"
 import type { charts } from "#model/api-server.ts"
 import type { EventOf } from "#model/events.ts"
@@ -48,6 +49,8 @@ export interface Config extends Flags {
   readonly disabledAdmissionPlugins?: ReadonlyArray<string>
   /** --authorization-mode=RBAC. */
   readonly rbac?: boolean
+  /** Without it, webhook configurations have no effect. */
+  readonly webhookPort?: WebhookPort | undefined
 }
 type State = StateOf<(typeof charts)["api-server.instance"]>
 
@@ -81,6 +84,7 @@ export const program = (
   const base = { process, draws, storage, parts: allParts, cachers }
   const context: ServerContext = {
     ...base, journal, etcd, gate: new Gate(process), services: new Allocation(base),
+    webhookPort: config.webhookPort,
     catalogue: new Catalogue(base, (resource) => {
       const cacher = cacherOf(resource)
       cacher.onChange = () => controllers.wake()

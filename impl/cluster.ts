@@ -40,6 +40,7 @@ import * as replicaSet from "#impl/controllers/replica-set.ts"
 import * as resourceQuota from "#impl/controllers/resource-quota.ts"
 import * as serviceAccount from "#impl/controllers/service-account.ts"
 import * as ttlAfterFinished from "#impl/controllers/ttl-after-finished.ts"
+import type { WebhookPort } from "#impl/ports/webhooks.ts"
 import * as storage from "#impl/storage.ts"
 import * as scheduler from "#impl/scheduler.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
@@ -157,6 +158,8 @@ export interface Options {
   readonly listen?: (line: Line) => void
   /** Freezes every message that crosses a process boundary. Slow, and meant for tests. */
   readonly freeze?: boolean
+  /** Needs a topology that serves the webhook configurations. */
+  readonly webhookPort?: WebhookPort | undefined
 }
 
 export interface Cluster {
@@ -217,7 +220,7 @@ const controllersOf = (world: World, topology: Topology, parts: Parts): Readonly
   return events && served.includes("events") ? [...started.map(recordingEvents), eventExpiry] : started
 }
 
-const addControlPlane = (world: World, topology: Topology, parts: Parts): void => {
+const addControlPlane = (world: World, topology: Topology, parts: Parts, webhookPort?: WebhookPort): void => {
   const members = times(topology.etcds).map((i) => `etcd/${i}`)
   const { hasStorage = false, serviceRange } = topology
   const served = servedResources(topology.resources)
@@ -230,7 +233,7 @@ const addControlPlane = (world: World, topology: Topology, parts: Parts): void =
     world.addProcess({
       name: `api-server/${i}`, machine: `cp-${i}`,
       program: apiServer.program({
-        id: i, etcdEndpoints: members, resources: served,
+        id: i, etcdEndpoints: members, resources: served, webhookPort,
         disabledAdmissionPlugins: topology.disabledAdmissionPlugins
           ?? (topology.programs === undefined ? disabledAdmissionPlugins : []),
         rbac: topology.rbac === true, ...(serviceRange === undefined ? {} : { serviceRange }),
@@ -286,11 +289,11 @@ const addWorker = (
 }
 
 /** Builds the simulation. `cluster.world.start()` starts it. */
-export const build = ({ topology, parts = {}, ...options }: Options): Cluster => {
+export const build = ({ topology, parts = {}, webhookPort, ...options }: Options): Cluster => {
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
   const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined,
     epoch_ms: topology.epoch_ms })
-  addControlPlane(world, topology, parts)
+  addControlPlane(world, topology, parts, webhookPort)
   const { cloud, workers } = topology
   for (const worker of workers) addWorker(world, worker, parts, topology)
   if (cloud !== undefined) {

@@ -4,8 +4,8 @@
  * The plugins are NamespaceLifecycle, LimitRanger, ServiceAccount, TaintNodesByCondition, PodTopologyLabels, Priority,
  * DefaultTolerationSeconds, DefaultStorageClass, StorageObjectInUseProtection and ResourceQuota. All are on by default,
  * as in kube-apiserver.
- * Deviates: Only a subset of the admission plugins exists, and there are no webhooks. ServiceAccounts have no tokens,
- * although pods still get the token volume. The two system PriorityClasses are built in rather than stored.
+ * Deviates: Only a subset of the admission plugins exists. Webhooks are in webhooks.ts. Pods get the token
+ * volume, but no token in it. The two system PriorityClasses are built in rather than stored.
  * Source: kubernetes pkg/kubeapiserver/options/plugins.go for their order, v1.36.
  */
 import { Effect } from "effect"

@@ -79,6 +79,11 @@ export class Catalogue {
     this.#cacherOf(definition.metadata.name as Resource)
   }
 
+  /** Of a resource that has been opened; undefined for a built-in one. */
+  definitionOf(resource: Resource): Definition | undefined {
+    return this.#definitions.get(resource)
+  }
+
   /** The kind and strategy of a resource that has been opened, for an object in the version that it declares. */
   of(resource: Resource, object?: { readonly apiVersion?: unknown }): Served {
     return isCustom(resource) ? servedBy(this.#definitions.get(resource)!, object?.apiVersion) : builtIn(resource)

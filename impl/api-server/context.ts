@@ -5,9 +5,11 @@ import type { Catalogue } from "#impl/api-server/catalogue.ts"
 import type { Gate } from "#impl/api-server/gate.ts"
 import type { Allocation } from "#impl/api-server/services/allocation.ts"
 import type { ApiFailed } from "#impl/api-server/status.ts"
+import type { Webhooks } from "#impl/api-server/webhooks.ts"
 import type { EtcdClient } from "#impl/api-server/etcd-client.ts"
 import type { Journal } from "#impl/journal.ts"
 import type { Request, ServerFrame } from "#impl/ports/api.ts"
+import type { WebhookPort } from "#impl/ports/webhooks.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 
 export interface ServerContext extends Base {
@@ -17,6 +19,9 @@ export interface ServerContext extends Base {
   readonly services: Allocation
   readonly gate: Gate
   readonly catalogue: Catalogue
+  readonly webhookPort?: WebhookPort | undefined
+  /** Present in the context of one request in which webhooks take part. */
+  readonly webhooks?: Webhooks | undefined
 }
 
 /** One request of one client. */

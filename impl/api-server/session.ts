@@ -12,6 +12,7 @@ import { ApiFailed, deleted, noSuchPath, shuttingDown, success } from "#impl/api
 import type { Written } from "#impl/api-server/storage.ts"
 import type { CloseReason, ServerWatch } from "#impl/api-server/watch.ts"
 import { type Client, watch } from "#impl/api-server/watches.ts"
+import { Webhooks } from "#impl/api-server/webhooks.ts"
 import { bind, create, patch, update } from "#impl/api-server/writes.ts"
 import type { StateOf } from "#impl/journal.ts"
 import type { ClientFrame, Preconditions, Request, ServerFrame } from "#impl/ports/api.ts"
@@ -25,6 +26,11 @@ import { type Scale, scaleOf } from "#model/objects/scale.ts"
 
 type State = StateOf<(typeof charts)["api-server.write"]>
 type Mutation = Extract<Request, { readonly verb: "update" | "patch" | "delete" }>
+type Mutated = Effect.Effect<Written<ApiObject | Scale>, ApiFailed>
+
+/** Webhooks get these objects with their types, which a client may leave out. */
+const podActions =
+  { binding: { apiVersion: "v1", kind: "Binding" }, eviction: { apiVersion: "policy/v1", kind: "Eviction" } }
 
 export class Session implements Client {
   readonly connection: Connection
@@ -116,8 +122,20 @@ export class Session implements Client {
   }
 
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
-    const { deadline_ms, id, request } = incoming
+    const { request } = incoming
     const context = contextFor(this.#context, incoming)
+    const webhooks = Webhooks.of(context, incoming)
+    if (webhooks === undefined) return this.#handle(context, incoming)
+    if (request.verb === "create" && "subresource" in request) {
+      const object = { ...request.object, ...podActions[request.subresource] } as unknown as ApiObject
+      return Effect.andThen(webhooks.check({ object, old: undefined }), () => this.#handle(context, incoming))
+    }
+    return Effect.map(this.#handle({ ...context, webhooks }, incoming), (frame) =>
+      frame?.type === "object" ? { ...frame, warnings: [...frame.warnings ?? [], ...new Set(webhooks.warnings)] } : frame)
+  }
+
+  #handle(context: ServerContext, incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
+    const { deadline_ms, id, request } = incoming
     switch (request.verb) {
       case "get": {
         const paths = request.subresource === "scale" ? context.catalogue.of(request.resource).scale : undefined
@@ -148,16 +166,15 @@ export class Session implements Client {
         return removeCollection(context, incoming as Incoming<typeof request>).pipe(Effect.map(({ items, revision }) =>
           ({ type: "list", id, resourceVersion: String(revision), items })))
       case "delete":
-        return this.#mutateAndRecord(incoming as Incoming<typeof request>).pipe(
+        return this.#mutateAndRecord(context, incoming as Incoming<typeof request>).pipe(
           Effect.map((written) => removalFrame(id, context.catalogue.of(request.resource), written)))
       default:
-        return this.#mutateAndRecord(incoming as Incoming<typeof request>).pipe(Effect.map((written) =>
+        return this.#mutateAndRecord(context, incoming as Incoming<typeof request>).pipe(Effect.map((written) =>
           objectFrame(id, written)))
     }
   }
 
-  #mutate(incoming: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
-    const [context, { deadline_ms, request }] = [contextFor(this.#context, incoming), incoming]
+  #mutate(context: ServerContext, { deadline_ms, request }: Incoming<Mutation>): Mutated {
     if (request.verb !== "delete" && request.subresource === "scale") return rescale(context, request, deadline_ms)
     if (request.verb === "update") return update(context, request, deadline_ms)
     return request.verb === "patch" ? patch(context, request, deadline_ms)
@@ -165,11 +182,13 @@ export class Session implements Client {
   }
 
   /** Records a deletion, or a write with a precondition, in the journal. Lease updates appear only as kv.* events. */
-  #mutateAndRecord(incoming: Incoming<Mutation>): Effect.Effect<Written<ApiObject | Scale>, ApiFailed> {
+  #mutateAndRecord(context: ServerContext, incoming: Incoming<Mutation>): Mutated {
     const { agent, entity, request } = incoming
-    if (request.dryRun === true) return this.#mutate(incoming)
+    if (request.dryRun === true) return this.#mutate(context, incoming)
     const { expected, uid } = conditionsOf(request)
-    if (request.verb !== "delete" && (request.resource === "leases" || expected === 0)) return this.#mutate(incoming)
+    if (request.verb !== "delete" && (request.resource === "leases" || expected === 0)) {
+      return this.#mutate(context, incoming)
+    }
     const { name, namespace, resource, verb } = request
     const grace = request.verb === "delete" ? request.gracePeriodSeconds : undefined
     const wrote = (event: EventOf<"write">, state: State): void =>
@@ -179,7 +198,7 @@ export class Session implements Client {
         type: "write.requested", agent, verb, resource, key: keyFor(resource, namespace, name), expected, uid,
         ...(grace === undefined ? {} : { grace })
       }, "requested")
-      return this.#mutate(incoming).pipe(
+      return this.#mutate(context, incoming).pipe(
         Effect.tap(({ object, outcome, revision }) => Effect.sync(() =>
           wrote({ type: "write.done", uid: object.metadata.uid, revision, removed: outcome === "removed" }, "done"))),
         Effect.tapError(({ status }) => Effect.sync(() => status.code === 504

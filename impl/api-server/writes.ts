@@ -21,6 +21,7 @@ import {
   ApiFailed, badRequest, conflict, invalidKind, modified, noStrategicMerge, noSuchPath, notFound, plainError
 } from "#impl/api-server/status.ts"
 import type { Decide, Decision, Written } from "#impl/api-server/storage.ts"
+import { updateWithWebhooks } from "#impl/api-server/webhooks/updates.ts"
 import type { Preconditions, Request } from "#impl/ports/api.ts"
 import { generateNameAttempts_max } from "#model/limits/api-server.ts"
 import { apiVersionOf, type ApiObject, type Kind, type Resource, isKind } from "#model/kinds.ts"
@@ -81,7 +82,19 @@ const insert = (
 ): Result => {
   const { dryRun = false, namespace, resource } = request
   const { metadata } = given
-  const isVersioned = (metadata.resourceVersion ?? "") !== ""
+  const { webhooks } = context
+  const isVersioned = (metadata.resourceVersion ?? "") !== "" && !dryRun
+  const put = (object: ApiObject): Result => {
+    const admitted = context.admission.validate({ resource, object, existing: undefined, deadline_ms, dryRun })
+    const stored = context.storage.create(resource, object, deadline_ms, dryRun)
+    return admitted === undefined ? stored : Effect.andThen(admitted, stored)
+  }
+  /** Mutating webhooks get the object before it has a uid or a generated name. */
+  const mutate = (object: ApiObject): Effect.Effect<ApiObject, ApiFailed> => {
+    const { creationTimestamp: _created, generation: _generation, name, uid: _uid, ...rest } = object.metadata
+    return webhooks!.mutate({ ...object, metadata: { ...rest, ...metadata.name && { name } } } as ApiObject, undefined)
+      .pipe(Effect.map((mutated) => withIdentity(served, namespace, mutated, context.process.wall_ms(), context.draws)))
+  }
   const attempts_max = (metadata.name ?? "") === "" ? generateNameAttempts_max : 1
   const attempt = (number: number): Result => Effect.suspend(() => {
     const now_ms = context.process.wall_ms()
@@ -91,12 +104,12 @@ const insert = (
       if (prepared.type === "refused") return fail(prepared.status)
       // Upstream's storage layer rejects this, so every other error comes first.
       if (isVersioned) return fail(plainError("resourceVersion should not be set on objects to be created"))
-      const { object: made } = prepared
-      const admitted = context.admission.validate({ resource, object: made, existing: undefined, deadline_ms, dryRun })
-      const stored = context.storage.create(resource, made, deadline_ms, dryRun)
-      return admitted === undefined ? stored : Effect.andThen(admitted, stored)
+      return webhooks === undefined ? put(prepared.object)
+        : webhooks.check({ object: prepared.object, old: undefined }, ["validating"]).pipe(
+          Effect.andThen(() => webhooks.inStorageVersion(prepared.object)), Effect.flatMap(put))
     }
-    const created = context.admission.create(resource, object, deadline_ms).pipe(Effect.flatMap((admitted) =>
+    const byPlugins = context.admission.create(resource, object, deadline_ms)
+    const created = (webhooks === undefined ? byPlugins : Effect.flatMap(byPlugins, mutate)).pipe(Effect.flatMap((admitted) =>
       isKind(admitted, "Service") ? context.services.writing(admitted, undefined, { deadline_ms, dryRun }, store)
         : store(admitted)))
     return number >= attempts_max ? created : created.pipe(Effect.catchTag("ApiFailed", (failure) =>
@@ -191,9 +204,20 @@ export const change = (context: ServerContext, target: Target, make: Make): Resu
   const { deadline_ms, dryRun, name, namespace, part, resource } = target
   const replace = (existing: ApiObject | undefined, given: ApiObject): Decision =>
     decideReplacement(context, target, existing, given)
-  if (resource === "services" && part === undefined) {
+  const isOfService = resource === "services" && part === undefined
+  const { webhooks, storage } = context
+  if (webhooks !== undefined) {
+    return updateWithWebhooks(context, webhooks, { ...target, make, replace: isOfService ? undefined : replace,
+      write: (given, decision, check) => decision === undefined
+        ? change({ ...context, webhooks: undefined }, target, (current) => check(current) ?? given)
+        : storage.change(resource, namespace, name, undefined, (current) => {
+          const status = check(current)
+          return status === undefined ? decision : refuse(status)
+        }, deadline_ms, dryRun).pipe(releaseAllocations(context, deadline_ms, dryRun)) })
+  }
+  if (isOfService) {
     // A change of a Service's type may increase its quota usage.
-    return context.services.changing(target, make, replace, (decide, existing) => {
+    return context.services.changing({ ...target, storage }, make, replace, (decide, existing) => {
       const next = context.admission.hasQuota(namespace) ? decide() : undefined
       return next?.type !== "write" ? undefined
         : context.admission.validate({ resource, object: next.object, existing, deadline_ms, dryRun })

@@ -2,12 +2,14 @@
 import type { Http2ServerRequest, Http2ServerResponse } from "node:http2"
 import { stringify } from "yaml"
 import { failure, internalError, methodNotAllowed, outcomeUnknown } from "#impl/api-server/status.ts"
-import type { CallResult } from "#impl/client/transport.ts"
+import type { CallResult, WatchMail } from "#impl/client/transport.ts"
 import type { Access } from "#impl/http/access.ts"
+import { groupVersionOf } from "#impl/http/api-resources.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { decodeBody, mediaTypeOf, readBody } from "#impl/http/bodies.ts"
 import type { Call, Reply } from "#impl/http/call.ts"
 import { componentStatusAt } from "#impl/http/component-statuses.ts"
+import { converted, hasConversionWebhook } from "#impl/http/conversion.ts"
 import { discoveryAt } from "#impl/http/discovery.ts"
 import { logAt } from "#impl/http/logs.ts"
 import { openApiAt } from "#impl/http/openapi.ts"
@@ -84,16 +86,21 @@ class Exchange {
       throw notAcceptable()
     }
     const received = { method, query: withoutToken(query), body, client, mediaType }
-    const request = { ...storedRequest(target, requestOf(target, received)), user }
+    const request = { ...storedRequest(target, requestOf(target, received)), user,
+      ...resource.custom && { apiVersion: groupVersionOf(resource) } }
     const form: Form = { resource, as, includeObject: query.get("includeObject"), now_ms: () => this.#backend.now_ms() }
     if (request.verb === "watch") return this.#watch(client, request, form)
     const paging = request.verb === "list" ? new Paging(request, query) : undefined
     const result = await this.#backend.send(client, paging?.request ?? request).result
     if (result.type === "status" && paging !== undefined) return this.#sendStatus(paging.failure(result.status))
-    if (result.type !== "list") return this.#sendResult(result, form, subresource === "scale")
+    if (result.type === "object" && subresource !== "scale") {
+      const [object] = await converted(resource, [result.object as ApiObject])
+      return this.#sendResult({ ...result, object: object! }, form, false)
+    }
+    if (result.type !== "list") return this.#sendResult(result, form, true)
     const { items, resourceVersion } = result
-    this.#send(200, listIn(form, paging?.page(items, resourceVersion)
-      ?? { items: inKeyOrder(items), metadata: { resourceVersion } }))
+    const page = paging?.page(items, resourceVersion) ?? { items: inKeyOrder(items), metadata: { resourceVersion } }
+    this.#send(200, listIn(form, { ...page, items: await converted(resource, page.items) }))
   }
 
   fail(error: unknown): void {
@@ -135,7 +142,7 @@ class Exchange {
       // An empty write sends the headers, for which the client waits.
       if (!response.headersSent) response.writeHead(200, { "content-type": mediaType }).write("")
     }
-    const { cancel, result } = this.#backend.send(client, request, (mail) => {
+    const write = (mail: WatchMail): void => {
       try {
         open()
         if (mail === "closed") return void response.end()
@@ -145,7 +152,15 @@ class Exchange {
       } catch (error) {
         this.fail(error)
       }
-    })
+    }
+    let written = Promise.resolve()
+    const writeConverted = (mail: WatchMail): void => {
+      written = written.then(async () => write(mail === "closed" || !("object" in mail) ? mail
+        : { ...mail, object: (await converted(form.resource, [mail.object]))[0]! }))
+      written.catch((error: unknown) => this.fail(error))
+    }
+    const { cancel, result } =
+      this.#backend.send(client, request, hasConversionWebhook(form.resource) ? writeConverted : write)
     response.on("close", cancel)
     const first = await result
     if (first.type === "watching") open()

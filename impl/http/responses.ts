@@ -2,7 +2,7 @@
  * Chooses the form of a response from the Accept header, and puts objects, lists and watch events into that form.
  *
  * Deviates: A response is in protobuf only if the client accepts neither JSON nor YAML, which cost less here. A custom
- * resource is converted to another version by changing its apiVersion alone.
+ * object that no webhook converts gets the requested apiVersion, but not that version's pruning and defaults.
  */
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
 import type { Page } from "#impl/http/pages.ts"

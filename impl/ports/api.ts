@@ -43,7 +43,11 @@ export interface User {
 }
 
 /** A request without a user comes from a component of the cluster, and is always authorized. */
-export type Request = { readonly user?: User } & (
+export type Request = {
+  readonly user?: User
+  /** The version in the URL of a custom resource. Only webhooks need it. */
+  readonly apiVersion?: string
+} & (
   | { readonly verb: "get"; readonly resource: Resource; readonly namespace: string; readonly name: string
       readonly resourceVersion?: string; readonly subresource?: "scale" }
   | { readonly verb: "list"; readonly resource: Resource; readonly namespace?: string

@@ -46,6 +46,9 @@ export class Run {
     })
     this.#cluster = build({
       seed: input.seed, topology: input.topology, choices: input.choices,
+      webhookPort: input.external !== undefined && input.topology.resources?.includes("mutatingwebhookconfigurations")
+        && input.topology.resources.includes("validatingwebhookconfigurations")
+        ? (call, onAnswer) => this.external!.callWebhook(call, onAnswer) : undefined,
       listen: (line) => {
         this.#workload.onEvent(line)
         options.listen?.(line)

@@ -142,14 +142,13 @@ export class Allocation {
 
   /** The same for an update. It retries if another request writes the Service in between. */
   changing(
-    target: Request & { readonly name: string; readonly namespace: string },
+    target: Request & Pick<Base, "storage"> & { readonly name: string; readonly namespace: string },
     make: (existing: ApiObject | undefined) => ApiObject | Status,
     replace: (existing: ApiObject | undefined, given: ApiObject) => Decision,
     /** Admission to run before the write; undefined if there is none. */
     admit: (next: () => Decision, existing: ApiObject | undefined) => Effect.Effect<void, ApiFailed> | undefined
   ): Effect.Effect<Written, ApiFailed> {
-    const { deadline_ms, dryRun, name, namespace } = target
-    const { storage } = this.#context
+    const { deadline_ms, dryRun, name, namespace, storage } = target
     return Effect.gen({ self: this }, function* () {
       while (true) {
         const existing = yield* storage.find("services", namespace, name, deadline_ms)

@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import type { Request } from "#impl/ports/api.ts"
+import type { WebhookAnswer } from "#impl/ports/webhooks.ts"
 import { json } from "#model/events/json.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import { Fault } from "#model/events/faults.ts"
@@ -102,7 +103,9 @@ export const ExternalInput = Schema.Union([
     request: json<Request>()
   }),
   /** The client closed the watch with this id. */
-  Schema.Struct({ type: Schema.tag("cancel"), at_ms: Schema.Number, id: Schema.Int })
+  Schema.Struct({ type: Schema.tag("cancel"), at_ms: Schema.Number, id: Schema.Int }),
+  /** A webhook answered. `id` counts the calls of the API servers. */
+  Schema.Struct({ type: Schema.tag("webhook"), at_ms: Schema.Number, id: Schema.Int, answer: json<WebhookAnswer>() })
 ])
 export type ExternalInput = typeof ExternalInput.Type
 

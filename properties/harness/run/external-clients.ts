@@ -11,6 +11,7 @@ import { type CallResult, Transport, type WatchMail } from "#impl/client/transpo
 import type { Cluster } from "#impl/cluster.ts"
 import { Journal } from "#impl/journal.ts"
 import type { Request } from "#impl/ports/api.ts"
+import type { WebhookAnswer, WebhookCall, WebhookPort } from "#impl/ports/webhooks.ts"
 import { Network, Process } from "#impl/ports.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
@@ -28,6 +29,7 @@ interface Ports {
 export interface Listener {
   readonly answered: (id: number, result: CallResult) => void
   readonly watched: (id: number, mail: WatchMail) => void
+  readonly called: (id: number, call: WebhookCall) => void
 }
 
 const isMutation = (request: Request): request is Mutation =>
@@ -45,6 +47,9 @@ export class ExternalClients {
   readonly #transports = new Map<string, Transport>()
   /** By id: ends an open watch. */
   readonly #watches = new Map<number, () => void>()
+  /** By id: receives the answer of a webhook. */
+  readonly #calls = new Map<number, (answer: WebhookAnswer) => void>()
+  #called = 0
   #delivered = 0
   #ports: Ports | undefined
 
@@ -69,13 +74,21 @@ export class ExternalClients {
     this.#inputs.push(input)
   }
 
+  readonly callWebhook: WebhookPort = (call, onAnswer) => {
+    this.#calls.set(++this.#called, onAnswer)
+    this.listener?.called(this.#called, call)
+  }
+
   /** Runs the cluster to each input up to this time, and hands the input over. */
   deliverUntil(at_ms: number): void {
     for (let input; (input = this.#inputs[this.#delivered]) !== undefined && input.at_ms <= at_ms;) {
       this.#delivered++
       this.#world.run(input.at_ms)
       const [ports, { id }] = [this.#ports, input]
-      if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
+      if (input.type === "webhook") {
+        this.#calls.get(id)?.(input.answer)
+        this.#calls.delete(id)
+      } else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
       else if (input.type === "cancel") ports.process.after(0, () => this.#watches.get(id)?.())
       else ports.process.fork(input.request.verb === "watch" ? this.#watch(ports, input) : this.#call(ports, input))
     }

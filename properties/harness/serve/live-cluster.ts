@@ -6,6 +6,7 @@ import { setImmediate } from "node:timers/promises"
 import type { CallResult, WatchMail } from "#impl/client/transport.ts"
 import { type ApiResource, builtInApiResource, customApiResources } from "#impl/http/api-resources.ts"
 import type { Backend } from "#impl/http/backend.ts"
+import { callWebhook } from "#impl/http/webhook-client.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
@@ -72,7 +73,9 @@ export class LiveCluster implements Backend {
       watched: (id, mail) => this.#outgoing.push(() => {
         this.#waiting.get(id)?.onMail?.(mail)
         if (mail === "closed") this.#waiting.delete(id)
-      })
+      }),
+      called: (id, call) => this.#outgoing.push(() => void callWebhook(call).then((answer) =>
+        this.#tick({ type: "webhook", at_ms: this.#readClock(), id, answer })))
     }
     this.#run.advanceTo(this.#now_ms = bootOf(options.input))
     const { epoch_ms: given_ms } = options.input.topology

@@ -1,0 +1,30 @@
+/** Calls a webhook over HTTPS. Any client can write a webhook's URL, so only loopback addresses are called. */
+import { once } from "node:events"
+import type { IncomingMessage } from "node:http"
+import { request } from "node:https"
+import { decodeBody, readBody } from "#impl/http/bodies.ts"
+import type { WebhookAnswer, WebhookCall } from "#impl/ports/webhooks.ts"
+
+/** `hostname` is normalized by `URL`. */
+export const isLoopback = (hostname: string): boolean => /^(localhost|\[::1\]|127(\.\d+){3})$/.test(hostname)
+
+/** Never rejects. */
+export const callWebhook = async ({ caBundle, review, timeout_ms, url }: WebhookCall): Promise<WebhookAnswer> => {
+  try {
+    const target = new URL(url)
+    if (!isLoopback(target.hostname)) throw new Error("Plimsoll calls webhooks on loopback addresses only")
+    target.searchParams.set("timeout", `${timeout_ms / 1_000}s`)
+    const sent = request(target, { method: "POST", signal: AbortSignal.timeout(timeout_ms),
+      headers: { "content-type": "application/json", accept: "application/json" },
+      ...caBundle === undefined ? {} : { ca: Buffer.from(caBundle, "base64") } })
+    // An error after the response has begun also ends the reading of its body.
+    sent.on("error", () => {}).on("socket", (socket) => socket.unref()).end(JSON.stringify(review))
+    const [response] = await once(sent, "response") as [IncomingMessage]
+    const body = await readBody(response)
+    if (response.statusCode !== 200) throw new Error(`the webhook answered with the status ${response.statusCode}`)
+    return { body: decodeBody(body, "application/json") }
+  } catch (error) {
+    const { code, message, name } = error as NodeJS.ErrnoException
+    return { error: `Post "${url}": ${name === "AbortError" ? "context deadline exceeded" : message || code}` }
+  }
+}

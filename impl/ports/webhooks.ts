@@ -1,0 +1,16 @@
+/** The way from an API server to webhooks outside the simulator. Only a served cluster has it. */
+
+export interface WebhookCall {
+  readonly url: string
+  /** The authorities of the webhook's certificate: PEM, in base64. */
+  readonly caBundle: string | undefined
+  /** An AdmissionReview or a ConversionReview. */
+  readonly review: object
+  readonly timeout_ms: number
+}
+
+/** `body` is JSON, and not validated. */
+export type WebhookAnswer = { readonly body: unknown } | { readonly error: string }
+
+/** `onAnswer` is called once at most, and never from within a process. */
+export type WebhookPort = (call: WebhookCall, onAnswer: (answer: WebhookAnswer) => void) => void
