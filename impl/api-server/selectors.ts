@@ -41,6 +41,15 @@ const fields: Readonly<Record<string, Field>> = {
   "status.phase": (object) => (object as Pod).status.phase,
   "status.successful": (object) => String((object as Job).status.succeeded ?? 0)
 }
+/** Source: ToSelectableFields in registry/core/event/strategy.go. */
+const eventField = (name: string): Field => (object) => {
+  const { involvedObject, source, ...rest } = object as unknown as Record<string, Record<string, string> | undefined>
+  const [first = "", second] = name.split(".")
+  return String((name === "source" ? source?.["component"] || rest["reportingComponent"]
+    : second === undefined ? rest[first] : involvedObject?.[second]) ?? "")
+}
+const fieldOf = (resource: string, name: string): Field | undefined =>
+  resource === "events" ? fields[name] ?? eventField(name) : fields[name]
 const isSelectable = (resource: Resource, field: string): boolean => field === "metadata.name" ||
   (field === "metadata.namespace" && builtInKind(resource)?.namespaced !== false)
   || builtInKind(resource)?.selectableFields.includes(field) === true
@@ -77,7 +86,7 @@ export const parseSelector = (selection: Selection): Selector | { readonly error
     requirements.push((object) => object.metadata.namespace === namespace)
   }
   for (const term of terms(selection.fieldSelector ?? "")) {
-    const field = isSelectable(resource, term.key) ? fields[term.key] : undefined
+    const field = isSelectable(resource, term.key) ? fieldOf(resource, term.key) : undefined
     if (field === undefined) return { error: badRequest(`"${term.key}" is not a known field selector for ${resource}`) }
     requirements.push(requirement(term, field))
     if (term.negated) continue

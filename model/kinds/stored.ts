@@ -25,7 +25,10 @@ const storage = "storage.k8s.io"
 
 export const storedKinds = {
   endpoints: row("", "Endpoints", "Namespaced", "given", { shortNames: ["ep"] }),
-  events: row("", "Event", "Namespaced", "given", { shortNames: ["ev"] }),
+  events: row("", "Event", "Namespaced", "given", { shortNames: ["ev"], selectableFields: [
+    ...["kind", "namespace", "name", "uid", "apiVersion", "resourceVersion", "fieldPath"]
+      .map((field) => `involvedObject.${field}`),
+    "reason", "reportingComponent", "source", "type"] }),
   podtemplates: row("", "PodTemplate", "Namespaced", "given"),
   replicationcontrollers: row("", "ReplicationController", "Namespaced", "spec",
     { shortNames: ["rc"], subresources: ["scale", "status"] }),

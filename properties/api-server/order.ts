@@ -38,7 +38,7 @@ const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matc
     "process.resumed"]))
 
 const conditional = (verb: string): boolean => verb === "update" || verb === "patch" || verb === "delete"
-const isRecorded = (resource: string): boolean => resource !== "leases"
+const isRecorded = (resource: string): boolean => resource !== "leases" && resource !== "events"
 /** The whole cluster is one home, because a server records only the user agent, not the requesting process. */
 const sentBeforeServed = after({
   id: "api-server.write-served-once",

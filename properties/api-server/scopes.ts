@@ -26,16 +26,27 @@ interface Traits {
   readonly unschedulable: string
   readonly clusterIP: string
   readonly succeeded: number
+  readonly event: Readonly<Record<string, string>> | undefined
   readonly labels: Readonly<Record<string, string>>
 }
 const noLabels: Readonly<Record<string, string>> = {}
+const eventTraitsOf = (object: object): Traits["event"] => {
+  const { involvedObject = {}, reason = "", reportingComponent = "", source, type = "" } = object as {
+    involvedObject?: object; reason?: string; reportingComponent?: string; source?: { component?: string }
+    type?: string
+  }
+  const about = Object.entries(involvedObject).map(([field, value]) => [`involvedObject.${field}`, String(value)])
+  return { ...Object.fromEntries(about), reason, reportingComponent, type,
+    source: source?.component || reportingComponent }
+}
 const traitsOf = (object: ApiObject): Traits => ({
   name: object.metadata.name, namespace: object.metadata.namespace ?? "", labels: object.metadata.labels ?? noLabels,
   node: isKind(object, "Pod") ? object.spec.nodeName ?? "" : "",
   phase: isKind(object, "Pod") ? object.status.phase : "",
   unschedulable: isKind(object, "Node") ? String(object.spec.unschedulable ?? false) : "",
   clusterIP: isKind(object, "Service") ? object.spec.clusterIP ?? "" : "",
-  succeeded: isKind(object, "Job") ? object.status.succeeded ?? 0 : 0
+  succeeded: isKind(object, "Job") ? object.status.succeeded ?? 0 : 0,
+  event: (object.kind as string) === "Event" ? eventTraitsOf(object) : undefined
 })
 
 interface Entry {
@@ -56,7 +67,8 @@ export interface Log {
 }
 
 const fieldOf = (traits: Traits, field: string): string | undefined => field === "metadata.name" ? traits.name
-  : field === "metadata.namespace" ? traits.namespace : field === "spec.nodeName" ? traits.node
+  : field === "metadata.namespace" ? traits.namespace
+  : traits.event !== undefined ? ownValue(traits.event, field) ?? "" : field === "spec.nodeName" ? traits.node
   : field === "status.phase" ? traits.phase : field === "spec.unschedulable" ? traits.unschedulable
   : field === "spec.clusterIP" ? traits.clusterIP : field === "status.successful" ? `${traits.succeeded}` : undefined
 

@@ -15,15 +15,12 @@ import type { Request } from "#impl/ports/api.ts"
 
 export const rootCertificate = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
 
-/** This property expects a journalled request for each patch and deletion, and those of Events have none. */
-const checks = judging(undefined, { skip: ["api-server.write-served-once"] }).options
-
 export const recordingCluster = (description?: ClusterDescription, faults: RunInput["faults"] = []) => {
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-events-"))
   const plain = sessionInput(1, description)
   const input = { ...plain, faults, topology: { ...plain.topology, events: true, rbac: true, rootCertificate } }
   const [files, violations] = [new SessionFiles(directory, "session", input), new Array<Broken>()]
-  const cluster = new LiveCluster({ input, checks, files,
+  const cluster = new LiveCluster({ input, checks: judging().options, files,
     onViolation: (broken) => violations.push(broken), onFailure: (error) => { throw error } })
   /** Throws if the request is rejected. */
   const send = async (request: Request): Promise<void> => {

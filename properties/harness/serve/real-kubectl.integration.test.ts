@@ -44,7 +44,7 @@ const lastLine = (text) => text.trim().split("\n").at(-1)
 const compared = {
   // KWOK's nodes have their own versions, labels and conditions.
   "get nodes -o wide": headers,
-  "describe node w1": (text) => text.replace(/^(?!PodCIDR|ProviderID)(\w[\w -]*:).*|.*/gm, "$1"),
+  "describe node w1": (text) => text.replace(/^(Events:[^]*)|^(?!PodCIDR|ProviderID)(\w[\w -]*:).*|.*/gm, "$1$2"),
   // Versions of kubectl have different warnings of their own.
   "rollout undo deploy/web": lastLine,
   "debug node/w1 --image=busybox": lastLine,
@@ -80,6 +80,8 @@ it("kubectl prints what it prints for a real cluster", async () => {
     const [{ output }, part = (text) => text] = [await kubectl(command), compared[command]]
     expect.soft(linesOf(part(output)), `kubectl ${command}`).toEqual(linesOf(part(real)))
   }
+  expect((await kubectl("describe job j1")).output).toMatch(/Normal +Completed +\S+ +job-controller +Job completed/)
+  expect((await kubectl("describe pods")).output).toMatch(/Normal +Started +\S+ +kubelet +.*Container started/)
   server.close()
   expect(await finish()).toEqual(["held"])
 })
