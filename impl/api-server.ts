@@ -2,8 +2,7 @@
  * The API server, through which all objects are read and written. Any number of instances run on one etcd. Each has a
  * watch cache per resource, and serves as soon as all of them are initialized. Spec: model/api-server.ts.
  *
- * Deviates: There is no authentication, audit logging, API Priority and Fairness, server-side apply or
- * `managedFields`.
+ * Deviates: There is no audit logging and no API Priority and Fairness. Components are not authenticated.
  */
 import { Effect } from "effect"
 import { Admission } from "#impl/api-server/admission.ts"

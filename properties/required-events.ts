@@ -53,6 +53,7 @@ const bySubject: Readonly<Record<string, Source>> = {
   machine: "machines", vm: "machines", network: "machines", nic: "machines", disk: "machines", clock: "machines",
   registry: "machines", image: "runtimes",
   process: "processes",
+  webhook: "raft",
   volume: "storage", directory: "storage", files: "storage",
   container: "runtimes", sandbox: "runtimes", runtime: "runtimes", containers: "runtimes",
   raft: "raft", vote: "raft", entry: "raft", member: "raft", wal: "raft", etcdWatch: "raft", kv: "raft",

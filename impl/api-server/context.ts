@@ -1,16 +1,31 @@
 /** The state that all request handlers of one API server process share. Spec: model/api-server.ts. */
+import type { Effect } from "effect"
 import type { Admission } from "#impl/api-server/admission.ts"
 import type { Base } from "#impl/api-server/base.ts"
 import type { Catalogue } from "#impl/api-server/catalogue.ts"
 import type { Gate } from "#impl/api-server/gate.ts"
 import type { Allocation } from "#impl/api-server/services/allocation.ts"
 import type { ApiFailed } from "#impl/api-server/status.ts"
-import type { Webhooks } from "#impl/api-server/webhooks.ts"
 import type { EtcdClient } from "#impl/api-server/etcd-client.ts"
 import type { Journal } from "#impl/journal.ts"
 import type { Request, ServerFrame } from "#impl/ports/api.ts"
 import type { WebhookPort } from "#impl/ports/webhooks.ts"
 import { externalWriter } from "#model/events/api-server.ts"
+import type { ApiObject } from "#model/kinds.ts"
+
+/** The webhooks of one write; see webhooks.ts. */
+export interface RequestWebhooks {
+  /** That of the request, or "". */
+  readonly subresource: string
+  inRequestVersion(object: ApiObject): Effect.Effect<ApiObject, ApiFailed>
+  inStorageVersion(object: ApiObject): Effect.Effect<ApiObject, ApiFailed>
+  /** Returns the object after the patches of the mutating webhooks, defaulted again. */
+  mutate(object: ApiObject, old: ApiObject | undefined): Effect.Effect<ApiObject, ApiFailed>
+  /** Calls the webhooks of these phases, and applies no patch. A deletion has no `object`, and a creation no `old`. */
+  check(
+    change: Readonly<Record<"object" | "old", ApiObject | undefined>>, phases?: ReadonlyArray<"mutating" | "validating">
+  ): Effect.Effect<void, ApiFailed>
+}
 
 export interface ServerContext extends Base {
   readonly journal: Journal["Service"]
@@ -21,7 +36,7 @@ export interface ServerContext extends Base {
   readonly catalogue: Catalogue
   readonly webhookPort?: WebhookPort | undefined
   /** Present in the context of one request in which webhooks take part. */
-  readonly webhooks?: Webhooks | undefined
+  readonly webhooks?: RequestWebhooks | undefined
 }
 
 /** One request of one client. */

@@ -38,6 +38,8 @@ const isOrphaningKind = (object: ApiObject): boolean => isKind(object, "Job")
 /** Translates the propagation policy to a finalizer for the garbage collector. */
 const finalizersFor = (object: ApiObject, policy: PropagationPolicy | undefined): ReadonlyArray<string> => {
   const { finalizers = [] } = object.metadata
+  // Events do not support garbage collection.
+  if (object.apiVersion === "v1" && (object.kind as string) === "Event") return finalizers
   const policyFinalizer = policy === "Orphan" ? orphanFinalizer : policy === "Foreground" ? foregroundFinalizer
     : policy === "Background" ? undefined
     : finalizers.find((one) => propagationFinalizers.includes(one))

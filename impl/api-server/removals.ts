@@ -73,8 +73,8 @@ export const remove = (context: ServerContext, request: Delete, deadline_ms: num
   return Effect.gen(function* () {
     yield* context.admission.remove(resource, name)
     if (context.webhooks !== undefined) {
-      const old = yield* context.webhooks.inRequestVersion(yield* context.storage.get(resource, namespace, name, deadline_ms))
-      yield* context.webhooks.check({ object: undefined, old })
+      const stored = yield* context.storage.get(resource, namespace, name, deadline_ms)
+      yield* context.webhooks.check({ object: undefined, old: yield* context.webhooks.inRequestVersion(stored) })
     }
     const suggestion = context.cachers[resource].cache.get(keyFor(resource, namespace, name))
     const marked = yield* context.storage.change(resource, namespace, name, suggestion, decide, deadline_ms, dryRun)

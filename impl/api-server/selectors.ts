@@ -10,6 +10,8 @@ import { builtInKind } from "#model/kinds/catalogue.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import type { Secret } from "#model/objects/secret.ts"
 import type { Service } from "#model/objects/service.ts"
 import { labelRequirement, labelTerms } from "#model/objects/selector-text.ts"
 import type { Status } from "#model/objects/status.ts"
@@ -30,11 +32,19 @@ export interface Selector {
 
 type Field = (object: ApiObject) => string
 const specOf = (object: ApiObject): Pod["spec"] => (object as Pod).spec
-/** Source: ToSelectableFields of each kind, kubernetes registry/core/{pod,node}/strategy.go. Only fields in use. */
+/** Source: ToSelectableFields of each kind, kubernetes registry/core/{pod,node}/strategy.go. */
 const fields: Readonly<Record<string, Field>> = {
   "metadata.name": (object) => object.metadata.name,
   "metadata.namespace": (object) => object.metadata.namespace ?? "",
   "spec.nodeName": (object) => specOf(object).nodeName ?? "",
+  "spec.restartPolicy": (object) => specOf(object).restartPolicy ?? "",
+  "spec.schedulerName": (object) => specOf(object).schedulerName ?? "",
+  "spec.serviceAccountName": (object) => specOf(object).serviceAccountName ?? "",
+  "spec.hostNetwork": (object) => String(specOf(object).hostNetwork ?? false),
+  "status.podIP": (object) => (object as Pod).status.podIP ?? "",
+  "status.nominatedNodeName": (object) => (object as Pod).status.nominatedNodeName ?? "",
+  "status.replicas": (object) => String((object as ReplicaSet).status.replicas ?? 0),
+  "type": (object) => (object as Secret).type ?? "",
   "spec.clusterIP": (object) => (object as Service).spec.clusterIP ?? "",
   "spec.type": (object) => (object as Service).spec.type,
   "spec.unschedulable": (object) => String((object as Node).spec.unschedulable ?? false),
@@ -49,7 +59,7 @@ const eventField = (name: string): Field => (object) => {
     : second === undefined ? rest[first] : involvedObject?.[second]) ?? "")
 }
 const fieldOf = (resource: string, name: string): Field | undefined =>
-  resource === "events" ? fields[name] ?? eventField(name) : fields[name]
+  resource === "events" && !name.startsWith("metadata.") ? eventField(name) : fields[name]
 const isSelectable = (resource: Resource, field: string): boolean => field === "metadata.name" ||
   (field === "metadata.namespace" && builtInKind(resource)?.namespaced !== false)
   || builtInKind(resource)?.selectableFields.includes(field) === true

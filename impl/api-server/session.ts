@@ -130,8 +130,8 @@ export class Session implements Client {
       const object = { ...request.object, ...podActions[request.subresource] } as unknown as ApiObject
       return Effect.andThen(webhooks.check({ object, old: undefined }), () => this.#handle(context, incoming))
     }
-    return Effect.map(this.#handle({ ...context, webhooks }, incoming), (frame) =>
-      frame?.type === "object" ? { ...frame, warnings: [...frame.warnings ?? [], ...new Set(webhooks.warnings)] } : frame)
+    return Effect.map(this.#handle({ ...context, webhooks }, incoming), (frame) => frame?.type !== "object" ? frame
+      : { ...frame, warnings: [...frame.warnings ?? [], ...new Set(webhooks.warnings)] })
   }
 
   #handle(context: ServerContext, incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {

@@ -51,7 +51,8 @@ export const methodNotAllowed: Status =
   failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {})
 /** A custom resource has no patch strategies. */
 export const noStrategicMerge: Status = failure(415, "UnsupportedMediaType", "the body of the request was in an "
-  + "unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json")
+  + "unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, "
+  + "application/apply-patch+yaml")
 export const alreadyExists = (resource: string, name: string): Status =>
   failure(409, "AlreadyExists", `${qualified(resource)} "${name}" already exists`, ofResource(resource, name))
 /** `subject` is a resource, a subresource, or a kind. */

@@ -7,7 +7,7 @@
  * built-in plugins do not run again after a mutation.
  */
 import { Effect } from "effect"
-import type { Incoming, ServerContext } from "#impl/api-server/context.ts"
+import type { Incoming, RequestWebhooks, ServerContext } from "#impl/api-server/context.ts"
 import { patchObject } from "#impl/api-server/patch.ts"
 import { defaulted } from "#impl/api-server/registry.ts"
 import { ApiFailed, failure } from "#impl/api-server/status.ts"
@@ -18,22 +18,19 @@ import {
 import type { Request } from "#impl/ports/api.ts"
 import type { WebhookAnswer, WebhookCall, WebhookPort } from "#impl/ports/webhooks.ts"
 import { apiVersionOf, type ApiObject } from "#model/kinds.ts"
-import { conversionFailure, conversionReview, conversionWebhookOf, convertedBy } from "#model/objects/conversion-review.ts"
+import { conversionFailure, conversionReview, conversionWebhookOf, convertedBy }
+  from "#model/objects/conversion-review.ts"
 import { type Definition, storageVersionOf } from "#model/objects/custom-resource-definition.ts"
 
 type Failing<A> = Effect.Effect<A, ApiFailed>
-/** `object` is undefined for a deletion, and `old` for a creation. */
-interface Change {
-  readonly object: ApiObject | undefined
-  readonly old: ApiObject | undefined
-}
+type Change = Parameters<RequestWebhooks["check"]>[0]
 
 const fail = (message: string): Failing<never> =>
   Effect.fail(new ApiFailed({ status: failure(500, "InternalError", `Internal error occurred: ${message}`) }))
 const operationOf = ({ object, old }: Change): Operation =>
   object === undefined ? "DELETE" : old === undefined ? "CREATE" : "UPDATE"
 
-export class Webhooks {
+export class Webhooks implements RequestWebhooks {
   readonly warnings: Array<string> = []
   readonly #context: ServerContext
   readonly #port: WebhookPort
@@ -52,8 +49,9 @@ export class Webhooks {
     return isMatched || (hooks.#definition && conversionWebhookOf(hooks.#definition)) ? hooks : undefined
   }
 
-  private constructor(context: ServerContext, port: WebhookPort, incoming: Incoming) {
-    const { apiVersion, namespace = "", resource, subresource = "" } = incoming.request as Request & { subresource?: string }
+  constructor(context: ServerContext, port: WebhookPort, incoming: Incoming) {
+    const { apiVersion, namespace = "", resource, subresource = "" } =
+      incoming.request as Request & { readonly subresource?: string }
     const { group, namespaced, version } = context.catalogue.of(resource, { apiVersion }).kind
     this.#context = context
     this.#port = port
@@ -77,7 +75,6 @@ export class Webhooks {
       : this.#convert(object, storageVersionOf(this.#definition).name)
   }
 
-  /** Returns the object after the patches of the mutating webhooks, defaulted again. */
   mutate(given: ApiObject, old: ApiObject | undefined): Failing<ApiObject> {
     return Effect.gen({ self: this }, function*() {
       let object = given
@@ -94,7 +91,6 @@ export class Webhooks {
     })
   }
 
-  /** Calls the webhooks of these phases, and applies no patch. */
   check(change: Change, phases: ReadonlyArray<Phase> = ["mutating", "validating"]): Failing<void> {
     return Effect.forEach(phases.flatMap((phase) => webhooksIn(this.#context.cachers, phase)),
       (webhook) => this.#admit(webhook, change), { discard: true })
@@ -184,15 +180,10 @@ export class Webhooks {
     return Effect.suspend(() => {
       const { process } = this.#context
       const cell = process.cell<WebhookAnswer>()
-      const settle = (answer: WebhookAnswer): void => {
-        timer.cancel()
-        if (!cell.isDone) cell.succeed(answer)
-      }
       // The rest of the request needs time too.
-      const left_ms = Math.min(call.timeout_ms, this.#incoming.deadline_ms - process.monotonic_ms() - 1_000)
-      const timer = process.after(Math.max(0, left_ms),
-        () => settle({ error: `Post "${call.url}": context deadline exceeded` }))
-      this.#port(call, (answer) => void process.after(0, () => settle(answer)))
+      const left_ms = Math.max(1, this.#incoming.deadline_ms - process.monotonic_ms() - 1_000)
+      this.#port(process.name, { ...call, timeout_ms: Math.min(call.timeout_ms, left_ms) },
+        (answer) => void process.after(0, () => cell.succeed(answer)))
       return cell.await
     })
   }

@@ -109,7 +109,8 @@ const insert = (
           Effect.andThen(() => webhooks.inStorageVersion(prepared.object)), Effect.flatMap(put))
     }
     const byPlugins = context.admission.create(resource, object, deadline_ms)
-    const created = (webhooks === undefined ? byPlugins : Effect.flatMap(byPlugins, mutate)).pipe(Effect.flatMap((admitted) =>
+    const mutated = webhooks === undefined ? byPlugins : Effect.flatMap(byPlugins, mutate)
+    const created = mutated.pipe(Effect.flatMap((admitted) =>
       isKind(admitted, "Service") ? context.services.writing(admitted, undefined, { deadline_ms, dryRun }, store)
         : store(admitted)))
     return number >= attempts_max ? created : created.pipe(Effect.catchTag("ApiFailed", (failure) =>
@@ -306,7 +307,10 @@ const apply = (context: ServerContext, request: RequestOf<"patch">, deadline_ms:
 export const patch = (context: ServerContext, request: RequestOf<"patch">, deadline_ms: number): Result => {
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part, type } = request
   if (!hasPart(context.catalogue.of(resource), part)) return fail(noSuchPath)
-  if (type === "apply") return apply(context, request, deadline_ms)
+  if (type === "apply") {
+    const { warnings = [] } = context.catalogue.of(resource, request.patch).kind
+    return withWarnings(apply(context, request, deadline_ms), warnings)
+  }
   if (type === "strategic" && isCustom(resource)) return fail(noStrategicMerge)
   let warnings: ReadonlyArray<string> = []
   const make: Make = (existing) => {

@@ -3,8 +3,11 @@ import type { CallResult, WatchMail } from "#impl/client/transport.ts"
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import type { ProgramRules } from "#model/objects/programs/settings.ts"
 
 export interface Backend {
+  /** The settings of the simulated programs, by image. */
+  readonly programs?: ProgramRules | undefined
   /** The same array for as long as the resources do not change. */
   resources(): ReadonlyArray<ApiResource>
   /** The committed objects of a resource, by "namespace/name" or, without a namespace, by name. */

@@ -1,11 +1,12 @@
-/** Converts the custom objects of a response by their webhook. That changes nothing stored, so no trace has the call. */
+/** Converts the custom objects of a response by their webhook. Nothing stored changes, so no trace has the call. */
 import { randomUUID } from "node:crypto"
 import { plainError } from "#impl/api-server/status.ts"
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
 import { Refusal } from "#impl/http/refusals.ts"
 import { callWebhook } from "#impl/http/webhook-client.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { conversionFailure, conversionReview, conversionWebhookOf, convertedBy } from "#model/objects/conversion-review.ts"
+import { conversionFailure, conversionReview, conversionWebhookOf, convertedBy }
+  from "#model/objects/conversion-review.ts"
 import { schemaOf } from "#model/objects/custom-resource-definition.ts"
 import { normalized } from "#model/objects/custom-schema.ts"
 

@@ -60,7 +60,7 @@ class Exchange {
     this.#response.on("close", () => closed.abort("closed"))
     const call: Call = { backend: this.#backend, user, client, method, path, query, signal: closed.signal,
       body: async () => decodeBody(await readBody(this.#request), mediaTypeOf(headers["content-type"])) }
-    const reply = access.answer(call) ?? logAt(call)
+    const reply = access.answer(call) ?? logAt(call, this.#backend.programs)
     if (reply !== undefined) return this.#reply(await reply)
     if (path === "/openapi/v2") return this.#openApiV2()
     const { as, mediaType } = negotiate(headers.accept)

@@ -2,6 +2,7 @@
 import { once } from "node:events"
 import type { IncomingMessage } from "node:http"
 import { request } from "node:https"
+import { posix } from "node:path"
 import { decodeBody, readBody } from "#impl/http/bodies.ts"
 import type { WebhookAnswer, WebhookCall } from "#impl/ports/webhooks.ts"
 
@@ -13,10 +14,13 @@ export const callWebhook = async ({ caBundle, review, timeout_ms, url }: Webhook
   try {
     const target = new URL(url)
     if (!isLoopback(target.hostname)) throw new Error("Plimsoll calls webhooks on loopback addresses only")
-    target.searchParams.set("timeout", `${timeout_ms / 1_000}s`)
+    // envtest writes paths that begin with two slashes, and client-go cleans them.
+    target.pathname = posix.normalize(target.pathname)
+    target.searchParams.set("timeout", `${Math.ceil(timeout_ms / 1_000)}s`)
     const sent = request(target, { method: "POST", signal: AbortSignal.timeout(timeout_ms),
       headers: { "content-type": "application/json", accept: "application/json" },
-      ...caBundle === undefined ? {} : { ca: Buffer.from(caBundle, "base64") } })
+      // Go trusts any certificate of the bundle, and envtest puts the webhook's own certificate there.
+      ...caBundle === undefined ? {} : { ca: Buffer.from(caBundle, "base64"), allowPartialTrustChain: true } })
     // An error after the response has begun also ends the reading of its body.
     sent.on("error", () => {}).on("socket", (socket) => socket.unref()).end(JSON.stringify(review))
     const [response] = await once(sent, "response") as [IncomingMessage]

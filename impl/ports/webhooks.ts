@@ -12,5 +12,5 @@ export interface WebhookCall {
 /** `body` is JSON, and not validated. */
 export type WebhookAnswer = { readonly body: unknown } | { readonly error: string }
 
-/** `onAnswer` is called once at most, and never from within a process. */
-export type WebhookPort = (call: WebhookCall, onAnswer: (answer: WebhookAnswer) => void) => void
+/** `caller` is the process. `onAnswer` is called once, by the timeout at the latest, and from outside any process. */
+export type WebhookPort = (caller: string, call: WebhookCall, onAnswer: (answer: WebhookAnswer) => void) => void

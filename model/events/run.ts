@@ -61,6 +61,11 @@ export const RunEvent = [
     uid: Schema.String, wall_ms: Schema.Number,
     containers: Schema.Array(Schema.Struct({ name: Schema.String, cpu_m: Schema.Number, memory_bytes: Schema.Number }))
   })) }),
+  /** Chart "run.webhook", entity: the number of the call. The API server `caller` called a webhook. */
+  Schema.Struct({ type: Schema.tag("webhook.called"), caller: Schema.String, url: Schema.String }),
+  /** The webhook answered, or the call failed with `error`. The answer is in the run's input. */
+  Schema.Struct({ type: Schema.tag("webhook.returned"), caller: Schema.String,
+    error: Schema.optionalKey(Schema.String) }),
   /** A fault began. */
   Schema.Struct({ type: Schema.tag("fault.injected"), fault: Fault }),
   /** A fault was healed. */

@@ -35,8 +35,6 @@ const isAnnotation = (difference: string): boolean => difference.includes("depre
 /** The known differences from the recorded answers, and how many requests have each. */
 const known: ReadonlyArray<readonly [cause: string, count: number, has: (verdict: Verdict) => boolean]> = [
   ["The columns of a Table have no descriptions", 27, ({ differs }) => differs.every(isDescription)],
-  ["An Event gets the finalizer of a propagation policy", 6,
-    ({ recorded }) => /\/events\/p-(foreground|orphan)$/.test(recorded.path)],
   ["The metadata of a DaemonSet keeps the annotation of its template's generation, also in a Table", 2,
     ({ differs }) => differs.some(isAnnotation) && differs.every((one) => isAnnotation(one) || isDescription(one))],
   ["An unknown group gets a Status instead of text", 1, ({ recorded }) => recorded.why === "an unknown group"]

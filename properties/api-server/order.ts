@@ -15,7 +15,8 @@ const needsNoRead = (verb: string | undefined, reason: string): boolean =>
 
 /** A custom monitor, for speed: etcd responses make up half of a run's events. */
 const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matches-etcd",
-  "an API server responds to a well-formed write only in an instant in which an etcd request has returned", [], () => {
+  "an API server responds to a well-formed write only in an instant in which etcd or a webhook has answered", [],
+  () => {
     /** The verb of the write that began last. A refusal that needs no read follows at once. */
     let verb: string | undefined
     const returned_ms = new Map<string, number>()
@@ -27,6 +28,7 @@ const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matc
       } else if (event.type === "process.resumed") {
         if (held.delete(event.process)) returned_ms.set(event.process, at_ms)
       } else if (event.type === "kv.returned") returned_ms.set(actor, at_ms)
+      else if (event.type === "webhook.returned") returned_ms.set(event.caller, at_ms)
       else if (event.type === "write.requested") verb = event.verb
       else if (event.type !== "write.refused" || !needsNoRead(verb, event.reason)) {
         return returned_ms.get(actor) === at_ms ? satisfied
@@ -35,7 +37,7 @@ const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matc
       return undefined
     }
   }, ["kv.returned", "write.requested", "write.done", "write.refused", "write.outcomeUnknown", "process.paused",
-    "process.resumed"]))
+    "process.resumed", "webhook.returned"]))
 
 const conditional = (verb: string): boolean => verb === "update" || verb === "patch" || verb === "delete"
 const isRecorded = (resource: string): boolean => resource !== "leases" && resource !== "events"

@@ -22,15 +22,12 @@ interface Traits {
   readonly name: string
   readonly namespace: string
   readonly node: string
-  readonly phase: string
-  readonly unschedulable: string
-  readonly clusterIP: string
-  readonly succeeded: number
-  readonly event: Readonly<Record<string, string>> | undefined
+  /** The other fields of its kind, by their paths. */
+  readonly fields: Readonly<Record<string, string | number | boolean | undefined>> | undefined
   readonly labels: Readonly<Record<string, string>>
 }
 const noLabels: Readonly<Record<string, string>> = {}
-const eventTraitsOf = (object: object): Traits["event"] => {
+const eventTraitsOf = (object: object): Traits["fields"] => {
   const { involvedObject = {}, reason = "", reportingComponent = "", source, type = "" } = object as {
     involvedObject?: object; reason?: string; reportingComponent?: string; source?: { component?: string }
     type?: string
@@ -39,14 +36,24 @@ const eventTraitsOf = (object: object): Traits["event"] => {
   return { ...Object.fromEntries(about), reason, reportingComponent, type,
     source: source?.component || reportingComponent }
 }
+const fieldsOf = (object: ApiObject): Traits["fields"] => {
+  if (isKind(object, "Pod")) {
+    const { spec, status } = object
+    return { "status.phase": status.phase, "status.podIP": status.podIP, "spec.hostNetwork": spec.hostNetwork ?? false,
+      "status.nominatedNodeName": status.nominatedNodeName, "spec.restartPolicy": spec.restartPolicy,
+      "spec.schedulerName": spec.schedulerName, "spec.serviceAccountName": spec.serviceAccountName }
+  }
+  return isKind(object, "Node") ? { "spec.unschedulable": object.spec.unschedulable ?? false }
+    : isKind(object, "Service") ? { "spec.clusterIP": object.spec.clusterIP, "spec.type": object.spec.type }
+    : isKind(object, "Job") ? { "status.successful": object.status.succeeded ?? 0 }
+    : isKind(object, "ReplicaSet") ? { "status.replicas": object.status.replicas ?? 0 }
+    : isKind(object, "Namespace") ? { "status.phase": object.status.phase }
+    : isKind(object, "Secret") ? { type: object.type }
+    : (object.kind as string) === "Event" ? eventTraitsOf(object) : undefined
+}
 const traitsOf = (object: ApiObject): Traits => ({
   name: object.metadata.name, namespace: object.metadata.namespace ?? "", labels: object.metadata.labels ?? noLabels,
-  node: isKind(object, "Pod") ? object.spec.nodeName ?? "" : "",
-  phase: isKind(object, "Pod") ? object.status.phase : "",
-  unschedulable: isKind(object, "Node") ? String(object.spec.unschedulable ?? false) : "",
-  clusterIP: isKind(object, "Service") ? object.spec.clusterIP ?? "" : "",
-  succeeded: isKind(object, "Job") ? object.status.succeeded ?? 0 : 0,
-  event: (object.kind as string) === "Event" ? eventTraitsOf(object) : undefined
+  node: isKind(object, "Pod") ? object.spec.nodeName ?? "" : "", fields: fieldsOf(object)
 })
 
 interface Entry {
@@ -68,9 +75,7 @@ export interface Log {
 
 const fieldOf = (traits: Traits, field: string): string | undefined => field === "metadata.name" ? traits.name
   : field === "metadata.namespace" ? traits.namespace
-  : traits.event !== undefined ? ownValue(traits.event, field) ?? "" : field === "spec.nodeName" ? traits.node
-  : field === "status.phase" ? traits.phase : field === "spec.unschedulable" ? traits.unschedulable
-  : field === "spec.clusterIP" ? traits.clusterIP : field === "status.successful" ? `${traits.succeeded}` : undefined
+  : field === "spec.nodeName" ? traits.node : String(ownValue(traits.fields ?? {}, field) ?? "")
 
 type Matches = (traits: Traits) => boolean
 const matching = ({ fieldSelector = "", labelSelector = "", namespace = "" }: Scope): Matches => {

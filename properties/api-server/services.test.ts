@@ -12,6 +12,15 @@ const address = { kind: "IPAddress", metadata: { name: "10.0.0.7", uid: "ip" },
   spec: { parentRef: { name: "a", namespace: "default" } }, status: {} }
 const range = (...data: ReadonlyArray<number>) => ({ ...objectOf("servicenodeports", "range", {}), data })
 
+it.each([["kubectl", false], ["kube-apiserver", true]])("an IPAddress that %s deleted", (writer, isReported) => {
+  const commits = new Commits()
+  const service = (name: string) => commits.put(0, "services", objectOf(name, name, { clusterIPs: ["10.0.0.7"] }))
+  const [taken, first, freed] = [commits.put(0, "ipaddresses", address), service("a"),
+    commits.drop(0, "ipaddresses", address)]
+  const lines = [taken, first, freed.with(2, { ...freed[2], writer }), service("b")]
+  expect(broken(property, lines) !== undefined).toBe(isReported)
+})
+
 describe.each([
   { what: "an address", spec: { clusterIPs: ["10.0.0.7"] },
     take: (commits: Commits) => commits.put(0, "ipaddresses", address),

@@ -2,7 +2,7 @@
  * No two Services share a cluster IP or node port, and both are eventually released.
  *
  * Exemption: etcd may commit a write long after its server abandoned it. By then the repair loop has freed the address
- * or port, and another Service may have it. A client may also delete an IPAddress, which is the allocator's only record.
+ * or port, and another Service may have it. A client may also delete an IPAddress, the allocator's only record.
  * Source: invariant 102; kubernetes pkg/registry/core/service/ipallocator/controller/repairip.go, v1.36.
  */
 import type { Line } from "#model/events.ts"

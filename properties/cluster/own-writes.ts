@@ -161,8 +161,8 @@ const isRelease = (
   const versions = now[resource as Resource].versions(uid)
   const place = versions.findLastIndex((one) => one.revision === revision)
   const [before, after] = [versions[place - 1]?.object as ApiObject, versions[place]?.object as ApiObject | undefined]
-  const rest = ({ metadata, ...object }: ApiObject) => ({ ...object, metadata:
-    { ...metadata, finalizers: undefined, ownerReferences: undefined, resourceVersion: undefined } })
+  const rest = ({ metadata, ...object }: ApiObject) => ({ ...object, metadata: { ...metadata,
+    finalizers: undefined, managedFields: undefined, ownerReferences: undefined, resourceVersion: undefined } })
   if (after !== undefined && versions[place]!.seq < seq) return true
   // Another client wrote the status meanwhile. This request cannot have done that.
   const isOthers = subresource === undefined && before !== undefined && after !== undefined

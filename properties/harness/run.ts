@@ -48,7 +48,7 @@ export class Run {
       seed: input.seed, topology: input.topology, choices: input.choices,
       webhookPort: input.external !== undefined && input.topology.resources?.includes("mutatingwebhookconfigurations")
         && input.topology.resources.includes("validatingwebhookconfigurations")
-        ? (call, onAnswer) => this.external!.callWebhook(call, onAnswer) : undefined,
+        ? (...call) => this.external!.callWebhook(...call) : undefined,
       listen: (line) => {
         this.#workload.onEvent(line)
         options.listen?.(line)

@@ -5,6 +5,7 @@ import { join } from "node:path"
 import { judging } from "#properties/harness/cli/checks.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { clusterFor } from "#properties/harness/read/cluster-description.ts"
 import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
 import { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { SessionFiles } from "#properties/harness/serve/session-files.ts"
@@ -17,8 +18,8 @@ export const rootCertificate = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERT
 
 export const recordingCluster = (description?: ClusterDescription, faults: RunInput["faults"] = []) => {
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-events-"))
-  const plain = sessionInput(1, description)
-  const input = { ...plain, faults, topology: { ...plain.topology, events: true, rbac: true, rootCertificate } }
+  const plain = sessionInput(1, description && { topology: clusterFor([], description).topology })
+  const input = { ...plain, faults, topology: { ...plain.topology, rootCertificate } }
   const [files, violations] = [new SessionFiles(directory, "session", input), new Array<Broken>()]
   const cluster = new LiveCluster({ input, checks: judging().options, files,
     onViolation: (broken) => violations.push(broken), onFailure: (error) => { throw error } })

@@ -54,9 +54,9 @@ export const served = async (
     /** Ends the session, and returns its result and its trace. */
     finish: async () => {
       server.close()
-      const { input: whole, result } = await cluster.finish()
+      const { input: whole, released, result } = await cluster.finish()
       files.finish(headerOf(whole, result.broken, { why: "a test" }))
-      return { result, trace: readFileSync(files.trace, "utf8") }
+      return { released, result, trace: readFileSync(files.trace, "utf8") }
     },
     remove: (): void => rmSync(directory, { recursive: true, force: true })
   }

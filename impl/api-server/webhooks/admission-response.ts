@@ -34,7 +34,8 @@ const patchIn = (encoded: unknown): ReadonlyArray<object> | undefined => {
 }
 
 export const decidedBy = (answer: WebhookAnswer, name: string, uid: string): Decided => {
-  const invalid = (reason: string): Decided => ({ type: "failed", reason: `received invalid webhook response: ${reason}` })
+  const invalid = (reason: string): Decided =>
+    ({ type: "failed", reason: `received invalid webhook response: ${reason}` })
   if ("error" in answer) return { type: "failed", reason: `failed to call webhook: ${answer.error}` }
   const response = isRecord(answer.body) ? answer.body["response"] : undefined
   if (!isRecord(response)) return invalid("webhook response was absent")

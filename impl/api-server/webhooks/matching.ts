@@ -26,7 +26,7 @@ export interface Addressed {
   readonly namespace: string
 }
 
-const everything = parseSelector({}) as Selector
+const everything = parseSelector({ resource: "namespaces" }) as Selector
 const has = (list: ReadonlyArray<string> = [], value: string): boolean => list.includes("*") || list.includes(value)
 
 /** In the order of their configurations' names. */
@@ -41,8 +41,10 @@ export const versionFor = (webhook: Webhook, addressed: Addressed, operation: Op
   // A webhook must not be able to block changes of the configurations.
   if (group === "admissionregistration.k8s.io") return undefined
   const rules = (webhook.rules ?? []).filter(({ apiGroups, operations, resources = [], scope = "*" }) =>
-    has(apiGroups, group) && has(operations, operation) && (scope === "*" || (scope === "Cluster") === (namespace === ""))
-    && resources.map((one) => one.split("/")).some(([name, part = ""]) => has([name!], plural) && has([part], subresource)))
+    has(apiGroups, group) && has(operations, operation)
+    && (scope === "*" || (scope === "Cluster") === (namespace === ""))
+    && resources.map((one) => one.split("/"))
+      .some(([name, part = ""]) => has([name!], plural) && has([part], subresource)))
   return versions.slice(0, webhook.matchPolicy === "Exact" ? 1 : undefined)
     .find((version) => rules.some(({ apiVersions }) => has(apiVersions, version)))
 }

@@ -1,9 +1,8 @@
 /** An update in which webhooks take part. They answer later, so the update starts again if the object has changed. */
 import { Effect } from "effect"
-import type { ServerContext } from "#impl/api-server/context.ts"
+import type { RequestWebhooks, ServerContext } from "#impl/api-server/context.ts"
 import { ApiFailed, modified } from "#impl/api-server/status.ts"
 import type { Decision } from "#impl/api-server/storage.ts"
-import type { Webhooks } from "#impl/api-server/webhooks.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { scaleOf } from "#model/objects/scale.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
@@ -24,7 +23,7 @@ export interface Update<Result> {
 }
 
 export const updateWithWebhooks = <Result>(
-  context: ServerContext, hooks: Webhooks, update: Update<Result>
+  context: ServerContext, hooks: RequestWebhooks, update: Update<Result>
 ): Effect.Effect<Result, ApiFailed> => Effect.gen(function*() {
   const { deadline_ms, make, name, namespace, replace, resource, write } = update
   const stored = yield* context.storage.find(resource, namespace, name, deadline_ms)

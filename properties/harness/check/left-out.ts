@@ -11,11 +11,13 @@ const ofControllerManager: ReadonlySet<string> =
   new Set(["informer", "work-queue", "leader-election", "controller", "controller-manager"])
 const controllerNames = Object.keys({ ...controllers, ...controllersOfSets, ...controllersOfStorage })
 
-/** A run without a scheduler has no nodes either: it has the API server, and perhaps a few controllers. */
+/** A run that lists its controllers and has no scheduler has no nodes either. */
 const absentComponents = ({ controllerManagers, controllers: started, disabled = [], schedulers }: Started) => {
-  const isStarted = (name: string): boolean => ofApi.has(name)
-    || (controllerManagers > 0 && (ofControllerManager.has(name) || started?.includes(name) !== false))
-  return [...disabled, ...(schedulers === 0 ? Object.keys(byComponent) : controllerNames).filter((one) => !isStarted(one))]
+  if (started === undefined) return disabled
+  const isStarted = (name: string): boolean =>
+    ofApi.has(name) || started.includes(name) || (controllerManagers > 0 && ofControllerManager.has(name))
+  const optional = schedulers === 0 ? Object.keys(byComponent) : controllerNames
+  return [...disabled, ...optional.filter((one) => !isStarted(one))]
 }
 
 /** Returns their ids. */

@@ -131,7 +131,8 @@ export class Monitors {
         else if (result === true && property.kind === "sometimes") {
           monitor.isDone = true
           this.reached.add(property.id)
-        } else if (typeof result === "string" && this.released.covers(property.id, `${line.entity} ${result}`, line.seq)) {
+        } else if (typeof result === "string"
+          && this.released.covers(property.id, `${line.entity} ${result}`, line.seq)) {
           countExemption(monitor, foreignWrite)
         } else if (typeof result === "string") {
           monitor.isDone = !this.#keepsGoing

@@ -7,15 +7,8 @@ import { runSession } from "#properties/harness/cli/serve-session.ts"
 import { summaryOf } from "#properties/harness/cli/session-summary.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { sessionInput } from "#properties/harness/serve/session-input.ts"
-import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import type { Report, SessionVerdict } from "#properties/harness/serve/verdict.ts"
 import { parseRange } from "#model/objects/ip.ts"
-
-/** The content of "<pid>.json": nothing while the session lasts, then its verdict or why it has none. */
-export interface Report {
-  readonly ignoredFlags: ReadonlyArray<string>
-  readonly session?: SessionVerdict
-  readonly error?: string
-}
 
 const honoured = ["authorization-mode", "bind-address", "cert-dir", "client-ca-file", "disable-admission-plugins",
   "secure-port", "service-cluster-ip-range"]

@@ -6,14 +6,13 @@ import { constants, tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { commandText } from "#properties/harness/cli/command-text.ts"
-import type { Report } from "#properties/harness/cli/envtest-api-server.ts"
 import { BadInput, exitCodes, probeDirectory, type Verdict } from "#properties/harness/cli/outcome.ts"
 import { releasedRows } from "#properties/harness/cli/session-summary.ts"
 import { plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
 import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { writeAssets } from "#properties/harness/serve/envtest-assets.ts"
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
-import { sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import { type Report, sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
 
 export interface EnvtestFlags {
   readonly command: ReadonlyArray<string>
@@ -80,7 +79,8 @@ const reportsIn = async (directory: string): Promise<ReadonlyArray<Report>> => {
 
 const outcomeOf = (suiteExitCode: number, reports: ReadonlyArray<Report>): Outcome => {
   const sessions = reports.flatMap(({ session }) => session ?? [])
-  const failed = sessions.find(({ violations }) => violations.length > 0) ?? sessions.find((one) => one.verdict !== "held")
+  const failed = sessions.find(({ violations }) => violations.length > 0)
+    ?? sessions.find((one) => one.verdict !== "held")
   const lost = reports.find(({ session }) => session === undefined)
   const [verdict, sentence]: [Verdict, string] = failed !== undefined ? [failed.verdict, sentenceOf(failed)]
     : lost !== undefined ? ["unknown", `an API server ended without a verdict: ${lost.error ?? "it was killed"}`]
@@ -101,7 +101,8 @@ const textOf = ({ ignoredFlags, sentence, sessions, suiteExitCode, verdict }: Ou
       plural(sessions.length, "API server")}`),
     ...releasedRows(sum("foreignWrites"), sum("releasedObjects")),
     ...ignoredFlags.length === 0 ? [] : [row("Ignored", `kube-apiserver's --${ignoredFlags.join(", --")}`)],
-    ...shown.map(({ trace, violations }) => row("Explain", commandText(["show", trace], { why: violations.length > 0 }))),
+    ...shown.map(({ trace, violations }) =>
+      row("Explain", commandText(["show", trace], { why: violations.length > 0 }))),
     "", verdictLine(verdict, sentence)
   ].join("\n")
 }

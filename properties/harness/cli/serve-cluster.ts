@@ -50,7 +50,7 @@ export const serveCluster = async (given: ServeFlags): Promise<number> => {
   const session = await runSession({
     input, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent,
     onReady: async (server, cluster) => {
-      await createObjects(cluster, prepared)
+      await createObjects(cluster, prepared, profile === "cluster")
       writeText(kubeconfig, kubeconfigOf(server), true)
       const skipped = prepared.notSimulated.filter((note) => note.startsWith("skipped"))
       for (const note of [...notes, ...prepared.notes, ...skipped]) say(`Note: ${note}`)

@@ -9,7 +9,8 @@ export const releasedRows = (writes: number, objects: number): ReadonlyArray<str
 
 export const summaryOf = (session: SessionVerdict): string => [
   row("Session", `${plural(session.requests, "request")} in ${duration(session.session_ms)} of simulated time`),
-  row("Quiescence", `${session.isQuiescent ? "reached" : "not reached"} ${duration(session.after_ms)} after the session`),
+  row("Quiescence", `${session.isQuiescent ? "reached" : "not reached"} ${
+    duration(session.after_ms)} after the session`),
   row("Checked", plural(session.lines, "event")),
   ...releasedRows(session.foreignWrites, session.releasedObjects),
   row("Replay", commandText(["replay", session.trace], {})),

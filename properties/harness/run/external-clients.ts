@@ -74,9 +74,18 @@ export class ExternalClients {
     this.#inputs.push(input)
   }
 
-  readonly callWebhook: WebhookPort = (call, onAnswer) => {
-    this.#calls.set(++this.#called, onAnswer)
-    this.listener?.called(this.#called, call)
+  readonly callWebhook: WebhookPort = (caller, call, onAnswer) => {
+    const [world, id, { timeout_ms, url }] = [this.#world, ++this.#called, call]
+    world.wrote("run.webhook", String(id), { type: "webhook.called", caller, url }, "called")
+    this.#calls.set(id, (answer) => {
+      this.#calls.delete(id)
+      world.wrote("run.webhook", String(id),
+        { type: "webhook.returned", caller, ..."error" in answer ? { error: answer.error } : {} }, "returned")
+      onAnswer(answer)
+    })
+    world.at(world.now_ms + timeout_ms,
+      () => this.#calls.get(id)?.({ error: `Post "${url}": context deadline exceeded` }))
+    this.listener?.called(id, call)
   }
 
   /** Runs the cluster to each input up to this time, and hands the input over. */
@@ -85,10 +94,8 @@ export class ExternalClients {
       this.#delivered++
       this.#world.run(input.at_ms)
       const [ports, { id }] = [this.#ports, input]
-      if (input.type === "webhook") {
-        this.#calls.get(id)?.(input.answer)
-        this.#calls.delete(id)
-      } else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
+      if (input.type === "webhook") this.#calls.get(id)?.(input.answer)
+      else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
       else if (input.type === "cancel") ports.process.after(0, () => this.#watches.get(id)?.())
       else ports.process.fork(input.request.verb === "watch" ? this.#watch(ports, input) : this.#call(ports, input))
     }

@@ -1,4 +1,4 @@
-/** The directory that envtest takes for its binaries. Its kube-apiserver starts Plimsoll, and its etcd only looks alive. */
+/** The directory of envtest's binaries. Its kube-apiserver starts Plimsoll, and its etcd only answers health checks. */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs"
 import { delimiter, join, resolve } from "node:path"
 import { packageFile } from "#properties/harness/package-files.ts"

@@ -12,7 +12,9 @@ const user = { name: agent, groups: ["system:masters"] }
 const attempts_max = 5
 
 /** An object that the cluster has by itself is patched. Throws BadInput with the place in the manifests. */
-export const createObjects = async (cluster: LiveCluster, { application, sources }: Prepared): Promise<void> => {
+export const createObjects = async (
+  cluster: LiveCluster, { application, sources }: Prepared, hasNodes: boolean
+): Promise<void> => {
   const definitions = application.objects.filter(isDefinition)
   const refusalOf = async (request: object) => {
     const result = await cluster.send(agent, { ...request, user, fieldManager: agent } as unknown as Request).result
@@ -20,16 +22,19 @@ export const createObjects = async (cluster: LiveCluster, { application, sources
       : result.type === "status" ? result.status : { code: 503, reason: "", message: "the API server did not answer" }
   }
   for (const object of application.objects) {
-    const { name, namespace = "" } = object.metadata
+    const [{ name, namespace = "" }, source] = [object.metadata, sources.get(subjectOf(object))]
+    if (object.kind === "StorageClass" && source === undefined && !hasNodes) continue
     const target = { resource: locate(object.apiVersion, object.kind, definitions)!.resource, namespace }
     let refusal = await refusalOf({ verb: "create", ...target, object })
     for (let attempt = 1; refusal?.code === 403 && attempt < attempts_max; attempt++) {
       await cluster.advance(200)
       refusal = await refusalOf({ verb: "create", ...target, object })
     }
-    if (refusal?.reason === "AlreadyExists") refusal = await refusalOf({ verb: "patch", ...target, name, patch: object })
+    if (refusal?.reason === "AlreadyExists") {
+      refusal = await refusalOf({ verb: "patch", ...target, name, patch: object })
+    }
     if (refusal === undefined) continue
-    const source = sources.get(subjectOf(object))
-    throw new BadInput({ message: `${source ? `${source.file}:${source.line}` : subjectOf(object)}: ${refusal.message}` })
+    const place = source === undefined ? subjectOf(object) : `${source.file}:${source.line}`
+    throw new BadInput({ message: `${place}: ${refusal.message}` })
   }
 }

@@ -84,6 +84,10 @@ export class LiveCluster implements Backend {
     this.#tick()
   }
 
+  get programs(): Backend["programs"] {
+    return this.#options.input.topology.programs
+  }
+
   get requests(): number {
     return this.#requests
   }

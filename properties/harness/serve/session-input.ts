@@ -18,16 +18,20 @@ const inProfile = (topology: Topology, profile: Profile): Topology => {
   const withoutNodes = { ...rest, workers: [], schedulers: 0, hasStorageClasses: false, events: false }
   return profile === "cluster" ? topology
     : profile === "controllers" ? { ...withoutNodes, controllers: cleaningControllers }
-    : { ...withoutNodes, controllerManagers: 0, hasStorage: false, disabledAdmissionPlugins: ["ServiceAccount"] }
+    : { ...withoutNodes, controllers: [], controllerManagers: 0, hasStorage: false,
+      disabledAdmissionPlugins: ["ServiceAccount"] }
 }
+
+/** Without manifests, the storage driver installs its own StorageClasses. */
+const withClasses = (): Topology => ({ ...clusterFor([], defaultCluster).topology, hasStorageClasses: true })
 
 /** A single control-plane machine needs neither raft nor leader election. */
 export const sessionInput = (
-  seed: number, { profile = "cluster", topology = clusterFor([], defaultCluster).topology }:
+  seed: number, { profile = "cluster", topology = withClasses() }:
   { readonly profile?: Profile; readonly topology?: Topology } = {}
 ): RunInput => ({
   seed, swarm: [], operations: [], faults: [], choices: [], external: [],
-  topology: inProfile({ ...topology, resources: builtInResources, hasStorageClasses: true, rbac: true, events: true,
+  topology: inProfile({ ...topology, resources: builtInResources, rbac: true, events: true,
     ...topology.etcds === 1 ? { store: "abstract", leaderElect: false } : { etcdSnapshotCount: 10_000 } }, profile),
   safety_ms: runLimits["simulated days"] * 86_400_000, core_ms: 0, healed_ms
 })

@@ -19,6 +19,13 @@ export interface SessionVerdict {
   readonly trace: string
 }
 
+/** What an API server under envtest writes to "<pid>.json". At its end it adds its verdict, or why it has none. */
+export interface Report {
+  readonly ignoredFlags: ReadonlyArray<string>
+  readonly session?: SessionVerdict
+  readonly error?: string
+}
+
 export const sentenceOf = ({ undecided, violations: [first, ...others] }: SessionVerdict): string =>
   first === undefined ? undecided[0] ?? "no property was violated in this session"
     : `${first.id} does not hold${others.length === 0 ? "" : `, nor do ${others.length} more`}`
