@@ -76,7 +76,8 @@ const monitor = (history: History) => {
     const hasSucceeded = (job.status.succeeded ?? 0) + uncountedOf(job, "succeeded").length > 0
       || pods.some(({ status }) => status.phase === "Succeeded")
     if (ends.length === 0 || hasSucceeded) return undefined
-    const last = pods.filter(({ metadata }) => failures.last.includes(metadata.uid)).map(endOf_ms)
+    const last = pods.filter(({ metadata }) => failures.last.includes(metadata.uid))
+      .map((pod) => endOf_ms(pod, history.epoch_ms))
     const waited_ms = at_ms - Math.max(...last.map((end_ms) => end_ms ?? -Infinity))
     return waited_ms + timestampTolerance_ms >= backOffAfter_ms(ends.length) ? satisfied
       : !history.faultFree.doClocksAgree
