@@ -19,6 +19,7 @@ import { KubeProxyEvent } from "#model/events/kube-proxy.ts"
 import { KubeletEvent } from "#model/events/kubelet.ts"
 import { NodeNetworkEvent } from "#model/events/node-network.ts"
 import { RunEvent } from "#model/events/run.ts"
+import { OperatorEvent } from "#model/events/operator.ts"
 import { StepEvent } from "#model/events/steps.ts"
 import { StorageEvent } from "#model/events/storage.ts"
 import { SchedulerEvent } from "#model/events/scheduler.ts"
@@ -28,6 +29,7 @@ export const Event = Schema.Union([
   ...RunEvent, ...HardwareEvent, ...EtcdEvent, ...ApiServerEvent, ...ClientEvent, ...SchedulerEvent,
   ...ControllerManagerEvent, ...SyncEvent, ...ControllerEvent, ...KubeletEvent, ...NodeNetworkEvent,
   ...KubeProxyEvent, ...CloudProviderEvent, ...CloudControllerManagerEvent, ...StorageEvent, ...StepEvent,
+  ...OperatorEvent,
   ...EtcdSnapshotEvent
 ])
 export type Event = typeof Event.Type

@@ -48,7 +48,7 @@ const bySubject: Readonly<Record<string, Source>> = {
   object: "objects", ranges: "objects", history: "raft",
   request: "clients", write: "requests", read: "servers", finalizers: "servers", apiServer: "servers",
   watchCache: "servers", serverWatch: "servers",
-  operation: "users", step: "users", metrics: "users",
+  operation: "users", step: "users", metrics: "users", operator: "users",
   run: "faults", phase: "faults", fault: "faults",
   machine: "machines", vm: "machines", network: "machines", nic: "machines", disk: "machines", clock: "machines",
   registry: "machines", image: "runtimes",

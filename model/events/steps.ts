@@ -109,7 +109,9 @@ export const Script = Schema.Struct({
   /** Services, as "<namespace>/<name>", whose pods only an operator would create. They are not checked. */
   uncheckedServices: optional(Schema.Array(Schema.String)),
   /** Kubernetes' own properties and the charts are checked too. */
-  checksCluster: optional(Schema.Boolean)
+  checksCluster: optional(Schema.Boolean),
+  /** A real controller takes part. Each step, also step 0, begins at an external input, and step 0 does not wait. */
+  isLive: optional(Schema.Boolean)
 })
 export type Script = typeof Script.Type
 

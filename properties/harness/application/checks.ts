@@ -7,14 +7,18 @@ import { propertiesOf } from "#properties/expectations.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { type Choice, select } from "#properties/harness/check/selection.ts"
 import type { Options } from "#properties/harness/run.ts"
+import { operatorProperties } from "#properties/operator.ts"
 
 /** Throws BadInput for an unknown id in `choice`. */
 export const scriptChecks = (
-  script: Pick<Script, "requires" | "expectations" | "uncheckedServices" | "checksCluster">,
+  script: Pick<Script, "requires" | "expectations" | "uncheckedServices" | "checksCluster" | "isLive">,
   choice: Choice = {}
 ): Options => {
   const { checksCluster = false, expectations = [] } = script
-  const builtIn = [...applicationProperties(script), ...checksCluster ? clusterProperties : [],
+  // With a real controller, the manifests alone do not say which pods should run.
+  const ofApplication = script.isLive !== true ? applicationProperties(script)
+    : [...operatorProperties, ...applicationProperties(script).filter(({ kind }) => kind !== "eventually")]
+  const builtIn = [...ofApplication, ...checksCluster ? clusterProperties : [],
     ...expectations.flatMap(({ expectation, where }) => propertiesOf(expectation, where))]
   const others =
     requirementNames.filter((name) => script.requires?.includes(name) !== true).map((name) => `app.${name}`)

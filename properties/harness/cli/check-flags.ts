@@ -1,5 +1,5 @@
 /** The flags of `plimsoll check`. */
-import { Flag } from "effect/cli"
+import { Argument, Flag } from "effect/cli"
 import { defaulted, json, optional, toggle, type Values } from "#properties/harness/cli/flags.ts"
 import { focusAreaNames } from "#properties/harness/generators/focus-area-names.ts"
 import { selectionFlags } from "#properties/harness/cli/selection-flags.ts"
@@ -27,7 +27,18 @@ const manifestFlags = {
   allProperties: toggle("all-properties", "With -f: also check Kubernetes' own properties and the charts")
 }
 
+const processFlags = {
+  command: Argument.String("command").pipe(Argument.atLeast(0),
+    Argument.withDescription("After --: a controller to run and check, with -f, or a component, with --without")),
+  without: optional(Flag.String("without"),
+    "Leave out this component, and check the command in its place: scheduler, controller-manager or a controller"),
+  quietSeconds: optional(Flag.Finite("quiet-seconds"),
+    "With a controller: it is done with a step when it has changed nothing for this long (default: 2)"),
+  realTime: toggle("real-time", "With a controller: do not skip the time in which it is silent")
+}
+
 export const flags = {
+  ...processFlags,
   ...manifestFlags,
   seed: optional(Flag.Int("seed"), "Seed from which every run is generated (default: random; fixed with --bug)"),
   runs: optional(Flag.Int("runs"),

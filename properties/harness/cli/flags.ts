@@ -1,6 +1,6 @@
 /** Flags that several commands share, and the adapter from an async function to a command handler. */
 import { Effect } from "effect"
-import { Flag } from "effect/cli"
+import { type Argument, Flag } from "effect/cli"
 import { BadInput, ExitWith } from "#properties/harness/cli/outcome.ts"
 
 /** A flag that is off unless it is given. */
@@ -18,7 +18,9 @@ export const optional = <A>(flag: Flag.Flag<A>, description: string): Flag.Flag<
 export const json: Flag.Flag<boolean> = toggle("json", "Print one JSON document instead of text")
 
 /** The values of a command's flags. */
-export type Values<Flags> = { readonly [K in keyof Flags]: Flags[K] extends Flag.Flag<infer A> ? A : never }
+export type Values<Flags> = {
+  readonly [K in keyof Flags]: Flags[K] extends Flag.Flag<infer A> | Argument.Argument<infer A> ? A : never
+}
 
 /** `run` resolves to the exit code, or rejects with BadInput. */
 export const handler = <Given>(run: (given: Given) => Promise<number>) =>

@@ -12,6 +12,7 @@ import { builtInResources } from "#model/kinds/catalogue.ts"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
+import { OperatorEvent } from "#model/events/operator.ts"
 import { optionalComponents } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
@@ -105,7 +106,11 @@ export const ExternalInput = Schema.Union([
   /** The client closed the watch with this id. */
   Schema.Struct({ type: Schema.tag("cancel"), at_ms: Schema.Number, id: Schema.Int }),
   /** A webhook answered. `id` counts the calls of the API servers. */
-  Schema.Struct({ type: Schema.tag("webhook"), at_ms: Schema.Number, id: Schema.Int, answer: json<WebhookAnswer>() })
+  Schema.Struct({ type: Schema.tag("webhook"), at_ms: Schema.Number, id: Schema.Int, answer: json<WebhookAnswer>() }),
+  /** The next step of a live script may begin. `id` is its number. */
+  Schema.Struct({ type: Schema.tag("step"), at_ms: Schema.Number, id: Schema.Int }),
+  /** An event about a real process, for the trace. */
+  Schema.Struct({ type: Schema.tag("event"), at_ms: Schema.Number, event: Schema.Union(OperatorEvent) })
 ])
 export type ExternalInput = typeof ExternalInput.Type
 

@@ -41,6 +41,8 @@ const outcomeOf = (result: CallResult): string => result.type === "unsent" ? "un
 
 export class ExternalClients {
   listener: Listener | undefined
+  /** Lets the next step of a live script begin. */
+  onStep: (() => void) | undefined
   readonly #world: Cluster["world"]
   readonly #inputs: Array<ExternalInput>
   readonly #report: Omit<Report, "ready">
@@ -93,8 +95,13 @@ export class ExternalClients {
     for (let input; (input = this.#inputs[this.#delivered]) !== undefined && input.at_ms <= at_ms;) {
       this.#delivered++
       this.#world.run(input.at_ms)
+      if (input.type === "event") {
+        this.#world.wrote("run.operator", "operator", input.event, "observed")
+        continue
+      }
       const [ports, { id }] = [this.#ports, input]
-      if (input.type === "webhook") this.#calls.get(id)?.(input.answer)
+      if (input.type === "step") this.onStep?.()
+      else if (input.type === "webhook") this.#calls.get(id)?.(input.answer)
       else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
       else if (input.type === "cancel") ports.process.after(0, () => this.#watches.get(id)?.())
       else ports.process.fork(input.request.verb === "watch" ? this.#watch(ports, input) : this.#call(ports, input))

@@ -46,6 +46,7 @@ export class Phases {
     this.#workload = workload
     this.ends_ms = input.safety_ms
     this.#checksDuringScript = input.script !== undefined && input.script.checksCluster !== true
+      && input.script.isLive !== true
   }
 
   /** Receives each event after it has been checked. */

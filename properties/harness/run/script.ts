@@ -46,6 +46,8 @@ export class ScriptPlayer {
   readonly #applier = new Applier()
   readonly #changes = new Changes()
   readonly #conditions: Conditions
+  /** In a live script, each step takes one. */
+  #permits: { readonly send: () => void; readonly take: Effect.Effect<void> } | undefined
   #faults = 0
   /** When the last fault or change with a duration ends. */
   #busyUntil_ms = 0
@@ -71,9 +73,19 @@ export class ScriptPlayer {
     this.#conditions.onEvent(line)
   }
 
+  /** Lets the next step of a live script begin. The cluster must have booted. */
+  allowStep(): void {
+    this.#permits?.send()
+  }
+
   #play(): Effect.Effect<never, never, Client | Process> {
     const { script, state, topology, world } = this.#stage
     return Effect.gen({ self: this }, function*() {
+      if (script.isLive === true) {
+        const process = yield* Process
+        const mailbox = process.mailbox<void>()
+        this.#permits = { send: () => void process.after(0, () => mailbox.send()), take: mailbox.take }
+      }
       yield* until(() => topology.workers.every(({ name, taints = [] }) => {
         const node = state.get("nodes", "", name)
         return node !== undefined && hasCondition(node.status, "Ready")
@@ -82,6 +94,8 @@ export class ScriptPlayer {
       yield* this.#step({ type: "apply" }, 0)
       for (const [index, step] of this.isRejected ? [] : script.steps.entries()) yield* this.#step(step, index + 1)
       yield* until(() => world.now_ms >= this.#busyUntil_ms)
+      // The session of a live script ends it.
+      if (this.#permits !== undefined) yield* this.#permits.take
       this.#clients.stop()
       this.isOver = true
       return yield* Effect.never
@@ -102,6 +116,7 @@ export class ScriptPlayer {
       wrote({ type: "step.ended", ...result !== undefined && "outcome" in result ? result : { outcome: "ok" } })
     return Effect.gen({ self: this }, function*() {
       const process = yield* Process
+      if (this.#permits !== undefined) yield* this.#permits.take
       this.waited_ms = 0
       wrote({ type: "step.began", step })
       const result = yield* ended(number === 0 ? this.#deploy(stage) : this.#perform(step, number, stage))
@@ -109,14 +124,17 @@ export class ScriptPlayer {
       if (for_ms !== undefined) this.#busyUntil_ms = Math.max(this.#busyUntil_ms, stage.world.now_ms + for_ms)
       if (result === undefined || "outcome" in result) end(result)
       else process.fork(Effect.provideContext(Effect.map(ended(result.rest), end), yield* Effect.context<Client>()))
-      this.#clients.start(process)
+      if (this.#permits === undefined || stage.script.requires?.includes("no-failed-requests") === true) {
+        this.#clients.start(process)
+      }
     })
   }
 
   #deploy(stage: Stage): Action<Result> {
-    return Effect.flatMap(this.#applier.apply(stage.script.objects, stage), (isAccepted) => {
+    return Effect.flatMap(this.#applier.apply(stage.script.objects, stage), (isAccepted): Action<Result> => {
       this.isRejected = !isAccepted
-      return isAccepted ? this.#settle() : Effect.succeed(failed("the API server refused an object"))
+      return !isAccepted ? Effect.succeed(failed("the API server refused an object"))
+        : this.#permits === undefined ? this.#settle() : Effect.void
     })
   }
 
@@ -144,7 +162,7 @@ export class ScriptPlayer {
         upgrade(machine, stage, () => this.#inject({ type: "machine.reboot", machine })), { discard: true }))
       case "heal": return Effect.sync(() => world.heal())
       case "advance": return Effect.sleep(step.by_ms)
-      case "settle": return this.#settle()
+      case "settle": return this.#permits === undefined ? this.#settle() : Effect.void
       case "wait": return Effect.map(this.#conditions.wait(step), failedIf)
       case "expect": return Effect.sync(() => failedIf(this.#conditions.expect(step)))
       default: return Effect.sync(() => faultsOf(step, stage).forEach((fault) => this.#inject(fault)))

@@ -94,6 +94,7 @@ export class Workload {
     for (let i = 0; i < users; i++) this.#addUser(i)
     if (this.#input.external !== undefined) {
       this.external = new ExternalClients(world, usersMachine, this.#input.external, this.#report)
+      this.external.onStep = () => this.player?.allowStep()
     }
     const faults = validFaults(this.#input.faults, this.#input.topology)
     for (const fault of faults) if (fault.upon === undefined) this.#inject(fault)

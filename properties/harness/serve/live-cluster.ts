@@ -9,6 +9,7 @@ import type { Backend } from "#impl/http/backend.ts"
 import { callWebhook } from "#impl/http/webhook-client.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
+import type { OperatorEvent } from "#model/events/operator.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { definitions, servedResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
@@ -36,10 +37,12 @@ interface Waiting {
 export interface LiveOptions {
   readonly input: RunInput
   readonly checks: Options
-  readonly files: SessionFiles
+  readonly files: Pick<SessionFiles, "addEvent" | "addInput" | "flush">
   readonly onViolation: (broken: Broken) => void
   /** The session cannot go on, for example because the disk is full. */
   readonly onFailure: (error: unknown) => void
+  /** Receives each event inside the simulation, so it must not act on the cluster. */
+  readonly onEvent?: (line: Line) => void
 }
 
 export class LiveCluster implements Backend {
@@ -117,6 +120,16 @@ export class LiveCluster implements Backend {
     } }
   }
 
+  /** Lets the step with this number of a live script begin. */
+  allowStep(id: number): void {
+    this.#tick({ type: "step", at_ms: this.#readClock(), id })
+  }
+
+  /** Adds an event about a real process to the trace. */
+  note(event: OperatorEvent): void {
+    this.#tick({ type: "event", at_ms: this.#readClock(), event })
+  }
+
   /** Lets simulated time pass without waiting. */
   async advance(by_ms: number): Promise<void> {
     for (let left_ms = by_ms; left_ms > 0 && this.#isOpen; left_ms -= catchUp_max_ms) {
@@ -181,6 +194,7 @@ export class LiveCluster implements Backend {
 
   #onEvent(line: Line): void {
     this.#options.files.addEvent(line)
+    this.#options.onEvent?.(line)
     const { event } = line
     if (!isChange(event)) return
     const objects = this.#committed.get(event.resource) ?? new Map<string, ApiObject>()

@@ -1,0 +1,17 @@
+/** What Plimsoll observed of a controller that runs as a real process, and what it did to that controller. */
+import { Schema } from "effect"
+
+/** Events of actor "world", chart "run.operator". They are inputs of the run, because a replay has no such process. */
+export const OperatorEvent = [
+  /** Plimsoll started the controller's process. */
+  Schema.Struct({ type: Schema.tag("operator.started") }),
+  /** The process wrote this line to its standard output or standard error. */
+  Schema.Struct({ type: Schema.tag("operator.logged"), text: Schema.String }),
+  /** The process ended. `how` is its exit code or signal. */
+  Schema.Struct({ type: Schema.tag("operator.exited"), how: Schema.String }),
+  /** Plimsoll injected a fault into a client's requests or its process. */
+  Schema.Struct({ type: Schema.tag("operator.faulted"), fault: Schema.String }),
+  /** The controller violated the property `id`. The comparison with the reference trial happened outside this run. */
+  Schema.Struct({ type: Schema.tag("operator.violated"), id: Schema.String, message: Schema.String })
+] as const
+export type OperatorEvent = typeof OperatorEvent[number]["Type"]
