@@ -9,6 +9,8 @@ import * as apiServer from "#impl/api-server.ts"
 import { groundTruth } from "#impl/api-server/ground-truth.ts"
 import { withEvents } from "#impl/client/events.ts"
 import * as containerRuntime from "#impl/container-runtime.ts"
+import * as customController from "#impl/controller/custom.ts"
+import { processOf } from "#impl/controller/custom/definition.ts"
 import * as controllerManager from "#impl/controller-manager.ts"
 import { eventExpiry } from "#impl/controller-manager/event-expiry.ts"
 import { recordingEvents } from "#impl/controller-manager/events.ts"
@@ -160,6 +162,8 @@ export interface Options {
   readonly freeze?: boolean
   /** Needs a topology that serves the webhook configurations. */
   readonly webhookPort?: WebhookPort | undefined
+  /** Users' controllers. Each runs in a process of its own on cp-0. */
+  readonly controllers?: ReadonlyArray<customController.Hosted>
 }
 
 export interface Cluster {
@@ -289,11 +293,15 @@ const addWorker = (
 }
 
 /** Builds the simulation. `cluster.world.start()` starts it. */
-export const build = ({ topology, parts = {}, webhookPort, ...options }: Options): Cluster => {
+export const build = ({ topology, parts = {}, webhookPort, controllers = [], ...options }: Options): Cluster => {
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
   const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined,
     epoch_ms: topology.epoch_ms })
   addControlPlane(world, topology, parts, webhookPort)
+  for (const hosted of controllers) {
+    world.addProcess({ name: processOf(hosted.controller.name), machine: "cp-0",
+      program: customController.program(hosted) })
+  }
   const { cloud, workers } = topology
   for (const worker of workers) addWorker(world, worker, parts, topology)
   if (cloud !== undefined) {

@@ -41,6 +41,7 @@ const projectWith = (source) => {
   succeeds(project, nodes[20], `npm init --yes && npm install --no-audit --no-fund ${source}`)
   cpSync(packageFile("examples/scope/scope.ts"), join(project, "scope.ts"))
   cpSync(packageFile("examples/vitest/cluster.test.ts"), join(project, "cluster.test.ts"))
+  cpSync(packageFile("examples/controller"), join(project, "controller"), { recursive: true })
   return project
 }
 
@@ -138,6 +139,7 @@ describe("the tarball", () => {
     succeeds(project, nodes[22], `npm install --no-audit --no-fund vitest@${devDependencies.vitest} ` +
       `typescript@${devDependencies.typescript} fast-check@${dependencies["fast-check"]}`)
     expect(succeeds(project, nodes[22], "npx vitest run cluster.test.ts")).toMatch(/1 passed/)
+    expect(succeeds(project, nodes[22], "npx vitest run website.test.ts -t 'same seed'")).toMatch(/1 passed/)
     writeFileSync(join(project, "types.mts"), `
       import * as fc from "fast-check"
       import { holds, properties, runInput, type RunInput } from "plimsoll"
@@ -149,7 +151,8 @@ describe("the tarball", () => {
       export const seed = (input: RunInput): string => input.seed
       // @ts-expect-error The same for the generated types of the API.
       export const nodeName = (pod: Pod): number | undefined => pod.spec.nodeName`)
-    succeeds(project, nodes[22], "npx tsc --checkers 1 --strict --module nodenext --noEmit types.mts scope.ts")
+    succeeds(project, nodes[22], "npx tsc --checkers 1 --strict --module nodenext --noEmit types.mts scope.ts " +
+      "controller/website.ts")
   })
 })
 

@@ -11,6 +11,7 @@ import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import type { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { type Broken, textOf } from "#properties/harness/check/violation.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { Checker } from "#properties/harness/run/checker.ts"
 import type { ExternalClients } from "#properties/harness/run/external-clients.ts"
 import type { Options, RunResult } from "#properties/harness/run/options.ts"
@@ -26,6 +27,15 @@ const healedSlice_ms = 5_000 // ASSUMED: how often liveness is checked; each che
 const sliceSteps_max = 100_000 // ASSUMED: about a fifth of a second; signals are handled between two slices.
 /** How many events the message of a simulator failure quotes. */
 const lastLines = 5
+
+/** The input names users' controllers, but cannot contain their code. */
+const controllersOf = ({ topology }: RunInput, { controllers = [] }: Options): NonNullable<Options["controllers"]> =>
+  (topology.customControllers ?? []).map((name) => {
+    const hosted = controllers.find(({ controller }) => controller.name === name)
+    if (hosted !== undefined) return hosted
+    throw new BadInput({ message: `this run needs the code of the controller "${name}". To run it again, pass its `
+      + 'input (the field "input" in the first line of a trace) to controllerHolds() of "plimsoll/controller"' })
+  })
 
 export class Run {
   readonly #cluster: Cluster
@@ -45,7 +55,7 @@ export class Run {
       options.record?.(line)
     })
     this.#cluster = build({
-      seed: input.seed, topology: input.topology, choices: input.choices,
+      seed: input.seed, topology: input.topology, choices: input.choices, controllers: controllersOf(input, options),
       webhookPort: input.external !== undefined && input.topology.resources?.includes("mutatingwebhookconfigurations")
         && input.topology.resources.includes("validatingwebhookconfigurations")
         ? (...call) => this.external!.callWebhook(...call) : undefined,

@@ -32,6 +32,9 @@ export type Outcome = Failure | "failed" | undefined
 /** Yields candidates and receives their outcomes, until it has no more. */
 type Candidates<Result> = Generator<RunInput, Result, Outcome>
 
+/** Further simpler forms of an operation, from the arbitrary of a user's steps. */
+export type OwnForms = (operation: Operation) => ReadonlyArray<Operation>
+
 export interface Shrunk {
   readonly input: RunInput
   readonly executions: number
@@ -71,8 +74,10 @@ export class Shrinker {
   #last: Outcome
   /** The length of the original run. */
   readonly #originalLength_ms: number
+  readonly #ownForms: OwnForms
 
-  constructor(input: RunInput, outcome: Exclude<Outcome, undefined>) {
+  constructor(input: RunInput, outcome: Exclude<Outcome, undefined>, ownForms: OwnForms = () => []) {
+    this.#ownForms = ownForms
     this.best = input
     this.#hasFailureDetails = outcome !== "failed"
     this.#last = outcome
@@ -96,7 +101,8 @@ export class Shrinker {
       yield* this.without((run) => run.operations, withOperations)
       yield* shrinkTopology(this)
       yield* this.without((run) => run.choices, (run, choices) => ({ ...run, choices }))
-      yield* this.simpler((run) => run.operations, withOperations, simplerOperation)
+      yield* this.simpler((run) => run.operations, withOperations,
+        (operation) => [...this.#ownForms(operation), ...simplerOperation(operation)])
       yield* this.simpler((run) => run.faults, withFaults, simplerFault)
       if (before !== JSON.stringify(this.best)) continue
       yield* this.withoutPairs((run) => run.operations, withOperations)

@@ -14,7 +14,7 @@ import { generatedInput, type Options as GeneratorOptions } from "#properties/ha
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { keyOf } from "#properties/harness/check/violation.ts"
 import { failureOf, narrowed, pinned } from "#properties/harness/shrink/counterexample.ts"
-import { Shrinker, type Outcome } from "#properties/harness/shrink.ts"
+import { Shrinker, type Outcome, type OwnForms } from "#properties/harness/shrink.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
 import { identified, type UserProperty } from "#properties/property.ts"
 import { currentParts } from "#properties/harness/campaign/released-parts.ts"
@@ -22,6 +22,13 @@ import { currentParts } from "#properties/harness/campaign/released-parts.ts"
 /** The violation that `holds` found for each input, and the violation that each candidate must reproduce. */
 const foundViolations = new WeakMap<RunInput, Broken>()
 const requiredViolations = new WeakMap<RunInput, Broken>()
+
+const ownForms = new WeakMap<RunInput, OwnForms | undefined>()
+/** Returns the input, which then also shrinks to these forms of its operations. */
+export const withOwnForms = (input: RunInput, forms: OwnForms | undefined): RunInput => {
+  ownForms.set(input, forms)
+  return input
+}
 
 type Failing = Exclude<Outcome, undefined>
 const outcomeOf = (input: RunInput): Failing => {
@@ -44,7 +51,7 @@ class Walk {
   #next: IteratorResult<RunInput, void> | undefined
 
   constructor(root: RunInput, first: Failing) {
-    this.#candidates = new Shrinker(root, first).candidates(first)
+    this.#candidates = new Shrinker(root, first, ownForms.get(root)).candidates(first)
   }
   /** The next candidate to try. */
   get candidate(): RunInput | undefined {
@@ -91,12 +98,13 @@ const withAllComponents = (input: RunInput): RunInput => {
   return { ...input, topology }
 }
 
-class RunInputs extends fc.Arbitrary<RunInput> {
+/** Shrinks the inputs of another arbitrary as `check` does. */
+export class RunInputs extends fc.Arbitrary<RunInput> {
   readonly #drawn: fc.Arbitrary<RunInput>
 
-  constructor(options: GeneratorOptions) {
+  constructor(drawn: fc.Arbitrary<RunInput>) {
     super()
-    this.#drawn = generatedInput(options).map(withAllComponents)
+    this.#drawn = drawn
   }
 
   /** Ignores the bias, which would make every second length or time the minimum or the maximum. */
@@ -117,7 +125,8 @@ class RunInputs extends fc.Arbitrary<RunInput> {
     const outcome = outcomeOf(value)
     if (!(context instanceof Origin)) {
       const broken = foundViolations.get(value)
-      const root = broken === undefined || broken.kind === "crash" ? value : pinned(value, broken)
+      const root = broken === undefined || broken.kind === "crash" ? value
+        : withOwnForms(pinned(value, broken), ownForms.get(value))
       return fc.stream(this.#from(root, outcome, new Walk(root, outcome), broken))
     }
     const walk = context.resumed()
@@ -138,14 +147,13 @@ class RunInputs extends fc.Arbitrary<RunInput> {
 }
 
 /** Generates inputs for runs of the whole cluster: topology, operations, faults, task order and times. */
-export const runInput = (options: GeneratorOptions = {}): fc.Arbitrary<RunInput> => new RunInputs(options)
+export const runInput = (options: GeneratorOptions = {}): fc.Arbitrary<RunInput> =>
+  new RunInputs(generatedInput(options).map(withAllComponents))
 
-/** A predicate for fast-check: runs the cluster, and throws if a property is violated. */
-export const holds = (
-  properties: ReadonlyArray<UserProperty>, options: Omit<Options, "properties"> = {}
+/** `holds`, with a function that returns further lines for the report of a violation. */
+export const holdsWith = (
+  all: Options, explain?: (input: RunInput, broken: Broken) => string
 ) => (input: RunInput): void => {
-  const all: Options = { ...options, properties: properties.map(identified),
-    ...options.parts === undefined ? {} : { parts: currentParts(options.parts) } }
   const required = requiredViolations.get(input)
   const { broken, undecided } = run(input, required === undefined ? all : narrowed(all, required))
   if (broken === undefined && undecided.length > 0 && required === undefined) throw new Error(undecided.join("\n"))
@@ -154,5 +162,12 @@ export const holds = (
   const numbers = broken.invariants.length === 0 ? "" : ` (invariant ${broken.invariants.join(", ")})`
   // The first line is that of release 0.1.0: callers match it with toThrow().
   const current = broken.id === broken.says ? "" : `\nviolated ${broken.id}: ${broken.says}`
-  throw new Error(`${broken.kind}: ${broken.property}${numbers}\n${broken.message}${current}`)
+  const more = explain === undefined ? "" : `\n${explain(input, broken)}`
+  throw new Error(`${broken.kind}: ${broken.property}${numbers}\n${broken.message}${current}${more}`)
 }
+
+/** A predicate for fast-check: runs the cluster, and throws if a property is violated. */
+export const holds = (
+  properties: ReadonlyArray<UserProperty>, options: Omit<Options, "controllers" | "properties"> = {}
+) => (input: RunInput): void => holdsWith({ ...options, properties: properties.map(identified),
+  ...options.parts === undefined ? {} : { parts: currentParts(options.parts) } })(input)

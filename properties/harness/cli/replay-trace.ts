@@ -34,7 +34,9 @@ const rerun = (
     throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
   }
   const options = decoded.script === undefined ? judging(parts, choice).options : scriptChecks(decoded.script, choice)
-  const isProperty = violation?.kind === "safety" || violation?.kind === "liveness"
+  // --properties cannot supply a custom controller; the run itself says what it needs.
+  const isProperty = decoded.topology.customControllers === undefined
+    && (violation?.kind === "safety" || violation?.kind === "liveness")
   if (isProperty && !options.properties.some(({ id }) => id === violation.id)) {
     throw new BadInput({ message: `${file} violates ${violation.id}, which is not built in: give --properties FILE` })
   }

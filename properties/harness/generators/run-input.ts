@@ -81,6 +81,8 @@ export const Topology = Schema.Struct({
   cloud: Schema.optionalKey(Cloud),
   /** The Unix time at which the run starts, if not 2026-01-01T00:00:00Z. */
   epoch_ms: Schema.optionalKey(Schema.Int),
+  /** The names of users' controllers, each of which runs on cp-0. See docs/typescript-controllers.md. */
+  customControllers: Schema.optionalKey(Schema.Array(Schema.String)),
   /** If present, the controller managers start only these controllers, as with --controllers=NAME,NAME. */
   controllers: Schema.optionalKey(Schema.Array(Schema.String)),
   /** --disable-admission-plugins of the API servers. */
@@ -176,6 +178,7 @@ export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArr
   for (const [component, count] of groups) {
     for (let i = 0; i < count; i++) on.get(`cp-${i}`)!.push(`${component}/${i}`)
   }
+  for (const name of topology.customControllers ?? []) on.get("cp-0")?.push(`${name}-controller/0`)
   const started = onWorkers.filter((one) => one !== "kube-proxy" || topology.disabled?.includes(one) !== true)
   for (const { name } of topology.workers) on.set(name, started.map((one) => `${one}/${name}`))
   return on

@@ -1,5 +1,6 @@
 /** The options and the result of one run. */
 import type { Parts } from "#impl/cluster.ts"
+import type { Hosted } from "#impl/controller/custom.ts"
 import type { Line } from "#model/events.ts"
 import type { Broken, Owed } from "#properties/harness/check/violation.ts"
 import type { Property } from "#properties/property.ts"
@@ -23,6 +24,8 @@ export interface Options {
   readonly judge?: () => Judge
   /** A planted bug: the parts of the cluster to replace. */
   readonly parts?: Parts
+  /** The code of the controllers that `topology.customControllers` names. */
+  readonly controllers?: ReadonlyArray<Hosted>
   /** Receives every event up to the violating one. */
   readonly record?: (line: Line) => void
   /** Receives every event as it is written, before it is checked. */
