@@ -11,6 +11,10 @@ export const OperatorEvent = [
   Schema.Struct({ type: Schema.tag("operator.exited"), how: Schema.String }),
   /** Plimsoll injected a fault into a client's requests or its process. */
   Schema.Struct({ type: Schema.tag("operator.faulted"), fault: Schema.String }),
+  /** The process cannot follow the cluster: it has no open watch, it was stopped, or the host stalled. */
+  Schema.Struct({ type: Schema.tag("operator.interrupted"), cause: Schema.String }),
+  /** The interruption with this cause is over. */
+  Schema.Struct({ type: Schema.tag("operator.continued"), cause: Schema.String }),
   /** The controller violated the property `id`. The comparison with the reference trial happened outside this run. */
   Schema.Struct({ type: Schema.tag("operator.violated"), id: Schema.String, message: Schema.String })
 ] as const

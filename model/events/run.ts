@@ -3,6 +3,7 @@ import { Schema } from "effect"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
+import { replaceable } from "#model/events/replaceable.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 
 const Cloud = Schema.Struct({
@@ -50,6 +51,8 @@ export const RunEvent = [
     epoch_ms: Schema.optionalKey(Schema.Number),
     /** Present if the controller managers start only these controllers. */
     controllers: Schema.optionalKey(Schema.Array(Schema.String)),
+    /** The component that is not started, because an external process takes its place. */
+    replaced: Schema.optionalKey(Schema.Literals(replaceable)),
     /** The admission plugins that were switched off for this run, if any. */
     disabledAdmissionPlugins: Schema.optionalKey(Schema.Array(Schema.String)) }),
   /** safety: operations and faults. core: operations stopped, a survivable core healed. healed: everything healed. */

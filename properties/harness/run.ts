@@ -44,16 +44,20 @@ export class Run {
   readonly #workload: Workload
   readonly #phases: Phases
   #now_ms = 0
+  /** Where the current slice began. A live run with a replaced component advances within a slice. */
+  #sliced_ms = 0
+  #stop_ms: number
   /** False if the last slice was interrupted before its end. */
   #isSliceDone = true
 
   constructor(given: RunInput, options: Options) {
     const input = decodeRunInput(given)
     this.#options = options
+    this.#stop_ms = input.topology.replaced === undefined ? Infinity : input.stop_ms ?? Infinity
     this.#checker = new Checker(input.external === undefined ? options : { ...options, collect: true }, (line) => {
       this.#phases.onEvent(line)
       options.record?.(line)
-    })
+    }, input.topology.replaced)
     this.#cluster = build({
       seed: input.seed, topology: input.topology, choices: input.choices, controllers: controllersOf(input, options),
       webhookPort: input.external !== undefined && input.topology.resources?.includes("mutatingwebhookconfigurations")
@@ -76,11 +80,13 @@ export class Run {
   step(): boolean {
     const [checker, phases] = [this.#checker, this.#phases]
     if (this.#isOver()) return false
-    if (this.#isSliceDone) {
-      this.#now_ms = Math.min(phases.ends_ms, this.#now_ms + (phases.phase === "healed" ? healedSlice_ms : slice_ms))
-    }
+    if (this.#isSliceDone) this.#now_ms = this.#sliced_ms = Math.min(this.#stop_ms, this.#sliceEnd_ms())
     this.#simulate()
     if (!this.#isSliceDone) return true
+    if (this.#now_ms >= this.#stop_ms) {
+      phases.end(this.#now_ms)
+      return false
+    }
     if (phases.phase === "safety" && this.#workload.player?.isOver === true) phases.ends_ms = this.#now_ms
     if (phases.phase !== "safety" || this.#now_ms >= phases.ends_ms) checker.flush()
     if (!checker.isDecided && this.#options.patient !== true) phases.check(this.#now_ms)
@@ -89,8 +95,20 @@ export class Run {
     return !this.#isOver()
   }
 
-  /** For an input with `external`: runs the safety phase up to this time, which the caller takes from a clock. */
+  #sliceEnd_ms(): number {
+    const { ends_ms, phase } = this.#phases
+    return Math.min(ends_ms, this.#sliced_ms + (phase === "healed" ? healedSlice_ms : slice_ms))
+  }
+
+  /**
+   * For an input with `external`: runs the safety phase up to this time, which the caller takes from a clock. A run
+   * with a replaced component goes through all its phases this way.
+   */
   advanceTo(at_ms: number): void {
+    if (this.#checker.replacement === undefined) this.#sliced_ms = Math.max(this.#now_ms, at_ms)
+    // A slice is concluded only after its last millisecond, in which more inputs may come.
+    else while (!this.#isOver() && (!this.#isSliceDone || this.#sliceEnd_ms() < at_ms)) this.step()
+    if (this.#isOver()) return
     this.#now_ms = Math.max(this.#now_ms, at_ms)
     do this.#simulate()
     while (!this.#isSliceDone)
@@ -105,6 +123,20 @@ export class Run {
   /** Ends the safety phase at the current time, and returns that time. */
   endSafetyPhase(): number {
     return this.#phases.ends_ms = this.#now_ms
+  }
+
+  /** Makes a run with a replaced component end at the current time, and returns that time. */
+  stop(): number {
+    return this.#stop_ms = this.#now_ms
+  }
+
+  get isOver(): boolean {
+    return this.#isOver()
+  }
+
+  /** The cases of the replaced component's properties. */
+  get replacedCases(): CaseCounts {
+    return this.#checker.replacement?.cases ?? {}
   }
 
   get released(): ReleasedObjects {

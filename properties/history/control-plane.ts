@@ -13,13 +13,13 @@ import type { Period } from "#properties/history/periods.ts"
 /** After this long, a leader has been elected and its informers are up to date. */
 const recovered_ms = elected_ms + caughtUp_ms
 /** These faults end as soon as they are injected. */
-const momentary: ReadonlySet<Fault["type"]> = new Set<Fault["type"]>([
+export const momentary: ReadonlySet<Fault["type"]> = new Set<Fault["type"]>([
   "process.crash", "process.restart", "machine.kernelPanic", "machine.reboot", "network.reset", "network.halfOpen",
   "disk.lose", "clock.jump", "containers.kill"
 ])
 const isControl = (name: unknown): boolean =>
   typeof name === "string" && /^(cp-\d|etcd\/|api-server|controller-manager\/)/.test(name)
-const concernsControl = (fault: Fault): boolean => fault.type === "balancer.pin"
+export const concernsControl = (fault: Fault): boolean => fault.type === "balancer.pin"
   || Object.values(fault).some((value) => Array.isArray(value) ? value.some(isControl) : isControl(value))
 
 export class ControlPlane {

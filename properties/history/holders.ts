@@ -53,7 +53,8 @@ export class Holders {
     }
     if (!("object" in event) || event.resource !== "leases") return
     const { metadata: { name }, spec } = event.object as Lease
-    if (!elections.has(name)) return
+    // An external process may hold the Lease beside the simulated instance that runs without it.
+    if (!elections.has(name) || [...this.#unelected.values()].includes(name)) return
     let all = this.#byLease.get(name)
     if (all === undefined) this.#byLease.set(name, all = [])
     const identity = event.type === "object.deleted" ? "" : spec.holderIdentity ?? ""

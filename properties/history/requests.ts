@@ -50,7 +50,7 @@ export class Requests {
   onEvent(line: Line): void {
     const { actor, at_ms, entity, event, seq } = line
     if (event.type === "run.started") {
-      this.isSimulated = true
+      this.isSimulated = event.replaced === undefined
       this.#break_ms = Math.max(break_ms, 2_000 / (event.controllerRequests_per_s ?? Infinity))
     } else if (event.type === "request.sent") this.#sent(line, event)
     else if ("object" in event) {

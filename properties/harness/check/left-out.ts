@@ -2,6 +2,7 @@
 import type { EventOf } from "#model/events.ts"
 import { byComponent } from "#properties/all.ts"
 import { controllers, controllersOfSets, controllersOfStorage } from "#properties/controllers.ts"
+import { propertiesOf } from "#properties/replaced.ts"
 
 type Started = Extract<EventOf<"run">, { readonly type: "run.started" }>
 
@@ -20,6 +21,9 @@ const absentComponents = ({ controllerManagers, controllers: started, disabled =
   return [...disabled, ...optional.filter((one) => !isStarted(one))]
 }
 
-/** Returns their ids. */
-export const leftOutBy = (started: Started): ReadonlySet<string> => new Set(absentComponents(started)
-  .flatMap((name) => [`controller-manager.starts-${name}`, ...byComponent[name]!.map(({ id }) => id)]))
+/** Returns their ids. replacement.ts checks those of a replaced component that it can. */
+export const leftOutBy = (started: Started): ReadonlySet<string> => new Set([
+  ...absentComponents(started).flatMap((name) =>
+    [`controller-manager.starts-${name}`, ...byComponent[name]!.map(({ id }) => id)]),
+  ...started.replaced === undefined ? [] : propertiesOf(started.replaced).map(({ id }) => id)
+])

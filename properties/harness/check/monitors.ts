@@ -62,9 +62,16 @@ export class Monitors {
   #leftOut: ReadonlySet<string> = new Set()
   readonly #subscriptions = new Subscriptions<Monitor>()
   readonly #keepsGoing: boolean
+  readonly #isReplacement: boolean
 
-  /** `keepsGoing`: a monitor goes on after a violation, and `atEnd` reports every overdue obligation. */
-  constructor(properties: ReadonlyArray<Property>, limits?: Readonly<Limits>, { keepsGoing = false } = {}) {
+  /**
+   * `keepsGoing`: a monitor goes on after a violation, and `atEnd` reports every overdue obligation.
+   * `isReplacement`: the properties are those of a replaced component, so none is left out for its absence.
+   */
+  constructor(
+    properties: ReadonlyArray<Property>, limits?: Readonly<Limits>, { isReplacement = false, keepsGoing = false } = {}
+  ) {
+    this.#isReplacement = isReplacement
     this.#keepsGoing = keepsGoing
     this.#history = new History(limits)
     this.#all = properties.map((property, index) => this.#make(property, index))
@@ -93,7 +100,7 @@ export class Monitors {
     this.#history.settle()
     for (let i = 0; i < lines.length; i++) {
       const { event } = lines[i]!
-      if (event.type === "run.started") this.#leaveOut(leftOutBy(event))
+      if (event.type === "run.started" && !this.#isReplacement) this.#leaveOut(leftOutBy(event))
       this.#history.onEvent(lines[i]!)
       this.released.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!, i)

@@ -3,6 +3,8 @@
  *
  * A monitor reports a violation as text, so a violation is about an object if its event's entity or its message has the
  * object's uid or key as a whole word.
+ *
+ * If a component is replaced, any client but kubectl may be its replacement, so only kubectl releases objects.
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
@@ -31,6 +33,7 @@ const wordsIn = (text: string): ReadonlyArray<string> => (text.match(/[\w./-]*\w
 export class ReleasedObjects {
   readonly #byWord = new Map<string, Array<Release>>()
   readonly #uids = new Map<string, Set<Release["prefixes"]>>()
+  #releasingWriter = externalWriter
   /** The number of commits that changed a part which a component owns. */
   writes = 0
 
@@ -40,7 +43,8 @@ export class ReleasedObjects {
   }
 
   onEvent({ event, seq }: Line): void {
-    if (event.type !== "object.updated" || event.writer?.startsWith(externalWriter) !== true) return
+    if (event.type === "run.started" && event.replaced !== undefined) this.#releasingWriter = `${externalWriter}kubectl`
+    if (event.type !== "object.updated" || event.writer?.startsWith(this.#releasingWriter) !== true) return
     const [object, previous] = [event.object as ApiObject, event.previous as ApiObject]
     const changed = (ownedParts.get(event.resource) ?? []).filter(({ of }) => !equal(of(previous), of(object)))
     if (changed.length === 0) return

@@ -42,7 +42,19 @@ const validateManifestFlags = (given: CheckFlags): void => {
   throw new BadInput({ message: `${flagName(misplaced)} ${problem}` })
 }
 
+const validateComponentFlags = (given: CheckFlags): void => {
+  if (given.command.length === 0) {
+    throw new BadInput({ message: `--without ${given.without} needs the command that takes its place, after --` })
+  }
+  const misplaced = (["filename", "bug", "shard", "selfCheck", "nodes", "pods", "machines", "podsMax", "speedup",
+    "asJobs", "wholeCluster", "crashEachWrite", "input", "corpus", "junit", "quietSeconds", "realTime"] as const)
+    .find((key) => isGiven(given[key]))
+  if (misplaced === undefined) return
+  throw new BadInput({ message: `${flagName(misplaced)} cannot be combined with --without` })
+}
+
 const validate = (given: CheckFlags): void => {
+  if (given.without !== undefined) validateComponentFlags(given)
   validateManifestFlags(given)
   if (given.shard !== undefined && given.seed === undefined) {
     throw new BadInput({ message: "--shard needs --seed N: all shards of a campaign use the same seed" })
@@ -150,6 +162,10 @@ export const check = async (given: CheckFlags): Promise<number> => {
   validate(given)
   const bug = given.bug === undefined ? undefined : await bugOf(given.bug)
   const seed = given.seed ?? (bug === undefined ? Math.floor(Math.random() * 0x7fff_ffff) : bug.seed ?? 1)
+  if (given.without !== undefined) {
+    const { checkComponent } = await import("#properties/harness/cli/check-component.ts")
+    return untilSignal(({ signal }) => checkComponent(given, seed, signal))
+  }
   if (given.filename.length > 0) {
     const { checkManifests } = await import("#properties/harness/cli/check-manifests.ts")
     return untilSignal(({ signal }) => checkManifests(given, seed, signal))

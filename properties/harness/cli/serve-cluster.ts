@@ -13,10 +13,12 @@ import { createObjects } from "#properties/harness/serve/initial-objects.ts"
 import { isOwnKubeconfig, kubeconfigOf } from "#properties/harness/serve/kubeconfig.ts"
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
 import { defaultCluster, sessionInput } from "#properties/harness/serve/session-input.ts"
+import { componentNamed, withoutComponent } from "#properties/harness/serve/without.ts"
 
 export interface ServeFlags {
   readonly profile: Profile
   readonly cluster: string | undefined
+  readonly without: string | undefined
   readonly filename: ReadonlyArray<string>
   readonly host: string
   readonly port: number | undefined
@@ -28,8 +30,8 @@ export interface ServeFlags {
   readonly json: boolean
 }
 
-const whatIsServed = (profile: Profile, { workers }: Topology): string =>
-  profile === "cluster" ? `cluster of ${plural(workers.length, "node")}`
+const whatIsServed = (profile: Profile, { replaced, workers }: Topology): string =>
+  profile === "cluster" ? `cluster of ${plural(workers.length, "node")}${replaced ? ` without ${replaced}` : ""}`
     : `API server${profile === "api" ? "" : " with garbage collection and namespace deletion"}`
 
 /** Resolves to the exit code. */
@@ -39,10 +41,16 @@ export const serveCluster = async (given: ServeFlags): Promise<number> => {
   if (given.cluster !== undefined && profile !== "cluster") {
     throw new BadInput({ message: `--cluster describes nodes, and --profile ${profile} has none` })
   }
+  if (given.without !== undefined && profile !== "cluster") {
+    throw new BadInput({ message: `--without cannot be combined with --profile ${profile}` })
+  }
   const notes: Array<string> = []
   const prepared = prepare(filename.length === 0 ? [] : readManifestsSync(filename, (note) => notes.push(note)),
     { cluster: given.cluster === undefined ? defaultCluster : readClusterDescription(given.cluster) })
-  const input = sessionInput(given.seed, { profile, topology: prepared.application.topology })
+  const whole = sessionInput(given.seed, { profile, topology: prepared.application.topology })
+  // The external process does not take part in the time that is simulated after a session.
+  const input = given.without === undefined ? whole
+    : { ...withoutComponent(whole, componentNamed(given.without)), healed_ms: 0 }
   if (existsSync(kubeconfig) && statSync(kubeconfig).isFile() && !isOwnKubeconfig(readText(kubeconfig))) {
     throw new BadInput({ message: `${kubeconfig} exists, and plimsoll serve did not write it; ` +
       "name a new file with --kubeconfig" })

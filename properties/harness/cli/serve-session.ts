@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { listen, type Listening, type ListenOptions } from "#impl/http/server.ts"
 import { headerOf, judging } from "#properties/harness/cli/checks.ts"
 import { BadInput, probeDirectory } from "#properties/harness/cli/outcome.ts"
+import { replacedReport } from "#properties/harness/cli/replaced-report.ts"
 import { loadChoice } from "#properties/harness/cli/user-properties.ts"
 import { violationText } from "#properties/harness/cli/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -64,13 +65,15 @@ const stopOnSignal = (stop: AbortController, endsWithParent: boolean): void => {
 }
 
 const conclude = async (cluster: LiveCluster, files: SessionFiles): Promise<SessionVerdict> => {
-  const { input, released, result } = await cluster.finish()
+  const { input, released, replacedCases, result } = await cluster.finish()
   files.finish(headerOf(input, result.broken, { why: "a session of plimsoll serve" }))
   return {
     verdict: result.verdict, undecided: result.undecided, isQuiescent: result.rested, requests: cluster.requests,
     violations: result.all.map(({ at_ms, id, kind, message, says }) => ({ id, kind, says, message, at_ms })),
     foreignWrites: released.writes, releasedObjects: released.size, session_ms: input.safety_ms,
-    after_ms: result.counts.virtual_ms - input.safety_ms, lines: result.counts.lines, trace: files.trace
+    after_ms: result.counts.virtual_ms - input.safety_ms, lines: result.counts.lines, trace: files.trace,
+    ...input.topology.replaced
+      && { replaced: replacedReport(input.topology.replaced, replacedCases, new Set(result.all.map(({ id }) => id))) }
   }
 }
 

@@ -14,6 +14,8 @@ export const serve = Command.make("serve", {
   profile: profile("cluster"),
   cluster: optional(Flag.String("cluster"),
     "A cluster description, or the output of `kubectl get nodes -o yaml` (default: 3 nodes in 3 zones)"),
+  without: optional(Flag.String("without"),
+    "Leave out this component, and check the client in its place: scheduler, controller-manager or a controller"),
   filename: Flag.String("filename").pipe(Flag.withAlias("f"), Flag.atLeast(0), Flag.withDescription(
     "Create these manifests at the start: a file, a directory, or - (may be repeated)")),
   host: defaulted(Flag.String("host"), "127.0.0.1", "Address to listen on"),

@@ -1,5 +1,6 @@
 /** The summary that is printed after a served session. */
 import { commandText } from "#properties/harness/cli/command-text.ts"
+import { replacedRows } from "#properties/harness/cli/replaced-report.ts"
 import { duration, plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
 import { sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
 
@@ -10,8 +11,9 @@ export const releasedRows = (writes: number, objects: number): ReadonlyArray<str
 export const summaryOf = (session: SessionVerdict): string => [
   row("Session", `${plural(session.requests, "request")} in ${duration(session.session_ms)} of simulated time`),
   row("Quiescence", `${session.isQuiescent ? "reached" : "not reached"} ${
-    duration(session.after_ms)} after the session`),
+    session.replaced === undefined ? `${duration(session.after_ms)} after` : "by the end of"} the session`),
   row("Checked", plural(session.lines, "event")),
+  ...session.replaced === undefined ? [] : replacedRows(session.replaced),
   ...releasedRows(session.foreignWrites, session.releasedObjects),
   row("Replay", commandText(["replay", session.trace], {})),
   row("Explain", commandText(["show", session.trace], { why: session.violations.length > 0 })),

@@ -13,6 +13,7 @@ import { Fault } from "#model/events/faults.ts"
 import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 import { OperatorEvent } from "#model/events/operator.ts"
+import { replaceable } from "#model/events/replaceable.ts"
 import { optionalComponents } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
@@ -85,6 +86,8 @@ export const Topology = Schema.Struct({
   customControllers: Schema.optionalKey(Schema.Array(Schema.String)),
   /** If present, the controller managers start only these controllers, as with --controllers=NAME,NAME. */
   controllers: Schema.optionalKey(Schema.Array(Schema.String)),
+  /** The component whose place an external process takes. `schedulers` or `controllers` must leave it out. */
+  replaced: Schema.optionalKey(Schema.Literals(replaceable)),
   /** --disable-admission-plugins of the API servers. */
   disabledAdmissionPlugins: Schema.optionalKey(Schema.Array(Schema.String)),
   /** --service-cluster-ip-range of the API servers, if it is not the default. */
@@ -145,6 +148,8 @@ export const RunInput = Schema.Struct({
    * run other monitors may have kept it going, and shrinking runs only the violated one.
    */
   until_ms: Schema.optionalKey(Schema.Number),
+  /** Set if a run with a replaced component was interrupted: it ends at this time, in whichever phase it is. */
+  stop_ms: Schema.optionalKey(Schema.Number),
   /** A user's application and the steps that are played on it. The safety phase ends with the last step. */
   script: Schema.optionalKey(Script),
   /** What clients sent to `plimsoll serve`, in order. Such a run goes on after a violation. */

@@ -1,7 +1,9 @@
 /** Passes the events of a run to the monitors and the charts in batches, and collects the violations. */
 import type { Line } from "#model/events.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
+import { Replacement } from "#properties/harness/check/replacement.ts"
 import { type Broken, conformsTo, textOf } from "#properties/harness/check/violation.ts"
 import type { Judge, Options } from "#properties/harness/run/options.ts"
 
@@ -12,6 +14,8 @@ const firstBatch = 500 // ASSUMED
 
 export class Checker {
   readonly monitors: Monitors
+  /** Present if an external process replaces a component. */
+  readonly replacement: Replacement | undefined
   /** The number of events checked so far. */
   checked = 0
   /** The events that have not been checked yet. */
@@ -24,7 +28,8 @@ export class Checker {
   readonly #found = new Map<string, Broken>()
 
   /** `onChecked` receives each event up to the violating one. */
-  constructor(options: Options, onChecked: (line: Line) => void) {
+  constructor(options: Options, onChecked: (line: Line) => void, replaced?: Replaceable) {
+    this.replacement = replaced && new Replacement(replaced, options.properties)
     this.monitors = new Monitors([...options.properties, ...options.waitsFor ?? []])
     this.#options = options
     this.#judge = options.judge?.()
@@ -63,6 +68,7 @@ export class Checker {
       for (; broken[next]?.line === line; next++) this.add(broken[next]!)
       this.#conforms(line)
     }
+    for (const one of this.replacement?.onEvent(lines) ?? []) this.add(one)
   }
 
   /** Keeps the first violation of each property. */

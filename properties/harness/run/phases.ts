@@ -2,6 +2,7 @@
 import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/faults.ts"
+import type { Replacement } from "#properties/harness/check/replacement.ts"
 import type { Broken } from "#properties/harness/check/violation.ts"
 import { validFaults, survivableCore } from "#properties/harness/generators/fault-constraints.ts"
 import { controlPlane, type RunInput } from "#properties/harness/generators/run-input.ts"
@@ -66,7 +67,9 @@ export class Phases {
 
   /** Checks the liveness properties of the phase, and ends it early if nothing is left to wait for. */
   check(now_ms: number): void {
-    if (this.phase === "healed") this.#checkHealed(now_ms)
+    const { replacement } = this.#checker
+    if (replacement !== undefined) this.#checkReplaced(now_ms, replacement)
+    else if (this.phase === "healed") this.#checkHealed(now_ms)
     else if (this.phase === "core") this.#checkCore(now_ms)
     else if (this.#checksDuringScript && now_ms % scriptCheck_ms === 0) this.#checkScript(now_ms)
   }
@@ -77,6 +80,30 @@ export class Phases {
     if (this.#checker.isDecided) return
     if (this.#world.faultsInForce.length > 0 || this.noted.down.size > 0) this.#healed_ms = now_ms
     else this.#overdue(now_ms, "healed")
+  }
+
+  /** The external process keeps its own time, so the run ends at its time limit even if obligations are open. */
+  #checkReplaced(now_ms: number, replacement: Replacement): void {
+    const { monitors } = this.#checker
+    const isLast = now_ms >= this.ends_ms && (this.phase === "healed" || this.#input.healed_ms === 0)
+    this.isQuiescent = this.phase === "healed" && [monitors, replacement.monitors].every((one) =>
+      one.pending(now_ms, this.#healed_ms, "healed").next().done === true
+      && one.firstViolationAtQuiescence(now_ms) === undefined)
+    if (isLast || this.isQuiescent) this.end(now_ms)
+  }
+
+  /** Ends a run with a replaced component, and checks what is due by now. */
+  end(now_ms: number): void {
+    this.#checker.flush()
+    const replacement = this.#checker.replacement!
+    const isHealed = this.phase === "healed" || Object.keys(this.noted.faults).length === 0
+    this.phase = "over"
+    if (!replacement.hasStarted) this.unsettled = `no client took the place of ${this.#input.topology.replaced}`
+    if (!isHealed) return
+    for (const broken of replacement.atEnd(now_ms, this.#healed_ms)) this.#checker.add(broken)
+    this.isQuiescent ||= replacement.wasQuiescent
+    // The simulated components depend on the external one.
+    if (replacement.wasQuiescent) this.#overdue(now_ms, "healed")
   }
 
   next(now_ms: number): void {

@@ -88,7 +88,7 @@ export class Workload {
       ...(topology.resources === undefined ? {} : { resources: topology.resources }),
       ...(topology.programs === undefined ? {} : { programs: topology.programs }),
       ...(cloud === undefined ? {} : { cloud }),
-      ...Struct.pick(topology, ["epoch_ms", "controllers", "disabledAdmissionPlugins"])
+      ...Struct.pick(topology, ["epoch_ms", "controllers", "replaced", "disabledAdmissionPlugins"])
     }, "started")
     world.wrote("run.phase", "run", { type: "phase.began", phase: "safety", frozen: [] }, "safety")
     for (let i = 0; i < users; i++) this.#addUser(i)

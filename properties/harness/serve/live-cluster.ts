@@ -1,6 +1,9 @@
 /**
  * A run that follows the wall clock and takes requests while it lasts. The boot and the healed phase are not paced.
  * If the host stalls, simulated time falls behind instead of catching up.
+ *
+ * An external process that replaces a component compares the cluster's timestamps with its own clock. So with one,
+ * every phase is paced, and simulated time catches up.
  */
 import { setImmediate } from "node:timers/promises"
 import type { CallResult, WatchMail } from "#impl/client/transport.ts"
@@ -14,6 +17,8 @@ import type { ApiObject } from "#model/kinds.ts"
 import { definitions, servedResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { asDefinition } from "#model/objects/custom-resource-definition.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { noWatch } from "#properties/harness/check/external-process.ts"
 import { decodeRunInput, type ExternalInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { type Broken, type Options, Run, type RunResult } from "#properties/harness/run.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
@@ -22,6 +27,9 @@ import { isChange } from "#properties/history.ts"
 /** ASSUMED: by then the nodes have registered and are Ready, or without nodes the API server is. */
 const bootOf = ({ topology }: RunInput): number => topology.workers.length > 0 ? 10_000 : 2_000
 const catchUp_max_ms = 1_000
+/** With a replaced component. A longer gap means that the host was suspended. */
+const replacedCatchUp_max_ms = 60_000
+const stalled = "the host stalled"
 /** Checking costs less in batches, and a violation is reported this much later at most. */
 const checkEvery_ms = 250
 
@@ -32,6 +40,7 @@ export const startingNow = (input: RunInput): RunInput =>
 interface Waiting {
   readonly resolve: (result: CallResult) => void
   readonly onMail?: ((mail: WatchMail) => void) | undefined
+  readonly isOfReplacement: boolean
 }
 
 export interface LiveOptions {
@@ -45,6 +54,12 @@ export interface LiveOptions {
   readonly onEvent?: (line: Line) => void
 }
 
+export interface Finished extends Pick<Run, "released" | "replacedCases"> {
+  readonly input: RunInput
+  readonly result: RunResult
+  readonly cases: CaseCounts
+}
+
 export class LiveCluster implements Backend {
   readonly #options: LiveOptions
   readonly #run: Run
@@ -53,6 +68,8 @@ export class LiveCluster implements Backend {
   #resources: ReadonlyArray<ApiResource>
   readonly #committed = new Map<string, Map<string, ApiObject>>()
   readonly #waiting = new Map<number, Waiting>()
+  /** The open watches of the clients that may be the replacement of a component. */
+  readonly #watches = new Set<number>()
   /** Calls to clients, which wait until the simulation has returned. */
   #outgoing: Array<() => void> = []
   #now_ms: number
@@ -72,10 +89,13 @@ export class LiveCluster implements Backend {
       answered: (id, result) => this.#outgoing.push(() => {
         this.#waiting.get(id)?.resolve(result)
         if (result.type !== "watching") this.#waiting.delete(id)
+        else if (this.#waiting.get(id)?.isOfReplacement === true) this.#noteWatch(id, true)
       }),
       watched: (id, mail) => this.#outgoing.push(() => {
         this.#waiting.get(id)?.onMail?.(mail)
-        if (mail === "closed") this.#waiting.delete(id)
+        if (mail !== "closed") return
+        this.#waiting.delete(id)
+        this.#noteWatch(id, false)
       }),
       called: (id, call) => this.#outgoing.push(() => void callWebhook(call).then((answer) =>
         this.#tick({ type: "webhook", at_ms: this.#readClock(), id, answer })))
@@ -95,6 +115,20 @@ export class LiveCluster implements Backend {
     return this.#requests
   }
 
+  /** True once a run with a replaced component has gone through its phases. */
+  get isOver(): boolean {
+    return this.#run.isOver
+  }
+
+  /** The simulated time since the start of the run. */
+  get elapsed_ms(): number {
+    return this.#now_ms
+  }
+
+  get #isReplaced(): boolean {
+    return this.#options.input.topology.replaced !== undefined
+  }
+
   now_ms(): number {
     return (this.#options.input.topology.epoch_ms ?? epoch_ms) + this.#now_ms
   }
@@ -111,12 +145,14 @@ export class LiveCluster implements Backend {
   send(userAgent: string, request: Request, onMail?: Waiting["onMail"]): ReturnType<Backend["send"]> {
     if (!this.#isOpen) return { result: Promise.resolve({ type: "unsent" }), cancel: () => {} }
     const id = ++this.#requests
-    const result = new Promise<CallResult>((resolve) => this.#waiting.set(id, { resolve, onMail }))
+    const isOfReplacement = this.#isReplaced && !userAgent.startsWith("kubectl")
+    const result = new Promise<CallResult>((resolve) => this.#waiting.set(id, { resolve, onMail, isOfReplacement }))
     // The cluster must get exactly what a replay will read.
     const stored = JSON.parse(JSON.stringify(request)) as Request
     this.#tick({ type: "request", at_ms: this.#readClock(), id, userAgent, request: stored })
     return { result, cancel: () => {
       if (this.#waiting.delete(id)) this.#tick({ type: "cancel", at_ms: this.#readClock(), id })
+      this.#noteWatch(id, false)
     } }
   }
 
@@ -147,32 +183,51 @@ export class LiveCluster implements Backend {
   }
 
   /** Closes, and runs until the cluster is quiescent. Returns the input that repeats the session. */
-  async finish(): Promise<{ readonly input: RunInput; readonly result: RunResult } & Pick<Run, "released">> {
+  async finish(): Promise<Finished> {
     this.close()
-    const safety_ms = this.#run.endSafetyPhase()
+    const { healed_ms } = this.#options.input
+    const end = !this.#isReplaced || healed_ms === 0 ? { safety_ms: this.#run.endSafetyPhase() }
+      : this.#run.isOver ? {} : { stop_ms: this.#run.stop() }
     while (this.#run.step()) {
       this.#report()
       await setImmediate()
     }
     this.#report()
-    const input = decodeRunInput({ ...this.#options.input, safety_ms, external: this.#run.external!.inputs })
-    return { input, result: this.#run.result(), released: this.#run.released }
+    const input = decodeRunInput({ ...this.#options.input, ...end, external: this.#run.external!.inputs })
+    return { input, result: this.#run.result(), released: this.#run.released,
+      cases: this.#run.cases(), replacedCases: this.#run.replacedCases }
+  }
+
+  #noteWatch(id: number, isOpen: boolean): void {
+    const had = this.#watches.size > 0
+    if (isOpen) this.#watches.add(id)
+    else this.#watches.delete(id)
+    if (had === this.#watches.size > 0) return
+    this.note({ type: had ? "operator.interrupted" : "operator.continued", cause: noWatch })
   }
 
   #readClock(): number {
     const wall_ms = performance.now()
-    this.#zero_ms = Math.max(this.#zero_ms, wall_ms - this.#now_ms - catchUp_max_ms)
-    return this.#now_ms = Math.max(this.#now_ms, Math.floor(wall_ms - this.#zero_ms))
+    const [before_ms, limit_ms] = [this.#now_ms, this.#isReplaced ? replacedCatchUp_max_ms : catchUp_max_ms]
+    this.#zero_ms = Math.max(this.#zero_ms, wall_ms - before_ms - limit_ms)
+    this.#now_ms = Math.max(before_ms, Math.floor(wall_ms - this.#zero_ms))
+    if (this.#now_ms - before_ms > catchUp_max_ms && this.#isReplaced && this.#isOpen) {
+      this.#add({ type: "event", at_ms: before_ms, event: { type: "operator.interrupted", cause: stalled } })
+      this.#add({ type: "event", at_ms: this.#now_ms, event: { type: "operator.continued", cause: stalled } })
+    }
+    return this.#now_ms
+  }
+
+  #add(input: ExternalInput): void {
+    this.#options.files.addInput(input)
+    this.#run.external!.add(input)
   }
 
   #tick(input?: ExternalInput): void {
-    if (!this.#isOpen) return
+    if (!this.#isOpen || this.#run.isOver) return
     clearTimeout(this.#timer)
     try {
-      if (input !== undefined) {
-        this.#options.files.addInput(input)
-        this.#run.external!.add(input)
-      }
+      if (input !== undefined) this.#add(input)
       this.#run.advanceTo(input?.at_ms ?? this.#readClock())
       if (this.#now_ms - this.#checked_ms >= checkEvery_ms) this.#report()
     } catch (error) {

@@ -1,5 +1,15 @@
 /** The result of a served session, as `plimsoll serve --json` prints it. */
+import type { CaseCount } from "#properties/harness/check/cases.ts"
 import type { Broken, Verdict } from "#properties/harness/run.ts"
+
+/** What the properties of a replaced component say about the external process. */
+export interface ReplacedReport {
+  readonly component: string
+  readonly properties: ReadonlyArray<CaseCount & {
+    readonly id: string; readonly verdict: "held" | "violated" | "not checked"; readonly reason?: string }>
+  /** The defects of Kubernetes that the process showed. They do not change the verdict. */
+  readonly knownDefects: ReadonlyArray<Record<"name" | "says" | "source", string> & { readonly cases: number }>
+}
 
 export interface SessionVerdict {
   readonly verdict: Verdict
@@ -17,6 +27,8 @@ export interface SessionVerdict {
   readonly after_ms: number
   readonly lines: number
   readonly trace: string
+  /** Present with --without. */
+  readonly replaced?: ReplacedReport
 }
 
 /** What an API server under envtest writes to "<pid>.json". At its end it adds its verdict, or why it has none. */

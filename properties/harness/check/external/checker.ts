@@ -60,7 +60,7 @@ const isLocal = (property: Property): boolean => {
   return property.kind === "always" && need !== undefined && other === undefined && !isSource(need)
 }
 
-const endsQuiescence = (line: Line): boolean => {
+export const endsQuiescence = (line: Line): boolean => {
   if (!isChange(line.event) || line.event.resource === "leases" || line.event.resource === "events") return false
   const node = committed(line, "nodes")
   return node?.type !== "object.updated" || !isHeartbeat(node.previous, node.object)

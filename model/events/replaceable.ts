@@ -1,0 +1,19 @@
+/** The components that a run can leave to an external process. */
+
+/** By the names under which the simulated controller manager starts them. */
+export const replaceableControllers = [
+  "cronjob-controller", "daemonset-controller", "deployment-controller", "disruption-controller",
+  "endpoints-controller", "endpointslice-controller", "garbage-collector-controller",
+  "horizontal-pod-autoscaler-controller", "job-controller", "namespace-controller", "node-ipam-controller",
+  "node-lifecycle", "persistentvolume-attach-detach-controller", "persistentvolume-binder-controller",
+  "persistentvolumeclaim-protection", "pod-garbage-collector-controller", "replicaset-controller",
+  "resourcequota-controller", "root-ca-certificate-publisher-controller", "serviceaccount-controller",
+  "statefulset-controller", "ttl-after-finished-controller"
+] as const
+
+export const replaceable = ["scheduler", "controller-manager", ...replaceableControllers] as const
+export type Replaceable = typeof replaceable[number]
+
+/** kube-controller-manager assigns no podCIDRs unless it is configured to, so that controller stays simulated. */
+export const partsOf = (component: Replaceable): ReadonlyArray<string> => component !== "controller-manager"
+  ? [component] : replaceableControllers.filter((name) => name !== "node-ipam-controller")

@@ -1,0 +1,59 @@
+/**
+ * Checks the properties of a component on the external process that replaces it. As with a recording, the process is
+ * gone when the run ends, so only what is due by then can be required.
+ */
+import type { Line } from "#model/events.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
+import { ExternalProcess } from "#properties/harness/check/external-process.ts"
+import { endsQuiescence } from "#properties/harness/check/external/checker.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { Monitors } from "#properties/harness/check/monitors.ts"
+import type { Broken, BrokenAt } from "#properties/harness/check/violation.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
+import type { Property } from "#properties/property.ts"
+import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
+
+/** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
+const rest_ms = sync_ms
+
+export class Replacement {
+  readonly monitors: Monitors
+  readonly #properties: ReadonlyArray<Property>
+  readonly #process: ExternalProcess
+  #changed_ms = 0
+  /** True once the `eventually` properties have been evaluated on a quiescent cluster. */
+  wasQuiescent = false
+
+  /** Of the built-in properties that simulated runs check too, only the `selected` ones are checked. */
+  constructor(component: Replaceable, selected: ReadonlyArray<Property>) {
+    this.#properties = propertiesOf(component)
+      .filter((property) => isCheckable(property) && (selected.includes(property) || externalOnly.includes(property)))
+    this.monitors = new Monitors(this.#properties, undefined, { isReplacement: true })
+    this.#process = new ExternalProcess(component)
+  }
+
+  get hasStarted(): boolean {
+    return this.#process.hasStarted
+  }
+
+  /** Omits the `eventually` properties unless the cluster became quiescent. */
+  get cases(): CaseCounts {
+    const { cases } = this.monitors
+    return Object.fromEntries(this.#properties.flatMap(({ id, kind }) =>
+      kind === "eventually" && !this.wasQuiescent ? [] : [[id, cases[id]!]]))
+  }
+
+  onEvent(lines: ReadonlyArray<Line>): ReadonlyArray<BrokenAt> {
+    this.#changed_ms = lines.findLast(endsQuiescence)?.at_ms ?? this.#changed_ms
+    return this.monitors.onEvent(lines.flatMap((line) => this.#process.translate(line)))
+  }
+
+  /** `healed_ms` is when the faults ended. Nothing is required of a process that does not run. */
+  atEnd(now_ms: number, healed_ms: number): ReadonlyArray<Broken> {
+    const { runsSince_ms } = this.#process
+    if (runsSince_ms === undefined) return []
+    const faultFreeSince_ms = Math.max(healed_ms, runsSince_ms)
+    this.wasQuiescent = now_ms - Math.max(this.#changed_ms, faultFreeSince_ms) >= rest_ms
+    return this.monitors.atEnd(now_ms, { faultFreeSince_ms, isAtRest: this.wasQuiescent })
+  }
+}

@@ -1,0 +1,95 @@
+/** Generates the runs in which an external process replaces a component. They take real time, so they are dense. */
+import { Struct } from "effect"
+import { Chance } from "#impl/sim/draws.ts"
+import type { Fault } from "#model/events/faults.ts"
+import type { Operation } from "#model/events/operations.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
+import { machinesOf } from "#properties/faults.ts"
+import { generateWholeRun } from "#properties/harness/generators.ts"
+import { withAbstractStore } from "#properties/harness/generators/abstract-store.ts"
+import { type FocusArea, focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { concernsControl } from "#properties/history/control-plane.ts"
+
+/** A fault of the external process. "kill" is followed by a restart after `duration_ms`. */
+export interface ProcessFault {
+  readonly type: "kill" | "pause"
+  readonly at_ms: number
+  readonly duration_ms: number
+}
+export interface ComponentRun {
+  readonly input: RunInput
+  readonly about: FocusArea
+  readonly processFaults: ReadonlyArray<ProcessFault>
+}
+
+/** The cluster has booted after 10 s. The process gets 4 s to start before the first operation. */
+const start_ms = 14_000 // ASSUMED
+const safety_max_ms = 100_000 // ASSUMED: a node that is lost early is noticed and tainted.
+const healed_max_ms = 120_000 // ASSUMED: a minute to recover, and a minute without writes.
+/** A run that is shorter has no faults, because the process could not recover from them. */
+const withFaults_min_ms = 60_000
+/** Fewer properties apply under these faults, so most runs have none. ASSUMED. */
+const controlPlaneShare = 0.3
+const processShare = 0.4
+
+const areasOf: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> = {
+  scheduler: ["room", "nodes", "volumes", "room", "evictions", "statefulsets", "daemonsets"],
+  "controller-manager": ["deployments", "jobs", "services", "statefulsets", "daemonsets", "owners", "budgets",
+    "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes"],
+  "cronjob-controller": ["cronjobs"], "daemonset-controller": ["daemonsets"], "deployment-controller": ["deployments"],
+  "disruption-controller": ["budgets"], "endpoints-controller": ["services"], "endpointslice-controller": ["services"],
+  "garbage-collector-controller": ["owners"], "horizontal-pod-autoscaler-controller": ["autoscalers"],
+  "job-controller": ["jobs"], "namespace-controller": ["namespaces"], "node-ipam-controller": ["nodes"],
+  "node-lifecycle": ["outages", "evictions", "nodes"], "persistentvolume-attach-detach-controller": ["volumes"],
+  "persistentvolume-binder-controller": ["volumes"], "persistentvolumeclaim-protection": ["volumes"],
+  "pod-garbage-collector-controller": ["nodes"], "replicaset-controller": ["owners", "deployments", "endings"],
+  "resourcequota-controller": ["quotas"], "root-ca-certificate-publisher-controller": ["namespaces"],
+  "serviceaccount-controller": ["namespaces"], "statefulset-controller": ["statefulsets"],
+  "ttl-after-finished-controller": ["jobs"]
+}
+
+/** A control-plane machine takes minutes to boot, and the process's clock cannot follow that of the API server. */
+const isAffordable = (fault: Fault): boolean => /^(process|network|balancer|watch|request)\./.test(fault.type)
+  || !machinesOf(fault).some((machine) => machine.startsWith("cp-"))
+
+const processFaultsOf = (seed: number, safety_ms: number): ReadonlyArray<ProcessFault> => {
+  const draws = new Chance(seed).stream("generators/external-process", "")
+  if (draws.unit() >= processShare) return []
+  // One in each half of the phase, so that they do not overlap. A long pause costs a leader its Lease.
+  return [0, 1].map((half) => {
+    const [type, half_ms] = [draws.unit() < 0.5 ? "kill" as const : "pause" as const, safety_ms / 2]
+    const duration_ms = Math.floor(draws.unit() * Math.min(half_ms, type === "kill" ? 3_000 : 20_000))
+    return { type, duration_ms, at_ms: Math.floor(start_ms + half * half_ms + draws.unit() * (half_ms - duration_ms)) }
+  })
+}
+
+/** The run takes at most `limit_ms` of real time. Its topology still has the component. */
+export const generateComponentRun = (
+  seed: number, index: number, component: Replaceable, { about: given, limit_ms }:
+  { readonly about: FocusArea | undefined; readonly limit_ms: number }
+): ComponentRun => {
+  const areas = areasOf[component] ?? focusAreaNames
+  const about = given ?? areas[index % areas.length]!
+  const weights = new Map([...onlyAbout(about), ["run:cloud", 0], ["run:longRun", 0], ["run:choices", 0]])
+  const whole = withAbstractStore(generateWholeRun(seed, index, { weights }))
+  const available_ms = Math.max(2, limit_ms - (start_ms - 10_000))
+  const safety_ms = Math.floor(Math.min(whole.safety_ms, safety_max_ms, available_ms * 0.45))
+  const scaled = (ms: number): number => Math.floor(ms * safety_ms / whole.safety_ms)
+  const moved = <T extends Fault | Operation>(one: T): T => ({ ...one, at_ms: start_ms + scaled(one.at_ms) })
+  const hasFaults = available_ms >= withFaults_min_ms
+  const ofControlPlane = new Chance(whole.seed).stream("generators/control-plane", "").unit() < controlPlaneShare
+  const faults = whole.faults
+    .filter((fault) => hasFaults && isAffordable(fault) && (ofControlPlane || !concernsControl(fault)))
+    .map((fault) => moved("duration_ms" in fault && fault.duration_ms !== undefined
+      ? { ...fault, duration_ms: Math.max(1, scaled(fault.duration_ms)) } : fault))
+  // An event of the external process cannot trigger an operation.
+  const operations = whole.operations.map(moved).map((one) =>
+    /^(scheduler|controller-manager)/.test(one.upon?.actor ?? "") ? Struct.omit(one, ["upon"]) as Operation : one)
+  const { cloud: _cloud, endpointsPerSlice_max: _endpoints, ...topology } = whole.topology
+  return {
+    about, processFaults: hasFaults ? processFaultsOf(whole.seed, safety_ms) : [],
+    input: { ...Struct.omit(whole, ["coreFaults"]), topology, operations, faults, external: [], core_ms: 0,
+      safety_ms: start_ms + safety_ms, healed_ms: Math.floor(Math.min(healed_max_ms, available_ms - safety_ms)) }
+  }
+}

@@ -1,0 +1,35 @@
+/**
+ * Which properties are checked when an external process replaces a component. The trace has that process's requests and
+ * commits, and everything about the rest of the cluster, but none of the process's internal events.
+ */
+import { partsOf, type Replaceable } from "#model/events/replaceable.ts"
+import { byComponent, properties } from "#properties/all.ts"
+import { operatorProperties } from "#properties/operator.ts"
+import type { Property } from "#properties/property.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
+import { isSource, type Need, needsOf } from "#properties/required-events.ts"
+
+const internal: ReadonlySet<Need> =
+  new Set<Need>(["clients", "elections", "informers", "queues", "scheduler", "controllers"])
+const prefixOf = ({ id }: Property): string => id.slice(0, id.indexOf("."))
+
+/** The sources of events that the property needs, and that an external process does not provide. */
+export const unmetNeeds = (property: Property): ReadonlyArray<Need> =>
+  needsOf(property).filter((need) => isSource(need) && internal.has(need))
+
+export const isCheckable = (property: Property): boolean =>
+  property.isOurs !== true && unmetNeeds(property).length === 0
+
+/** The properties that a run checks only for an external process. */
+export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operatorProperties]
+
+/** The properties that are about the component, whether or not they can be checked. */
+export const propertiesOf = (component: Replaceable): ReadonlyArray<Property> => {
+  const own = partsOf(component).flatMap((name) => byComponent[name] ?? [])
+  const prefixes = new Set(own.map(prefixOf))
+  const shared = new Set(["operator.keeps-running", "leader-election.writer-holds-lease",
+    ...component === "scheduler" ? ["persistent-volume.delayed-binding-waits-for-pod"] : [],
+    ...prefixes.has("replica-set") ? ["cluster.workloads-converge", "controller.ownership-matches-selector"] : []])
+  return [...properties, ...externalOnly].filter((property) =>
+    property.kind !== "sometimes" && (prefixes.has(prefixOf(property)) || shared.has(property.id)))
+}
