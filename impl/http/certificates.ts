@@ -1,6 +1,11 @@
-/** Makes X.509 certificates in memory. */
+/**
+ * Makes X.509 certificates in memory, with ECDSA keys on P-256. Node signs but cannot encode a certificate, and
+ * loading a library for ASN.1 took a sixth of the server's start.
+ * Source: RFC 5280, section 4.1; ITU-T X.690 for DER.
+ */
+import { generateKeyPair, randomBytes, sign, X509Certificate } from "node:crypto"
 import { isIP } from "node:net"
-import { generate } from "selfsigned"
+import { promisify } from "node:util"
 
 /** Both in PEM. */
 export interface KeyPair {
@@ -16,18 +21,56 @@ export interface Certified {
   readonly hosts?: ReadonlyArray<string>
 }
 
-/** Without `authority`, the certificate is self-signed and is its own authority. */
+const tags = { boolean: 0x01, integer: 0x02, bits: 0x03, octets: 0x04, identifier: 0x06, utf8: 0x0c, utcTime: 0x17,
+  generalizedTime: 0x18, sequence: 0x30, set: 0x31, dnsName: 0x82, ipAddress: 0x87, version: 0xa0, extensions: 0xa3 }
+/** Object identifiers, encoded. */
+const identifiers = { commonName: "550403", organization: "55040a", subjectAltName: "551d11",
+  basicConstraints: "551d13", ecdsaWithSha256: "2a8648ce3d040302" }
+
+const der = (tag: keyof typeof tags, ...parts: ReadonlyArray<Buffer>): Buffer => {
+  const [content, digits] = [Buffer.concat(parts), new Array<number>()]
+  for (let rest = content.length; rest > 0; rest >>= 8) digits.unshift(rest & 0xff)
+  const length = content.length < 0x80 ? [content.length] : [0x80 + digits.length, ...digits]
+  return Buffer.concat([Buffer.of(tags[tag], ...length), content])
+}
+
+const identified = (name: keyof typeof identifiers, ...parts: ReadonlyArray<Buffer>): Buffer =>
+  der("sequence", der("identifier", Buffer.from(identifiers[name], "hex")), ...parts)
+
+const nameOf = (name: string, organizations: ReadonlyArray<string>): Buffer => der("sequence",
+  ...[name, ...organizations].map((value, i) =>
+    der("set", identified(i === 0 ? "commonName" : "organization", der("utf8", Buffer.from(value))))))
+
+/** The key ends with its process, so the certificate need not expire. RFC 5280 reserves this date for that. */
+const validity = der("sequence", der("utcTime", Buffer.from("000101000000Z")),
+  der("generalizedTime", Buffer.from("99991231235959Z")))
+
+const alternativeNameOf = (host: string): Buffer => {
+  if (isIP(host) === 0) return der("dnsName", Buffer.from(host))
+  if (isIP(host) === 4) return der("ipAddress", Buffer.from(host.split(".").map(Number)))
+  // A URL writes an IPv4 suffix as two groups.
+  const [before = "", after = ""] = new URL(`http://[${host.split("%")[0]}]`).hostname.slice(1, -1).split("::")
+    .map((groups) => groups.split(":").map((group) => group.padStart(4, "0")).join(""))
+  return der("ipAddress", Buffer.from(before + after.padStart(32 - before.length, "0"), "hex"))
+}
+
+/** Without `authority`, which this function made, the certificate is self-signed and is its own authority. */
 export const certify = async (
   { name, organizations = [], hosts = [] }: Certified, authority?: KeyPair
 ): Promise<KeyPair> => {
-  const altNames = hosts.map((host) => isIP(host) === 0 ? { type: 2 as const, value: host }
-    : { type: 7 as const, ip: host })
-  const subject = [{ name: "commonName", value: name }, ...organizations.map((value) => ({ shortName: "O", value }))]
-  const made = await generate(subject, {
-    keyType: "ec", algorithm: "sha256", ...authority === undefined ? {} : { ca: authority }, extensions: [
-      { name: "basicConstraints", cA: authority === undefined },
-      ...hosts.length === 0 ? [] : [{ name: "subjectAltName" as const, altNames }]
-    ]
-  })
-  return { cert: made.cert, key: made.private }
+  const { privateKey, publicKey } = await promisify(generateKeyPair)("ec", { namedCurve: "P-256" })
+  const [subject, algorithm] = [nameOf(name, organizations), identified("ecdsaWithSha256")]
+  const issuer = authority && new X509Certificate(authority.cert).toLegacyObject().subject
+  const signed = der("sequence", der("version", der("integer", Buffer.of(2))),
+    der("integer", Buffer.of(1), randomBytes(15)), algorithm,
+    issuer === undefined ? subject : nameOf(String(issuer.CN), [issuer.O ?? []].flat()),
+    validity, subject, publicKey.export({ type: "spki", format: "der" }),
+    der("extensions", der("sequence",
+      identified("basicConstraints",
+        der("octets", der("sequence", ...authority === undefined ? [der("boolean", Buffer.of(0xff))] : []))),
+      ...hosts.length === 0 ? []
+        : [identified("subjectAltName", der("octets", der("sequence", ...hosts.map(alternativeNameOf))))])))
+  const signature = der("bits", Buffer.of(0), sign("sha256", signed, authority?.key ?? privateKey))
+  return { cert: new X509Certificate(der("sequence", signed, algorithm, signature)).toString(),
+    key: privateKey.export({ type: "pkcs8", format: "pem" }).toString() }
 }

@@ -7,7 +7,8 @@
  * Source: apimachinery pkg/runtime/serializer/protobuf, and MarshalJSON of the types in `ownFormats`, v1.36.
  * Deviates: an int64 beyond 2^53 is rounded, and embedded documents (RawExtension, FieldsV1) must be JSON, not CBOR.
  */
-import protobuf, { type Field, type Type } from "protobufjs"
+import type { Field, Type } from "protobufjs"
+import { protobuf } from "#impl/http/protobuf/library.ts"
 import { type GoField, magic, messageNamed, messageOfKind } from "#impl/http/protobuf/descriptors.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -63,7 +64,7 @@ const ownFormats = new Map<string, (message: Message, field: (name: string) => u
 
 /** Converts a singular field, an element of a list or a value of a map. An absent message is its zero value. */
 const valueToJson = ({ name, resolvedType, type }: Field, value: unknown): unknown => {
-  if (resolvedType instanceof protobuf.Type) {
+  if (resolvedType instanceof protobuf().Type) {
     return messageToJson(resolvedType, (value ?? resolvedType.create()) as Message)
   }
   if (type === "double" && !Number.isFinite(value)) throw new Error(`${name} is not a finite number`)

@@ -3,13 +3,14 @@
  *
  * Source: the field numbers are those of google/gnostic-models openapiv2/OpenAPIv2.proto.
  */
-import protobuf from "protobufjs"
+import type { Writer } from "protobufjs"
+import { protobuf } from "#impl/http/protobuf/library.ts"
 import type { Document, Operation, Parameter, PathItem, Schema } from "#impl/http/openapi/v2.ts"
 
 /** A message is a list of its fields by number. A bigint is an int64, a number is a double, undefined is not sent. */
 type Message = ReadonlyArray<readonly [id: number, value: string | boolean | number | bigint | Message | undefined]>
 
-const write = (writer: protobuf.Writer, message: Message): protobuf.Writer => {
+const write = (writer: Writer, message: Message): Writer => {
   for (const [id, value] of message) {
     if (typeof value === "string") writer.uint32(id << 3 | 2).string(value)
     else if (typeof value === "number") writer.uint32(id << 3 | 1).double(value)
@@ -67,7 +68,7 @@ const encoded = new WeakMap<Document, Uint8Array>()
 export const gnosticOf = (document: Document): Uint8Array => {
   const { definitions, info, paths, swagger } = document
   if (!encoded.has(document)) {
-    encoded.set(document, write(protobuf.Writer.create(), [[1, swagger], [2, [[1, info.title], [2, info.version]]],
+    encoded.set(document, write(protobuf().Writer.create(), [[1, swagger], [2, [[1, info.title], [2, info.version]]],
       [8, named(2, paths, pathItem)], [9, named(1, definitions, schema)]]).finish())
   }
   return encoded.get(document)!

@@ -1,5 +1,6 @@
 /** The protobuf messages of the built-in kinds, loaded on first use. .toolchain/protobuf-messages.js generates them. */
-import protobuf, { type INamespace, type Root, type Type } from "protobufjs"
+import type { INamespace, Root, Type } from "protobufjs"
+import { protobuf } from "#impl/http/protobuf/library.ts"
 import messages from "#impl/http/protobuf/messages.json" with { type: "json" }
 import schemas from "#model/objects/schemas.json" with { type: "json" }
 
@@ -23,7 +24,7 @@ let byKind: ReadonlyMap<string, string> | undefined
 
 /** Takes a name such as "core_v1_Pod". */
 export const messageNamed = (name: string): Type =>
-  (root ??= protobuf.Root.fromJSON({ nested: messages } as INamespace)).lookupType(name)
+  (root ??= protobuf().Root.fromJSON({ nested: messages } as INamespace)).lookupType(name)
 
 export const messageOfKind = (apiVersion: string, kind: string): Type | undefined => {
   byKind ??= new Map([

@@ -4,7 +4,8 @@
  * Source: apimachinery pkg/runtime/serializer/protobuf and pkg/util/framer, v1.36.
  * Deviates: Go also sends the fields that have their zero value. The decoded objects are the same.
  */
-import protobuf, { type Field, type Type } from "protobufjs"
+import type { Field, Type } from "protobufjs"
+import { protobuf } from "#impl/http/protobuf/library.ts"
 import { type GoField, magic, messageNamed, messageOfKind } from "#impl/http/protobuf/descriptors.ts"
 import { millisOf } from "#model/objects/time.ts"
 
@@ -35,7 +36,7 @@ const ownFormats = new Map<string, (value: unknown) => object>([
 
 /** protobufjs takes bytes in base64, as JSON has them. */
 const valueOf = ({ resolvedType }: Field, value: unknown): unknown =>
-  resolvedType instanceof protobuf.Type ? messageOf(resolvedType, value) : value
+  resolvedType instanceof protobuf().Type ? messageOf(resolvedType, value) : value
 
 const messageOf = (type: Type, json: unknown): object => {
   if (json === null) return {}
