@@ -1,5 +1,5 @@
 /** plimsoll envtest: runs a suite with the simulator in place of envtest's binaries, and joins both results. */
-import { spawn } from "node:child_process"
+import { type ChildProcess, spawn } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { constants, tmpdir } from "node:os"
@@ -36,23 +36,26 @@ interface Outcome {
 /** How long an API server that the suite left running may take to notice that, and to reach its verdict. */
 const lastVerdict_max_ms = 60_000
 
-const flagsOf = ({ out, profile, properties, seed }: EnvtestFlags, reports: string): ReadonlyArray<string> => [
-  `--profile=${profile}`, `--seed=${seed}`, `--out=${resolve(out)}`, `--as-api-server=${reports}`,
+const flagsOf = ({ out, profile, properties, seed }: EnvtestFlags): ReadonlyArray<string> => [
+  `--profile=${profile}`, `--seed=${seed}`, `--out=${resolve(out)}`,
   ...properties === undefined ? [] : [`--properties=${resolve(properties)}`]
 ]
 
 /** Ctrl-C reaches the suite from the terminal, and this process waits for it. */
 const exitCodeOf = async ({ command: [program, ...words], json }: EnvtestFlags, assets: string): Promise<number> => {
-  const child = spawn(program!, words, { stdio: ["inherit", json ? 2 : "inherit", "inherit"], env: { ...process.env,
-    KUBEBUILDER_ASSETS: assets, TEST_ASSET_ETCD: join(assets, "etcd"),
-    TEST_ASSET_KUBE_APISERVER: join(assets, "kube-apiserver") } })
-  const [ignore, forward] = [(): void => {}, (): void => void child.kill("SIGTERM")]
+  // With USE_EXISTING_CLUSTER the suite would run against the cluster of the user's kubeconfig.
+  const env = { ...process.env, USE_EXISTING_CLUSTER: "false", KUBEBUILDER_ASSETS: assets,
+    TEST_ASSET_ETCD: join(assets, "etcd"), TEST_ASSET_KUBE_APISERVER: join(assets, "kube-apiserver") }
+  let child: ChildProcess | undefined
+  const [ignore, forward] = [(): void => {}, (): void => void child?.kill("SIGTERM")]
   process.on("SIGINT", ignore).on("SIGTERM", forward)
   try {
+    child = spawn(program!, words, { stdio: ["inherit", json ? 2 : "inherit", "inherit"], env })
     const [code, signal] = await once(child, "exit") as [number | null, NodeJS.Signals]
     return code ?? 128 + constants.signals[signal]
   } catch (error) {
-    throw new BadInput({ message: `cannot run ${program}: ${describeFileError(error)}` })
+    const hint = words.length === 0 && program!.includes(" ") ? "; give the command without quotes" : ""
+    throw new BadInput({ message: `cannot run ${program}: ${describeFileError(error)}${hint}` })
   } finally {
     process.off("SIGINT", ignore).off("SIGTERM", forward)
   }
@@ -66,15 +69,19 @@ const isRunning = (pid: number): boolean => {
   }
 }
 
+/** A signal ends the wait. A file is empty until its API server has started. */
 const reportsIn = async (directory: string): Promise<ReadonlyArray<Report>> => {
-  const deadline_ms = performance.now() + lastVerdict_max_ms
+  let deadline_ms = performance.now() + lastVerdict_max_ms
+  const giveUp = (): void => void (deadline_ms = 0)
+  process.on("SIGINT", giveUp).on("SIGTERM", giveUp)
   return Promise.all(readdirSync(directory).filter((name) => /^\d+\.json$/.test(name)).map(async (name) => {
     for (; ; await setTimeout(50)) {
-      const isOver = !isRunning(parseInt(name)) || performance.now() > deadline_ms
-      const report = JSON.parse(readFileSync(join(directory, name), "utf8")) as Report
-      if (isOver || (report.session ?? report.error) !== undefined) return report
+      const hasEnded = !isRunning(parseInt(name))
+      const report = JSON.parse(readFileSync(join(directory, name), "utf8") || '{"ignoredFlags":[]}') as Report
+      if (hasEnded || (report.session ?? report.error) !== undefined) return report
+      if (performance.now() > deadline_ms) return { ...report, error: "it was still checking the session" }
     }
-  }))
+  })).finally(() => process.off("SIGINT", giveUp).off("SIGTERM", giveUp))
 }
 
 const outcomeOf = (suiteExitCode: number, reports: ReadonlyArray<Report>): Outcome => {
@@ -107,10 +114,19 @@ const textOf = ({ ignoredFlags, sentence, sessions, suiteExitCode, verdict }: Ou
   ].join("\n")
 }
 
+/** The path is new each time, so `go test` uses no cached result. */
+const newAssetsDirectory = (): string => {
+  try {
+    return mkdtempSync(join(tmpdir(), "plimsoll-envtest-"))
+  } catch (error) {
+    throw new BadInput({ message: `cannot write to ${tmpdir()}: ${describeFileError(error)}; set TMPDIR to another` })
+  }
+}
+
 /** Resolves to the suite's exit code if that is not 0, and otherwise to the verdict's. */
 export const runSuite = async (given: EnvtestFlags): Promise<number> => {
   const { command, json, out, printPath, properties } = given
-  if (printPath === (command.length > 0)) {
+  if (printPath === Boolean(command[0])) {
     throw new BadInput({ message: "give either a command, as in plimsoll envtest -- go test ./..., or --print-path" })
   }
   if (process.platform === "win32") throw new BadInput({ message: "plimsoll envtest needs a POSIX shell" })
@@ -118,14 +134,14 @@ export const runSuite = async (given: EnvtestFlags): Promise<number> => {
   probeDirectory(out)
   if (printPath) {
     const path = resolve(out, `envtest-${given.profile}`)
-    writeAssets(path, flagsOf(given, resolve(out, "verdicts")))
+    probeDirectory(path)
+    writeAssets(path, flagsOf(given), resolve(out, "verdicts"))
     console.log(json ? JSON.stringify({ path }) : path)
     return 0
   }
-  // The path is new each time, so `go test` uses no cached result.
-  const assets = mkdtempSync(join(tmpdir(), "plimsoll-envtest-"))
+  const assets = newAssetsDirectory()
   try {
-    writeAssets(assets, flagsOf(given, assets))
+    writeAssets(assets, flagsOf(given), assets)
     const outcome = outcomeOf(await exitCodeOf(given, assets), await reportsIn(assets))
     console.log(json ? JSON.stringify(outcome) : textOf(outcome))
     return outcome.suiteExitCode || exitCodes[outcome.verdict]

@@ -11,6 +11,7 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { describeFileError, errorCode } from "#properties/harness/read/files/bad-input.ts"
 import { LiveCluster, startingNow } from "#properties/harness/serve/live-cluster.ts"
 import { SessionFiles } from "#properties/harness/serve/session-files.ts"
+import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
 import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
 
 export interface SessionOptions {
@@ -53,9 +54,13 @@ const reserveName = (out: string): string => {
   }
 }
 
-/** Aborts at SIGINT or SIGTERM. A second signal ends the process as usual. */
+/**
+ * Aborts at SIGINT or SIGTERM. A second signal ends the process as usual. A parent may end before this process has
+ * started, so it can give its process id in PLIMSOLL_PARENT.
+ */
 const stopOnSignal = (stop: AbortController, endsWithParent: boolean): void => {
-  const [parent, onSignal] = [process.ppid, (): void => stop.abort("signal")]
+  const parent = Number(process.env["PLIMSOLL_PARENT"] ?? process.ppid)
+  const onSignal = (): void => stop.abort("signal")
   const timer = endsWithParent ? setInterval(() => process.ppid !== parent && onSignal(), parentCheck_ms) : undefined
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal)
   stop.signal.addEventListener("abort", () => {
@@ -80,6 +85,7 @@ const conclude = async (cluster: LiveCluster, files: SessionFiles): Promise<Sess
 /** Serves until a signal comes. Throws BadInput. */
 export const runSession = async (options: SessionOptions): Promise<SessionVerdict> => {
   const { out, properties, say } = options
+  preferSmallHeap()
   const checks = judging(undefined, await loadChoice({ properties })).options
   probeDirectory(out)
   const server = await listenOn(options)
@@ -87,13 +93,13 @@ export const runSession = async (options: SessionOptions): Promise<SessionVerdic
   const stopped = new Promise((done) => stop.signal.addEventListener("abort", done))
   let cluster: LiveCluster | undefined, files: SessionFiles | undefined
   try {
+    stopOnSignal(stop, options.endsWithParent)
     const { topology, ...rest } = startingNow(options.input)
     const input = { ...rest, topology: { ...topology, rootCertificate: server.certificate } }
     files = new SessionFiles(out, reserveName(out), input)
     cluster = new LiveCluster({ input, checks, files, onFailure: (error) => stop.abort(error),
       onViolation: (broken) => say(`${violationText(broken).join("\n")}\n`) })
     server.serve(cluster)
-    stopOnSignal(stop, options.endsWithParent)
     await options.onReady(server, cluster)
     await stopped
     server.close()

@@ -51,7 +51,7 @@ export const startCluster = async ({ manifests = [], ...options }: ClusterOption
   const flags = [...Object.entries({ ...options, kubeconfig }), ...[manifests].flat().map((one) => ["filename", one])]
     .flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`])
   const child = spawn(process.execPath, [packageFile("properties/plimsoll.js"), "serve", "--json", "--end-with-parent",
-    ...flags], { stdio: ["ignore", "pipe", "pipe"] })
+    ...flags], { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, PLIMSOLL_PARENT: String(process.pid) } })
   let messages = ""
   const ended = Promise.all([text(child.stdout), once(child, "close")])
     .finally(() => rmSync(directory, { recursive: true, force: true }))

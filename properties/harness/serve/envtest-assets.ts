@@ -5,14 +5,23 @@ import { packageFile } from "#properties/harness/package-files.ts"
 
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`
 
-/** envtest first runs each binary with --help, and searches the text for flags that it must then pass. */
-const scriptOf = (words: ReadonlyArray<string>): string => "#!/bin/sh\n# Written by plimsoll envtest.\n" +
-  `[ "$1" = --help ] && exit 0\nexec ${words.map(quoted).join(" ")} "$@"\n`
+/**
+ * envtest first runs each binary with --help, and searches the text for flags that it must then pass. The suite may
+ * end before Node has started, so the script notes the parent's process id.
+ */
+const scriptOf = (words: ReadonlyArray<string>, before: ReadonlyArray<string>): string => ["#!/bin/sh",
+  "# Written by plimsoll envtest.", '[ "$1" = --help ] && exit 0', "export PLIMSOLL_PARENT=$PPID", ...before,
+  `exec ${words.map(quoted).join(" ")} "$@"\n`].join("\n")
 
 /** Answers envtest's health check, and ends with its parent. The simulated API server has its own etcd. */
-const etcd = `const url = new URL(process.argv.find((one) => one.startsWith("--listen-client-urls=")).split("=")[1])
+const etcd = `const given = /--listen-client-urls[= ]([^ ,]+)/.exec(process.argv.join(" "))
+if (given === null) {
+  console.error("plimsoll: this etcd only answers envtest's health check, and needs --listen-client-urls")
+  process.exit(64)
+}
+const url = new URL(given[1])
 require("http").createServer((_, response) => response.end("{}")).listen(url.port, url.hostname)
-const parent = process.ppid
+const parent = Number(process.env.PLIMSOLL_PARENT)
 setInterval(() => process.ppid === parent || process.exit(), 250)`
 
 const findKubectl = (own: string): string | undefined =>
@@ -20,13 +29,14 @@ const findKubectl = (own: string): string | undefined =>
     .flatMap((directory) => directory && resolve(directory) !== own ? [resolve(directory, "kubectl")] : [])
     .find((file) => existsSync(file))
 
-/** `flags` are those of `plimsoll envtest`, with absolute paths. */
-export const writeAssets = (directory: string, flags: ReadonlyArray<string>): void => {
-  const write = (name: string, words: ReadonlyArray<string>): void =>
-    writeFileSync(join(directory, name), scriptOf(words), { mode: 0o755 })
+/** `flags` are those of `plimsoll envtest`, with absolute paths. Each API server announces itself in `reports`. */
+export const writeAssets = (directory: string, flags: ReadonlyArray<string>, reports: string): void => {
+  const write = (name: string, words: ReadonlyArray<string>, ...before: ReadonlyArray<string>): void =>
+    writeFileSync(join(directory, name), scriptOf(words, before), { mode: 0o755 })
   mkdirSync(directory, { recursive: true })
   write("etcd", [process.execPath, "--input-type=commonjs", "--eval", etcd, "--"])
-  write("kube-apiserver", [process.execPath, packageFile("properties/plimsoll.js"), "envtest", ...flags, "--"])
+  write("kube-apiserver", [process.execPath, packageFile("properties/plimsoll.js"), "envtest", ...flags,
+    `--as-api-server=${reports}`, "--"], `true 2>/dev/null >${quoted(reports)}/$$.json`)
   const kubectl = findKubectl(directory)
   if (kubectl !== undefined) write("kubectl", [kubectl])
 }
