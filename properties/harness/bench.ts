@@ -44,6 +44,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   decisions: async () => (await import("#properties/harness/bench/decisions.ts")).decisionsBench(print),
   judge: async () => (await import("#properties/harness/bench/judge.ts")).judgeBench(),
   search: async () => (await import("#properties/harness/bench/search.ts")).searchBench(console.error),
+  serve: async () => (await import("#properties/harness/bench/serve.ts")).serveBench(),
   viewer: async () => (await import("#properties/harness/bench/viewer.ts")).viewerBench()
 }
 
@@ -60,9 +61,14 @@ if (only === "finding" && base === undefined) {
   console.error("bench: --only finding needs --base DIR")
   process.exit(64)
 }
-/** The large benchmarks take up to half an hour each, so they run only when they are named. */
+const unmet = only === "serve" && (await import("#properties/harness/bench/serve-processes.ts")).unmetRequirement()
+if (typeof unmet === "string") {
+  console.error(`bench: --only serve ${unmet}`)
+  process.exit(64)
+}
+/** These take up to half an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
-  : !["finding", "size-limit", "openb-whole"].includes(group) && (group !== "openb" || openb !== undefined)
+  : !["finding", "size-limit", "openb-whole", "serve"].includes(group) && (group !== "openb" || openb !== undefined)
 
 const results: Array<Measured & { readonly group: string }> = []
 for (const [group, bench] of Object.entries(benches)) {
