@@ -34,6 +34,7 @@ const recent_ms = 1_500
 
 const isStep = ({ event }: Line): boolean =>
   event.type === "operation.invoked" || event.type === "fault.injected" || event.type === "step.began"
+  || event.type === "operator.faulted"
 const isChange = ({ event }: Line): boolean => event.type.startsWith("object.")
 /** "etcd" for the member "etcd/0". */
 const componentOf = (actor: string): string => actor.split("/")[0]!
@@ -132,6 +133,8 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
       return isShortRun ? points.stepOfShortRun : mentions ? points.change : points.step
     }
     if (line.event.type === "fault.ended") return points.step
+    if (line.event.type === "operator.started" || line.event.type === "operator.exited") return points.restart
+    if (line.event.type === "operator.logged") return points.action
     if (isRestart(line)) return points.restart
     if (isChange(line)) return changeScore(line)
     const score = actionScore(line)

@@ -31,8 +31,19 @@ const fieldsText = (fields: object, omitted: ReadonlyArray<string>, isShown = (_
 /** An event's fields without its type. */
 const detailsOf = (event: Line["event"]): string => fieldsText(event, ["type", "previous", "key"])
 
+/** "kubectl: delete pods default/web", if the operation is the request of a real client. */
+const requestText = (operation: object): string | undefined => {
+  const { steps, topic } = operation as
+    { readonly topic?: string; readonly steps?: ReadonlyArray<{ readonly request: Record<string, any> }> }
+  if (topic?.startsWith("external.") !== true || steps?.[0] === undefined) return undefined
+  const { name, namespace, object, resource, subresource, verb } = steps[0].request
+  const path = (...parts: ReadonlyArray<unknown>): string => parts.filter(Boolean).join("/")
+  return `${topic.slice("external.".length)}: ${verb} ${path(resource, subresource)} ${
+    path(namespace, name ?? object?.metadata?.name ?? object?.metadata?.generateName)}`
+}
+
 /** An operation, a fault or a step of a script: its type and its arguments. */
-export const stepDetails = (step: { readonly type: string }): string =>
+export const stepDetails = (step: { readonly type: string }): string => requestText(step) ??
   `${step.type} ${fieldsText(step, ["type", "id", "at_ms", "upon"])}`.trim()
 
 /** An event's details in an explanation: operations and faults are spelled out, and an update lists its changes. */

@@ -56,7 +56,7 @@ const startOf = (
 /** True of faults, phases, and the actors' starts, stops and elections. */
 const isLifecycleEvent = ({ actor, chart, entity, event }: Line, actors: ReadonlySet<string>): boolean =>
   event.type === "fault.injected" || event.type === "fault.ended" || event.type === "phase.began" ||
-  event.type === "step.began" ||
+  event.type === "step.began" || event.type.startsWith("operator.") ||
   (chart === "hardware.process" && actors.has(entity)) ||
   (actors.has(actor) && (event.type.startsWith("elector.") || entity === actor))
 

@@ -8,11 +8,13 @@ import { isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { checkAnnotations, placed, prepare, type Prepared } from "#properties/harness/application/prepare.ts"
 import type { Filter } from "#properties/harness/check/selection.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
+import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
 import { isExpectationsFile, placedExpectations, readExpectationItems } from "#properties/harness/read/expectations.ts"
 import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { decodeAt, readDocuments } from "#properties/harness/read/files/decode.ts"
 import { badInputAt, childOf, type Located } from "#properties/harness/read/files/documents.ts"
 import { forApply, type Manifest, objectsIn, readManifestsSync } from "#properties/harness/read/manifests.ts"
+import { type ControllerFault, stepProblemOf } from "#properties/harness/scenario/controller-faults.ts"
 import { kindAt, type Scope } from "#properties/harness/scenario/names.ts"
 import { decodeStep, stepOf } from "#properties/harness/scenario/read-steps.ts"
 import { Settings } from "#properties/harness/scenario/schema.ts"
@@ -30,6 +32,9 @@ export interface Scenario extends Prepared {
   /** The modules of properties. Files of expectations are in `checks`. */
   readonly modules: ReadonlyArray<string>
   readonly filter: Filter
+  readonly cluster: ClusterDescription | undefined
+  readonly namespace: string
+  readonly controllerFaults: ReadonlyArray<ControllerFault> | undefined
 }
 
 export interface Additions {
@@ -91,8 +96,8 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   if (childOf(at, "apiVersion").value !== undefined) {
     throw badInputAt(at, [], `this is a manifest, not a scenario; use plimsoll check -f ${at.file}`)
   }
-  const { allProperties, cluster, namespace = "default", only, properties, requirements = [], seed = 1, skip } =
-    decodeAt(File, at)
+  const { allProperties, cluster: described, controllerFaults, namespace = "default", only, properties,
+    requirements = [], seed = 1, skip } = decodeAt(File, at)
   const written = itemsOf(childOf(at, "steps")).map(decodeStep)
   const notes: Array<string> = []
   const [first = [], ...given] = [at, ...written.map((one) => one.at)].map((one) =>
@@ -100,8 +105,13 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   const later = given.map((all) => all.map((one) => placedLater(one, [...first, ...given.flat()], namespace)))
   const laterObjects = later.map((all) => all.map(({ object }) => object))
   if (first.length + later.flat().length === 0) throw badInputAt(at, [], "the scenario has no manifests")
-  const prepared = prepare(first, { namespace, later: laterObjects.flat(), cluster: typeof cluster === "string"
-    ? readClusterDescription(pathAt(childOf(at, "cluster"), directory)) : cluster })
+  const cluster =
+    typeof described === "string" ? readClusterDescription(pathAt(childOf(at, "cluster"), directory)) : described
+  const prepared = prepare(first, { namespace, later: laterObjects.flat(), cluster })
+  for (const [i, fault] of controllerFaults?.entries() ?? []) {
+    const problem = stepProblemOf(fault, written.length + 1)
+    if (problem !== undefined) throw badInputAt(at, ["controllerFaults", i, "step"], problem)
+  }
   const { objects, topology } = prepared.application
   const scope = { objects: [...objects, ...laterObjects.flat()], namespace, topology }
   const sources = [properties && pathAt(childOf(at, "properties"), directory), additions.properties]
@@ -109,6 +119,7 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   const expectations = expectationsOf(at, sources.filter(isExpectationsFile), scope)
   return {
     ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
+    cluster, namespace, controllerFaults,
     steps: written.map((one, i) =>
       stepOf(one, scope, childOf(one.at, "manifests").value === undefined ? undefined : laterObjects[i])),
     origins: [{ line: at.lineAt(["manifests"]), manifests: [] },

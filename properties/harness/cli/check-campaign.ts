@@ -55,6 +55,13 @@ const validateComponentFlags = (given: CheckFlags): void => {
 
 const validate = (given: CheckFlags): void => {
   if (given.without !== undefined) validateComponentFlags(given)
+  else if (given.command.length > 0 && given.filename.length === 0) {
+    throw new BadInput({ message: `the command ${given.command[0]} needs -f FILE with its workload, or --without` })
+  }
+  const timing = (["quietSeconds", "realTime"] as const).find((key) => isGiven(given[key]))
+  if (timing !== undefined && given.command.length === 0) {
+    throw new BadInput({ message: `${flagName(timing)} needs a controller's command, after --` })
+  }
   validateManifestFlags(given)
   if (given.shard !== undefined && given.seed === undefined) {
     throw new BadInput({ message: "--shard needs --seed N: all shards of a campaign use the same seed" })
@@ -165,6 +172,10 @@ export const check = async (given: CheckFlags): Promise<number> => {
   if (given.without !== undefined) {
     const { checkComponent } = await import("#properties/harness/cli/check-component.ts")
     return untilSignal(({ signal }) => checkComponent(given, seed, signal))
+  }
+  if (given.filename.length > 0 && given.command.length > 0) {
+    const { checkController } = await import("#properties/harness/cli/check-operator.ts")
+    return untilSignal(({ signal }) => checkController(given, seed, signal))
   }
   if (given.filename.length > 0) {
     const { checkManifests } = await import("#properties/harness/cli/check-manifests.ts")

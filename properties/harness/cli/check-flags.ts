@@ -21,7 +21,8 @@ const manifestFlags = {
   cluster: optional(Flag.String("cluster"),
     "With -f: a cluster description, or the output of `kubectl get nodes -o yaml` (default: 6 nodes in 3 zones)"),
   faults: optional(Flag.String("faults"), "With -f: a list of node, zone, partition, containers, control-plane, " +
-    "registry and at-once=N, or none (default: all classes, one fault at a time)"),
+    "registry and at-once=N, or none (default: all classes, one fault at a time). " +
+    "With a controller: its types of fault"),
   expect: Flag.String("expect").pipe(Flag.atLeast(0), Flag.withDescription("With -f: require available, " +
     "no-failed-requests, recovers or steady; NAME:rollout,reapply,drain,node,zone,mixed says under what")),
   allProperties: toggle("all-properties", "With -f: also check Kubernetes' own properties and the charts")
@@ -54,7 +55,7 @@ export const flags = {
     "Plant this bug, stop at the first violation, and shrink it; `plimsoll bugs --list` names the bugs"),
   about: optional(Flag.Literals("about", focusAreaNames), "Generate runs for one focus area only (default: all)"),
   ...selectionFlags,
-  jobs: optional(Flag.Int("jobs"), "Number of worker processes (default: one per core)"),
+  jobs: optional(Flag.Int("jobs"), "Number of worker processes (default: one per core), or of trials of a controller"),
   shard: optional(Flag.String("shard"), "Run shard I/N of the campaign; `plimsoll merge` joins them (default: 1/1)"),
   selfCheck: toggle("self-check", "Also check determinism: repeat each run and compare the traces byte for byte"),
   ...reportFlags,

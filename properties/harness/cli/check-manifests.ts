@@ -33,7 +33,9 @@ import type { Fact } from "#traces/page-data/campaign.ts"
 const defaultRuns = 20
 
 /** Throws BadInput with the file, the line and the API server's message for each refused object. */
-export const refuseInvalid = ({ rejections }: Outcome, prepared: Pick<Prepared, "sources">): void => {
+export const refuseInvalid = (
+  { rejections }: Pick<Outcome, "rejections">, prepared: Pick<Prepared, "sources">
+): void => {
   if (rejections.length === 0) return
   throw new BadInput({ message: rejections.map(({ message, subject }) => {
     const field = /unknown field "([^"]+)"|is invalid: \[?([^\s:]+)|Go struct field \w*\.(\S+)/.exec(message)

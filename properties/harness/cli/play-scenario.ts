@@ -88,6 +88,9 @@ const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }: Scenar
 export const playScenario = async (scenario: Scenario, options: PlayOptions): Promise<Played> => {
   const { application, checks, file, steps } = scenario
   const { out, progress, seed: first = scenario.seed, seeds } = options
+  if (scenario.controllerFaults !== undefined) {
+    throw new BadInput({ message: `${scenario.file} is about a controller: use plimsoll check -f FILE -- COMMAND` })
+  }
   const choice = await choiceOf(scenario, options.properties)
   const { properties } = scriptChecks(checks, choice)
   if (steps.some((step) => "select" in step) && !properties.some(({ id }) => id === "app.step-succeeds")) {

@@ -114,6 +114,8 @@ export const ExternalInput = Schema.Union([
   Schema.Struct({ type: Schema.tag("webhook"), at_ms: Schema.Number, id: Schema.Int, answer: json<WebhookAnswer>() }),
   /** The next step of a live script may begin. `id` is its number. */
   Schema.Struct({ type: Schema.tag("step"), at_ms: Schema.Number, id: Schema.Int }),
+  /** A fault of the cluster begins. */
+  Schema.Struct({ type: Schema.tag("fault"), at_ms: Schema.Number, fault: Fault }),
   /** An event about a real process, for the trace. */
   Schema.Struct({ type: Schema.tag("event"), at_ms: Schema.Number, event: Schema.Union(OperatorEvent) })
 ])

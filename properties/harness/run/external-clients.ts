@@ -95,10 +95,9 @@ export class ExternalClients {
     for (let input; (input = this.#inputs[this.#delivered]) !== undefined && input.at_ms <= at_ms;) {
       this.#delivered++
       this.#world.run(input.at_ms)
-      if (input.type === "event") {
-        this.#world.wrote("run.operator", "operator", input.event, "observed")
-        continue
-      }
+      if (input.type === "event") this.#world.wrote("run.operator", "operator", input.event, "observed")
+      if (input.type === "fault") this.#world.inject(input.fault)
+      if (!("id" in input)) continue
       const [ports, { id }] = [this.#ports, input]
       if (input.type === "step") this.onStep?.()
       else if (input.type === "webhook") this.#calls.get(id)?.(input.answer)

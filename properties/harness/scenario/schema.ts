@@ -4,6 +4,7 @@ import { Duration, Expectation, Selection } from "#model/events/expectation.ts"
 import { Fault } from "#model/events/faults.ts"
 import { requirementNames, type Step } from "#model/events/steps.ts"
 import { ClusterDescription, Quantity } from "#properties/harness/read/cluster-description/schema.ts"
+import { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 
 const optional = Schema.optionalKey
 const described = <S extends Schema.Top>(description: string, schema: S) => schema.annotate({ description })
@@ -83,6 +84,8 @@ export const Settings = Schema.Struct({
   allProperties: optional(described("Also check Kubernetes' own properties and the charts", Schema.Boolean)),
   only: optional(described("Check only these properties: ids, or prefixes with a final *", Texts)),
   skip: optional(described("Do not check these properties", Texts)),
+  controllerFaults: optional(described("For `check -f FILE -- COMMAND`: inject these faults, and enumerate none",
+    Schema.Array(ControllerFault))),
   seed: optional(described("Determines the timing (default: 1)", Schema.Int))
 })
 

@@ -2,12 +2,14 @@
 import { existsSync, statSync } from "node:fs"
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path"
 import { Document, isMap, isSeq } from "yaml"
-import type { RequirementName, Step, Target } from "#model/events/steps.ts"
+import type { RequirementName, Script, Step, Target } from "#model/events/steps.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
+import type { Filter } from "#properties/harness/check/selection.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
 import { nameOf } from "#properties/harness/read/files/bad-input.ts"
 import type { Manifest } from "#properties/harness/read/manifests.ts"
+import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 import { findKind, namespacesOf } from "#properties/harness/scenario/names.ts"
 import { forms } from "#properties/harness/scenario/schema.ts"
 
@@ -78,20 +80,12 @@ export interface Counterexample {
 const isStream = (path: string): boolean => path === "-" || /^\/(?:dev\/(?:stdin|fd\/)|proc\/)/.test(path)
   || (existsSync(path) && statSync(path).isFIFO())
 
-/** The text of the scenario. Its paths are relative to `file`. */
-export const scenarioText = (
-  file: string, { broken, requires, seed, steps }: Counterexample, { application, cluster, flags, manifests }: Origin
-): string => {
-  const fromHere = (path: string): string => relative(dirname(resolve(file)), resolve(path)).split(sep).join("/") || "."
-  const { allProperties, filename, namespace, only, properties, skip } = flags
-  const document = new Document({
-    cluster: flags.cluster === undefined || isStream(flags.cluster) ? cluster : fromHere(flags.cluster), namespace,
-    manifests: [...new Set(filename)].flatMap((path): ReadonlyArray<unknown> => !isStream(path) ? [fromHere(path)]
-      : manifests.filter((one) => one.file === nameOf(path)).map(({ object }) => object)),
-    ...requires.length > 0 && { requirements: requires }, properties: properties && fromHere(properties),
-    ...allProperties && { allProperties }, ...only.length > 0 && { only }, ...skip.length > 0 && { skip },
-    seed, steps: steps.map((step) => writtenStep(step, application))
-  }, { aliasDuplicateObjects: false, compat: "yaml-1.1" })
+const pathFrom = (file: string, path: string): string =>
+  relative(dirname(resolve(file)), resolve(path)).split(sep).join("/") || "."
+
+const documentText =
+  (file: string, { id, says }: Counterexample["broken"], command: string, settings: object): string => {
+  const document = new Document(settings, { aliasDuplicateObjects: false, compat: "yaml-1.1" })
   const list = document.get("steps")
   for (const step of isSeq(list) ? list.items : []) {
     const value = isMap(step) ? step.items[0]!.value : undefined
@@ -99,8 +93,51 @@ export const scenarioText = (
   }
   const schema = packageFile("docs/scenario.schema.json")
   const isInProject = !relative(".", schema).startsWith("..") && !isAbsolute(relative(".", schema))
-  return [`# yaml-language-server: $schema=${isInProject ? fromHere(schema) : schema}`,
-    `# A counterexample to ${broken.id}: ${broken.says.replace(/\s+/g, " ")}`,
-    "# Run it with `plimsoll run FILE`. Paths are relative to this file.",
+  return [`# yaml-language-server: $schema=${isInProject ? pathFrom(file, schema) : schema}`,
+    `# A counterexample to ${id}: ${says.replace(/\s+/g, " ")}`,
+    `# Run it with \`plimsoll ${command}\`. Paths are relative to this file.`,
     document.toString({ lineWidth: 0 })].join("\n")
+}
+
+/** The text of the scenario. Its paths are relative to `file`. */
+export const scenarioText = (
+  file: string, { broken, requires, seed, steps }: Counterexample, { application, cluster, flags, manifests }: Origin
+): string => {
+  const fromHere = (path: string): string => pathFrom(file, path)
+  const { allProperties, filename, namespace, only, properties, skip } = flags
+  return documentText(file, broken, "run FILE", {
+    cluster: flags.cluster === undefined || isStream(flags.cluster) ? cluster : fromHere(flags.cluster), namespace,
+    manifests: [...new Set(filename)].flatMap((path): ReadonlyArray<unknown> => !isStream(path) ? [fromHere(path)]
+      : manifests.filter((one) => one.file === nameOf(path)).map(({ object }) => object)),
+    ...requires.length > 0 && { requirements: requires }, properties: properties && fromHere(properties),
+    ...allProperties && { allProperties }, ...only.length > 0 && { only }, ...skip.length > 0 && { skip },
+    seed, steps: steps.map((step) => writtenStep(step, application))
+  })
+}
+
+export interface ControllerCounterexample
+  extends Omit<Counterexample, "requires">, Pick<Origin, "application" | "cluster" | "manifests"> {
+  readonly faults: ReadonlyArray<ControllerFault>
+  readonly namespace: string | undefined
+  readonly checks: Pick<Script, "requires" | "expectations" | "checksCluster">
+  readonly choice: Filter
+  /** A file of expectations or module of properties that `checks` does not contain. */
+  readonly properties: string | undefined
+  /** The scenario that the manifests may be written in. */
+  readonly source: string | undefined
+}
+
+/** The same for a trial of a real controller. */
+export const controllerScenarioText = (file: string, given: ControllerCounterexample): string => {
+  const { application, checks: { checksCluster, expectations, requires = [] }, choice: { only = [], skip = [] } } =
+    given
+  const isFile = (path: string): boolean => path !== given.source && existsSync(path) && !isStream(path)
+  return documentText(file, given.broken, "check -f FILE -- COMMAND", {
+    cluster: given.cluster, namespace: given.namespace === "default" ? undefined : given.namespace,
+    manifests: [...new Set(given.manifests.map((one) => isFile(one.file) ? pathFrom(file, one.file) : one.object))],
+    ...requires.length > 0 && { requirements: requires }, expectations: expectations?.map((one) => one.expectation),
+    properties: given.properties && pathFrom(file, given.properties), ...checksCluster && { allProperties: true },
+    ...only.length > 0 && { only }, ...skip.length > 0 && { skip }, seed: given.seed,
+    steps: given.steps.map((step) => writtenStep(step, application)), controllerFaults: given.faults
+  })
 }

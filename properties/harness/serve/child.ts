@@ -1,4 +1,4 @@
-/** A user's command as a process that Plimsoll owns. It and its own children end when Plimsoll does, however that is. */
+/** A user's command as a process that Plimsoll owns. It and its children end whenever Plimsoll does. */
 import { type ChildProcess, spawn } from "node:child_process"
 import { once } from "node:events"
 import { createInterface } from "node:readline"

@@ -6,12 +6,14 @@
  * every phase is paced, and simulated time catches up.
  */
 import { setImmediate } from "node:timers/promises"
+import { Schema } from "effect"
 import type { CallResult, WatchMail } from "#impl/client/transport.ts"
 import { type ApiResource, builtInApiResource, customApiResources } from "#impl/http/api-resources.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { callWebhook } from "#impl/http/webhook-client.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
+import { Fault } from "#model/events/faults.ts"
 import type { OperatorEvent } from "#model/events/operator.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { definitions, servedResources } from "#model/kinds/catalogue.ts"
@@ -21,6 +23,7 @@ import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { noWatch } from "#properties/harness/check/external-process.ts"
 import { decodeRunInput, type ExternalInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { type Broken, type Options, Run, type RunResult } from "#properties/harness/run.ts"
+import type { FaultBody } from "#properties/harness/run/script/faults.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { isChange } from "#properties/history.ts"
 
@@ -78,6 +81,7 @@ export class LiveCluster implements Backend {
   #checked_ms = 0
   #reported = 0
   #requests = 0
+  #faults = 0
   #timer: NodeJS.Timeout | undefined
   #isOpen = true
 
@@ -159,6 +163,13 @@ export class LiveCluster implements Backend {
   /** Lets the step with this number of a live script begin. */
   allowStep(id: number): void {
     this.#tick({ type: "step", at_ms: this.#readClock(), id })
+  }
+
+  /** Begins a fault of the cluster now. */
+  inject(fault: FaultBody): void {
+    const at_ms = this.#readClock()
+    this.#tick({ type: "fault", at_ms,
+      fault: Schema.decodeUnknownSync(Fault)({ ...fault, id: ++this.#faults, at_ms }) })
   }
 
   /** Adds an event about a real process to the trace. */

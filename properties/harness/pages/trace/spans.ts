@@ -20,6 +20,8 @@ const boundaryOf = ({ actor, chart, entity, event }: Line): Boundary | undefined
     case "fault.injected":
       return { id, isInstant: !lasting.has(event.fault.type),
         begins: { kind: "fault", text: stepDetails(event.fault) } }
+    case "operator.faulted":
+      return { id: "fault", isInstant: true, begins: { kind: "fault", text: event.fault, isStep: true } }
     case "step.began": {
       const text = stepText(event.step, "-f …")
       const kind = text.startsWith("fault: ") ? "fault" : "operation"

@@ -1,0 +1,179 @@
+/** A campaign against a real controller: two reference trials, the enumerated faults, and then random combinations. */
+import { Chance } from "#impl/sim/draws.ts"
+import { combination, enumerated } from "#properties/harness/operator/enumeration.ts"
+import { Reference } from "#properties/harness/operator/reference.ts"
+import { runTrial, type TrialPlan, type TrialResult } from "#properties/harness/operator/trial.ts"
+import type { Workload } from "#properties/harness/operator/workload.ts"
+import type { Broken } from "#properties/harness/run.ts"
+import type { ControllerFault, FaultType } from "#properties/harness/scenario/controller-faults.ts"
+
+export interface CampaignOptions {
+  readonly workload: Workload
+  readonly seed: number
+  readonly types: ReadonlyArray<FaultType>
+  /** A scenario's own faults. They replace the enumeration, and are tried as often as a finding is. */
+  readonly faults: ReadonlyArray<ControllerFault> | undefined
+  /** The limits. If both are Infinity, the campaign ends with the enumeration. */
+  readonly trials_max: number
+  readonly limit_ms: number
+  readonly shrink_ms: number
+  /** How many trials run side by side. */
+  readonly width: number
+  readonly failFast: boolean
+  readonly signal: AbortSignal
+  readonly progress: (done: number, text: string) => void
+}
+
+type Failed = TrialResult & { readonly broken: Broken }
+export interface Finding {
+  readonly trial: Failed
+  /** When the first trial with this violation ended, and how many had it. */
+  readonly found_ms: number
+  readonly count: number
+  /** The steps and faults of that first trial. */
+  readonly before: { readonly steps: number; readonly faults: number }
+  /** Of the reruns with a live process. */
+  readonly tries: number
+  readonly repeated: number
+}
+
+export interface Campaign {
+  readonly findings: ReadonlyArray<Finding>
+  /** The first reference trial. */
+  readonly first: TrialResult
+  readonly reference: Reference | undefined
+  /** The trials with faults that ran to their end, and the faults that took place in them. */
+  readonly trials: number
+  readonly injected: ReadonlyArray<ControllerFault>
+  /** The trials in which no fault took place. */
+  readonly missed: number
+  readonly enumerated: number
+  readonly enumeratedTried: number
+}
+
+const tries = 3
+const hasFailed = (result: TrialResult): result is Failed => result.broken !== undefined
+
+/** Runs `width` tasks at a time, until `next` has none. */
+const inParallel = async (width: number, next: () => (() => Promise<unknown>) | undefined): Promise<void> => {
+  await Promise.all(Array.from({ length: width }, async () => {
+    for (let task; (task = next()) !== undefined;) await task()
+  }))
+}
+const all = async <A>(width: number, tasks: ReadonlyArray<() => Promise<A>>): Promise<ReadonlyArray<A>> => {
+  const [results, left] = [new Array<A>(), [...tasks.entries()]]
+  await inParallel(width, () => {
+    const [i, task] = left.shift() ?? []
+    return task && (async () => results[i!] = await task())
+  })
+  return results
+}
+
+/** The seeds differ, so that what is random differs too. */
+const referenceTrials = (workload: Workload, seed: number, width: number, signal: AbortSignal) =>
+  all(width, [seed, seed + 1].map((one) => () => runTrial({ workload, seed: one, faults: [] }, signal)))
+const referenceOf = ([first, second]: ReadonlyArray<TrialResult>): Reference | undefined =>
+  [first!, second!].some((one) => hasFailed(one) || one.isCut || one.rejections.length > 0) ? undefined
+    : new Reference(first!.records, second!.records)
+
+/** The plan without a step, which counts from 1. Undefined if a fault needs that step. */
+const withoutStep = ({ faults, seed, workload }: TrialPlan, step: number): TrialPlan | undefined => {
+  const isNeeded = faults.some((one) => one.step === step || ("behind" in one && one.behind === step)
+    || (one.type === "merge-steps" && one.step + 1 === step))
+  const moved = (number: number): number => number > step ? number - 1 : number
+  return isNeeded ? undefined : { seed, workload: { ...workload, steps: workload.steps.toSpliced(step - 2, 1) },
+    faults: faults.map((one) =>
+      ({ ...one, step: moved(one.step), ..."behind" in one && { behind: moved(one.behind) } })) }
+}
+
+/** Removes faults and steps for as long as the same property is violated. Fewer steps need a new reference. */
+const shrunk = async (given: Failed, width: number, signal: AbortSignal): Promise<Failed> => {
+  const { plan: { workload, ...rest }, step } = given
+  const plan = { ...rest, workload: { ...workload, steps: workload.steps.slice(0, step - 1) }, faults: given.injected }
+  const attempt = (candidate: TrialPlan) => async (): Promise<TrialResult | undefined> => {
+    if (signal.aborted) return undefined
+    if (candidate.reference !== undefined || candidate.faults.length === 0) return runTrial(candidate, signal)
+    const reference = referenceOf(await referenceTrials(candidate.workload, candidate.seed, Math.min(2, width), signal))
+    return reference && runTrial({ ...candidate, reference }, signal)
+  }
+  const candidates = [
+    ...plan.faults.length < 2 ? [] : plan.faults.map((_, i) => ({ ...plan, faults: plan.faults.toSpliced(i, 1) })),
+    ...plan.workload.steps.flatMap((_, i) => withoutStep(plan, i + 2) ?? [])
+  ]
+  const smaller = (await all(Math.ceil(width / 2), candidates.map(attempt)))
+    .find((one) => one?.broken?.id === given.broken.id)
+  return smaller === undefined ? { ...given, plan } : shrunk(smaller as Failed, width, signal)
+}
+
+const concluded = async (
+  first: Pick<Finding, "count" | "found_ms" | "trial">, { progress, signal, width }: CampaignOptions,
+  shrinking: AbortSignal
+): Promise<Finding> => {
+  const { broken: { id }, plan: { faults, workload } } = first.trial
+  progress(1, `shrinking ${id}`)
+  const trial = await shrunk(first.trial, width, shrinking)
+  progress(1, `repeating ${id}`)
+  // The two reference trials have shown a violation that needs no fault to come back.
+  const isShown = faults.length === 0 && first.count === 2
+  const reruns = isShown ? [first.trial] : (await all(width, Array.from({ length: tries }, () => async () =>
+    signal.aborted ? undefined : runTrial(trial.plan, signal)))).filter((one) => one && (!one.isCut || hasFailed(one)))
+  return { ...first, trial, before: { steps: workload.steps.length + 1, faults: faults.length }, tries: reruns.length,
+    repeated: reruns.filter((one) => one?.broken?.id === id).length }
+}
+
+/** Yields the faults of each trial. */
+function* plansOf({ faults, limit_ms, seed, trials_max }: CampaignOptions, listed: ReadonlyArray<ControllerFault>) {
+  if (faults !== undefined) return yield* Array.from({ length: tries }, () => faults)
+  yield* listed.map((one) => [one])
+  const stream = new Chance(seed).stream("operator", "faults")
+  const isUnlimited = limit_ms === Infinity && trials_max === Infinity
+  while (!isUnlimited && listed.length > 0) yield combination(listed, (bound) => stream.below(bound))
+}
+
+/** Throws BadInput if the command cannot be started. */
+export const checkOperator = async (options: CampaignOptions): Promise<Campaign> => {
+  const { failFast, limit_ms, progress, seed, signal, trials_max, types, width, workload } = options
+  const began_ms = performance.now()
+  const found = new Map<string, Pick<Finding, "count" | "found_ms" | "trial">>()
+  const note = (trial: TrialResult): void => {
+    if (!hasFailed(trial)) return
+    const known = found.get(trial.broken.id) ?? { trial, count: 0, found_ms: performance.now() - began_ms }
+    found.set(trial.broken.id, { ...known, count: known.count + 1 })
+  }
+  progress(0, "two trials without faults")
+  const references = await referenceTrials(workload, seed, width, signal)
+  const reference = referenceOf(references)
+  if (references[0]!.rejections.length === 0) references.forEach(note)
+  const listed = reference === undefined || options.faults !== undefined ? []
+    : enumerated(workload, reference).filter(({ type }) => types.includes(type))
+  const [plans, stop, injected] = [plansOf(options, listed), new AbortController(), new Array<ControllerFault>()]
+  const planned =
+    Math.min(trials_max, limit_ms === Infinity && trials_max === Infinity ? listed.length || tries : Infinity)
+  let [begun, trials, missed, enumeratedTried] = [0, 0, 0, 0]
+  await inParallel(width, () => {
+    const isOver = reference === undefined || signal.aborted || stop.signal.aborted || begun >= trials_max
+      || performance.now() - began_ms >= limit_ms
+    const { value: faults } = isOver ? {} : plans.next()
+    const isListed = begun++ < listed.length
+    return faults && (async () => {
+      const trial = await runTrial({ workload, faults, reference: reference!, seed: isListed ? seed : seed + begun },
+        AbortSignal.any([signal, stop.signal]))
+      if (trial.isCut && !hasFailed(trial)) return
+      note(trial)
+      trials++
+      enumeratedTried += Number(isListed)
+      missed += Number(trial.injected.length === 0)
+      injected.push(...trial.injected)
+      if (failFast && found.size > 0) stop.abort()
+      const violated = found.size === 0 ? "" : `; violated: ${[...found.keys()].join(", ")}`
+      progress(Math.max(trials / planned, (performance.now() - began_ms) / limit_ms),
+        `${trials}${planned === Infinity ? "" : ` of ${planned}`} trials${violated}`)
+    })
+  })
+  const shrinking =
+    AbortSignal.any([signal, options.shrink_ms > 0 ? AbortSignal.timeout(options.shrink_ms) : AbortSignal.abort()])
+  const findings: Array<Finding> = []
+  for (const one of found.values()) findings.push(await concluded(one, options, shrinking))
+  return { findings, first: references[0]!, reference, trials, injected, missed, enumerated: listed.length,
+    enumeratedTried }
+}

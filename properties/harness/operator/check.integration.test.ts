@@ -1,0 +1,84 @@
+/** `plimsoll check -f FILE -- COMMAND` with the example operator, and with small programs that misbehave. */
+import { execFileSync, spawn } from "node:child_process"
+import { once } from "node:events"
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { text } from "node:stream/consumers"
+import { afterAll, expect, it } from "vitest"
+import { packageFile } from "#properties/harness/package-files.ts"
+import { launcher, newDirectory, plimsoll } from "#properties/testing/cli.ts"
+
+const out = newDirectory()
+afterAll(() => rmSync(out, { recursive: true }))
+const example = (file) => packageFile(`examples/operator/${file}`)
+const start = (...args) => spawn(process.execPath, [launcher, "check", "--out", out, "--seed", "1", "--json", ...args])
+const check = async (...args) => {
+  const child = start(...args)
+  const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])
+  return { status, stderr, ...stdout !== "" && JSON.parse(stdout) }
+}
+
+it("holds for the example operator, and finds its deletion by name", { timeout: 900_000 }, async () => {
+  const operator = join(out, "operator")
+  // Without optimization the dependencies compile in half the time. .ci/install-tools has compiled them so.
+  execFileSync("go", ["build", "-C", example(""), "-gcflags=all=-N -l", "-o", operator, "."])
+  const workload = ["-f", example("workload.scenario.yaml")]
+  const [correct, buggy] = await Promise.all([check(...workload, "--runs", "10", "--", operator),
+    check(...workload, "--faults", "namesake", "--runs", "1", "--shrink-seconds", "0", "--", operator,
+      "--bug", "delete-by-name")])
+  expect(correct).toMatchObject({ status: 0, verdict: "held", trials: 10, findings: [] })
+  expect(Object.keys(correct.faults).length).toBeGreaterThan(7)
+  expect(buggy).toMatchObject({ status: 1, findings: [{ id: "operator.deletes-observed-uid", tries: 3,
+    faults: [{ type: "namesake", step: 2, request: "delete persistentvolumeclaims default/data-orders-2" }] }] })
+  const [{ scenario, trace }] = buggy.findings
+  expect(readFileSync(trace, "utf8")).toContain('"type":"operator.logged"')
+  expect(statSync(trace).mode & 0o777).toBe(0o600)
+  expect(plimsoll("replay", trace).stdout).toMatch(/^same: /)
+  expect(await check("-f", scenario, "--", operator)).toMatchObject({ status: 0, faults: { namesake: 3 } })
+})
+
+/** A controller in a few lines. `body` can call `send(method, path, object)`. */
+const program = (name, body) => {
+  const file = join(out, `${name}.cjs`)
+  writeFileSync(file, `const config = require("fs").readFileSync(process.env.KUBECONFIG, "utf8")
+const field = (key) => new RegExp(key + ": (.*)").exec(config)[1]
+const send = (method, path, object) => new Promise((done) => require("https").request(field("server") + path, {
+  method, ca: atob(field("certificate-authority-data")), headers: { authorization: "Bearer " + field("token"),
+    "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" }
+}, (response) => response.resume().on("end", done)).on("error", done).end(JSON.stringify(object)))
+const database = "/apis/example.com/v1/namespaces/default/databases/orders"
+setInterval(() => {}, 1000)
+send("GET", "/api/v1/pods").then(async () => { ${body} })`)
+  return ["-f", example("crd.yaml"), "-f", example("database.yaml"), "--quiet-seconds", "0.3", "--shrink-seconds", "0",
+    "--", process.execPath, file]
+}
+
+it.concurrent.each([
+  ["operator.keeps-running", 'console.error("giving up"); process.exit(3)', "the process exited with code 3"],
+  ["operator.no-hot-loop", 'for (;;) await send("PATCH", database, {})', "40 times in a row"],
+  ["operator.finalizer-removed", 'await send("PATCH", database, { metadata: { finalizers: ["example.com/x"] } })',
+    "with the finalizer example.com/x"],
+  ["operator.converges", `for (let i = 0; ; i++) { await new Promise((done) => setTimeout(done, 30))
+    await send("PATCH", database, { metadata: { labels: { n: "" + i } } }) }`, "objects were still written"]
+])("reports %s without any fault", async (id, body, message) => {
+  expect(await check(...program(id, body)))
+    .toMatchObject({ status: 1, findings: [{ id, faults: [], message: expect.stringContaining(message) }] })
+})
+
+it("is inconclusive if the controller writes nothing, and refuses a command that does not exist", async () => {
+  expect(await check("--runs", "0", ...program("idle", ""))).toMatchObject({ status: 5, verdict: "unknown" })
+  expect(await check("-f", example("workload.scenario.yaml"), "--", join(out, "absent")))
+    .toMatchObject({ status: 64, stderr: expect.stringContaining("cannot run") })
+})
+
+it.each(["SIGINT", "SIGKILL"])("leaves no process behind after %s", async (signal) => {
+  const pidFile = join(out, `${signal}.pid`)
+  const child = start("--jobs", "1", ...program(signal, `require("fs").writeFileSync(${JSON.stringify(pidFile)},
+    "" + require("child_process").spawn("sleep", ["600"]).pid)`))
+  const stdout = text(child.stdout)
+  await expect.poll(() => existsSync(pidFile) && readFileSync(pidFile, "utf8"), { timeout: 60_000 }).toMatch(/\d/)
+  child.kill(signal)
+  expect(await stdout).toMatch(signal === "SIGINT" ? /the campaign was interrupted/ : /^$/)
+  const stat = `/proc/${readFileSync(pidFile, "utf8")}/stat`
+  await expect.poll(() => !existsSync(stat) || / Z /.test(readFileSync(stat, "utf8")), { timeout: 10_000 }).toBe(true)
+})

@@ -1,0 +1,75 @@
+/** The faults that are worth a trial, from what the controller did in the reference trials. */
+import { groupBy } from "#properties/group-by.ts"
+import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
+import { recreation, type Workload } from "#properties/harness/operator/workload.ts"
+import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
+
+/** ASSUMED: later repetitions of a request in one step are like the second. */
+const repetitions_max = 2
+
+/** Only the writes that both trials made can be aimed at. */
+const ofWrites = (step: number, { writes }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
+  writes.flatMap((request, i): ReadonlyArray<ControllerFault> => {
+    const count = (all: ReadonlyArray<string>): number => all.filter((one) => one === request).length
+    const nth = count(writes.slice(0, i + 1))
+    if (nth > Math.min(repetitions_max, count(other.writes))) return []
+    const aim = { step, request, ...nth > 1 && { nth } }
+    // Only a request with a resourceVersion or another precondition can conflict.
+    const codes = request.startsWith("create ") ? [500, 429] as const : [500, 409, 429] as const
+    return [{ type: "crash", ...aim }, { type: "lose-answer", ...aim }, { type: "stale-write", ...aim },
+      ...codes.map((code) => ({ type: "refuse" as const, ...aim, code })),
+      ...request.startsWith("delete ") && nth === 1 ? [{ type: "namesake" as const, ...aim }] : []]
+  })
+
+const ofStep =
+  ({ steps }: Workload, records: ReadonlyArray<StepRecord>, step: number): ReadonlyArray<ControllerFault> => {
+  const [{ watched }, before] = [records[step - 1]!, records[step - 2]]
+  if (before === undefined) return []
+  const everWatched = new Set(records.flatMap((one) => one.watched))
+  // An object that is still terminating cannot be created again.
+  const canMerge = step <= steps.length && !(steps[step - 2]!.type === "delete" && steps[step - 1]!.type === "apply")
+  return [
+    ...watched.flatMap((resource) =>
+      (["hold-watch", "expire-watch"] as const).map((type) => ({ type, step, resource }))),
+    ...canMerge ? [{ type: "merge-steps" as const, step }] : [], { type: "downtime", step },
+    ...[step - 1, step - 2].flatMap((behind) =>
+      (records[behind - 1]?.changed ?? []).filter((one) => everWatched.has(one))
+      .map((resource) => ({ type: "stale-restart" as const, step, resource, behind }))),
+    ...before.holdsLease ? [{ type: "lose-lease" as const, step }] : [], { type: "restart-api-server", step },
+    ...before.nodes.slice(0, 1).flatMap((node) =>
+      (["lose-node", "kill-containers"] as const).map((type) => ({ type, step, node })))
+  ]
+}
+
+/** Takes one item of each group in turn. */
+const interleaved = <A>(items: ReadonlyArray<A>, groupOf: (item: A) => string): ReadonlyArray<A> =>
+  [...groupBy(items, groupOf).values()].flatMap((group) => group.map((item, turn) => ({ item, turn })))
+    .sort((a, b) => a.turn - b.turn).map(({ item }) => item)
+
+/** A controller's repeated or forgotten creation does more harm than a repeated update. */
+const verbRank = (one: ControllerFault): number => !("request" in one) ? 0
+  : [/^create .*\*$/, /^create /, /^delete/, /^\w+ [^ /]+ /, /^/].findIndex((verb) => verb.test(one.request))
+
+/** A short campaign tries every type of fault, and each type on every sort of request, before it repeats one. */
+export const enumerated =
+  (workload: Workload, { trials: [first, second] }: Reference): ReadonlyArray<ControllerFault> => {
+  const all = [
+    ...first.flatMap((record, i) => [...ofWrites(i + 1, record, second[i]!), ...ofStep(workload, first, i + 1)]),
+    ...recreation(workload.application).length > 0 ? [{ type: "recreate" as const, step: 1 }] : []
+  ]
+  const sortOf = (one: ControllerFault): string => "request" in one ? one.request.split(" ", 2).join(" ") : ""
+  const byType = groupBy(all.toSorted((a, b) => verbRank(a) - verbRank(b)), ({ type }) => type)
+  return interleaved([...byType.values()].flatMap((own) => interleaved(own, sortOf)), ({ type }) => type)
+}
+
+/** These faults replace the process or hide a whole step, so a trial has one of them at most. */
+const isExclusive = ({ type }: ControllerFault): boolean =>
+  ["merge-steps", "downtime", "lose-lease", "stale-restart", "recreate", "restart-api-server"].includes(type)
+
+/** Two or three of the enumerated faults. `below` draws an integer below its argument. */
+export const combination = (
+  faults: ReadonlyArray<ControllerFault>, below: (bound: number) => number
+): ReadonlyArray<ControllerFault> => {
+  const drawn = [...new Set(Array.from({ length: 2 + below(2) }, () => faults[below(faults.length)]!))]
+  return drawn.filter((one) => !isExclusive(one) || drawn.find(isExclusive) === one).sort((a, b) => a.step - b.step)
+}

@@ -1,0 +1,136 @@
+/** Follows the controller's requests and the commits of one trial, and decides the properties of single requests. */
+import type { Mutation } from "#impl/client/recorder.ts"
+import type { CallResult } from "#impl/client/transport.ts"
+import type { Request } from "#impl/ports/api.ts"
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import type { StepRecord, Violation } from "#properties/harness/operator/reference.ts"
+import { isHeartbeat, StateTracker } from "#properties/harness/operator/state.ts"
+import { isChange } from "#properties/history.ts"
+
+/** ASSUMED: far more than the retries of an exponential backoff, and 8 seconds at client-go's default rate. */
+const hotLoop_writes = 40
+/** Writes that are further apart than this are periodic work. */
+export const periodic_ms = 500
+
+export const isHeartbeatRequest = (request: Request): boolean =>
+  isHeartbeat(request.resource, "object" in request ? request.object : undefined)
+
+export class Observer {
+  readonly tracker: StateTracker
+  /** Readings of `performance.now()`. Heartbeats do not count. */
+  lastTraffic_ms = 0
+  lastWrite_ms = 0
+  /** When the state last changed, or the controller last opened a watch. */
+  lastProgress_ms = 0
+  /** The simulated time at which the state last changed, or a step or fault began. */
+  lastChange_ms = 0
+  /** The number of commits that are no heartbeats. */
+  commits = 0
+  /** False until the running process has listed or watched something. */
+  isReading = false
+  /** By step, then by resource: the revision of the step's own first write. */
+  readonly revisions: Array<Map<string, number>> = []
+  /** By the key of an object: the uids that the running process has been sent. */
+  readonly #seen = new Map<string, Set<string>>()
+  readonly #deleted = new Map<string, Set<string>>()
+  readonly #repeated = new Map<string, { readonly times: number; readonly version: number; readonly at_ms: number }>()
+  /** The uids of the objects that were created since the cluster last settled. */
+  readonly #recent = new Set<string>()
+  #writes: Array<string> = []
+  #watched = new Set<string>()
+
+  constructor(nodes: ReadonlyArray<string>) {
+    this.tracker = new StateTracker(nodes)
+  }
+
+  beginStep(): void {
+    this.revisions.push(new Map())
+    this.#writes = []
+    this.#watched = new Set()
+  }
+
+  settled(): void {
+    this.#recent.clear()
+  }
+
+  processStarts(): void {
+    this.isReading = false
+    this.#seen.clear()
+  }
+
+  get deletions(): StepRecord["deletions"] {
+    return new Map([...this.#deleted].map(([key, uids]) => [key, uids.size]))
+  }
+
+  record(): Omit<StepRecord, "holdsLease" | "nodes"> {
+    return { state: this.tracker.state, writes: [...this.#writes], deletions: this.deletions,
+      changed: [...this.revisions.at(-1)!.keys()], watched: [...this.#watched] }
+  }
+
+  onEvent(line: Line): void {
+    const [{ event }, { version }] = [line, this.tracker]
+    if (event.type === "step.began" || event.type === "operator.faulted") this.lastChange_ms = line.at_ms
+    if (!isChange(event) || isHeartbeat(event.resource, event.object as ApiObject)) return
+    // Objects of the boot are the same in every trial, until something changes them.
+    if (this.revisions.length > 0) this.tracker.onEvent(line)
+    if (this.tracker.version !== version) [this.lastProgress_ms, this.lastChange_ms] = [performance.now(), line.at_ms]
+    // A kubelet reports its unchanged status every five minutes.
+    if (event.resource === "nodes") return
+    this.commits++
+    if (event.type === "object.created") this.#recent.add(line.entity)
+    const own = this.revisions.at(-1)
+    if ("writer" in event && event.writer === "kubectl" && own?.has(event.resource) === false) {
+      own.set(event.resource, event.revision)
+    }
+  }
+
+  onTraffic(request: Request, objects: ReadonlyArray<ApiObject>): void {
+    if (isHeartbeatRequest(request) || objects.some((one) => isHeartbeat(request.resource, one))) return
+    this.lastTraffic_ms = performance.now()
+    if (request.verb === "watch" || request.verb === "list") this.isReading = true
+    if (request.verb === "watch" && objects.length > 0) this.#watched.add(request.resource)
+    else if (request.verb === "watch") this.lastProgress_ms = this.lastTraffic_ms
+    for (const { metadata: { name, namespace = "", uid } } of objects) {
+      const key = `${request.resource} ${namespace}/${name}`
+      this.#seen.set(key, (this.#seen.get(key) ?? new Set<string>()).add(uid))
+    }
+  }
+
+  /** Returns the write's text, and which one of those it is in this step. */
+  onWrite(write: Mutation): { readonly request: string; readonly nth: number } {
+    const { generateName, name: given } = "object" in write ? write.object.metadata as ApiObject["metadata"] : {}
+    const name = "name" in write ? write.name : given || `${generateName ?? ""}*`
+    const resource = [write.resource, "subresource" in write && write.subresource].filter(Boolean).join("/")
+    const request = `${write.verb} ${this.tracker.keyFor(resource, write.namespace, name)}`
+    this.lastWrite_ms = performance.now()
+    this.#writes.push(request)
+    return { request, nth: this.#writes.filter((one) => one === request).length }
+  }
+
+  /** Counts a write that came while no fault was in force. */
+  hotLoopOf(request: string): Violation | undefined {
+    const [last, { version }, at_ms] = [this.#repeated.get(request), this.tracker, performance.now()]
+    const times = last?.version === version && at_ms - last.at_ms < periodic_ms ? last.times + 1 : 1
+    this.#repeated.set(request, { times, version, at_ms })
+    return times < hotLoop_writes ? undefined : { id: "operator.no-hot-loop",
+      message: `the controller sent "${request}" ${times} times in a row, and nothing but timestamps changed` }
+  }
+
+  /** Call when a deletion arrives. The returned function gets its result. */
+  deleting(write: Mutation & { readonly verb: "delete" }): (result: CallResult) => Violation | undefined {
+    const { name, namespace, resource } = write
+    const seen = [...this.#seen.get(`${resource} ${namespace}/${name}`) ?? []]
+    return (result) => {
+      const uid = result.type === "object" ? result.object.metadata.uid
+        : result.type === "status" && result.status.status === "Success" ? result.status.details?.uid : undefined
+      if (uid === undefined) return undefined
+      const key = this.tracker.keyFor(resource, namespace, name)
+      // Nothing is lost with an object that the controller created and deleted again before it was done.
+      if (!this.#recent.has(uid)) this.#deleted.set(key, (this.#deleted.get(key) ?? new Set<string>()).add(uid))
+      return seen.length === 0 || seen.includes(uid) ? undefined : { id: "operator.deletes-observed-uid",
+        message: `the controller deleted ${key} with the uid ${uid}, but it had seen only the uid ${seen.at(-1)}; ` +
+          "a uid precondition prevents that" }
+    }
+  }
+}

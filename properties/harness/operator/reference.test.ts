@@ -1,0 +1,61 @@
+import { expect, it } from "vitest"
+import { enumerated } from "#properties/harness/operator/enumeration.ts"
+import { Reference } from "#properties/harness/operator/reference.ts"
+import { StateTracker } from "#properties/harness/operator/state.ts"
+
+const stateOf = (...objects) => {
+  const tracker = new StateTracker(["node-a1", "node-b1"])
+  for (const [i, { metadata, ...rest }] of objects.entries()) {
+    tracker.onEvent({ event: { type: "object.created", resource: "widgets.example.com",
+      object: { ...rest, metadata: { namespace: "default", uid: `${i}`, ...metadata } } } })
+  }
+  return tracker.state
+}
+const widget = (name, rest = {}, metadata = {}) => ({ metadata: { name, ...metadata }, ...rest })
+const generated = (suffix) => widget(`w-${suffix}`, {}, { generateName: "w-" })
+const record = (state, rest = {}) =>
+  ({ state, writes: [], deletions: new Map(), changed: [], watched: [], nodes: [], holdsLease: false, ...rest })
+const referenceOf = (first, second = first) => new Reference([record(stateOf(...first))], [record(stateOf(...second))])
+
+it.each([
+  ["operator.nothing-created-twice", [widget("a", { size: 1 }), generated("bbbbb"), generated("ccccc")]],
+  ["operator.nothing-leaked", [widget("a", { size: 1 }), generated("bbbbb"), widget("b")]],
+  ["operator.end-state-matches", [widget("a", { size: 2 }), generated("bbbbb")]],
+  ["operator.end-state-matches", [generated("bbbbb")]],
+  ["operator.finalizer-removed", [widget("a", { size: 1 }), generated("bbbbb"),
+    widget("b", {}, { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["example.com/held"] })]],
+  [undefined, [generated("bbbbb"), widget("a", { size: 1 })]]
+])("names a difference %s", (id, objects) => {
+  expect(referenceOf([widget("a", { size: 1 }), generated("xxxxx")]).differenceAt(0, stateOf(...objects))?.id).toBe(id)
+})
+
+it("ignores times, nodes, addresses and the order of lists", () => {
+  const status = (at, node, ip, list) => [widget("a", { status: { at, node, ip, list } })]
+  expect(referenceOf(status("2026-01-01T00:00:00Z", "node-a1", "10.0.0.1", [1, 2]))
+    .differenceAt(0, stateOf(...status("2027-02-02T01:01:01Z", "node-b1", "10.2.0.9", [2, 1])))).toBeUndefined()
+})
+
+it("leaves out only what differs between the reference trials, and counts objects whose names differ", () => {
+  const objects = (word, size = 1) => [widget("a", { password: word, size }), widget(`token-${word}`)]
+  const reference = referenceOf(objects("x"), objects("y"))
+  expect([...reference.unstable]).toEqual(["widgets.example.com default/a password"])
+  expect(reference.differenceAt(0, stateOf(...objects("z")))).toBeUndefined()
+  expect(reference.differenceAt(0, stateOf(...objects("z", 2))).message)
+    .toBe('widgets.example.com default/a size is "2", and "1" without faults')
+  expect(reference.differenceAt(0, stateOf(...objects("z"), widget("token-q"))).id)
+    .toBe("operator.nothing-created-twice")
+})
+
+it("reports a deletion that the reference did not make", () => {
+  const [reference, key] = [referenceOf([widget("a")]), "widgets.example.com default/a"]
+  expect([0, 1].map((times) => reference.extraDeletionAt(0, new Map([[key, times]]))?.id))
+    .toEqual([undefined, "operator.no-extra-deletion"])
+})
+
+it("aims faults at the writes of both reference trials, creations first", () => {
+  const writes = ["update widgets/status default/a", "create secrets default/a"]
+  const faults = enumerated({ steps: [], application: { objects: [] } },
+    new Reference([record([], { writes: [...writes, "patch pods default/once"] })], [record([], { writes })]))
+  expect(faults.filter(({ type }) => type === "crash").map(({ request }) => request)).toEqual(writes.toReversed())
+  expect(faults.slice(0, 4).map(({ type }) => type)).toEqual(["crash", "lose-answer", "stale-write", "refuse"])
+})

@@ -1,0 +1,121 @@
+/** The objects of a trial in a form that two trials can share: without uids, times, addresses and generated names. */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { isCustom } from "#model/kinds/catalogue.ts"
+import { generateName_max } from "#model/limits/api-server.ts"
+import { isChange } from "#properties/history.ts"
+
+export interface Entry {
+  /** "secrets default/db". Objects with generated names share one key, which ends with "*". */
+  readonly key: string
+  /** The objects of one resource and namespace. */
+  readonly family: string
+  /** By path without list indexes: the values there, sorted. */
+  readonly fields: ReadonlyMap<string, string>
+  /** Of a terminating object: the finalizers that are not Kubernetes' own. */
+  readonly blockedBy: ReadonlyArray<string>
+}
+export type State = ReadonlyArray<Entry>
+type Fields = Readonly<Record<string, unknown>>
+
+/** What is stored here records the past, or where pods happen to run. */
+const incidental: ReadonlySet<string> = new Set(["events", "leases", "nodes", "csinodes", "endpoints", "endpointslices",
+  "controllerrevisions", "ipaddresses", "ranges", "persistentvolumes", "volumeattachments"])
+const ofKubernetes = /^(?!app\.)([^/]*\.)?(kubernetes|k8s)\.io\//
+const incidentalField = /(^|\.)(observedGeneration|generation|resourceVersion|nodePort|healthCheckNodePort)$/
+const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader"
+const suffixLength = 5
+
+/** True of what a process writes all the time: Leases, Events, and the objects that old elections use as locks. */
+export const isHeartbeat = (resource: string, object?: { readonly metadata?: object }): boolean =>
+  resource === "leases" || resource === "events"
+  || (object?.metadata as ApiObject["metadata"] | undefined)?.annotations?.[leaderAnnotation] !== undefined
+
+const isIncidental = (resource: string, object: ApiObject): boolean => incidental.has(resource)
+  || isHeartbeat(resource, object)
+  || (resource === "replicasets" && object.metadata.ownerReferences?.[0]?.kind === "Deployment")
+  || (object.kind === "Pod" && ["Succeeded", "Failed"].includes(object.status.phase))
+
+/** A built-in kind's status is its controller's, apart from how it has ended. */
+const comparedPart = (resource: string, object: ApiObject): Fields => {
+  const { metadata: { annotations = {}, deletionTimestamp, finalizers, labels, ownerReferences }, ...rest } = object
+  const { apiVersion: _apiVersion, kind: _kind, status = {}, ...content } = rest as Fields & { status?: Fields }
+  const { conditions, ...ownStatus } = status ?? {}
+  const kept = [conditions ?? []].flat().map((one) => Object(one) as Fields)
+    .filter(({ type }) => isCustom(resource) || ["Ready", "Complete", "Failed"].includes(String(type)))
+  return {
+    metadata: { terminating: deletionTimestamp && true, finalizers, labels: object.kind === "Pod" ? undefined : labels,
+      annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => !ofKubernetes.test(key))),
+      owners: ownerReferences?.map(({ kind, name }) => `${kind} ${name}`) },
+    ...object.kind === "Pod" ? { images: object.spec.containers.map(({ image }) => image) } : content,
+    status: { ...isCustom(resource) ? ownStatus : { phase: ownStatus["phase"] },
+      conditions: Object.fromEntries(kept.map((one) => [one["type"], one["status"]])) }
+  }
+}
+
+export class StateTracker {
+  /** Counts the changes of the state. */
+  version = 0
+  readonly #entries = new Map<string, Entry>()
+  /** The generated names, and what stands for each. */
+  readonly #generated = new Map<string, string>()
+  readonly #nodes: ReadonlySet<string>
+
+  constructor(nodes: ReadonlyArray<string>) {
+    this.#nodes = new Set(nodes)
+  }
+
+  get state(): State {
+    return [...this.#entries.values()]
+  }
+
+  /** "secrets default/db", with "*" in place of a generated suffix. */
+  keyFor(resource: string, namespace: string | undefined, name: string): string {
+    return `${resource} ${namespace ? `${namespace}/` : ""}${this.#plain(name)}`
+  }
+
+  onEvent({ event }: Line): void {
+    if (!isChange(event)) return
+    const [object, { resource }] = [event.object as ApiObject, event]
+    const { generateName, name, uid } = object.metadata
+    const prefix = generateName?.slice(0, generateName_max)
+    if (prefix !== undefined && name.length === prefix.length + suffixLength) this.#generated.set(name, `${prefix}*`)
+    const before = this.#entries.get(uid)
+    if (event.type === "object.deleted" || isIncidental(resource, object)) {
+      if (this.#entries.delete(uid)) this.version++
+      return
+    }
+    const entry = this.#entryOf(resource, object)
+    this.#entries.set(uid, entry)
+    if (before?.fields.size !== entry.fields.size
+      || [...entry.fields].some(([path, value]) => before.fields.get(path) !== value)) this.version++
+  }
+
+  #plain(text: string): string {
+    return text.length > 10_000 ? text : text
+      .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>")
+      .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*(Z|[+-]\d\d:?\d\d)?/g, "<time>")
+      .replace(/\b10(\.\d{1,3}){3}\b/g, "<address>")
+      .replace(/[a-z0-9][a-z0-9-]*/g, (word) => this.#nodes.has(word) ? "<node>" : this.#generated.get(word) ?? word)
+  }
+
+  #entryOf(resource: string, object: ApiObject): Entry {
+    const values = new Map<string, Array<string>>()
+    const visit = (value: unknown, path: string): void => {
+      if (value === undefined || value === null || incidentalField.test(path)) return
+      if (Array.isArray(value)) for (const item of value) visit(item, `${path}[]`)
+      else if (typeof value === "object") {
+        for (const [key, item] of Object.entries(value)) visit(item, path === "" ? key : `${path}.${this.#plain(key)}`)
+      } else values.set(path, [...values.get(path) ?? [], this.#plain(String(value))])
+    }
+    // The schemas of a definition are large, and no controller changes them.
+    if (resource !== "customresourcedefinitions") visit(comparedPart(resource, object), "")
+    const { deletionTimestamp, finalizers = [], name, namespace } = object.metadata
+    return {
+      key: this.keyFor(resource, namespace, name), family: this.keyFor(resource, namespace, "*"),
+      fields: new Map([...values].map(([path, all]) => [path, all.sort().join(", ")])),
+      blockedBy: deletionTimestamp === undefined ? []
+        : finalizers.filter((one) => !ofKubernetes.test(one) && one !== "orphan" && one !== "foregroundDeletion")
+    }
+  }
+}

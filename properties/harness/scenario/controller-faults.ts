@@ -1,0 +1,68 @@
+/** The faults that are aimed at a real controller, as a scenario lists them. See docs/controllers.md. */
+import { Schema } from "effect"
+
+const optional = Schema.optionalKey
+const Positive = Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))
+/** Steps count from 1, which is the creation of the manifests. */
+const step = { step: Positive }
+/** The nth such request of the step, as "create secrets default/db". A generated name ends with "*". */
+const request = { ...step, request: Schema.String, nth: optional(Positive) }
+const resource = { resource: Schema.String }
+const fault = <const Type extends string, Fields extends Schema.Struct.Fields>(type: Type, fields: Fields) =>
+  Schema.Struct({ type: Schema.Literal(type), ...fields })
+
+export const ControllerFault = Schema.Union([
+  fault("crash", request),
+  fault("refuse", { ...request, code: Schema.Literals([409, 429, 500]) }),
+  fault("lose-answer", request),
+  fault("stale-write", request),
+  fault("namesake", request),
+  fault("hold-watch", { ...step, ...resource }),
+  fault("expire-watch", { ...step, ...resource }),
+  fault("merge-steps", step),
+  fault("downtime", step),
+  fault("stale-restart", { ...step, ...resource, behind: Positive }),
+  fault("lose-lease", step),
+  fault("restart-api-server", step),
+  fault("lose-node", { ...step, node: Schema.String }),
+  fault("kill-containers", { ...step, node: Schema.String }),
+  fault("recreate", step)
+])
+export type ControllerFault = typeof ControllerFault.Type
+export type FaultType = ControllerFault["type"]
+export type RequestFault = Extract<ControllerFault, { readonly request: string }>
+
+export const faultTypes: ReadonlyArray<FaultType> = ControllerFault.members.map(({ fields }) => fields.type.literal)
+
+/** Why the fault does not fit a scenario with this many steps. The process starts only after the first. */
+export const stepProblemOf = (one: ControllerFault, steps: number): string | undefined => {
+  const first = "behind" in one ? one.behind + 1 : "request" in one || one.type === "recreate" ? 1 : 2
+  const last = one.type === "recreate" ? 1 : one.type === "merge-steps" ? steps - 1 : steps
+  return one.step >= first && one.step <= last ? undefined
+    : `${one.type} needs a step from ${first} to ${last}; step 1 is the creation of the manifests`
+}
+
+const whatHappens = (one: ControllerFault): string => {
+  const aimed = "request" in one ? `"${one.request}"${(one.nth ?? 1) === 1 ? "" : ` number ${one.nth}`}` : ""
+  switch (one.type) {
+    case "crash": return `the process is killed after ${aimed} is committed, and started again`
+    case "refuse": return `${aimed} is refused with ${one.code}`
+    case "lose-answer": return `${aimed} is committed, and its answer is lost`
+    case "stale-write": return `the controller's watch is held, so that it does not see its own ${aimed}`
+    case "namesake": return `the object is deleted and created again just before ${aimed} arrives`
+    case "hold-watch": return `the watch of ${one.resource} is held`
+    case "expire-watch": return `the watch of ${one.resource} loses its events and ends with 410`
+    case "merge-steps": return "all watches lose their events until the next step, so two changes are seen as one"
+    case "downtime": return "the process is down while the step is made"
+    case "stale-restart":
+      return `afterwards the process restarts against an API server that has ${one.resource} as in step ${one.behind}`
+    case "lose-lease": return "the process is paused until a rival holds its Lease"
+    case "restart-api-server": return "the API server crashes and restarts"
+    case "lose-node": return `the node ${one.node} loses power for a minute`
+    case "kill-containers": return `the containers on ${one.node} are killed`
+    case "recreate": return "afterwards the custom objects are deleted and created again under their names"
+  }
+}
+
+/** "crash in step 1: the process is killed after …". */
+export const faultText = (one: ControllerFault): string => `${one.type} in step ${one.step}: ${whatHappens(one)}`

@@ -1,0 +1,138 @@
+/**
+ * Stands between the HTTP server and the cluster, where faults can be aimed at real clients. The cluster gets only the
+ * requests that pass, so a replay needs none of this.
+ */
+import { failure, outcomeUnknown } from "#impl/api-server/status.ts"
+import type { Mutation } from "#impl/client/recorder.ts"
+import type { CallResult, WatchMail } from "#impl/client/transport.ts"
+import type { Backend } from "#impl/http/backend.ts"
+import type { Request } from "#impl/ports/api.ts"
+import type { ApiObject } from "#model/kinds.ts"
+
+export interface Interception {
+  /** Decides what becomes of a write that is no dry run. `forward` sends it to the cluster. */
+  readonly onWrite: (write: Mutation, forward: () => Promise<CallResult>, userAgent: string) => Promise<CallResult>
+  /** A request came, or its answer or an event left, with these objects. */
+  readonly onTraffic?: (request: Request, objects: ReadonlyArray<ApiObject>) => void
+}
+
+export interface OpenWatch {
+  readonly request: Request
+  readonly userAgent: string
+}
+interface Relayed extends OpenWatch {
+  readonly deliver: (mail: WatchMail) => void
+  readonly held: Array<WatchMail>
+  cancel: () => void
+}
+export type Selects = (watch: OpenWatch) => boolean
+
+export const refusal = (code: 409 | 429 | 500): CallResult => ({ type: "status", status: code === 409
+  ? failure(409, "Conflict", "the object has been modified (a fault that Plimsoll injected)")
+  : code === 429 ? failure(429, "TooManyRequests", "too many requests (a fault that Plimsoll injected)")
+  : failure(500, "InternalError", "Internal error occurred: a fault that Plimsoll injected") } as CallResult)
+export const lostAnswer = { type: "status",
+  status: outcomeUnknown("the request timed out (a fault that Plimsoll injected)") } as CallResult
+
+const expired = failure(410, "Expired", "too old resource version (a fault that Plimsoll injected)")
+const noInitialEvents = { type: "status", status: failure(422, "Invalid",
+  "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled") } as CallResult
+
+const objectsIn = (result: CallResult): ReadonlyArray<ApiObject> =>
+  result.type === "object" ? [result.object as ApiObject] : result.type === "list" ? result.items : []
+
+export class Interceptor implements Backend {
+  readonly #cluster: Backend
+  readonly #interception: Interception
+  readonly #watches = new Set<Relayed>()
+  readonly #holds = new Set<Selects>()
+  #behind: { readonly resource: string; readonly revision: number; readonly onServed: () => void } | undefined
+
+  constructor(cluster: Backend, interception: Interception) {
+    this.#cluster = cluster
+    this.#interception = interception
+  }
+
+  get programs(): Backend["programs"] {
+    return this.#cluster.programs
+  }
+  get watches(): ReadonlyArray<OpenWatch> {
+    return [...this.#watches]
+  }
+  readonly resources: Backend["resources"] = () => this.#cluster.resources()
+  readonly committed: Backend["committed"] = (resource) => this.#cluster.committed(resource)
+  readonly now_ms: Backend["now_ms"] = () => this.#cluster.now_ms()
+  readonly advance: Backend["advance"] = (by_ms) => this.#cluster.advance(by_ms)
+
+  /**
+   * Delays the events of the selected watches, also of those that are opened later. The returned function ends that: it
+   * delivers the events, or with "expire" drops them and ends the watches with 410.
+   */
+  hold(selects: Selects): (ending: "deliver" | "expire") => void {
+    this.#holds.add(selects)
+    return (ending) => {
+      if (!this.#holds.delete(selects)) return
+      for (const watch of [...this.#watches].filter((one) => selects(one) && !this.#isHeld(one))) {
+        if (ending === "expire") watch.cancel()
+        const held = watch.held.splice(0)
+        for (const mail of ending === "expire" ? [{ type: "ERROR", status: expired }, "closed"] as const : held) {
+          watch.deliver(mail)
+        }
+      }
+    }
+  }
+
+  /**
+   * Answers as an API server whose cache of the resource is at this revision. Only a list with resourceVersion 0 may be
+   * stale. That server does not stream initial events, which are always current, so client-go lists instead.
+   */
+  fallBehind(resource: string, revision: number, onServed: () => void): () => void {
+    this.#behind = { resource, revision, onServed }
+    const release = this.hold(({ request }) => request.resource === resource)
+    return () => {
+      this.#behind = undefined
+      release("deliver")
+    }
+  }
+
+  send(userAgent: string, request: Request, onMail?: (mail: WatchMail) => void): ReturnType<Backend["send"]> {
+    const { onTraffic, onWrite } = this.#interception
+    const behind = this.#behind?.resource === request.resource ? this.#behind : undefined
+    onTraffic?.(request, [])
+    if (request.verb === "watch") {
+      return behind && request.sendInitialEvents === true
+        ? { result: Promise.resolve(noInitialEvents), cancel: () => {} }
+        : this.#watch(userAgent, request, onMail!)
+    }
+    const isStale = behind !== undefined && request.verb === "list" && request.resourceVersion === "0"
+    if (isStale) behind.onServed()
+    const forward = (): Promise<CallResult> => this.#cluster.send(userAgent, !isStale ? request
+      : { ...request, resourceVersion: String(behind.revision), resourceVersionMatch: "Exact" }).result
+    const isRead = request.verb === "get" || request.verb === "list"
+    const answered = isRead || request.dryRun === true ? forward() : onWrite(request, forward, userAgent)
+    return { cancel: () => {}, result: answered.then((result) => {
+      onTraffic?.(request, objectsIn(result))
+      return result
+    }) }
+  }
+
+  #isHeld(watch: OpenWatch): boolean {
+    return [...this.#holds].some((selects) => selects(watch))
+  }
+
+  #watch(userAgent: string, request: Request, onMail: (mail: WatchMail) => void): ReturnType<Backend["send"]> {
+    const watch: Relayed = { request, userAgent, held: [], cancel: () => {}, deliver: (mail) => {
+      if (mail === "closed") this.#watches.delete(watch)
+      else if ("object" in mail) this.#interception.onTraffic?.(request, [mail.object])
+      onMail(mail)
+    } }
+    const { cancel, result } = this.#cluster.send(userAgent, request, (mail) =>
+      this.#holds.size > 0 && this.#isHeld(watch) ? watch.held.push(mail) : watch.deliver(mail))
+    watch.cancel = () => {
+      this.#watches.delete(watch)
+      cancel()
+    }
+    this.#watches.add(watch)
+    return { result, cancel: watch.cancel }
+  }
+}

@@ -1,0 +1,106 @@
+/** A controller's process and the Leases that it holds: starts it, kills it, and takes its leadership away. */
+import { setTimeout as sleep } from "node:timers/promises"
+import type { CallResult } from "#impl/client/transport.ts"
+import type { Request } from "#impl/ports/api.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { Lease } from "#model/objects/lease.ts"
+import { Child } from "#properties/harness/serve/child.ts"
+import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
+
+export interface OwnedOptions {
+  readonly cluster: LiveCluster
+  readonly command: ReadonlyArray<string>
+  readonly kubeconfig: string
+  readonly onLine?: (text: string) => void
+  /** The process ended by itself. `how` is "with code 1" or "by SIGSEGV". */
+  readonly onExit: (how: string) => void
+}
+
+const line_max = 2_000
+const rivalRenewal_ms = 500
+const user = { name: "plimsoll", groups: ["system:masters"] }
+
+/** Sends a request of Plimsoll's own. */
+export const sendOwn = (cluster: LiveCluster, request: object): Promise<CallResult> =>
+  cluster.send("plimsoll", { ...request, user } as unknown as Request).result
+
+export class OwnedController {
+  readonly #options: OwnedOptions
+  readonly #leases = new Map<string, Lease>()
+  #child: Child | undefined
+  #isEnded = false
+
+  constructor(options: OwnedOptions) {
+    this.#options = options
+  }
+
+  get isRunning(): boolean {
+    return this.#child !== undefined
+  }
+
+  /** The longest duration of its Leases; 0 if it holds none. */
+  get leaseDuration_ms(): number {
+    return 1_000 * Math.max(0, ...[...this.#leases.values()].map(({ spec }) => spec.leaseDurationSeconds ?? 0))
+  }
+
+  /** Receives the answer to each of the controller's writes. */
+  onWritten(result: CallResult): void {
+    const lease = result.type === "object" && result.object.kind === "Lease" ? result.object : undefined
+    if (lease?.spec.holderIdentity) this.#leases.set(keyOf(lease), lease)
+  }
+
+  /** Throws BadInput. */
+  async start(): Promise<void> {
+    const { cluster, command, kubeconfig, onExit, onLine } = this.#options
+    if (this.#isEnded || this.#child !== undefined) return
+    cluster.note({ type: "operator.started" })
+    const child = await Child.start({ command, kubeconfig,
+      onLine: (text) => {
+        cluster.note({ type: "operator.logged", text: text.slice(0, line_max) })
+        onLine?.(text)
+      },
+      onExit: (how) => {
+        this.#child = undefined
+        cluster.note({ type: "operator.exited", how })
+        onExit(how)
+      } })
+    if (this.#isEnded || this.#child !== undefined) await child.kill()
+    else this.#child = child
+  }
+
+  /** Kills the process if it still runs, and frees its Leases, so that its successor need not wait for their expiry. */
+  async crash(): Promise<void> {
+    const child = this.#child
+    this.#child = undefined
+    await child?.kill()
+    if (child !== undefined) this.#options.cluster.note({ type: "operator.exited", how: "by SIGKILL" })
+    await this.#handLeasesTo("")
+  }
+
+  /** Pauses the process until its Leases have expired, and lets a rival hold them. Resolves to the rival's release. */
+  async depose(signal: AbortSignal): Promise<() => Promise<void>> {
+    this.#child?.signal("SIGSTOP")
+    await sleep(this.leaseDuration_ms, undefined, { signal }).catch(() => {})
+    await this.#handLeasesTo("plimsoll-rival")
+    const renewals = setInterval(() => void this.#handLeasesTo("plimsoll-rival"), rivalRenewal_ms).unref()
+    signal.addEventListener("abort", () => clearInterval(renewals))
+    this.#child?.signal("SIGCONT")
+    return () => {
+      clearInterval(renewals)
+      return this.#handLeasesTo("")
+    }
+  }
+
+  /** Kills the process for good. */
+  async end(): Promise<void> {
+    this.#isEnded = true
+    await this.#child?.kill()
+  }
+
+  async #handLeasesTo(holderIdentity: string): Promise<void> {
+    const renewTime = new Date().toISOString().replace("Z", "000Z")
+    await Promise.all([...this.#leases.values()].map(({ metadata: { name, namespace } }) =>
+      sendOwn(this.#options.cluster,
+        { verb: "patch", resource: "leases", namespace, name, patch: { spec: { holderIdentity, renewTime } } })))
+  }
+}
