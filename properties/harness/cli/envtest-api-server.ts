@@ -6,6 +6,7 @@ import { BadInput, readText, writeText } from "#properties/harness/cli/outcome.t
 import { runSession } from "#properties/harness/cli/serve-session.ts"
 import { summaryOf } from "#properties/harness/cli/session-summary.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
+import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
 import { sessionInput } from "#properties/harness/serve/session-input.ts"
 import type { Report, SessionVerdict } from "#properties/harness/serve/verdict.ts"
 import { parseRange } from "#model/objects/ip.ts"
@@ -50,6 +51,7 @@ const serve = (given: EnvtestFlags, flags: ReadonlyMap<string, string>): Promise
     listening: { host: flags.get("bind-address") ?? "127.0.0.1", key: readText(join(directory, "apiserver.key")),
       certificate: readText(join(directory, "apiserver.crt")),
       ...authority === undefined ? {} : { clientAuthority: readText(authority) } },
+    faults: parseServedFaults(given.faults, { hasCommand: false, hasNodes: given.profile === "cluster" }),
     properties: given.properties, out: given.out, endsWithParent: true, say: console.log, onReady: () => {}
   })
 }

@@ -7,16 +7,18 @@ import { join, resolve } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { commandText } from "#properties/harness/cli/command-text.ts"
 import { BadInput, exitCodes, probeDirectory, type Verdict } from "#properties/harness/cli/outcome.ts"
-import { releasedRows } from "#properties/harness/cli/session-summary.ts"
+import { faultRows, releasedRows } from "#properties/harness/cli/session-summary.ts"
 import { plural, row, verdictLine } from "#properties/harness/cli/terminal.ts"
 import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { writeAssets } from "#properties/harness/serve/envtest-assets.ts"
+import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
 import { type Report, sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
 
 export interface EnvtestFlags {
   readonly command: ReadonlyArray<string>
   readonly profile: Profile
+  readonly faults: string | undefined
   readonly printPath: boolean
   readonly seed: number
   readonly properties: string | undefined
@@ -36,8 +38,9 @@ interface Outcome {
 /** How long an API server that the suite left running may take to notice that, and to reach its verdict. */
 const lastVerdict_max_ms = 60_000
 
-const flagsOf = ({ out, profile, properties, seed }: EnvtestFlags): ReadonlyArray<string> => [
+const flagsOf = ({ faults, out, profile, properties, seed }: EnvtestFlags): ReadonlyArray<string> => [
   `--profile=${profile}`, `--seed=${seed}`, `--out=${resolve(out)}`,
+  ...faults === undefined ? [] : [`--faults=${faults}`],
   ...properties === undefined ? [] : [`--properties=${resolve(properties)}`]
 ]
 
@@ -106,7 +109,7 @@ const textOf = ({ ignoredFlags, sentence, sessions, suiteExitCode, verdict }: Ou
     row("Suite", suiteExitCode === 0 ? "passed" : `failed with exit code ${suiteExitCode}`),
     row("Checked", `${plural(sum("requests"), "request")} and ${plural(sum("lines"), "event")} of ${
       plural(sessions.length, "API server")}`),
-    ...releasedRows(sum("foreignWrites"), sum("releasedObjects")),
+    ...faultRows(sessions), ...releasedRows(sum("foreignWrites"), sum("releasedObjects")),
     ...ignoredFlags.length === 0 ? [] : [row("Ignored", `kube-apiserver's --${ignoredFlags.join(", --")}`)],
     ...shown.map(({ trace, violations }) =>
       row("Explain", commandText(["show", trace], { why: violations.length > 0 }))),
@@ -131,6 +134,7 @@ export const runSuite = async (given: EnvtestFlags): Promise<number> => {
   }
   if (process.platform === "win32") throw new BadInput({ message: "plimsoll envtest needs a POSIX shell" })
   if (properties !== undefined) await (await import("#properties/harness/cli/user-properties.ts")).loadChoice(given)
+  parseServedFaults(given.faults, { hasCommand: false, hasNodes: given.profile === "cluster" })
   probeDirectory(out)
   if (printPath) {
     const path = resolve(out, `envtest-${given.profile}`)

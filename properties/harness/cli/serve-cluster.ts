@@ -9,6 +9,7 @@ import { plural } from "#properties/harness/cli/terminal.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
 import { readManifestsSync } from "#properties/harness/read/manifests.ts"
+import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
 import { createObjects } from "#properties/harness/serve/initial-objects.ts"
 import { isOwnKubeconfig, kubeconfigOf } from "#properties/harness/serve/kubeconfig.ts"
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
@@ -20,6 +21,8 @@ export interface ServeFlags {
   readonly cluster: string | undefined
   readonly without: string | undefined
   readonly filename: ReadonlyArray<string>
+  readonly command: ReadonlyArray<string>
+  readonly faults: string | undefined
   readonly host: string
   readonly port: number | undefined
   readonly kubeconfig: string | undefined
@@ -44,6 +47,8 @@ export const serveCluster = async (given: ServeFlags): Promise<number> => {
   if (given.without !== undefined && profile !== "cluster") {
     throw new BadInput({ message: `--without cannot be combined with --profile ${profile}` })
   }
+  const { command } = given
+  const faults = parseServedFaults(given.faults, { hasCommand: command.length > 0, hasNodes: profile === "cluster" })
   const notes: Array<string> = []
   const prepared = prepare(filename.length === 0 ? [] : readManifestsSync(filename, (note) => notes.push(note)),
     { cluster: given.cluster === undefined ? defaultCluster : readClusterDescription(given.cluster) })
@@ -56,7 +61,8 @@ export const serveCluster = async (given: ServeFlags): Promise<number> => {
       "name a new file with --kubeconfig" })
   }
   const session = await runSession({
-    input, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent,
+    input, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent, faults,
+    owns: command.length === 0 ? undefined : { command, kubeconfig: resolve(kubeconfig) },
     onReady: async (server, cluster) => {
       await createObjects(cluster, prepared, profile === "cluster")
       writeText(kubeconfig, kubeconfigOf(server), true)

@@ -9,7 +9,10 @@ import { loadChoice } from "#properties/harness/cli/user-properties.ts"
 import { violationText } from "#properties/harness/cli/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { describeFileError, errorCode } from "#properties/harness/read/files/bad-input.ts"
+import type { FaultSettings } from "#properties/harness/serve/fault-flags.ts"
 import { LiveCluster, startingNow } from "#properties/harness/serve/live-cluster.ts"
+import { OwnedController, type OwnedOptions } from "#properties/harness/serve/owned-controller.ts"
+import { RandomFaults } from "#properties/harness/serve/random-faults.ts"
 import { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
 import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
@@ -24,11 +27,15 @@ export interface SessionOptions {
   /** The session also ends when the process that started this one has ended. */
   readonly endsWithParent: boolean
   readonly say: (text: string) => void
+  readonly faults?: FaultSettings | undefined
+  /** A controller that is started after `onReady`, and again whenever it exits. */
+  readonly owns?: Pick<OwnedOptions, "command" | "kubeconfig"> | undefined
   /** Called when clients can connect. If it throws, the session leaves no files. */
   readonly onReady: (server: Listening, cluster: LiveCluster) => Promise<void> | void
 }
 
 const parentCheck_ms = 250
+const restart_ms = 1_000
 
 const listenOn = async ({ input, listening, port = 0 }: SessionOptions): Promise<Listening> => {
   if (port < 0 || port > 65_535) throw new BadInput({ message: `--port ${port}: must be between 0 and 65535` })
@@ -82,6 +89,16 @@ const conclude = async (cluster: LiveCluster, files: SessionFiles): Promise<Sess
   }
 }
 
+const controllerOf = ({ owns, say }: SessionOptions, cluster: LiveCluster, stop: AbortController) => {
+  const controller: OwnedController | undefined = owns && new OwnedController({ ...owns, cluster, onLine: say,
+    onExit: (how) => {
+      say(`${owns.command[0]} exited ${how}, and will be started again`)
+      setTimeout(() => void controller!.start().catch((error: unknown) => stop.abort(error)), restart_ms).unref()
+    } })
+  stop.signal.addEventListener("abort", () => void controller?.end())
+  return controller
+}
+
 /** Serves until a signal comes. Throws BadInput. */
 export const runSession = async (options: SessionOptions): Promise<SessionVerdict> => {
   const { out, properties, say } = options
@@ -99,12 +116,16 @@ export const runSession = async (options: SessionOptions): Promise<SessionVerdic
     files = new SessionFiles(out, reserveName(out), input)
     cluster = new LiveCluster({ input, checks, files, onFailure: (error) => stop.abort(error),
       onViolation: (broken) => say(`${violationText(broken).join("\n")}\n`) })
-    server.serve(cluster)
+    const controller = controllerOf(options, cluster, stop)
+    const faults = options.faults
+      && new RandomFaults({ ...options.faults, cluster, controller, say, seed: input.seed, signal: stop.signal })
+    server.serve(faults?.backend ?? cluster)
     await options.onReady(server, cluster)
+    if (!stop.signal.aborted) await controller?.start()
     await stopped
     server.close()
     if (stop.signal.reason !== "signal") throw stop.signal.reason
-    return await conclude(cluster, files)
+    return { ...await conclude(cluster, files), ...faults && { faults: faults.counts } }
   } catch (error) {
     stop.abort()
     server.close()

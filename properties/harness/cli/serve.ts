@@ -8,10 +8,14 @@ import { type Profile, profiles } from "#properties/harness/serve/profile-names.
 
 const profile = (value: Profile): Flag.Flag<Profile> => defaulted(Flag.Literals("profile", profiles), value,
   "api is the API server alone; controllers adds garbage collection and namespace deletion; cluster adds the rest")
+const faults = optional(Flag.String("faults"),
+  "Inject random faults at clients' writes: all, or a list of types, rate=N, agent=, verb=, resource= and manager=")
 const seed = defaulted(Flag.Int("seed"), 1, "Seed of the cluster's latencies, names and UIDs")
 
 export const serve = Command.make("serve", {
-  profile: profile("cluster"),
+  command: Argument.String("command").pipe(Argument.atLeast(0),
+    Argument.withDescription("After --: a controller to start with the kubeconfig")),
+  profile: profile("cluster"), faults,
   cluster: optional(Flag.String("cluster"),
     "A cluster description, or the output of `kubectl get nodes -o yaml` (default: 3 nodes in 3 zones)"),
   without: optional(Flag.String("without"),
@@ -32,7 +36,7 @@ export const serve = Command.make("serve", {
 export const envtest = Command.make("envtest", {
   command: Argument.String("command").pipe(Argument.atLeast(0),
     Argument.withDescription("After --: the command that runs the suite, such as go test ./...")),
-  profile: profile("api"),
+  profile: profile("api"), faults,
   printPath: toggle("print-path", "Write a directory for KUBEBUILDER_ASSETS into --out, and print its path"),
   seed, properties: propertiesFlag,
   out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for the traces"),

@@ -22,6 +22,8 @@ export interface SessionVerdict {
   /** The writes of clients to what a component owns, and the objects that these released from its properties. */
   readonly foreignWrites: number
   readonly releasedObjects: number
+  /** With --faults: how many of each type were injected. */
+  readonly faults?: Readonly<Record<string, number>>
   readonly session_ms: number
   /** The simulated time that was run after the session, for the cluster to become quiescent. */
   readonly after_ms: number
