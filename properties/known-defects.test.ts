@@ -108,6 +108,19 @@ it("a DaemonSet's stale count is known only in a recording, if a NoSchedule tain
   expect(tainted(1_000, false)).toContain("desiredNumberScheduled 1, expected 0")
 })
 
+it("a condition without a status is known only in a recording, if an unschedulable pod had the name before", () => {
+  const pod = (uid: string, ...conditions: ReadonlyArray<object>) =>
+    objectOf("Pod", "web", { status: { conditions } }, { uid })
+  const after = (old: object, isRecording: boolean) => new Outcomes({ isRecording }).put(0, "pods", old)
+    .drop(1_000, "pods", old).put(1_000, "pods", pod("new"))
+    .put(2_000, "pods", pod("new", { type: "PodScheduled", status: "" }))
+    .check("node-lifecycle.pod-condition-status-valid")
+  const unschedulable = pod("old", { type: "PodScheduled", status: "False" })
+  expect(after(unschedulable, true)).toBe("patch-hits-namesake")
+  expect(after(pod("old"), true)).toContain("expected True, False or Unknown")
+  expect(after(unschedulable, false)).toContain("expected True, False or Unknown")
+})
+
 it("a stuck rollback is known only if the pod got its revision before the correction", () => {
   const db = (updateRevision: string) => objectOf("StatefulSet", "db", { status: { updateRevision,
     observedGeneration: 1 }, spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } })

@@ -11,6 +11,9 @@ import { isSource, type Need, needsOf } from "#properties/required-events.ts"
 
 const internal: ReadonlySet<Need> =
   new Set<Need>(["clients", "elections", "informers", "queues", "scheduler", "controllers"])
+/** The properties of other components that rely on the scheduler's events or writes. */
+const ofScheduler = ["persistent-volume.delayed-binding-waits-for-pod", "node-lifecycle.pod-condition-status-valid"]
+const reportingGenerations = ["deployment", "stateful-set", "disruption", "resource-quota"]
 const prefixOf = ({ id }: Property): string => id.slice(0, id.indexOf("."))
 
 /** The sources of events that the property needs, and that an external process does not provide. */
@@ -28,7 +31,8 @@ export const propertiesOf = (component: Replaceable): ReadonlyArray<Property> =>
   const own = partsOf(component).flatMap((name) => byComponent[name] ?? [])
   const prefixes = new Set(own.map(prefixOf))
   const shared = new Set(["operator.keeps-running", "leader-election.writer-holds-lease",
-    ...component === "scheduler" ? ["persistent-volume.delayed-binding-waits-for-pod"] : [],
+    ...component === "scheduler" ? ofScheduler : [],
+    ...reportingGenerations.some((prefix) => prefixes.has(prefix)) ? ["cluster.spec-observed-promptly"] : [],
     ...prefixes.has("replica-set") ? ["cluster.workloads-converge", "controller.ownership-matches-selector"] : []])
   return [...properties, ...externalOnly].filter((property) =>
     property.kind !== "sometimes" && (prefixes.has(prefixOf(property)) || shared.has(property.id)))

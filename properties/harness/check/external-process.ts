@@ -2,28 +2,43 @@
  * Presents an external process to the properties of the component that it replaces. They receive the events of the run
  * without those of the simulated scheduler and controller manager, and with process events for the external one.
  *
- * Its caches cannot be observed. So it counts as paused whenever they may be stale: while it is interrupted or the
- * control plane has a fault, and until its informers can have recovered from that.
+ * Its caches cannot be observed. So it counts as paused whenever they may be stale: before its first watch, while it is
+ * interrupted or the control plane has a fault, and until its informers can have recovered from that. An exit or a long
+ * interruption also counts as a fault, which exempts the properties with tight deadlines.
  */
 import type { Line } from "#model/events.ts"
+import type { Fault } from "#model/events/faults.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
-import { relist_ms, request_ms } from "#properties/history/bounds.ts"
+import { relist_ms, request_ms, sync_ms } from "#properties/history/bounds.ts"
 import { concernsControl, momentary } from "#properties/history/control-plane.ts"
 
 /** The cause of the interruption with which every external process begins. */
 export const noWatch = "no open watch"
+/** The process can start when the cluster has booted. */
+const boot_ms = 10_000
+/** The tight deadlines allow for an interruption of this length. */
+const tolerated_ms = sync_ms / 2
+
 const isSimulated = (name: string): boolean => name.startsWith("scheduler/") || name.startsWith("controller-manager/")
 
 export class ExternalProcess {
-  readonly #name: string
-  readonly #election: string
-  #state: "over" | "running" | "paused" = "over"
-  #incarnation = 0
-  /** When each interruption in force began, by its cause or the id of its fault. */
-  readonly #interruptions = new Map<string | number, number>([[noWatch, Infinity]])
-  #recovered_ms = 0
   /** Since when it has run without a pause; undefined if it does not run now. */
   runsSince_ms: number | undefined
+  /** False until the process has opened a watch. */
+  hasStarted = false
+  readonly #name: string
+  readonly #election: string
+  #hasExited = false
+  #incarnation = 0
+  /** When each interruption in force began, by its cause. */
+  readonly #interruptions = new Map([[noWatch, boot_ms]])
+  /** The ids of the control plane's faults in force. */
+  readonly #controlFaults = new Set<number>()
+  #recovered_ms = 0
+  /** The fault that stands for the current exit or long interruption. */
+  #fault: Fault | undefined
+  /** False from the cluster's first fault until the healed phase. */
+  #isHealed = true
 
   constructor(component: Replaceable) {
     const kind = component === "scheduler" ? component : "controller-manager"
@@ -31,61 +46,79 @@ export class ExternalProcess {
     this.#election = `kube-${kind}`
   }
 
-  /** False until the process has opened a watch. */
-  get hasStarted(): boolean {
-    return this.#incarnation > 0
-  }
-
   /** Returns the events that the component's properties receive in place of this one. */
   translate(line: Line): ReadonlyArray<Line> {
-    const { actor, event } = line
+    const { actor, at_ms, clock_ms, event, seq } = line
+    const own = (events: ReadonlyArray<Line["event"]>): ReadonlyArray<Line> => events.map((one) => ({
+      seq, at_ms, clock_ms, actor: this.#name, chart: "hardware.process", event: one,
+      entity: one.type === "elector.acquired" ? this.#election : this.#name }))
     if (event.type === "run.started") {
-      return [{ ...line, event: { ...event, schedulers: 0, controllerManagers: 0 } }, this.#stop(line)]
+      return [{ ...line, event: { ...event, schedulers: 0, controllerManagers: 0 } }, ...own(this.#start())]
     }
     if (isSimulated(actor) || ("process" in event && isSimulated(event.process))) return []
     this.#note(line)
-    if (event.type === "operator.exited") return [line, this.#stop(line)]
-    const isAble = this.#interruptions.size === 0 && line.at_ms >= this.#recovered_ms
-    if (this.#state === "over") return this.#interruptions.has(noWatch) ? [line] : [...this.#start(line), line]
-    if (isAble === (this.#state === "running")) return [line]
-    this.#state = isAble ? "running" : "paused"
-    this.runsSince_ms = isAble ? line.at_ms : undefined
-    return [this.#line(line, { type: isAble ? "process.resumed" : "process.paused", process: this.#name }), line]
+    const before = own([...this.#faultEvents(at_ms), ...this.#processEvents(line)])
+    // The end of the process's own fault begins the healed phase in that case.
+    return event.type === "phase.began" && this.#fault !== undefined ? before : [...before, line]
   }
 
   #note({ at_ms, event }: Line): void {
     const recoverBy = (until_ms: number): void => void (this.#recovered_ms = Math.max(this.#recovered_ms, until_ms))
-    if (event.type === "operator.interrupted") this.#interruptions.set(event.cause, at_ms)
-    else if (event.type === "operator.exited") this.#interruptions.set(noWatch, Infinity)
+    const interrupt = (cause: string, since_ms: number): void =>
+      void this.#interruptions.set(cause, Math.min(since_ms, this.#interruptions.get(cause) ?? Infinity))
+    if (event.type === "operator.interrupted") interrupt(event.cause, at_ms)
+    else if (event.type === "operator.exited") interrupt(noWatch, at_ms - tolerated_ms)
     else if (event.type === "operator.faulted") recoverBy(at_ms + request_ms)
+    else if (event.type === "phase.began") this.#isHealed ||= event.phase === "healed"
     else if (event.type === "operator.continued") {
       // An exponential back-off is at most about twice as long as the failures before it.
       const lasted_ms = at_ms - (this.#interruptions.get(event.cause) ?? at_ms)
-      if (this.#state !== "over") recoverBy(at_ms + Math.min(relist_ms, request_ms + 2 * lasted_ms))
+      if (this.hasStarted && !this.#hasExited) recoverBy(at_ms + Math.min(relist_ms, request_ms + 2 * lasted_ms))
+      this.hasStarted ||= event.cause === noWatch
       this.#interruptions.delete(event.cause)
-    } else if ((event.type === "fault.injected" || event.type === "fault.ended") && concernsControl(event.fault)) {
-      if (event.type === "fault.ended") this.#interruptions.delete(event.fault.id)
-      else if (!momentary.has(event.fault.type)) this.#interruptions.set(event.fault.id, at_ms)
+    } else if (event.type === "fault.injected" || event.type === "fault.ended") {
+      if (event.type === "fault.injected") this.#isHealed = false
+      if (!concernsControl(event.fault)) return
+      if (event.type === "fault.ended") this.#controlFaults.delete(event.fault.id)
+      else if (!momentary.has(event.fault.type)) this.#controlFaults.add(event.fault.id)
       recoverBy(at_ms + relist_ms)
     }
   }
 
-  #start(line: Line): ReadonlyArray<Line> {
-    this.#state = "running"
-    this.runsSince_ms = line.at_ms
-    const acquired = this.#line(line,
-      { type: "elector.acquired", identity: this.#name, how: "free", transitions: this.#incarnation, took_ms: 0 })
-    return [this.#line(line, { type: "process.started", process: this.#name, incarnation: ++this.#incarnation }),
-      { ...acquired, entity: this.#election }]
+  #faultEvents(at_ms: number): ReadonlyArray<Line["event"]> {
+    const fault = this.#fault
+    if (fault === undefined) {
+      if (at_ms - Math.min(...this.#interruptions.values()) < tolerated_ms) return []
+      this.#fault = { type: "process.pause", id: -1, at_ms, process: this.#name }
+      return [{ type: "fault.injected", fault: this.#fault }]
+    }
+    if (this.#interruptions.size > 0) return []
+    this.#fault = undefined
+    return [{ type: "fault.ended", fault },
+      ...this.#isHealed ? [{ type: "phase.began", phase: "healed", frozen: [] } as const] : []]
   }
 
-  #stop(line: Line): Line {
-    this.#state = "over"
-    this.runsSince_ms = undefined
-    return this.#line(line, { type: "process.crashed", process: this.#name, reason: "killed" })
+  #processEvents({ at_ms, event }: Line): ReadonlyArray<Line["event"]> {
+    const process = this.#name
+    if (event.type === "operator.exited") {
+      this.#hasExited = true
+      this.runsSince_ms = undefined
+      return [{ type: "process.crashed", process, reason: "killed" }]
+    }
+    if (this.#hasExited) return this.#interruptions.has(noWatch) ? [] : this.#start()
+    // The boot is no outage: the process's first list comes after it.
+    const isAble = at_ms < boot_ms
+      || (this.#interruptions.size + this.#controlFaults.size === 0 && at_ms >= this.#recovered_ms)
+    if (isAble === (this.runsSince_ms !== undefined)) return []
+    this.runsSince_ms = isAble ? at_ms : undefined
+    return [{ type: isAble ? "process.resumed" : "process.paused", process }]
   }
 
-  #line({ at_ms, clock_ms, seq }: Line, event: Line["event"]): Line {
-    return { seq, at_ms, clock_ms, actor: this.#name, chart: "hardware.process", entity: this.#name, event }
+  #start(): ReadonlyArray<Line["event"]> {
+    const process = this.#name
+    this.#hasExited = false
+    return [{ type: "process.started", process, incarnation: ++this.#incarnation },
+      { type: "elector.acquired", identity: process, how: "free", transitions: this.#incarnation - 1, took_ms: 0 },
+      { type: "process.paused", process }]
   }
 }

@@ -48,6 +48,13 @@ export class Replacement {
     return this.monitors.onEvent(lines.flatMap((line) => this.#process.translate(line)))
   }
 
+  /** The first obligation that is overdue while the process runs. `healed_ms` is when the faults ended. */
+  overdue(now_ms: number, healed_ms: number): Broken | undefined {
+    const { runsSince_ms } = this.#process
+    return runsSince_ms === undefined ? undefined
+      : this.monitors.overdue(now_ms, Math.max(healed_ms, runsSince_ms), "healed")
+  }
+
   /** `healed_ms` is when the faults ended. Nothing is required of a process that does not run. */
   atEnd(now_ms: number, healed_ms: number): ReadonlyArray<Broken> {
     const { runsSince_ms } = this.#process

@@ -29,7 +29,10 @@ const safety_max_ms = 100_000 // ASSUMED: a node that is lost early is noticed a
 const healed_max_ms = 120_000 // ASSUMED: a minute to recover, and a minute without writes.
 /** A run that is shorter has no faults, because the process could not recover from them. */
 const withFaults_min_ms = 60_000
-/** Fewer properties apply under these faults, so most runs have none. ASSUMED. */
+/** ASSUMED: a run is the busiest of this many, with these bounds on its arrays. */
+const [candidates, lengths] = [2, { operations: 150, faults: 9 }]
+/** The shares of runs with faults of each kind. Fewer properties apply under them. ASSUMED. */
+const faultyShare = 0.6
 const controlPlaneShare = 0.3
 const processShare = 0.4
 
@@ -53,6 +56,10 @@ const areasOf: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> 
 const isAffordable = (fault: Fault): boolean => /^(process|network|balancer|watch|request)\./.test(fault.type)
   || !machinesOf(fault).some((machine) => machine.startsWith("cp-"))
 
+/** With a single node there is little to decide. */
+const busynessOf = ({ operations, topology }: RunInput): number =>
+  operations.length * Math.min(2, topology.workers.length)
+
 const processFaultsOf = (seed: number, safety_ms: number): ReadonlyArray<ProcessFault> => {
   const draws = new Chance(seed).stream("generators/external-process", "")
   if (draws.unit() >= processShare) return []
@@ -71,8 +78,11 @@ export const generateComponentRun = (
 ): ComponentRun => {
   const areas = areasOf[component] ?? focusAreaNames
   const about = given ?? areas[index % areas.length]!
-  const weights = new Map([...onlyAbout(about), ["run:cloud", 0], ["run:longRun", 0], ["run:choices", 0]])
-  const whole = withAbstractStore(generateWholeRun(seed, index, { weights }))
+  const weights = new Map([...onlyAbout(about), ["run:cloud", 0], ["run:longRun", 0], ["run:choices", 0],
+    ["run:faults", faultyShare]])
+  const [whole] = Array.from({ length: candidates }, (_, i) =>
+    withAbstractStore(generateWholeRun(seed, index * candidates + i, { weights, ...lengths })))
+    .toSorted((a, b) => busynessOf(b) - busynessOf(a)) as [RunInput]
   const available_ms = Math.max(2, limit_ms - (start_ms - 10_000))
   const safety_ms = Math.floor(Math.min(whole.safety_ms, safety_max_ms, available_ms * 0.45))
   const scaled = (ms: number): number => Math.floor(ms * safety_ms / whole.safety_ms)

@@ -86,22 +86,31 @@ export class Phases {
   #checkReplaced(now_ms: number, replacement: Replacement): void {
     const { monitors } = this.#checker
     const isLast = now_ms >= this.ends_ms && (this.phase === "healed" || this.#input.healed_ms === 0)
+    if (this.phase === "safety" && now_ms % scriptCheck_ms !== 0 && !isLast) return
+    this.#checker.flush()
+    const overdue = this.#isHealed() ? replacement.overdue(now_ms, this.#healed_ms) : undefined
+    if (overdue !== undefined) this.#checker.add(overdue)
     this.isQuiescent = this.phase === "healed" && [monitors, replacement.monitors].every((one) =>
       one.pending(now_ms, this.#healed_ms, "healed").next().done === true
       && one.firstViolationAtQuiescence(now_ms) === undefined)
-    if (isLast || this.isQuiescent) this.end(now_ms)
+    if (this.isQuiescent && replacement.hasStarted) {
+      replacement.wasQuiescent = true
+      this.phase = "over"
+    } else if (isLast) this.end(now_ms)
+  }
+
+  #isHealed(): boolean {
+    return this.phase === "healed" || Object.keys(this.noted.faults).length === 0
   }
 
   /** Ends a run with a replaced component, and checks what is due by now. */
   end(now_ms: number): void {
     this.#checker.flush()
     const replacement = this.#checker.replacement!
-    const isHealed = this.phase === "healed" || Object.keys(this.noted.faults).length === 0
     this.phase = "over"
     if (!replacement.hasStarted) this.unsettled = `no client took the place of ${this.#input.topology.replaced}`
-    if (!isHealed) return
-    for (const broken of replacement.atEnd(now_ms, this.#healed_ms)) this.#checker.add(broken)
-    this.isQuiescent ||= replacement.wasQuiescent
+    for (const broken of this.#isHealed() ? replacement.atEnd(now_ms, this.#healed_ms) : []) this.#checker.add(broken)
+    this.isQuiescent = replacement.wasQuiescent
     // The simulated components depend on the external one.
     if (replacement.wasQuiescent) this.#overdue(now_ms, "healed")
   }

@@ -32,6 +32,7 @@ const bootOf = ({ topology }: RunInput): number => topology.workers.length > 0 ?
 const catchUp_max_ms = 1_000
 /** With a replaced component. A longer gap means that the host was suspended. */
 const replacedCatchUp_max_ms = 60_000
+const stall_min_ms = 2_000 // ASSUMED: the deadlines allow for shorter ones.
 const stalled = "the host stalled"
 /** Checking costs less in batches, and a violation is reported this much later at most. */
 const checkEvery_ms = 250
@@ -222,7 +223,7 @@ export class LiveCluster implements Backend {
     const [before_ms, limit_ms] = [this.#now_ms, this.#isReplaced ? replacedCatchUp_max_ms : catchUp_max_ms]
     this.#zero_ms = Math.max(this.#zero_ms, wall_ms - before_ms - limit_ms)
     this.#now_ms = Math.max(before_ms, Math.floor(wall_ms - this.#zero_ms))
-    if (this.#now_ms - before_ms > catchUp_max_ms && this.#isReplaced && this.#isOpen) {
+    if (this.#now_ms - before_ms > stall_min_ms && this.#isReplaced && this.#isOpen) {
       this.#add({ type: "event", at_ms: before_ms, event: { type: "operator.interrupted", cause: stalled } })
       this.#add({ type: "event", at_ms: this.#now_ms, event: { type: "operator.continued", cause: stalled } })
     }
