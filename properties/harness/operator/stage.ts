@@ -35,6 +35,8 @@ const reaction_ms = 40
 const horizons_ms = { expected: 5_000, unknown: 90_000, wrong: 600_000, realTime: 15_000 }
 /** In units of the workload's `quiet_ms`: the wait for a wrong state to change, and for a changing one to stop. */
 const [patience, limit] = [5, 30]
+/** ASSUMED: the simulated time in which most requests are answered. It passes at once, which saves many timers. */
+const latency_ms = 20
 const logLines_max = 8
 const noFiles = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
@@ -83,7 +85,8 @@ export class Stage {
     this.#checked = new Set(checks.properties.map(({ id }) => id))
     this.cluster = new LiveCluster({ input, checks, files: noFiles, onEvent: (line) => this.#onEvent(line),
       onViolation: () => this.#ended.abort(), onFailure: (error) => this.fail(error) })
-    this.interceptor = new Interceptor(this.cluster, { onWrite, onTraffic: observer.onTraffic.bind(observer) })
+    this.interceptor = new Interceptor(this.cluster, { onWrite, onTraffic: observer.onTraffic.bind(observer),
+      onSent: () => workload.skipsTime && void this.cluster.advance(latency_ms) })
     server.serve(this.interceptor)
     const kubeconfig = join(this.#directory, "kubeconfig")
     writeFileSync(kubeconfig, kubeconfigOf(server), { mode: 0o600 })

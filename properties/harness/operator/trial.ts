@@ -79,7 +79,7 @@ class Trial {
   }
 
   onExit(how: string): void {
-    if (!this.#mayExit) {
+    if (!this.#mayExit && !this.stage.controller.isRenewalLate) {
       return this.stage.violated({ id: "operator.keeps-running", message: `the process exited ${how}` })
     }
     this.#during(async () => {

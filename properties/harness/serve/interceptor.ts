@@ -14,6 +14,8 @@ export interface Interception {
   readonly onWrite: (write: Mutation, forward: () => Promise<CallResult>, userAgent: string) => Promise<CallResult>
   /** A request came, or its answer or an event left, with these objects. */
   readonly onTraffic?: (request: Request, objects: ReadonlyArray<ApiObject>) => void
+  /** The cluster has got a request. */
+  readonly onSent?: () => void
 }
 
 export interface OpenWatch {
@@ -106,7 +108,7 @@ export class Interceptor implements Backend {
     }
     const isStale = behind !== undefined && request.verb === "list" && request.resourceVersion === "0"
     if (isStale) behind.onServed()
-    const forward = (): Promise<CallResult> => this.#cluster.send(userAgent, !isStale ? request
+    const forward = (): Promise<CallResult> => this.#send(userAgent, !isStale ? request
       : { ...request, resourceVersion: String(behind.revision), resourceVersionMatch: "Exact" }).result
     const isRead = request.verb === "get" || request.verb === "list"
     const answered = isRead || request.dryRun === true ? forward() : onWrite(request, forward, userAgent)
@@ -114,6 +116,12 @@ export class Interceptor implements Backend {
       onTraffic?.(request, objectsIn(result))
       return result
     }) }
+  }
+
+  #send(...given: Parameters<Backend["send"]>): ReturnType<Backend["send"]> {
+    const sent = this.#cluster.send(...given)
+    this.#interception.onSent?.()
+    return sent
   }
 
   #isHeld(watch: OpenWatch): boolean {
@@ -126,7 +134,7 @@ export class Interceptor implements Backend {
       else if ("object" in mail) this.#interception.onTraffic?.(request, [mail.object])
       onMail(mail)
     } }
-    const { cancel, result } = this.#cluster.send(userAgent, request, (mail) =>
+    const { cancel, result } = this.#send(userAgent, request, (mail) =>
       this.#holds.size > 0 && this.#isHeld(watch) ? watch.held.push(mail) : watch.deliver(mail))
     watch.cancel = () => {
       this.#watches.delete(watch)

@@ -28,6 +28,7 @@ export class OwnedController {
   readonly #options: OwnedOptions
   readonly #leases = new Map<string, Lease>()
   #child: Child | undefined
+  #renewed_ms = 0
   #isEnded = false
 
   constructor(options: OwnedOptions) {
@@ -43,10 +44,17 @@ export class OwnedController {
     return 1_000 * Math.max(0, ...[...this.#leases.values()].map(({ spec }) => spec.leaseDurationSeconds ?? 0))
   }
 
+  /** True if it holds a Lease whose renewal is overdue, as on an overloaded host. A leader must then exit. */
+  get isRenewalLate(): boolean {
+    return this.#leases.size > 0 && performance.now() - this.#renewed_ms > this.leaseDuration_ms / 2
+  }
+
   /** Receives the answer to each of the controller's writes. */
   onWritten(result: CallResult): void {
     const lease = result.type === "object" && result.object.kind === "Lease" ? result.object : undefined
-    if (lease?.spec.holderIdentity) this.#leases.set(keyOf(lease), lease)
+    if (!lease?.spec.holderIdentity) return
+    this.#leases.set(keyOf(lease), lease)
+    this.#renewed_ms = performance.now()
   }
 
   /** Throws BadInput. */
@@ -54,6 +62,7 @@ export class OwnedController {
     const { cluster, command, kubeconfig, onExit, onLine } = this.#options
     if (this.#isEnded || this.#child !== undefined) return
     cluster.note({ type: "operator.started" })
+    this.#renewed_ms = Infinity
     const child = await Child.start({ command, kubeconfig,
       onLine: (text) => {
         cluster.note({ type: "operator.logged", text: text.slice(0, line_max) })
