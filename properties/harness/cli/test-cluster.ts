@@ -10,6 +10,7 @@ import { request } from "node:https"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { json, text } from "node:stream/consumers"
+import { fileURLToPath } from "node:url"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { type Credentials, credentialsIn } from "#properties/harness/serve/kubeconfig.ts"
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
@@ -19,13 +20,13 @@ import { sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdi
 export interface ClusterOptions {
   readonly profile?: Profile
   /** The file of a cluster description. */
-  readonly cluster?: string
+  readonly cluster?: string | URL
   /** Files or directories whose objects are created at the start. */
-  readonly manifests?: string | ReadonlyArray<string>
+  readonly manifests?: string | URL | ReadonlyArray<string | URL>
   /** A file of expectations, or a module of properties. */
-  readonly properties?: string
+  readonly properties?: string | URL
   readonly seed?: number
-  readonly out?: string
+  readonly out?: string | URL
 }
 
 export interface TestCluster extends Credentials {
@@ -49,7 +50,8 @@ export const startCluster = async ({ manifests = [], ...options }: ClusterOption
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-cluster-"))
   const kubeconfig = join(directory, "kubeconfig")
   const flags = [...Object.entries({ ...options, kubeconfig }), ...[manifests].flat().map((one) => ["filename", one])]
-    .flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`])
+    .flatMap(([name, value]) => value === undefined ? []
+      : [`--${name}=${value instanceof URL ? fileURLToPath(value) : value}`])
   const child = spawn(process.execPath, [packageFile("properties/plimsoll.js"), "serve", "--json", "--end-with-parent",
     ...flags], { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, PLIMSOLL_PARENT: String(process.pid) } })
   let messages = ""
@@ -69,6 +71,6 @@ export const startCluster = async ({ manifests = [], ...options }: ClusterOption
     throw new Error(`${sentenceOf(session)}\n\n${messages.trim()}\n\nThe trace is ${session.trace}`, { cause: session })
   }
   let stopped: Promise<SessionVerdict> | undefined
-  return { ...credentials, kubeconfig, advance: (seconds) => advance(credentials, seconds),
-    stop: () => stopped ??= stop() }
+  return { ...credentials, kubeconfig, stop: () => stopped ??= stop(), advance: (seconds) => stopped === undefined
+    ? advance(credentials, seconds) : Promise.reject(new Error("the cluster has been stopped")) }
 }

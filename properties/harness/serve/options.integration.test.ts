@@ -3,6 +3,7 @@ import { spawn, spawnSync } from "node:child_process"
 import { once } from "node:events"
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { pathToFileURL } from "node:url"
 import { expect, it, onTestFinished } from "vitest"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { cluster } from "#properties/library.ts"
@@ -90,7 +91,7 @@ it("rejects cluster() with the cause", async () => {
 
 it("gives record a rollout that judge holds", async () => {
   const { directory, file, out } = project()
-  const { advance, kubeconfig, stop } = await cluster({ manifests: file, out })
+  const { advance, kubeconfig, stop } = await cluster({ manifests: pathToFileURL(file), out })
   onTestFinished(async () => void await stop())
   const [kubectl, recording] = [kubectlFor(kubeconfig, directory), join(directory, "recording.ndjson")]
   await advance(30)
@@ -101,4 +102,6 @@ it("gives record a rollout that judge holds", async () => {
   expect(await recorder.stop()).toMatchObject({ status: 0 })
   expect(readFileSync(recording, "utf8")).toMatch(/"Pod".*nginx:2.*"Running"/)
   expect(plimsoll("judge", recording)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^held: /m) })
+  expect(await stop()).toMatchObject({ verdict: "held" })
+  await expect(advance(1)).rejects.toThrow("has been stopped")
 })
