@@ -1,5 +1,6 @@
 /** A campaign against a real controller: two reference trials, the enumerated faults, and then random combinations. */
 import { Chance } from "#impl/sim/draws.ts"
+import { plural } from "#properties/harness/counts.ts"
 import { combination, enumerated } from "#properties/harness/operator/enumeration.ts"
 import { Reference } from "#properties/harness/operator/reference.ts"
 import { runTrial, type TrialPlan, type TrialResult } from "#properties/harness/operator/trial.ts"
@@ -53,6 +54,9 @@ export interface Campaign {
 
 const tries = 3
 const hasFailed = (result: TrialResult): result is Failed => result.broken !== undefined
+/** Two trials have the same finding if they violate a property with the same first object, whatever the values. */
+const causeOf = ({ broken: { id, message } }: Failed): string =>
+  `${id} ${message.split("; ")[0]!.replace(/"[^"]*"|uid \S+|\d+|\bonce\b| times/g, "")}`
 
 /** Runs `width` tasks at a time, until `next` has none. */
 const inParallel = async (width: number, next: () => (() => Promise<unknown>) | undefined): Promise<void> => {
@@ -137,8 +141,8 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
   const found = new Map<string, Pick<Finding, "count" | "found_ms" | "trial">>()
   const note = (trial: TrialResult): void => {
     if (!hasFailed(trial)) return
-    const known = found.get(trial.broken.id) ?? { trial, count: 0, found_ms: performance.now() - began_ms }
-    found.set(trial.broken.id, { ...known, count: known.count + 1 })
+    const known = found.get(causeOf(trial)) ?? { trial, count: 0, found_ms: performance.now() - began_ms }
+    found.set(causeOf(trial), { ...known, count: known.count + 1 })
   }
   progress(0, "two trials without faults")
   const references = await referenceTrials(workload, seed, width, signal)
@@ -165,7 +169,7 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
       missed += Number(trial.injected.length === 0)
       injected.push(...trial.injected)
       if (failFast && found.size > 0) stop.abort()
-      const violated = found.size === 0 ? "" : `; violated: ${[...found.keys()].join(", ")}`
+      const violated = found.size === 0 ? "" : `; ${plural(found.size, "finding")}`
       progress(Math.max(trials / planned, (performance.now() - began_ms) / limit_ms),
         `${trials}${planned === Infinity ? "" : ` of ${planned}`} trials${violated}`)
     })

@@ -83,9 +83,10 @@ const typesIn = (text = "all"): ReadonlyArray<FaultType> =>
 })
 
 /** The files may hold the Secrets that the controller wrote, and its log. */
-const written = (finding: Finding, read: Read, out: string): WrittenFinding => {
+const written = (finding: Finding, before: ReadonlyArray<Finding>, read: Read, out: string): WrittenFinding => {
   const { broken, input, plan: { faults, seed, workload } } = finding.trial
-  const base = join(out, fileNameOf(broken.id))
+  const number = 1 + before.filter(({ trial }) => trial.broken.id === broken.id).length
+  const base = join(out, fileNameOf(broken.id) + (number === 1 ? "" : `-${number}`))
   const [trace, scenario] = [`${base}.ndjson`, `${base}.scenario.yaml`]
   writeText(trace, record(input, scriptChecks(input.script!, read.choice), { why: "a trial of a controller" }).text,
     true)
@@ -119,7 +120,8 @@ export const checkController = async (given: CheckFlags, drawnSeed: number, sign
   }).finally(() => progress.clear())
   refuseInvalid(campaign.first, read)
   blameUser(campaign.findings.map(({ trial }) => trial.broken), choice)
-  return exitCodes[reportOperator({ ...campaign, findings: campaign.findings.map((one) => written(one, read, out)),
+  return exitCodes[reportOperator({ ...campaign,
+    findings: campaign.findings.map((one, i, all) => written(one, all.slice(0, i), read, out)),
     seed,
     properties, files: read.files, notes: read.notes, isInterrupted: signal.aborted,
     wall_ms: performance.now() - began_ms }, given)]

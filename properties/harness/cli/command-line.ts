@@ -38,9 +38,18 @@ const exitCode = (exit: Exit.Exit<void, unknown>): number => {
   return 4
 }
 
+/** In `envtest go test -v`, the parser would take -v for its own, print the version, and exit with 0. */
+const requireSeparator = ([name = "", ...rest]: ReadonlyArray<string>): Effect.Effect<void, BadInput> => {
+  const own = rest.includes("--") ? rest.slice(0, rest.indexOf("--")) : rest
+  const first = own.find((word, i) => !word.startsWith("-") && !/^-[^=]+$/.test(own[i - 1] ?? ""))
+  return !["check", "serve", "envtest"].includes(name) || first === undefined ? Effect.void : Effect.fail(new BadInput(
+    { message: `unexpected argument "${first}": a command goes after --, as in plimsoll ${name} -- ${first} …` }))
+}
+
 export const runCommandLine = async (args: ReadonlyArray<string>): Promise<number> =>
   exitCode(await Effect.runPromiseExit(
-    Command.runWith(plimsoll, { version, renderErrors: true })(withRepeatedFlags(args)).pipe(
+    Effect.andThen(requireSeparator(withRepeatedFlags(args)),
+      Command.runWith(plimsoll, { version, renderErrors: true })(withRepeatedFlags(args))).pipe(
       Effect.provideService(CliOutput.Presenter, presenter),
       Effect.provide(NodeServices.layer)
     )))

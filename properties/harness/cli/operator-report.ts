@@ -107,7 +107,8 @@ export const reportOperator = (summary: OperatorSummary, given: CheckFlags): Ver
     }), { name: "the campaign is complete", group: "campaign",
       ...undecided && { outcome: { as: "error", message: undecided, text: undecided } } }]))
   }
-  const sentence = ids.length > 0 ? `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not hold`
+  const violated = [...new Set(ids)]
+  const sentence = ids.length > 0 ? `${violated.join(", ")} ${violated.length === 1 ? "does" : "do"} not hold`
     : undecided ?? "no property was violated"
   console.log(given.json ? jsonOf(summary, verdict)
     : [...texts, factsText(factsOf(summary), undefined), verdictLine(verdict, sentence)].join("\n\n"))

@@ -5,6 +5,7 @@ import { defaulted, handler, json, optional, toggle } from "#properties/harness/
 import { propertiesFlag } from "#properties/harness/cli/selection-flags.ts"
 import type { ServeFlags } from "#properties/harness/cli/serve-cluster.ts"
 import { type Profile, profiles } from "#properties/harness/serve/profile-names.ts"
+import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
 
 const profile = (value: Profile): Flag.Flag<Profile> => defaulted(Flag.Literals("profile", profiles), value,
   "api is the API server alone; controllers adds garbage collection and namespace deletion; cluster adds the rest")
@@ -29,9 +30,10 @@ export const serve = Command.make("serve", {
   out: defaulted(Flag.String("out"), "plimsoll-out", "Directory for the kubeconfig and the session's trace"),
   endWithParent: toggle("end-with-parent", "Also end the session when the process that started it has ended"),
   json
-}, handler(async (given: ServeFlags) =>
-  (await import("#properties/harness/cli/serve-cluster.ts")).serveCluster(given)
-)).pipe(Command.withDescription("Run the simulated cluster in real time for kubectl and other clients, and check it"))
+}, handler(async (given: ServeFlags) => {
+  preferSmallHeap()
+  return (await import("#properties/harness/cli/serve-cluster.ts")).serveCluster(given)
+})).pipe(Command.withDescription("Run the simulated cluster in real time for kubectl and other clients, and check it"))
 
 export const envtest = Command.make("envtest", {
   command: Argument.String("command").pipe(Argument.atLeast(0),
@@ -43,7 +45,8 @@ export const envtest = Command.make("envtest", {
   asApiServer: optional(Flag.String("as-api-server"),
     "For the generated kube-apiserver: serve with the flags after --, and write the verdict into this directory"),
   json
-}, handler(async (given: EnvtestFlags) => given.asApiServer === undefined
-  ? (await import("#properties/harness/cli/envtest-suite.ts")).runSuite(given)
-  : (await import("#properties/harness/cli/envtest-api-server.ts")).actAsApiServer(given, given.asApiServer)
-)).pipe(Command.withDescription("Run a test suite that uses envtest against the simulated cluster, and check it"))
+}, handler(async (given: EnvtestFlags) => {
+  if (given.asApiServer === undefined) return (await import("#properties/harness/cli/envtest-suite.ts")).runSuite(given)
+  preferSmallHeap()
+  return (await import("#properties/harness/cli/envtest-api-server.ts")).actAsApiServer(given, given.asApiServer)
+})).pipe(Command.withDescription("Run a test suite that uses envtest against the simulated cluster, and check it"))

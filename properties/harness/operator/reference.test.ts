@@ -46,6 +46,12 @@ it("leaves out only what differs between the reference trials, and counts object
     .toBe("operator.nothing-created-twice")
 })
 
+it("takes a false condition as absent, but not a true one", () => {
+  const withStatus = (status) => [widget("a", { status: { conditions: [{ type: "Suspended", status }] } })]
+  expect(["False", "True"].map((one) => referenceOf(withStatus(one)).differenceAt(0, stateOf(widget("a")))?.id))
+    .toEqual([undefined, "operator.end-state-matches"])
+})
+
 it("reports a deletion that the reference did not make", () => {
   const [reference, key] = [referenceOf([widget("a")]), "widgets.example.com default/a"]
   expect([0, 1].map((times) => reference.extraDeletionAt(0, new Map([[key, times]]))?.id))

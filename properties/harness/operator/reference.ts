@@ -84,9 +84,11 @@ export class Reference {
       else if (does < should) others.push(does === 0 ? `${key} is missing` : `${should - does} of ${key} are missing`)
       else {
         const [wanted, actual] = [fieldsOf(expected.get(key)), fieldsOf(found.get(key))]
-        // A controller may add a condition only once it has had an error.
+        const isFalse = (path: string): boolean => wanted.get(path) === "False"
+        // A controller may add a condition only once it has been true, or after an error.
         others.push(...differingPaths(wanted, actual).filter((path) => !this.unstable.has(`${key} ${path}`)
-          && (wanted.has(path) || !path.startsWith("status.conditions."))).map((path) =>
+          && !(path.startsWith("status.conditions.") && (!wanted.has(path) || (!actual.has(path) && isFalse(path)))))
+          .map((path) =>
           `${key} ${path} is ${clipped(actual.get(path))}, and ${clipped(wanted.get(path))} without faults`))
       }
     }
