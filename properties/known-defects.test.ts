@@ -157,6 +157,18 @@ it("a headless label is known only if the Service has been headless", () => {
   expect(from("10.0.0.1")).toContain("was never headless")
 })
 
+it("a Service without an EndpointSlice is known only in a recording, if its slice was relabelled", () => {
+  const slice = (name: string) => objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels: {
+    "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io", "kubernetes.io/service-name": name } })
+  const after = (first: string, isRecording: boolean) => new Outcomes({ isRecording })
+    .put(0, "services", objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }))
+    .put(0, "endpointslices", slice(first)).put(1_000, "endpointslices", slice("other"))
+    .check("endpoint-slice.converges")
+  expect(after("web", true)).toBe("relabelled-slice")
+  expect(after("wrong", true)).toContain("has no EndpointSlice")
+  expect(after("web", false)).toContain("has no EndpointSlice")
+})
+
 it("a report lists the known defects among the exemptions, summed over the properties", () => {
   const counted = { premises: 9, exempted: { "stuck-in-scaling": 2, "clock-skew": 1 } }
   expect(knownDefectsIn({ one: counted, other: counted }).map(({ count, source }) => [source, count]))

@@ -43,7 +43,7 @@ export const staleHeadlessLabel: KnownDefect = {
   name: "stale-headless-label", source: "endpointslice/utils.go setEndpointSliceLabels",
   says: "a Service that gets a cluster IP keeps EndpointSlices that are labelled headless, which no proxy watches"
 }
-/** The simulator has none of these three, so they exempt nothing in a simulated run. */
+/** The simulator has none of the following, so they exempt nothing in a simulated run. */
 export const noActivePodsInBackOff: KnownDefect = {
   name: "no-active-pods-in-backoff", source: "pkg/controller/job/job_controller.go manageJob",
   says: "a Job reports no active pods while a backoff delays a missing one"
@@ -56,8 +56,12 @@ export const patchHitsNamesake: KnownDefect = {
   name: "patch-hits-namesake", source: "pkg/scheduler/util/utils.go PatchPodStatus",
   says: "a re-created pod gets a PodScheduled condition without a status, from a patch for the pod that had its name"
 }
+export const relabelledSlice: KnownDefect = {
+  name: "relabelled-slice", source: "endpointslice/util/endpointslice_tracker.go StaleSlices",
+  says: "a Service's EndpointSlices are no longer updated after one is relabelled, until the controller restarts"
+}
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
-  blockedByHook, staleHeadlessLabel, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake
+  blockedByHook, staleHeadlessLabel, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice
 ]

@@ -28,7 +28,7 @@ import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/end
 import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { staleHeadlessLabel } from "#properties/known-defects.ts"
+import { relabelledSlice, staleHeadlessLabel } from "#properties/known-defects.ts"
 import {
   always, type CountExemption, eventually, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
@@ -88,12 +88,25 @@ const checkCurrentSlices = ({ now }: History, service: Service): string | undefi
   }) : `has ${foreign.metadata.name}, which was created for another owner`
 }
 
+/** Kubernetes' controller waits for every slice that it has written to appear under the Service's labels. */
+const hasLostSlice = ({ now, requests }: History, service: Service): boolean => {
+  const isListed = ({ object }: { readonly object?: EndpointSlice | undefined }): boolean =>
+    object === undefined || (isManaged(object) && serviceKeyOf(object) === keyOf(service))
+  return !requests.isSimulated && [...now.endpointslices.changedBy("owner", service.metadata.uid, 0)].some((uid) => {
+    const versions = now.endpointslices.versions(uid)
+    return versions.slice(0, 1).every(isListed) && !versions.every(isListed)
+  })
+}
+
 const converges = eventually({
   id: "endpoint-slice.converges",
   says: "at quiescence a Service's EndpointSlices list each of its pods once, and no other pod",
   invariants: [99], each: "services", needs: ["endpointslices", "pods", "nodes"], while: isReconciled,
   unless: [namespaceTerminating],
-  check: (service, { history }) => checkCurrentSlices(history, service)
+  check: (service, { history }) => {
+    const mismatch = checkCurrentSlices(history, service)
+    return mismatch !== undefined && hasLostSlice(history, service) ? relabelledSlice : mismatch
+  }
 })
 
 const headless = "service.kubernetes.io/headless"
@@ -153,7 +166,8 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
       if (service === undefined || checkCurrentSlices(history, service) !== what) continue
       const exemption = !faultFree.hadLasted(caughtUp_ms, since_ms) ? recentFault
         : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
-        : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : undefined
+        : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" }
+        : hasLostSlice(history, service) ? relabelledSlice : undefined
       if (exemption === undefined) return `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`
       exempted?.(exemption)
     }

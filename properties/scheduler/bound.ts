@@ -3,12 +3,13 @@
  * its labels, cordon and taints allowed the pod, and it had capacity beside its bound pods. Invariants 53 and 65.
  *
  * The scheduler's cache lags and a binding takes time, so any version of the node from the last seconds counts. Exempt
- * are other schedulers than the default one, a scheduler that has just become leader, pods created with a nodeName, and
+ * are other schedulers than the default one, a scheduler that has just become leader, pods that a user has placed, and
  * the capacity of nodes that have such pods.
  * Source: pkg/scheduler/framework/plugins/{nodeunschedulable,nodename,nodeaffinity,tainttoleration,noderesources},
  * schedule_one.go (assume before bind), v1.36.
  */
 import type { Line } from "#model/events.ts"
+import { externalWriter } from "#model/events/api-server.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -33,6 +34,10 @@ const usedOn = ({ now }: History, node: string, pod: Pod): Sums => {
   }
   return used
 }
+
+/** A user can bind a pod too. A recording does not say which client did. */
+const isByUser = ({ event }: Line): boolean =>
+  "writer" in event && event.writer?.replace(externalWriter, "").startsWith("kubectl") === true
 
 const checkFeasible = (pod: Pod, node: Node | undefined, used: Sums): string | undefined => {
   if (node === undefined) return "the node does not exist"
@@ -61,6 +66,7 @@ const bindsToFeasibleNode = (history: History) => {
       return undefined
     }
     if (name === "" || nodeOf(change.previous) !== "") return undefined
+    if (isByUser(line)) return void bypassed.add(name)
     if (!hasDefaultScheduler(pod)) return undefined
     // Without an election there is no Lease, and a restart is the change of leader.
     const holder = history.holders.of("kube-scheduler", line.at_ms)
@@ -125,7 +131,7 @@ const actsWhileItLeads = () => {
       && pod.object.metadata.ownerReferences?.some(({ kind }) => kind === "ReplicaSet") === true
     const isReported = set?.type === "object.updated" && set.object.status.replicas !== set.previous.status.replicas
     const isBound = pod?.type === "object.updated" && nodeOf(pod.object) !== "" && nodeOf(pod.previous) === ""
-      && hasDefaultScheduler(pod.object)
+      && hasDefaultScheduler(pod.object) && !isByUser(line)
     const leader = isBound ? "kube-scheduler" : isMade || isReported ? "kube-controller-manager" : undefined
     const held = leases.get(leader ?? "")
     if (held === undefined) return undefined
