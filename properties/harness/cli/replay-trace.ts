@@ -10,6 +10,7 @@ import { coloured, plural, row } from "#properties/harness/cli/terminal.ts"
 import type { Broken, RunResult } from "#properties/harness/run.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
+import { externalOnly } from "#properties/replaced.ts"
 import type { Header } from "#traces/format.ts"
 import { replay as compare, type Replay } from "#traces/replay.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
@@ -37,7 +38,8 @@ const rerun = (
   // --properties cannot supply a custom controller; the run itself says what it needs.
   const isProperty = decoded.topology.customControllers === undefined
     && (violation?.kind === "safety" || violation?.kind === "liveness")
-  if (isProperty && !options.properties.some(({ id }) => id === violation.id)) {
+  const known = [...options.properties, ...decoded.topology.replaced === undefined ? [] : externalOnly]
+  if (isProperty && !known.some(({ id }) => id === violation.id)) {
     throw new BadInput({ message: `${file} violates ${violation.id}, which is not built in: give --properties FILE` })
   }
   return record(decoded, options,

@@ -107,12 +107,12 @@ export class Phases {
   end(now_ms: number): void {
     this.#checker.flush()
     const replacement = this.#checker.replacement!
-    this.phase = "over"
     if (!replacement.hasStarted) this.unsettled = `no client took the place of ${this.#input.topology.replaced}`
     for (const broken of this.#isHealed() ? replacement.atEnd(now_ms, this.#healed_ms) : []) this.#checker.add(broken)
     this.isQuiescent = replacement.wasQuiescent
     // The simulated components depend on the external one.
     if (replacement.wasQuiescent) this.#overdue(now_ms, "healed")
+    this.phase = "over"
   }
 
   next(now_ms: number): void {

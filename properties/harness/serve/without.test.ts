@@ -1,6 +1,7 @@
 /** A served cluster in which a client takes the place of a component. */
 import { expect, it, onTestFinished } from "vitest"
 import { judging } from "#properties/harness/cli/checks.ts"
+import { run } from "#properties/harness/run.ts"
 import { sessionInput } from "#properties/harness/serve/session-input.ts"
 import { componentNamed, withoutComponent } from "#properties/harness/serve/without.ts"
 import { served } from "#properties/testing/served.ts"
@@ -54,6 +55,28 @@ it("a ReplicaSet controller that reports pods that do not exist is caught", asyn
   const { released, violated } = await finish()
   expect(released).toBe(0)
   expect(violated).toEqual(expect.arrayContaining(["replica-set.status-matches-recent-pods", "replica-set.converges"]))
+})
+
+const generated = (operations: ReadonlyArray<object>, faults: ReadonlyArray<object>, name: string) => run({
+  ...withoutComponent(sessionInput(1), componentNamed(name)), operations, faults, safety_ms: 20_000, healed_ms: 60_000,
+  external: [{ type: "event", at_ms: 11_000, event: { type: "operator.continued", cause: "no open watch" } }]
+}, judging().options).all.map(({ id }) => id)
+
+it("requires convergence at the time limit of a run with faults", () => {
+  const creation = { id: 1, at_ms: 12_000, type: "replicaSet.create", name: "web", replicas: 1, template: spec }
+  const fault = { id: 2, at_ms: 13_000, type: "process.crash", process: "kubelet/node-a1", restart_ms: 1_000 }
+  expect(generated([creation], [fault], "replicaset")).toContain("replica-set.converges")
+})
+
+it("does not hold a user's binding against the scheduler", async () => {
+  const cluster = await served(judging().options, withoutComponent(sessionInput(1), "scheduler").topology)
+  onTestFinished(cluster.remove)
+  const headers = { "user-agent": "kubectl/v1.34.0", "content-type": "application/json" }
+  await cluster.send("POST", pods, { headers, body: { metadata: { name: "web" }, spec } })
+  const { code } = await cluster.send("POST", `${pods}/web/binding`,
+    { headers, body: { apiVersion: "v1", kind: "Binding", metadata: { name: "web" }, target: { name: "absent" } } })
+  const { released, result } = await cluster.finish()
+  expect([code, result.all, released.size]).toEqual([201, [], 1])
 })
 
 it("is inconclusive if no client takes the place", async () => {
