@@ -169,6 +169,19 @@ it("a Service without an EndpointSlice is known only in a recording, if its slic
   expect(after("web", false)).toContain("has no EndpointSlice")
 })
 
+it("a deleted EndpointSlice that is not replaced is known only if it was an earlier Service's placeholder", () => {
+  const service = (uid: string) => objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }, { uid })
+  const slice = objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels: {
+    "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io", "kubernetes.io/service-name": "web" } })
+  const start = () => new Outcomes({ isRecording: true }).put(0, "services", service("web"))
+    .put(0, "endpointslices", slice)
+  const afterDeletion = (outcomes: Outcomes) =>
+    outcomes.drop(2_000, "endpointslices", slice).check("endpoint-slice.converges")
+  expect(afterDeletion(start().drop(1_000, "services", service("web")).put(1_000, "services", service("new"))))
+    .toBe("slice-deletion-ignored")
+  expect(afterDeletion(start())).toContain("has no EndpointSlice")
+})
+
 it("a report lists the known defects among the exemptions, summed over the properties", () => {
   const counted = { premises: 9, exempted: { "stuck-in-scaling": 2, "clock-skew": 1 } }
   expect(knownDefectsIn({ one: counted, other: counted }).map(({ count, source }) => [source, count]))

@@ -60,8 +60,13 @@ export const relabelledSlice: KnownDefect = {
   name: "relabelled-slice", source: "endpointslice/util/endpointslice_tracker.go StaleSlices",
   says: "a Service's EndpointSlices are no longer updated after one is relabelled, until the controller restarts"
 }
+export const sliceDeletionIgnored: KnownDefect = {
+  name: "slice-deletion-ignored", source: "pkg/controller/endpointslice/endpointslice_controller.go",
+  says: "a deleted EndpointSlice is not replaced if the running controller has not written it for that Service"
+}
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
-  blockedByHook, staleHeadlessLabel, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice
+  blockedByHook, staleHeadlessLabel, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice,
+  sliceDeletionIgnored
 ]

@@ -28,7 +28,7 @@ import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/end
 import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { relabelledSlice, staleHeadlessLabel } from "#properties/known-defects.ts"
+import { type KnownDefect, relabelledSlice, sliceDeletionIgnored, staleHeadlessLabel } from "#properties/known-defects.ts"
 import {
   always, type CountExemption, eventually, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
@@ -89,14 +89,37 @@ const checkCurrentSlices = ({ now }: History, service: Service): string | undefi
 }
 
 /** Kubernetes' controller waits for every slice that it has written to appear under the Service's labels. */
-const hasLostSlice = ({ now, requests }: History, service: Service): boolean => {
+const hasLostSlice = ({ now }: History, service: Service): boolean => {
   const isListed = ({ object }: { readonly object?: EndpointSlice | undefined }): boolean =>
     object === undefined || (isManaged(object) && serviceKeyOf(object) === keyOf(service))
-  return !requests.isSimulated && [...now.endpointslices.changedBy("owner", service.metadata.uid, 0)].some((uid) => {
+  return [...now.endpointslices.changedBy("owner", service.metadata.uid, 0)].some((uid) => {
     const versions = now.endpointslices.versions(uid)
     return versions.slice(0, 1).every(isListed) && !versions.every(isListed)
   })
 }
+
+/**
+ * True if the last change of the Service's slices deleted one that Kubernetes' controller does not track, and so syncs
+ * nothing for (onEndpointSliceDelete): the placeholder of an earlier Service, or a slice from before it became leader.
+ */
+const hasUntrackedDeletion = ({ at_ms, holders, now }: History, service: Service): boolean => {
+  const { namespace, uid } = service.metadata
+  const [versions] = [...now.endpointslices.changedBy("namespace", namespace, 0)]
+    .map((one) => now.endpointslices.versions(one))
+    .filter((all) => all.some(({ object }) => object !== undefined && serviceKeyOf(object) === keyOf(service)))
+    .toSorted((a, b) => b.at(-1)!.seq - a.at(-1)!.seq)
+  const [written, deleted] = [versions?.[0], versions?.at(-1)]
+  if (written?.object === undefined || deleted?.object !== undefined) return false
+  const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
+  if (deleted!.seq < now.services.first(uid)!.seq || deleted!.at_ms < leads_ms) return false
+  return ownerOf(written.object) === uid ? written.at_ms < leads_ms
+    : endpointsOf(versions!.at(-2)!.object!).length === 0
+}
+
+/** The simulated controller has neither defect. */
+const defectOf = (history: History, service: Service): KnownDefect | undefined =>
+  history.requests.isSimulated ? undefined : hasLostSlice(history, service) ? relabelledSlice
+    : hasUntrackedDeletion(history, service) ? sliceDeletionIgnored : undefined
 
 const converges = eventually({
   id: "endpoint-slice.converges",
@@ -105,7 +128,7 @@ const converges = eventually({
   unless: [namespaceTerminating],
   check: (service, { history }) => {
     const mismatch = checkCurrentSlices(history, service)
-    return mismatch !== undefined && hasLostSlice(history, service) ? relabelledSlice : mismatch
+    return mismatch && (defectOf(history, service) ?? mismatch)
   }
 })
 
@@ -166,8 +189,7 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
       if (service === undefined || checkCurrentSlices(history, service) !== what) continue
       const exemption = !faultFree.hadLasted(caughtUp_ms, since_ms) ? recentFault
         : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
-        : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" }
-        : hasLostSlice(history, service) ? relabelledSlice : undefined
+        : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : defectOf(history, service)
       if (exemption === undefined) return `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`
       exempted?.(exemption)
     }
