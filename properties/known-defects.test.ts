@@ -170,9 +170,11 @@ it("a Service without an EndpointSlice is known only in a recording, if its slic
 })
 
 it("a deleted EndpointSlice that is not replaced is known only if it was an earlier Service's placeholder", () => {
-  const service = (uid: string) => objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }, { uid })
+  const service = (uid: string) =>
+    objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }, { uid })
   const slice = objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels: {
-    "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io", "kubernetes.io/service-name": "web" } })
+    "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+    "kubernetes.io/service-name": "web" } })
   const start = () => new Outcomes({ isRecording: true }).put(0, "services", service("web"))
     .put(0, "endpointslices", slice)
   const afterDeletion = (outcomes: Outcomes) =>

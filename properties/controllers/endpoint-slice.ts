@@ -28,7 +28,9 @@ import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/end
 import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { type KnownDefect, relabelledSlice, sliceDeletionIgnored, staleHeadlessLabel } from "#properties/known-defects.ts"
+import {
+  type KnownDefect, relabelledSlice, sliceDeletionIgnored, staleHeadlessLabel
+} from "#properties/known-defects.ts"
 import {
   always, type CountExemption, eventually, needing, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
