@@ -80,6 +80,8 @@ export class LiveCluster implements Backend {
   /** The reading of `performance.now()` at simulated time 0. */
   #zero_ms: number
   #checked_ms = 0
+  /** For how long the host has recently stalled. */
+  #late_ms = 0
   #reported = 0
   #requests = 0
   #faults = 0
@@ -223,7 +225,11 @@ export class LiveCluster implements Backend {
     const [before_ms, limit_ms] = [this.#now_ms, this.#isReplaced ? replacedCatchUp_max_ms : catchUp_max_ms]
     this.#zero_ms = Math.max(this.#zero_ms, wall_ms - before_ms - limit_ms)
     this.#now_ms = Math.max(before_ms, Math.floor(wall_ms - this.#zero_ms))
-    if (this.#now_ms - before_ms > stall_min_ms && this.#isReplaced && this.#isOpen) {
+    // Several shorter stalls in a row delay a request as much as a long one.
+    const gap_ms = this.#now_ms - before_ms
+    const isLate = gap_ms > 2 * checkEvery_ms
+    this.#late_ms = Math.max(0, Math.min(this.#late_ms, stall_min_ms) + (isLate ? gap_ms : -gap_ms / 2))
+    if (isLate && this.#late_ms > stall_min_ms && this.#isReplaced && this.#isOpen) {
       this.#add({ type: "event", at_ms: before_ms, event: { type: "operator.interrupted", cause: stalled } })
       this.#add({ type: "event", at_ms: this.#now_ms, event: { type: "operator.continued", cause: stalled } })
     }
