@@ -22,13 +22,19 @@ const defaultAffinity = (spec: ServiceSpec): Pick<ServiceSpec, "sessionAffinity"
   return { sessionAffinity, sessionAffinityConfig: config }
 }
 
+const defaultStatus = (status: Service["status"], { type }: ServiceSpec): Service["status"] => {
+  const ingress = type === "LoadBalancer" ? status.loadBalancer?.ingress : undefined
+  return ingress?.some(({ ip, ipMode }) => ip && ipMode === undefined) !== true ? status
+    : { ...status, loadBalancer: { ingress: ingress.map((one) => one.ip ? { ipMode: "VIP", ...one } : one) } }
+}
+
 export const defaultService = (given: Service): Service => {
   const { sessionAffinity: _affinity, sessionAffinityConfig: _config, ...rest } = given.spec ?? {} as ServiceSpec
   const spec: ServiceSpec = { ...rest, ...defaultAffinity(given.spec ?? {} as ServiceSpec),
     type: (rest as Partial<ServiceSpec>).type ?? "ClusterIP" }
   const isNamed = spec.type === "ExternalName"
   return {
-    ...given, status: given.status ?? { loadBalancer: {} },
+    ...given, status: defaultStatus(given.status ?? { loadBalancer: {} }, spec),
     spec: {
       ...spec, ...(spec.ports === undefined ? {} : { ports: spec.ports.map(defaultPort) }),
       ...(isExternal(spec) ? { externalTrafficPolicy: spec.externalTrafficPolicy ?? "Cluster" } : {}),
