@@ -8,6 +8,7 @@
 import { balancerOf, isBalanced, isHost } from "#model/controllers/service.ts"
 import { cleanupFinalizer } from "#model/limits/controllers/service.ts"
 import type { Line } from "#model/events.ts"
+import { keyOf } from "#model/kinds.ts"
 import { deposedLeader, staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
 import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
 import { pastOfCloudCall } from "#properties/controller/past.ts"
@@ -36,7 +37,7 @@ const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption
       const hosts = now.nodes.all().filter(isHost).map(({ metadata }) => metadata.name).toSorted()
       let count = 0
       for (const service of now.services.all()) {
-        const { deletionTimestamp, finalizers, name } = service.metadata
+        const [{ deletionTimestamp, finalizers }, name] = [service.metadata, `Service ${keyOf(service)}`]
         if (!isBalanced(service) || deletionTimestamp !== undefined) {
           if (finalizers?.includes(cleanupFinalizer) === true) return `${name} keeps the finalizer of a balancer`
           continue

@@ -8,7 +8,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownedParts } from "#properties/foreign-writes.ts"
 import type { Exemption } from "#properties/property.ts"
@@ -20,9 +20,10 @@ interface Release {
   readonly since: number
 }
 
-/** A Lease stands for the node or the election of the same name. */
-const wordsOf = ({ kind, metadata: { name, namespace, uid } }: ApiObject): ReadonlyArray<string> =>
-  namespace === undefined ? [uid, name] : [uid, `${namespace}/${name}`, ...kind === "Lease" ? [name] : []]
+/** A Lease also stands for the node or the election of the same name, and a claim for its volume. */
+const wordsOf = (object: ApiObject): ReadonlyArray<string> => [object.metadata.uid, keyOf(object),
+  ...object.kind === "Lease" ? [object.metadata.name] : [],
+  ...object.kind === "PersistentVolumeClaim" && object.spec.volumeName ? [object.spec.volumeName] : []]
 
 /** "pods/default/web:" has the words "pods", "default", "web", "pods/default" and "default/web". */
 const wordsIn = (text: string): ReadonlyArray<string> => (text.match(/[\w./-]*\w/g) ?? []).flatMap((path) => {
@@ -44,9 +45,13 @@ export class ReleasedObjects {
 
   onEvent({ event, seq }: Line): void {
     if (event.type === "run.started" && event.replaced !== undefined) this.#releasingWriter = `${externalWriter}kubectl`
-    if (event.type !== "object.updated" || event.writer?.startsWith(this.#releasingWriter) !== true) return
-    const [object, previous] = [event.object as ApiObject, event.previous as ApiObject]
-    const changed = (ownedParts.get(event.resource) ?? []).filter(({ of }) => !equal(of(previous), of(object)))
+    if (!("writer" in event) || !event.writer.startsWith(this.#releasingWriter)) return
+    const object = event.object as ApiObject
+    // The write that removes the last finalizer is not committed, but deletes the object.
+    const [before, after] = event.type === "object.updated" ? [event.previous as ApiObject, object]
+      : [object, { ...object, metadata: { ...object.metadata, finalizers: [] } } as ApiObject]
+    const changed = (ownedParts.get(event.resource) ?? []).filter(({ isOwnedAtCreation = false, of }) =>
+      event.type === "object.created" ? isOwnedAtCreation : !equal(of(before), of(after)))
     if (changed.length === 0) return
     this.writes++
     const known = this.#uids.get(object.metadata.uid) ?? new Set()
