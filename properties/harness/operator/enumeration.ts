@@ -8,14 +8,14 @@ import type { ControllerFault } from "#properties/harness/scenario/controller-fa
 const repetitions_max = 2
 
 /** Only the writes that both trials made can be aimed at. */
-const ofWrites = (step: number, { writes }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
+const ofWrites =
+  (step: number, { conditional, writes }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
   writes.flatMap((request, i): ReadonlyArray<ControllerFault> => {
     const count = (all: ReadonlyArray<string>): number => all.filter((one) => one === request).length
     const nth = count(writes.slice(0, i + 1))
     if (nth > Math.min(repetitions_max, count(other.writes))) return []
     const aim = { step, request, ...nth > 1 && { nth } }
-    // Only a request with a resourceVersion or another precondition can conflict.
-    const codes = request.startsWith("create ") ? [500, 429] as const : [500, 409, 429] as const
+    const codes = conditional.includes(request) ? [500, 409, 429] as const : [500, 429] as const
     return [{ type: "crash", ...aim }, { type: "lose-answer", ...aim }, { type: "stale-write", ...aim },
       ...codes.map((code) => ({ type: "refuse" as const, ...aim, code })),
       ...request.startsWith("delete ") && nth === 1 ? [{ type: "namesake" as const, ...aim }] : []]
@@ -46,9 +46,9 @@ const interleaved = <A>(items: ReadonlyArray<A>, groupOf: (item: A) => string): 
   [...groupBy(items, groupOf).values()].flatMap((group) => group.map((item, turn) => ({ item, turn })))
     .sort((a, b) => a.turn - b.turn).map(({ item }) => item)
 
-/** A controller's repeated or forgotten creation does more harm than a repeated update. */
+/** A fault at a creation or a deletion does more harm than one at an update, which the controller simply repeats. */
 const verbRank = (one: ControllerFault): number => !("request" in one) ? 0
-  : [/^create .*\*$/, /^create /, /^delete/, /^\w+ [^ /]+ /, /^/].findIndex((verb) => verb.test(one.request))
+  : [/^create .*\*$/, /^delete/, /^create /, /^\w+ [^ /]+ /, /^/].findIndex((verb) => verb.test(one.request))
 
 /** A short campaign tries every type of fault, and each type on every sort of request, before it repeats one. */
 export const enumerated =

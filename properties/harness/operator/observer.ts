@@ -6,6 +6,7 @@ import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { StepRecord, Violation } from "#properties/harness/operator/reference.ts"
 import { isHeartbeat, StateTracker } from "#properties/harness/operator/state.ts"
+import { canConflict } from "#properties/harness/serve/interceptor.ts"
 import { isChange } from "#properties/history.ts"
 
 /** ASSUMED: far more than the retries of an exponential backoff, and 8 seconds at client-go's default rate. */
@@ -38,6 +39,7 @@ export class Observer {
   /** The uids of the objects that were created since the cluster last settled. */
   readonly #recent = new Set<string>()
   #writes: Array<string> = []
+  #conditional: Array<string> = []
   #watched = new Set<string>()
 
   constructor(nodes: ReadonlyArray<string>) {
@@ -47,6 +49,7 @@ export class Observer {
   beginStep(): void {
     this.revisions.push(new Map())
     this.#writes = []
+    this.#conditional = []
     this.#watched = new Set()
   }
 
@@ -64,7 +67,8 @@ export class Observer {
   }
 
   record(): Omit<StepRecord, "holdsLease" | "nodes"> {
-    return { state: this.tracker.state, writes: [...this.#writes], deletions: this.deletions,
+    return { state: this.tracker.state, writes: [...this.#writes], conditional: [...this.#conditional],
+      deletions: this.deletions,
       changed: [...this.revisions.at(-1)!.keys()], watched: [...this.#watched] }
   }
 
@@ -105,6 +109,7 @@ export class Observer {
     const request = `${write.verb} ${this.tracker.keyFor(resource, write.namespace, name)}`
     this.lastWrite_ms = performance.now()
     this.#writes.push(request)
+    if (canConflict(write)) this.#conditional.push(request)
     return { request, nth: this.#writes.filter((one) => one === request).length }
   }
 

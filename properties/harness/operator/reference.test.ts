@@ -14,7 +14,8 @@ const stateOf = (...objects) => {
 const widget = (name, rest = {}, metadata = {}) => ({ metadata: { name, ...metadata }, ...rest })
 const generated = (suffix) => widget(`w-${suffix}`, {}, { generateName: "w-" })
 const record = (state, rest = {}) =>
-  ({ state, writes: [], deletions: new Map(), changed: [], watched: [], nodes: [], holdsLease: false, ...rest })
+  ({ state, writes: [], conditional: [], deletions: new Map(), changed: [], watched: [], nodes: [], holdsLease: false,
+    ...rest })
 const referenceOf = (first, second = first) => new Reference([record(stateOf(...first))], [record(stateOf(...second))])
 
 it.each([
@@ -63,5 +64,6 @@ it("aims faults at the writes of both reference trials, creations first", () => 
   const faults = enumerated({ steps: [], application: { objects: [] } },
     new Reference([record([], { writes: [...writes, "patch pods default/once"] })], [record([], { writes })]))
   expect(faults.filter(({ type }) => type === "crash").map(({ request }) => request)).toEqual(writes.toReversed())
+  expect(faults.flatMap(({ code }) => code ?? [])).not.toContain(409)
   expect(faults.slice(0, 4).map(({ type }) => type)).toEqual(["crash", "lose-answer", "stale-write", "refuse"])
 })

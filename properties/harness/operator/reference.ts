@@ -13,6 +13,8 @@ export interface StepRecord {
   readonly state: State
   /** The controller's writes in order, as "create secrets default/db". */
   readonly writes: ReadonlyArray<string>
+  /** Those of them that had a precondition. */
+  readonly conditional: ReadonlyArray<string>
   /** By key: how many objects the controller has deleted since the trial began. */
   readonly deletions: ReadonlyMap<string, number>
   /** The resources that the step itself wrote, those of which the controller got events, and the nodes with pods. */

@@ -9,7 +9,7 @@ import { Stage } from "#properties/harness/operator/stage.ts"
 import { recreation, scriptSteps, stepsBefore, type Workload } from "#properties/harness/operator/workload.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import { type ControllerFault, faultText, type RequestFault } from "#properties/harness/scenario/controller-faults.ts"
-import { lostAnswer, refusal, type Selects } from "#properties/harness/serve/interceptor.ts"
+import { type Ending, lostAnswer, refusal, type Selects } from "#properties/harness/serve/interceptor.ts"
 import { replaceByNamesake } from "#properties/harness/serve/namesake.ts"
 
 export interface TrialPlan {
@@ -126,7 +126,7 @@ class Trial {
   }
 
   /** Holds watches for as long as the controller needs to act without their events. */
-  #hold(selects: Selects, ending: "deliver" | "expire"): () => void {
+  #hold(selects: Selects, ending: Ending): () => void {
     const release = this.stage.interceptor.hold(selects)
     return () => this.#during(async () => {
       await this.stage.until(() => this.stage.observer.isReading, 10 * this.#plan.workload.quiet_ms, () => 0)
@@ -161,7 +161,7 @@ class Trial {
       this.#inject(fault)
       if (fault.type === "hold-watch" || fault.type === "expire-watch") {
         afterwards.push(this.#hold(ofResource(fault.resource), fault.type === "hold-watch" ? "deliver" : "expire"))
-      } else if (fault.type === "merge-steps") this.#reveal = this.#hold(exceptLeases, "expire")
+      } else if (fault.type === "merge-steps") this.#reveal = this.#hold(exceptLeases, "merge")
       else if (fault.type === "downtime") await stage.controller.crash().then(() =>
         afterwards.push(() => stage.start()))
       else if (fault.type === "lose-lease") afterwards.push(await this.#depose())

@@ -27,7 +27,15 @@ interface Relayed extends OpenWatch {
   readonly held: Array<WatchMail>
   cancel: () => void
 }
+export type Ending = "deliver" | "expire" | "merge"
 export type Selects = (watch: OpenWatch) => boolean
+
+/** The API server itself retries a write without a precondition, so that one never gets 409. */
+export const canConflict = (write: Mutation): boolean => write.verb === "update"
+  ? Boolean(write.object.metadata?.resourceVersion) : write.verb === "patch"
+    ? (write.type === "apply" && write.force !== true)
+      || Boolean((write.patch as Partial<ApiObject>).metadata?.resourceVersion)
+    : write.verb === "delete" && Boolean(write.preconditions?.uid ?? write.preconditions?.resourceVersion)
 
 export const refusal = (code: 409 | 429 | 500): CallResult => ({ type: "status", status: code === 409
   ? failure(409, "Conflict", "the object has been modified (a fault that Plimsoll injected)")
@@ -68,18 +76,19 @@ export class Interceptor implements Backend {
 
   /**
    * Delays the events of the selected watches, also of those that are opened later. The returned function ends that: it
-   * delivers the events, or with "expire" drops them and ends the watches with 410.
+   * delivers the events, or with "expire" drops them and ends the watches with 410. "merge" expires only the watches
+   * that have missed a change, so that the client hears nothing else first.
    */
-  hold(selects: Selects): (ending: "deliver" | "expire") => void {
+  hold(selects: Selects): (ending: Ending) => void {
     this.#holds.add(selects)
     return (ending) => {
       if (!this.#holds.delete(selects)) return
       for (const watch of [...this.#watches].filter((one) => selects(one) && !this.#isHeld(one))) {
-        if (ending === "expire") watch.cancel()
         const held = watch.held.splice(0)
-        for (const mail of ending === "expire" ? [{ type: "ERROR", status: expired }, "closed"] as const : held) {
-          watch.deliver(mail)
-        }
+        const expires =
+          ending === "expire" || (ending === "merge" && held.some((one) => one !== "closed" && "object" in one))
+        if (expires) watch.cancel()
+        for (const mail of expires ? [{ type: "ERROR", status: expired }, "closed"] as const : held) watch.deliver(mail)
       }
     }
   }

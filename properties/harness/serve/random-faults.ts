@@ -5,7 +5,7 @@ import type { CallResult } from "#impl/client/transport.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { Chance } from "#impl/sim/draws.ts"
 import type { FaultSettings, ServedFaultType } from "#properties/harness/serve/fault-flags.ts"
-import { Interceptor, lostAnswer, refusal } from "#properties/harness/serve/interceptor.ts"
+import { canConflict, Interceptor, lostAnswer, refusal } from "#properties/harness/serve/interceptor.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { replaceByNamesake } from "#properties/harness/serve/namesake.ts"
 import type { OwnedController } from "#properties/harness/serve/owned-controller.ts"
@@ -74,8 +74,8 @@ export class RandomFaults {
     this.counts[type] = (this.counts[type] ?? 0) + 1
     cluster.note({ type: "operator.faulted", fault })
     say(`Fault: ${fault}`)
-    if (type === "refuse") return refusal(this.#pick(write.verb === "create" ? [429, 500] as const
-      : [409, 429, 500] as const)!)
+    const codes = canConflict(write) ? [409, 429, 500] as const : [429, 500] as const
+    if (type === "refuse") return refusal(this.#pick(codes)!)
     if (type === "lose-answer") return forward().then(() => lostAnswer)
     if (type === "namesake") return replaceByNamesake(cluster, write).then(forward)
     const isOfProcess = type === "crash" || type === "downtime" || type === "stale-restart"
@@ -115,7 +115,7 @@ export class RandomFaults {
         const release = this.#interceptor.hold(({ request, userAgent }) =>
           userAgent === agent && (type === "merge-steps" || request.resource === resource))
         await wait(lasting_ms)
-        return release(type === "stale-write" || type === "hold-watch" ? "deliver" : "expire")
+        return release(type === "expire-watch" ? "expire" : type === "merge-steps" ? "merge" : "deliver")
       }
     }
   }
