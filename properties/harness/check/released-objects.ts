@@ -6,6 +6,7 @@
  *
  * If a component is replaced, any client but kubectl may be its replacement, so only kubectl releases objects.
  */
+import { balancerOf } from "#model/controllers/service.ts"
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
@@ -20,9 +21,10 @@ interface Release {
   readonly since: number
 }
 
-/** A Lease also stands for the node or the election of the same name, and a claim for its volume. */
+/** A Lease also stands for its node or election, a claim for its volume, and a Service for its load balancer. */
 const wordsOf = (object: ApiObject): ReadonlyArray<string> => [object.metadata.uid, keyOf(object),
   ...object.kind === "Lease" ? [object.metadata.name] : [],
+  ...object.kind === "Service" ? [balancerOf(object)] : [],
   ...object.kind === "PersistentVolumeClaim" && object.spec.volumeName ? [object.spec.volumeName] : []]
 
 /** "pods/default/web:" has the words "pods", "default", "web", "pods/default" and "default/web". */

@@ -87,7 +87,7 @@ export const eventSpecs = (charts: ReadonlyArray<ChartSpec>): ReadonlyArray<Even
   [...eventSchemas()].map(([type, schema]) => {
     const { doc, fields, file, group } = sourceNotes().events[type]!
     const accepting = charts.filter(({ events }) => events.includes(type))
-    const defining = /([\w-]+)\.ts$/.exec(file)![1]!.replace(/^steps$/, "run")
+    const defining = /([\w-]+)\.ts$/.exec(file)![1]!.replace(/^(steps|operator)$/, "run")
     const noted = /[Cc]hart "([\w-]+)\./.exec(group)?.[1]
     return {
       type, component: noted ?? defining, description: doc, recordedAs: group,
