@@ -40,6 +40,8 @@ const findingText = (finding: WrittenFinding, files: string, command: ReadonlyAr
     hasExited && log.length > 0 && ["Log", log.map((line) => line.slice(0, 200)).join("\n")],
     log.some((line) => line.includes("address already in use"))
       && ["Hint", "Trials run side by side. Let the controller open no fixed port, or pass --jobs 1."],
+    faults.length === 0 && before.faults > 0 && ["Hint", "No fault had taken place. If the controller waits between " +
+      "its writes, the trials without faults ended too early: raise --quiet-seconds."],
     ["Seen", `after ${duration(found_ms)}, in ${plural(times, "trial")}; the first had ${
       plural(before.steps, "step")} and ${plural(before.faults, "fault")}`],
     tries > 0 && ["Came back", `in ${repeated} of ${plural(tries, "try", "tries")} with the live process`],

@@ -94,6 +94,11 @@ export class Stage {
       onLine: (text) => this.log.push(text) > logLines_max && this.log.shift() })
   }
 
+  /** False while the process starts, or waits for its Lease. */
+  get isWorking(): boolean {
+    return this.observer.isReading && !this.controller.isStandby
+  }
+
   /** Ends the trial, unless --only or --skip leaves the property out. */
   violated(violation: Violation | undefined): void {
     if (violation === undefined || this.signal.aborted || !this.#checked.has(violation.id)) return
@@ -147,20 +152,20 @@ export class Stage {
       : wrong ? horizons_ms.wrong : isKnown ? horizons_ms.expected : horizons_ms.unknown
     const end_ms = since_ms + limit * quiet_ms * (skipsTime ? 1 : 10)
     const isOverdue = (): boolean =>
-      (observer.isReading ? Math.max(observer.lastProgress_ms, observer.lastWrite_ms) : performance.now()) > end_ms
+      (this.isWorking ? Math.max(observer.lastProgress_ms, observer.lastWrite_ms) : performance.now()) > end_ms
     await this.until(() => {
       const [now_ms, { tracker }] = [performance.now(), observer]
       if (version !== tracker.version) [version, wrong] = [tracker.version, judge(tracker.state)]
-      if (this.busy > 0 || !observer.isReading) since_ms = now_ms
+      if (this.busy > 0 || !this.isWorking) since_ms = now_ms
       return isOverdue()
         || (now_ms - Math.max(since_ms, observer.lastProgress_ms) >= (wrong ? patience * quiet_ms : stay_ms)
           && now_ms - observer.lastWrite_ms >= Math.min(periodic_ms, stay_ms) && this.#unchanged_ms >= horizon_ms())
     }, Infinity, () => this.busy > 0 ? horizons_ms.expected : horizon_ms())
     observer.settled()
     const late = `${limit * quiet_ms * (skipsTime ? 1 : 10) / 1_000} s after`
-    this.violated(!isOverdue() ? wrong : { id: "operator.converges", message: observer.isReading
+    this.violated(!isOverdue() ? wrong : { id: "operator.converges", message: this.isWorking
       ? `objects were still written ${late} the step${wrong ? `; ${wrong.message}` : ""}`
-      : `the controller had not listed or watched anything ${late} its start` })
+      : `the controller had not begun to work ${late} its start` })
   }
 
   /** Ends the process and the session. */

@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isCustom } from "#model/kinds/catalogue.ts"
 import { generateName_max } from "#model/limits/api-server.ts"
+import { leaderAnnotation } from "#properties/harness/serve/owned-controller.ts"
 import { isChange } from "#properties/history.ts"
 
 export interface Entry {
@@ -23,7 +24,6 @@ const incidental: ReadonlySet<string> = new Set(["events", "leases", "nodes", "c
   "controllerrevisions", "ipaddresses", "ranges", "persistentvolumes", "volumeattachments"])
 const ofKubernetes = /^(?!app\.)([^/]*\.)?(kubernetes|k8s)\.io\//
 const incidentalField = /(^|\.)(observedGeneration|generation|resourceVersion|nodePort|healthCheckNodePort)$/
-const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader"
 const suffixLength = 5
 
 /** True of what a process writes all the time: Leases, Events, and the objects that old elections use as locks. */

@@ -129,7 +129,7 @@ class Trial {
   #hold(selects: Selects, ending: Ending): () => void {
     const release = this.stage.interceptor.hold(selects)
     return () => this.#during(async () => {
-      await this.stage.until(() => this.stage.observer.isReading, 10 * this.#plan.workload.quiet_ms, () => 0)
+      await this.stage.until(() => this.stage.isWorking, 10 * this.#plan.workload.quiet_ms, () => 0)
       await this.stage.wait(this.#plan.workload.quiet_ms / 2)
       release(ending)
     })
@@ -200,7 +200,7 @@ class Trial {
       const catchUp = interceptor.fallBehind(fault.resource, revision,
         () => this.injected.includes(fault) || this.#inject(fault))
       await stage.start()
-      await stage.until(() => observer.isReading, 10 * this.#plan.workload.quiet_ms, () => 0)
+      await stage.until(() => stage.isWorking, 10 * this.#plan.workload.quiet_ms, () => 0)
       await stage.until(() => false, this.#plan.workload.quiet_ms, () => 60_000)
       catchUp()
     } else if (fault.type === "recreate") {

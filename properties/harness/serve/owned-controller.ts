@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import type { CallResult } from "#impl/client/transport.ts"
 import type { Request } from "#impl/ports/api.ts"
-import { keyOf } from "#model/kinds.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import { Child } from "#properties/harness/serve/child.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
@@ -16,6 +16,7 @@ export interface OwnedOptions {
   readonly onExit: (how: string) => void
 }
 
+export const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader"
 const line_max = 2_000
 const rivalRenewal_ms = 500
 const user = { name: "plimsoll", groups: ["system:masters"] }
@@ -27,6 +28,8 @@ export const sendOwn = (cluster: LiveCluster, request: object): Promise<CallResu
 export class OwnedController {
   readonly #options: OwnedOptions
   readonly #leases = new Map<string, Lease>()
+  /** Older versions of client-go keep the holder in a ConfigMap too. */
+  readonly #locks = new Map<string, ApiObject>()
   #child: Child | undefined
   #renewed_ms = 0
   #isEnded = false
@@ -49,9 +52,18 @@ export class OwnedController {
     return this.#leases.size > 0 && performance.now() - this.#renewed_ms > this.leaseDuration_ms / 2
   }
 
+  /** True if an earlier process held a Lease, and this one has not acquired it yet. */
+  get isStandby(): boolean {
+    return this.#leases.size > 0 && this.#renewed_ms === Infinity
+  }
+
   /** Receives the answer to each of the controller's writes. */
   onWritten(result: CallResult): void {
     const lease = result.type === "object" && result.object.kind === "Lease" ? result.object : undefined
+    if (result.type === "object" && result.object.kind === "ConfigMap"
+      && result.object.metadata.annotations?.[leaderAnnotation] !== undefined) {
+      this.#locks.set(keyOf(result.object), result.object)
+    }
     if (!lease?.spec.holderIdentity) return
     this.#leases.set(keyOf(lease), lease)
     this.#renewed_ms = performance.now()
@@ -108,6 +120,10 @@ export class OwnedController {
 
   async #handLeasesTo(holderIdentity: string): Promise<void> {
     const renewTime = new Date().toISOString().replace("Z", "000Z")
+    const metadata = { annotations: { [leaderAnnotation]: JSON.stringify(
+      { holderIdentity, renewTime, leaseDurationSeconds: this.leaseDuration_ms / 1_000 }) } }
+    await Promise.all([...this.#locks.values()].map(({ metadata: { name, namespace } }) =>
+      sendOwn(this.#options.cluster, { verb: "patch", resource: "configmaps", namespace, name, patch: { metadata } })))
     await Promise.all([...this.#leases.values()].map(({ metadata: { name, namespace } }) =>
       sendOwn(this.#options.cluster,
         { verb: "patch", resource: "leases", namespace, name, patch: { spec: { holderIdentity, renewTime } } })))
