@@ -5,6 +5,7 @@
  *            language shows, as below, the output of the last such command.
  *   console  "$ COMMAND", then lines that its output must contain in this order. A line "..." stands for omitted lines,
  *            and "…" for omitted text within a line. The command may end with a violation.
+ *   bash     Not run: it needs Go. operator/check.integration.test.ts and serve/envtest.integration.test.ts cover it.
  *   ts       Saved under the name in its first comment, and compiled with tsc --strict --module nodenext.
  *
  * A page begins in a copy of the checkout, and moves to a project at the first block that names `placeholder`. The
@@ -90,7 +91,7 @@ const runBlock = async ({ lang, text }, cwd: string) => {
 /** Returns the directory in which the page ended. */
 const runPage = async (page: string) => {
   let cwd = checkout
-  for (const block of blocksOf(page).filter(({ text }) => text !== twoCommands)) {
+  for (const block of blocksOf(page).filter(({ lang, text }) => text !== twoCommands && lang !== "bash")) {
     if (block.text.includes(placeholder)) cwd = project
     await runBlock(block, cwd)
   }

@@ -84,8 +84,9 @@ it("runs on the oldest Node, and loses no answered request when it is killed", a
 it("prints one JSON document at SIGTERM", async () => {
   const { kubectl, out, stop } = await serve(process.execPath, "--json")
   kubectl("create configmap a")
+  // The other request is the session's own, which creates the default StorageClass.
   expect(JSON.parse((await stop("SIGTERM")).stdout))
-    .toMatchObject({ verdict: "held", violations: [], requests: 1, trace: join(out, "session-1.ndjson") })
+    .toMatchObject({ verdict: "held", violations: [], requests: 2, trace: join(out, "session-1.ndjson") })
 })
 
 it("does not overwrite another kubeconfig", () => {
