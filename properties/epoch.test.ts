@@ -1,6 +1,6 @@
 /** The properties read timestamps relative to the run's own epoch. */
 import { expect, it } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { generateRun } from "#properties/harness/generators.ts"
 import { onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import { run } from "#properties/harness/run.ts"

@@ -2,8 +2,8 @@
 import { properties as all } from "#properties/all.ts"
 import type { Given, Judged } from "#properties/harness/check/external.ts"
 import type { Conclusion } from "#properties/harness/check/external/conclusion.ts"
-import type { ScenarioOptions, ScenarioResult } from "#properties/harness/cli/scenario-test.ts"
-import type { ClusterOptions, TestCluster } from "#properties/harness/cli/test-cluster.ts"
+import type { ScenarioOptions, ScenarioResult } from "#properties/harness/library/scenario-test.ts"
+import type { ClusterOptions, TestCluster } from "#properties/harness/library/test-cluster.ts"
 import type { ScenarioObject } from "#properties/harness/scenario/schema.ts"
 import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
 import type { Property } from "#properties/property.ts"
@@ -50,10 +50,10 @@ export type { ScenarioObject, ScenarioOptions, ScenarioResult }
  */
 export const scenario = async (
   given: string | URL | ScenarioObject, options: ScenarioOptions = {}
-): Promise<ScenarioResult> => (await import("#properties/harness/cli/scenario-test.ts")).testScenario(given, options)
+): Promise<ScenarioResult> => (await import("#properties/harness/library/scenario-test.ts")).testScenario(given, options)
 
 export type { ClusterOptions, SessionVerdict, TestCluster }
 
 /** Starts a cluster as `plimsoll serve` does. Rejects if an option or a manifest is invalid. */
 export const cluster = async (options: ClusterOptions = {}): Promise<TestCluster> =>
-  (await import("#properties/harness/cli/test-cluster.ts")).startCluster(options)
+  (await import("#properties/harness/library/test-cluster.ts")).startCluster(options)

@@ -103,9 +103,10 @@ describe("the harness", () => {
   const shipped = importsOf("properties").filter(({ file }) => !isTestHelper(file))
   /** The stages of the harness. A stage imports only those in its own row and in later rows. */
   const layers =
-    [["docs"], ["cli", "library"], ["bench", "strength", "fidelity"], ["operator"], ["serve"], ["spec"], ["pages"],
+    [["docs"], ["cli"], ["library", "commands"], ["modes"], ["report"],
+    ["bench", "strength", "fidelity"], ["operator"], ["serve"], ["spec"], ["pages"],
     ["scenario"], ["application", "campaign", "search"],
-    ["shrink"], ["run"], ["check", "generators"], ["read"], ["package-files", "counts"]]
+    ["shrink"], ["run"], ["check", "generators"], ["processes"], ["read"], ["package-files", "counts"]]
   const layer = (path: string): number => {
     const stage = /^#?properties\/(?:harness\/)?([a-z-]+)/.exec(path)?.[1] ?? ""
     return layers.findIndex((stages) => stages.includes(stage))

@@ -1,6 +1,6 @@
 /** The binding subresource, through a simulated API server. */
 import { expect, it } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { bind, createPod, podSpecWith } from "#properties/harness/generators/sessions/steps.ts"
 import { run } from "#properties/harness/run.ts"

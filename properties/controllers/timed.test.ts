@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { containerOf } from "#model/objects/programs.ts"
 import { properties } from "#properties/all.ts"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { run } from "#properties/harness/run.ts"
 
 const topology = { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1,

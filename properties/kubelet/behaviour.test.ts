@@ -1,7 +1,7 @@
 /** Kubelet behaviour from upstream's source, in small runs that also check all charts and properties. */
 import { expect, it } from "vitest"
 import { exemptedOf } from "#properties/harness/check/cases.ts"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { Run } from "#properties/harness/run.ts"
 

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { clusterFor } from "#properties/harness/read/cluster-description.ts"

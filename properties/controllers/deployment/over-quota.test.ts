@@ -1,6 +1,6 @@
 /** A Deployment whose ReplicaSet a ResourceQuota rejects has no status to report. */
 import { expect, it } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { run } from "#properties/harness/run.ts"
 

@@ -1,6 +1,6 @@
 /**
  * The result of each run of a campaign, and their sum. The results come from this process, or from the files that
- * workers and shards wrote (cli/results.ts).
+ * workers and shards wrote (modes/campaign/results.ts).
  */
 import { keyOf, type Broken } from "#properties/harness/check/violation.ts"
 import { requiredAfter } from "#properties/harness/campaign/rates.ts"

@@ -1,7 +1,7 @@
 /** plimsoll aim: its flags. aim-input.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import type { AimFlags } from "#properties/harness/cli/aim-input.ts"
-import { defaulted, handler, json } from "#properties/harness/cli/flags.ts"
+import type { AimFlags } from "#properties/harness/commands/aim-input.ts"
+import { defaulted, handler, json } from "#properties/harness/modes/flags.ts"
 
 export const aim = Command.make("aim", {
   file: Argument.String("file").pipe(Argument.withDescription("The trace of a violation, or a saved input")),
@@ -9,5 +9,5 @@ export const aim = Command.make("aim", {
   seconds: defaulted(Flag.Finite("seconds"), 60, "Time limit, in seconds"),
   json
 }, handler(async (given: AimFlags) =>
-  (await import("#properties/harness/cli/aim-input.ts")).aimInput(given))).pipe(
+  (await import("#properties/harness/commands/aim-input.ts")).aimInput(given))).pipe(
   Command.withDescription("Rewrite a saved failure to trigger on events instead of fixed times"))

@@ -4,8 +4,8 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Cause, Console, Effect, Exit } from "effect"
 import { CliError, CliOutput, Command } from "effect/cli"
 import { helpText, plimsoll } from "#properties/harness/cli/command-tree.ts"
-import { BadInput, ExitWith, version } from "#properties/harness/cli/outcome.ts"
-import { withRepeatedFlags } from "#properties/harness/cli/selection-flags.ts"
+import { BadInput, ExitWith, version } from "#properties/harness/report/outcome.ts"
+import { withRepeatedFlags } from "#properties/harness/modes/selection-flags.ts"
 
 /** Requested help goes to stdout. A usage error goes to stderr, with a pointer to the help. */
 const presenter: CliOutput.Presenter = {

@@ -1,7 +1,7 @@
 /** plimsoll digest, unlisted: prints the digest of each run input on standard input, for `check --self-check`. */
 import { Command } from "effect/cli"
-import { handler } from "#properties/harness/cli/flags.ts"
-import { readText } from "#properties/harness/cli/outcome.ts"
+import { handler } from "#properties/harness/modes/flags.ts"
+import { readText } from "#properties/harness/report/outcome.ts"
 
 export const digest = Command.make("digest", {}, handler(async () => {
   const { digest: digestOf } = await import("#properties/harness/run/digest.ts")

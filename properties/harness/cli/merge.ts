@@ -1,10 +1,10 @@
 /** plimsoll merge: joins the shards of one campaign into one verdict. */
 import { Argument, Command } from "effect/cli"
-import { reportFlags } from "#properties/harness/cli/check-flags.ts"
-import { commandText } from "#properties/harness/cli/command-text.ts"
-import { handler, type Values } from "#properties/harness/cli/flags.ts"
-import { BadInput, exitCodes, probeDirectory, probeFile } from "#properties/harness/cli/outcome.ts"
-import { propertiesFlag } from "#properties/harness/cli/selection-flags.ts"
+import { reportFlags } from "#properties/harness/modes/check-flags.ts"
+import { commandText } from "#properties/harness/report/command-text.ts"
+import { handler, type Values } from "#properties/harness/modes/flags.ts"
+import { BadInput, exitCodes, probeDirectory, probeFile } from "#properties/harness/report/outcome.ts"
+import { propertiesFlag } from "#properties/harness/modes/selection-flags.ts"
 
 type Given = Values<typeof reportFlags> & {
   readonly directories: ReadonlyArray<string>
@@ -12,12 +12,12 @@ type Given = Values<typeof reportFlags> & {
 }
 
 const run = async ({ directories, ...given }: Given): Promise<number> => {
-  const { read } = await import("#properties/harness/cli/results.ts")
+  const { read } = await import("#properties/harness/modes/campaign/results.ts")
   const campaign = read(directories)
   probeDirectory(given.out)
   if (given.junit !== undefined) probeFile(given.junit)
-  const { conclude } = await import("#properties/harness/cli/conclude.ts")
-  const { loadChoice } = await import("#properties/harness/cli/user-properties.ts")
+  const { conclude } = await import("#properties/harness/modes/campaign/conclude.ts")
+  const { loadChoice } = await import("#properties/harness/modes/user-properties.ts")
   if (campaign.selected?.properties !== undefined && given.properties === undefined) {
     throw new BadInput({ message: `give --properties ${campaign.selected.properties}, as the campaign had it` })
   }

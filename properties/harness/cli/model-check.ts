@@ -1,9 +1,9 @@
 /** plimsoll model-check: searches every reachable state of a scope of the model. */
 import { Command, Flag } from "effect/cli"
 import type { Scope } from "#model/cluster/scope.ts"
-import { atLeast, defaulted, handler, json, optional, type Values } from "#properties/harness/cli/flags.ts"
-import { BadInput, exitCodes, type Verdict } from "#properties/harness/cli/outcome.ts"
-import { count, plural, verdictLine } from "#properties/harness/cli/terminal.ts"
+import { atLeast, defaulted, handler, json, optional, type Values } from "#properties/harness/modes/flags.ts"
+import { BadInput, exitCodes, type Verdict } from "#properties/harness/report/outcome.ts"
+import { count, plural, verdictLine } from "#properties/harness/report/terminal.ts"
 import type { Report, render as Render } from "#properties/harness/search.ts"
 
 const flags = {
@@ -42,7 +42,7 @@ const isScope = (value: unknown): value is Scope => {
 
 /** Every scope that the module exports, alone or in an array. */
 const scopesIn = async (file: string): Promise<ReadonlyArray<Scope>> => {
-  const { loadUserModule } = await import("#properties/harness/cli/user-module.ts")
+  const { loadUserModule } = await import("#properties/harness/modes/user-module.ts")
   const found = Object.values(await loadUserModule(file, "--file")).flat().filter(isScope)
   if (found.length > 0) return [...new Map(found.map((scope) => [scope.name, scope])).values()]
   throw new BadInput({ message: `--file ${file} exports no scope: an object with name, says, components, channels ` +
@@ -61,7 +61,7 @@ const verdictOf = (reports: ReadonlyArray<Report>): readonly [Verdict, string] =
 const run = async ({ file, json: isJson, out, scope: name, statesMax }: Values<typeof flags>): Promise<number> => {
   atLeast("states-max", statesMax, 1)
   const { render, search } = await import("#properties/harness/search.ts")
-  const { withPages } = await import("#properties/harness/cli/counterexample-pages.ts")
+  const { withPages } = await import("#properties/harness/modes/model-check/pages.ts")
   const scopes = file === undefined ? (await import("#model/cluster.ts")).scopes : await scopesIn(file)
   const chosen = scopes.filter((scope) => name === undefined || scope.name === name)
   if (chosen.length === 0) {

@@ -4,7 +4,7 @@
  */
 import { writeSync } from "node:fs"
 import { format } from "node:util"
-import { splitColoured } from "#properties/harness/cli/terminal.ts"
+import { splitColoured } from "#properties/harness/report/terminal.ts"
 import { describeFileError, errorCode } from "#properties/harness/read/files/bad-input.ts"
 
 /** All control characters but newline and tab, and the characters that reorder or break a line. */

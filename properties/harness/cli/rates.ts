@@ -1,8 +1,8 @@
 /** plimsoll rates: measures how often runs reach each `sometimes` property, and writes campaign/rates.json. */
 import { Command, Flag } from "effect/cli"
-import { atLeast, defaulted, handler, json, type Values } from "#properties/harness/cli/flags.ts"
-import { requireCheckout, writeText } from "#properties/harness/cli/outcome.ts"
-import { Progress } from "#properties/harness/cli/progress.ts"
+import { atLeast, defaulted, handler, json, type Values } from "#properties/harness/modes/flags.ts"
+import { requireCheckout, writeText } from "#properties/harness/report/outcome.ts"
+import { Progress } from "#properties/harness/report/progress.ts"
 
 const flags = {
   seed: defaulted(Flag.Int("seed"), 1_000_003, "Seed of the campaign"),
@@ -14,7 +14,7 @@ const run = async ({ json: isJson, runs, seed }: Values<typeof flags>): Promise<
   atLeast("runs", runs, 1)
   requireCheckout("rates")
   const [{ campaign }, { judging }, { requiredAfter, ratesFile }] = await Promise.all([
-    import("#properties/harness/campaign.ts"), import("#properties/harness/cli/checks.ts"),
+    import("#properties/harness/campaign.ts"), import("#properties/harness/modes/checks.ts"),
     import("#properties/harness/campaign/rates.ts")
   ])
   const { coverage, options } = judging()

@@ -1,8 +1,8 @@
 /** plimsoll run: its flags. run-scenario.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import { atLeast, defaulted, handler, json, optional, toggle } from "#properties/harness/cli/flags.ts"
-import type { RunFlags } from "#properties/harness/cli/run-scenario.ts"
-import { propertiesFlag } from "#properties/harness/cli/selection-flags.ts"
+import { atLeast, defaulted, handler, json, optional, toggle } from "#properties/harness/modes/flags.ts"
+import type { RunFlags } from "#properties/harness/modes/scenario/run.ts"
+import { propertiesFlag } from "#properties/harness/modes/selection-flags.ts"
 
 export const run = Command.make("run", {
   file: Argument.String("scenario").pipe(Argument.withDescription("A YAML or JSON file; - reads standard input")),
@@ -16,5 +16,5 @@ export const run = Command.make("run", {
   json
 }, handler(async (given: RunFlags) => {
   atLeast("seeds", given.seeds, 1)
-  return (await import("#properties/harness/cli/run-scenario.ts")).runScenario(given)
+  return (await import("#properties/harness/modes/scenario/run.ts")).runScenario(given)
 })).pipe(Command.withDescription("Play a scenario: apply manifests, perform its steps, and check its expectations"))

@@ -1,9 +1,9 @@
 /** plimsoll serve and plimsoll envtest: their flags. serve-cluster.ts and envtest-suite.ts run them. */
 import { Argument, Command, Flag } from "effect/cli"
-import type { EnvtestFlags } from "#properties/harness/cli/envtest-suite.ts"
-import { defaulted, handler, json, optional, toggle } from "#properties/harness/cli/flags.ts"
-import { propertiesFlag } from "#properties/harness/cli/selection-flags.ts"
-import type { ServeFlags } from "#properties/harness/cli/serve-cluster.ts"
+import type { EnvtestFlags } from "#properties/harness/modes/envtest/run.ts"
+import { defaulted, handler, json, optional, toggle } from "#properties/harness/modes/flags.ts"
+import { propertiesFlag } from "#properties/harness/modes/selection-flags.ts"
+import type { ServeFlags } from "#properties/harness/modes/serve/run.ts"
 import { type Profile, profiles } from "#properties/harness/serve/profile-names.ts"
 import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
 
@@ -32,7 +32,7 @@ export const serve = Command.make("serve", {
   json
 }, handler(async (given: ServeFlags) => {
   preferSmallHeap()
-  return (await import("#properties/harness/cli/serve-cluster.ts")).serveCluster(given)
+  return (await import("#properties/harness/modes/serve/run.ts")).serveCluster(given)
 })).pipe(Command.withDescription("Run the simulated cluster in real time for kubectl and other clients, and check it"))
 
 export const envtest = Command.make("envtest", {
@@ -46,7 +46,7 @@ export const envtest = Command.make("envtest", {
     "For the generated kube-apiserver: serve with the flags after --, and write the verdict into this directory"),
   json
 }, handler(async (given: EnvtestFlags) => {
-  if (given.asApiServer === undefined) return (await import("#properties/harness/cli/envtest-suite.ts")).runSuite(given)
+  if (given.asApiServer === undefined) return (await import("#properties/harness/modes/envtest/run.ts")).runSuite(given)
   preferSmallHeap()
-  return (await import("#properties/harness/cli/envtest-api-server.ts")).actAsApiServer(given, given.asApiServer)
+  return (await import("#properties/harness/modes/envtest/api-server.ts")).actAsApiServer(given, given.asApiServer)
 })).pipe(Command.withDescription("Run a test suite that uses envtest against the simulated cluster, and check it"))

@@ -1,16 +1,16 @@
 /** plimsoll teeth, trace mutation testing: the command. teeth-traces.ts and teeth-recorded.ts run it. */
 import { Argument, Command } from "effect/cli"
-import { atLeast, handler } from "#properties/harness/cli/flags.ts"
-import { flags, type TeethFlags } from "#properties/harness/cli/teeth-flags.ts"
+import { atLeast, handler } from "#properties/harness/modes/flags.ts"
+import { flags, type TeethFlags } from "#properties/harness/commands/teeth/flags.ts"
 
 const run = async ({ files: given, ...options }: TeethFlags & { readonly files: ReadonlyArray<string> }) => {
   atLeast("runs", options.runs, 1)
   atLeast("per-kind", options.perKind, 1)
   const [{ findFiles }, { areRecordings, mutateRecordings }] = await Promise.all([
-    import("#properties/harness/read/files/paths.ts"), import("#properties/harness/cli/teeth-recorded.ts")])
+    import("#properties/harness/read/files/paths.ts"), import("#properties/harness/commands/teeth/recorded.ts")])
   const files = findFiles(given).map(({ path }) => path).toSorted()
   return areRecordings(files) ? mutateRecordings(files, options)
-    : (await import("#properties/harness/cli/teeth-traces.ts")).mutateTraces(files, options)
+    : (await import("#properties/harness/commands/teeth/traces.ts")).mutateTraces(files, options)
 }
 
 export const teeth = Command.make("teeth", {

@@ -1,6 +1,6 @@
 /** The hints of the corpus hold. corpus.test.ts and run/regressions.test.ts run its other entries. */
 import { expect, it } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { examples } from "#properties/harness/generators/corpus.ts"
 import { run } from "#properties/harness/run.ts"
 

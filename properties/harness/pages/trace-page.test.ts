@@ -1,7 +1,7 @@
 /** The data of a trace's page. traces/viewer/trace.integration.test.ts opens such pages in a browser. */
 import { chmodSync, readFileSync, statSync } from "node:fs"
 import { beforeAll, describe, expect, it } from "vitest"
-import { readTrace } from "#properties/harness/cli/stored.ts"
+import { readTrace } from "#properties/harness/modes/stored.ts"
 import { counterexamplePage } from "#properties/harness/pages/counterexample-page.ts"
 import { tracePage } from "#properties/harness/pages/trace-page.ts"
 import { search } from "#properties/harness/search.ts"

@@ -1,7 +1,7 @@
 /** Whole runs on the abstract store, under faults of its endpoints and their machines. */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { withAbstractStore } from "#properties/harness/generators/abstract-store.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { run } from "#properties/harness/run.ts"

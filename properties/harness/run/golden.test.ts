@@ -2,8 +2,8 @@
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
-import { judging, record } from "#properties/harness/cli/checks.ts"
-import { readTrace } from "#properties/harness/cli/stored.ts"
+import { judging, record } from "#properties/harness/modes/checks.ts"
+import { readTrace } from "#properties/harness/modes/stored.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 

@@ -1,7 +1,7 @@
 /** Each input that once caused a violation now holds, and still reaches the events that it was saved for. */
 import { describe, expect, it } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
-import { regressions } from "#properties/harness/cli/regressions.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
+import { regressions } from "#properties/harness/commands/regressions.ts"
 import { run } from "#properties/harness/run.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { ExpectedEvents } from "#traces/regression.ts"

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { simplerFault } from "#properties/harness/generators/faults.ts"
 import { withRequestFaults } from "#properties/harness/generators/request-faults.ts"
 import { run } from "#properties/harness/run.ts"

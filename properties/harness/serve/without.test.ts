@@ -1,6 +1,6 @@
 /** A served cluster in which a client takes the place of a component. */
 import { expect, it, onTestFinished } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { run } from "#properties/harness/run.ts"
 import { sessionInput } from "#properties/harness/serve/session-input.ts"
 import { componentNamed, withoutComponent } from "#properties/harness/serve/without.ts"

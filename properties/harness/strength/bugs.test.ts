@@ -1,7 +1,7 @@
 /** Each planted bug, run on its saved input, violates a property that the catalogue names for it. */
 import { describe, expect, it } from "vitest"
-import { judging } from "#properties/harness/cli/checks.ts"
-import { plantedInputs } from "#properties/harness/cli/regressions.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
+import { plantedInputs } from "#properties/harness/commands/regressions.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { run, type Broken, type Options } from "#properties/harness/run.ts"
 import { bugs } from "#properties/harness/strength/bugs/catalogue.ts"

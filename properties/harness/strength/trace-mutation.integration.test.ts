@@ -4,7 +4,7 @@ import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
 import { generateWholeRun } from "#properties/harness/generators.ts"
-import { judging, record } from "#properties/harness/cli/checks.ts"
+import { judging, record } from "#properties/harness/modes/checks.ts"
 import { mutationTest, type Score } from "#properties/harness/strength/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
 

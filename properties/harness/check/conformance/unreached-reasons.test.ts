@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
 import { Tally } from "#properties/harness/campaign/tally.ts"
 import { reasons } from "#properties/harness/check/conformance/unreached-reasons.ts"
-import { judging } from "#properties/harness/cli/checks.ts"
-import { summaryText } from "#properties/harness/cli/report.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
+import { summaryText } from "#properties/harness/modes/campaign/summary.ts"
 import { withSection } from "#properties/harness/strength/branch-coverage/report.ts"
 import { transitionsSection } from "#properties/harness/strength/branch-coverage/transitions.ts"
 

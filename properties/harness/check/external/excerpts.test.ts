@@ -1,8 +1,8 @@
 /** The bounds on what `judge` keeps of its input for a page. */
 import { afterAll, expect, it } from "vitest"
 import { judgeInput } from "#properties/harness/check/external.ts"
-import { namesIn } from "#properties/harness/cli/explanation.ts"
-import { firstViolations, readJudgedTraces } from "#properties/harness/cli/judged-traces.ts"
+import { namesIn } from "#properties/harness/report/explanation.ts"
+import { firstViolations, readJudgedTraces } from "#properties/harness/modes/judge/judged-traces.ts"
 import { chartStepper } from "#properties/harness/pages/trace/chart-steps.ts"
 import { PipeCopy } from "#properties/harness/read/files/pipe-copy.ts"
 import { audited, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"

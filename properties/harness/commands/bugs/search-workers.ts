@@ -1,0 +1,243 @@
+/**
+ * Searches for a planted bug in several worker processes. The first worker that finds it shrinks it and the others are
+ * stopped. A run with a violation is repeated without the bug, to detect false alarms.
+ */
+import { spawn, type ChildProcess } from "node:child_process"
+import {
+  type Alarm, alarms, search, type Search, searchTogether, shrunk, type Share, type SideEffect
+} from "#properties/harness/strength/bug-search.ts"
+import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
+import { judging, record } from "#properties/harness/modes/checks.ts"
+import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
+import type { CampaignOptions } from "#properties/harness/campaign.ts"
+import { writeText } from "#properties/harness/report/outcome.ts"
+import { encodeRegression, regressionFormat } from "#traces/regression.ts"
+import { sizeOf, type Size } from "#properties/harness/modes/campaign/summary.ts"
+import { v8Flags } from "#properties/harness/modes/campaign/workers.ts"
+import type { Broken } from "#properties/harness/run.ts"
+
+export interface BugSearchOptions {
+  readonly seed: number
+  /** CPU seconds of all workers together; within a worker, its own part of them. */
+  readonly findSeconds: number
+  readonly shrinkSeconds: number
+  readonly out: string
+  readonly jobs: number
+  /** Searches as `check --bug` does: only in the focus area that the catalogue names, and without the corpus. */
+  readonly hint?: boolean
+}
+
+/** The result of one worker. */
+interface Report {
+  readonly runs: number
+  /** The CPU seconds of the search, without shrinking. */
+  readonly seconds: number
+  readonly sideEffect?: SideEffect | undefined
+  readonly alarms?: ReadonlyArray<Alarm>
+  /** Absent if the bug caused no violation within the budget. Without `isNamed` it is a side effect. */
+  readonly found?: {
+    readonly run: number
+    readonly name: string
+    readonly broken: Omit<Broken, "line">
+    readonly isNamed: boolean
+    readonly before: Size
+    readonly after: Size
+    readonly shrinkSeconds: number
+  }
+}
+export interface Catch extends Omit<Report, "alarms"> {
+  readonly bug: string
+  /** Violations that the same inputs show with no bug planted. Each is a defect of Plimsoll. */
+  readonly falseAlarms: ReadonlyArray<string>
+}
+
+/** A line of a worker's output. `isFound`: a named property is violated, and the worker begins to shrink. */
+type Message =
+  | { readonly progress: Pick<Report, "runs" | "seconds">; readonly isFound?: boolean }
+  | { readonly report: Report }
+const say = (message: Message): void => void process.stdout.write(`${JSON.stringify(message)}\n`)
+/** A worker that is stopped has used at most this much more CPU time than it reported, plus one slice of a run. */
+const progressEvery_s = 0.05
+
+/** Shrinks the counterexample, and saves it as a trace and as an input. */
+const shrinkAndSave = (bug: Bug, { found, ...rest }: Search, options: BugSearchOptions): Report => {
+  if (found === undefined) return rest
+  const began = performance.now()
+  const shrunkInput = shrunk(bug, found, judging().options, options.shrinkSeconds * 1000)
+  const shrinkSeconds = (performance.now() - began) / 1000
+  const [before, after] = [sizeOf(found.input), sizeOf(shrunkInput)]
+  const { line: _, ...broken } = found.broken
+  const { isNamed, name, run } = found
+  const step = (dimension: keyof Size): [number, number] => [before[dimension], after[dimension]]
+  const commonFields = {
+    bug: bug.id, shrunk: { operations: step("operations"), faults: step("faults"), choices: step("choices") }
+  }
+  const about = { why: `${bug.id}: ${bug.mechanism}`, ...commonFields }
+  const { text } = record(shrunkInput, judging(bug.parts).options, about, found.broken)
+  const file = `${options.out}/${bug.id.toLowerCase()}`
+  writeText(`${file}.ndjson`, text)
+  const { id, invariants, kind } = broken
+  writeText(`${file}.json`, encodeRegression({
+    plimsoll: "bug", format: regressionFormat, ...commonFields, why: bug.mechanism,
+    found: `seed ${options.seed}, ${name}`,
+    broke: { kind, id, invariants }, reaches: [], input: shrunkInput
+  }))
+  return { ...rest, found: {
+    run, name, isNamed, before, after, shrinkSeconds, broken: { ...broken, message: broken.message.split("\n")[0]! }
+  } }
+}
+
+/** The campaign of a default `check`, with its corpus and its feedback, in a cluster that has the bug. */
+const campaignWith = ({ about, parts }: Bug, { hint, seed }: BugSearchOptions, share: Share): CampaignOptions => {
+  const { coverage, options } = judging(parts)
+  if (hint === true) return { ...options, ...share, seed, ...about === undefined ? {} : { about } }
+  const corpus = judging(parts).options
+  return {
+    ...options, ...share, seed, coverage, examples: { all: wholeCorpus(), options: corpus },
+    kept: { options: corpus }
+  }
+}
+
+/**
+ * The body of a worker process, for the shard "FIRST/EVERY". It prints its progress as `Message`s, and its
+ * result at the end. With `healthyRuns` it makes that many runs without the bug and prints their violations instead.
+ */
+export const work = async (
+  bug: Bug, options: BugSearchOptions, shard: string, healthyRuns: number | undefined
+): Promise<void> => {
+  const [first, every] = shard.split("/").map(Number) as [number, number]
+  const share: Share = { first, every }
+  if (healthyRuns !== undefined) {
+    process.stdout.write(JSON.stringify(alarms(options.seed, judging().options, healthyRuns, share)))
+    return
+  }
+  let said_s = 0
+  const result = await search(bug, {
+    campaign: campaignWith(bug, options, share), healthy: judging().options, find_s: options.findSeconds,
+    onProgress: (runs, seconds) => {
+      if (seconds - said_s < progressEvery_s) return
+      said_s = seconds
+      say({ progress: { runs, seconds } })
+    }
+  })
+  const { found, runs, seconds } = result
+  say({ progress: { runs, seconds }, isFound: found?.isNamed === true })
+  say({ report: shrinkAndSave(bug, result, options) })
+}
+
+/** The search of a worker that ended early is incomplete, so it must not count as a miss. */
+class WorkerEnded extends Error {
+  readonly isInterrupt: boolean
+  constructor(signal: NodeJS.Signals | null, code: number | null) {
+    super(`a worker process ${signal === null ? `exited with code ${code}` : `was ended by ${signal}`}`)
+    this.isInterrupt = signal === "SIGINT" || signal === "SIGTERM" || code === 130
+  }
+}
+
+interface Child {
+  readonly process: ChildProcess
+  /** Its output, apart from the messages, or undefined if this process has ended it. */
+  readonly text: Promise<string | undefined>
+}
+const start = (args: ReadonlyArray<string>, onMessage?: (message: Message) => void): Child => {
+  const child = spawn(process.execPath, [...v8Flags, ...process.execArgv, process.argv[1]!, "bugs", ...args],
+    { stdio: ["ignore", "pipe", "inherit"] })
+  let text = ""
+  child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
+    text += chunk
+    if (onMessage === undefined) return
+    const lines = text.split("\n")
+    text = lines.pop()!
+    for (const line of lines) onMessage(JSON.parse(line) as Message)
+  })
+  return {
+    process: child,
+    text: new Promise((resolve, reject) => {
+      child.on("error", reject)
+      child.on("close", (code, signal) => {
+        if (child.killed) resolve(undefined)
+        else if (code === 0) resolve(text)
+        else reject(new WorkerEnded(signal, code))
+      })
+    })
+  }
+}
+
+const textOf = ({ broke, run }: Alarm): string => `run ${run}: ${broke}`
+type Alarms = (runs: number) => Promise<ReadonlyArray<string>>
+/** Caches the false alarms, so that the bugs of a combined search repeat each run only once. */
+const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
+  const found: Array<Alarm> = []
+  let checkedRuns = 0
+  return async (runs) => {
+    const children = Array.from({ length: checkedRuns < runs ? jobs : 0 }, (_, i) => start(["--only", bug.id,
+      "--seed", String(seed), "--healthy", String(runs), "--share", `${checkedRuns + i}/${jobs}`]))
+    const all = await Promise.all(children.map((child) => child.text))
+    found.push(...all.flatMap((text) => JSON.parse(text!) as ReadonlyArray<Alarm>))
+    checkedRuns = Math.max(checkedRuns, runs)
+    return found.filter(({ run }) => run <= runs).map(textOf)
+  }
+}
+
+/** The result of a search from the last reports of its workers. A named violation takes precedence. */
+export const joined = (reports: ReadonlyArray<Report>): Report => {
+  const sum = (key: "runs" | "seconds"): number => reports.reduce((all, one) => all + one[key], 0)
+  const findings = reports.flatMap(({ found }) => found ?? []).toSorted((a, b) => a.run - b.run)
+  const [sideEffect] = reports.flatMap((one) => one.sideEffect ?? []).toSorted((a, b) => a.run - b.run)
+  const named = findings.find(({ isNamed }) => isNamed)
+  const found = named ?? findings[0]
+  return { runs: named?.run ?? sum("runs"), seconds: sum("seconds"), sideEffect, ...found && { found } }
+}
+
+const searchOne = async (bug: Bug, options: BugSearchOptions): Promise<Catch> => {
+  const { jobs, seed } = options
+  let finder: Child | undefined
+  const used: Array<Report> = Array.from({ length: jobs }, () => ({ runs: 0, seconds: 0 }))
+  const children: Array<Child> = Array.from({ length: jobs }, (_, first) => start(
+    ["--only", bug.id, "--seed", String(seed), "--find-seconds", String(options.findSeconds / jobs),
+      "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, "--share", `${first}/${jobs}`,
+      ...options.hint === true ? ["--hint"] : []],
+    (message) => {
+      used[first] = "report" in message ? message.report : message.progress
+      if (finder !== undefined || "report" in message || message.isFound !== true) return
+      finder = children[first]!
+      for (const child of children) if (child !== finder) child.process.kill()
+    }))
+  try {
+    await Promise.all(children.map((child) => child.text))
+  } finally {
+    for (const child of children) child.process.kill()
+  }
+  const falseAlarms = used.flatMap((one) => one.alarms ?? []).toSorted((a, b) => a.run - b.run).map(textOf)
+  return { ...joined(used), bug: bug.id, falseAlarms }
+}
+
+/** Searches for one bug after the other, and calls `onResult` after each search that was completed. */
+export const searchEach = async (
+  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, onResult: (bug: Bug, one: Catch) => void
+): Promise<void> => {
+  for (const bug of bugs) {
+    try {
+      onResult(bug, await searchOne(bug, options))
+    } catch (error) {
+      if (!(error instanceof WorkerEnded)) throw error
+      console.error(`${bug.id} was not measured: ${error.message}`)
+      if (error.isInterrupt) return
+    }
+  }
+}
+
+/** Searches for all bugs at once, in this process. */
+export const searchCombined = async (
+  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, onResult: (bug: Bug, one: Catch) => void
+): Promise<void> => {
+  const alarms = alarmsOf(options, bugs[0]!)
+  const found = new Map<Bug, Search>()
+  const { left, ...missed } = searchTogether(bugs, options.seed, judging().options, options.findSeconds,
+    (bug, one) => found.set(bug, one))
+  for (const bug of left) found.set(bug, { found: undefined, ...missed })
+  for (const bug of bugs) {
+    const one = found.get(bug)!
+    onResult(bug, { ...shrinkAndSave(bug, one, options), bug: bug.id, falseAlarms: await alarms(one.runs) })
+  }
+}

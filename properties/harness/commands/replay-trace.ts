@@ -1,0 +1,126 @@
+/**
+ * Reruns a stored input. A trace of this simulator version must come out byte for byte the same. Another version may
+ * write other events for the same input, so then only the verdict is compared.
+ */
+import { scriptChecks } from "#properties/harness/application/checks.ts"
+import { judging, record, type Recorded } from "#properties/harness/modes/checks.ts"
+import { BadInput, exitCodes, probeFile, writeText } from "#properties/harness/report/outcome.ts"
+import { readStored, runInputOf, type StoredTrace } from "#properties/harness/modes/stored.ts"
+import { coloured, plural, row } from "#properties/harness/report/terminal.ts"
+import type { Broken, RunResult } from "#properties/harness/run.ts"
+import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
+import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
+import { externalOnly } from "#properties/replaced.ts"
+import type { Header } from "#traces/format.ts"
+import { replay as compare, type Replay } from "#traces/replay.ts"
+import type { Choice } from "#properties/harness/check/selection.ts"
+
+export interface ReplayFlags {
+  readonly file: string
+  readonly to: string | undefined
+  readonly json: boolean
+  readonly choice?: Choice
+}
+
+type Violation = Pick<Broken, "id" | "kind">
+type Source = Pick<Header, "bug" | "input" | "shrunk" | "why">
+
+/** With `violation`, only that property is checked, so that the run ends at the same event. */
+const rerun = (
+  { bug, input, shrunk, why }: Source, violation: Violation | undefined, { choice, file }: ReplayFlags
+): Recorded => {
+  const decoded = runInputOf(input, file)
+  const parts = bug === undefined ? undefined : partsOf(bug)
+  if (bug !== undefined && parts === undefined) {
+    throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
+  }
+  const options = decoded.script === undefined ? judging(parts, choice).options : scriptChecks(decoded.script, choice)
+  // --properties cannot supply a custom controller; the run itself says what it needs.
+  const isProperty = decoded.topology.customControllers === undefined
+    && (violation?.kind === "safety" || violation?.kind === "liveness")
+  const known = [...options.properties, ...decoded.topology.replaced === undefined ? [] : externalOnly]
+  if (isProperty && !known.some(({ id }) => id === violation.id)) {
+    throw new BadInput({ message: `${file} violates ${violation.id}, which is not built in: give --properties FILE` })
+  }
+  return record(decoded, options,
+    { why, ...(bug === undefined ? {} : { bug }), ...(shrunk === undefined ? {} : { shrunk }) }, violation)
+}
+
+const outcomeText = (violation: Violation | undefined, verdict: RunResult["verdict"] = "held"): string =>
+  violation !== undefined ? `violated ${violation.id}` : verdict === "held" ? "held" : "inconclusive"
+
+/** A regression must hold, so all properties check it. Any other input runs up to its violation. */
+const writeTrace = (flags: ReplayFlags, to: string): number => {
+  const { file, json } = flags
+  const stored = readStored(file)
+  probeFile(to)
+  const { result: { broken, counts, verdict }, text } = "header" in stored
+    ? rerun(stored.header, stored.header.broke, flags)
+    : rerun(stored, stored.bug === undefined ? undefined : stored.broke, flags)
+  // A served session has whatever its clients sent, Secrets too.
+  writeText(to, text, "external" in Object(("header" in stored ? stored.header : stored).input))
+  console.log(json ? JSON.stringify({ verdict, id: broken?.id, says: broken?.says, lines: counts.lines, trace: to })
+    : `${outcomeText(broken, verdict)}: wrote ${plural(counts.lines, "event")} to ${to}`)
+  return 0
+}
+
+const clip = (text = "(no such event)"): string => text.length > 400 ? `${text.slice(0, 399)}…` : text
+
+const reportBytes = (outcome: Replay): number => {
+  if (outcome.same) console.log(coloured("held", `same: ${plural(outcome.lines, "event")}, byte for byte`))
+  else {
+    console.log(`${row("Recorded", clip(outcome.recorded))}\n${row("Replayed", clip(outcome.replayed))}\n`)
+    console.log(coloured("crash", `differs: the replay diverges at event ${outcome.seq}; ` +
+      `the trace was edited, or the simulator is not deterministic`))
+  }
+  return outcome.same ? 0 : exitCodes.crash
+}
+
+const writerOf = ({ simulator, version }: Header): string =>
+  `Plimsoll ${version} (${simulator === undefined ? "no simulator version" : `simulator version ${simulator}`})`
+
+/** Exit code 0 if the verdict is the same; else that of the new violation, or 5 if the old one did not recur. */
+const compareVerdicts = ({ header }: StoredTrace, first: RunResult, outcome: Replay, flags: ReplayFlags): number => {
+  const { broke } = header
+  // The first rerun checked the recorded property alone, which is too little to say that the run held.
+  const { broken, verdict } = broke === undefined || first.broken !== undefined ? first
+    : rerun(header, undefined, flags).result
+  const sameVerdict = broken?.id === broke?.id && verdict !== "unknown"
+  const sameSimulator = header.simulator === simulatorVersion
+  if (flags.json) {
+    console.log(JSON.stringify(
+      { lines: first.counts.lines, ...outcome, sameSimulator, sameVerdict, verdict, id: broken?.id }))
+  } else {
+    console.log([
+      ...sameSimulator ? ["The replay has the same events, and goes on past the end of the trace."] : [
+        `${writerOf(header)} wrote this trace, and this is simulator version ${simulatorVersion}.`,
+        "The events differ, as they may between versions, so only the verdicts are compared."], "",
+      row("Recorded", outcomeText(broke)), row("Replayed", outcomeText(broken, verdict)), "",
+      sameVerdict ? coloured("held", `same verdict: ${outcomeText(broken)}`)
+        : coloured(broken?.kind ?? "unknown", `different verdict: ${broken === undefined && broke !== undefined
+          ? "this version does not reproduce the violation" : outcomeText(broken, verdict)}`)
+    ].join("\n"))
+  }
+  return sameVerdict ? 0 : exitCodes[broken?.kind ?? "unknown"]
+}
+
+/** Returns the exit code. */
+export const replay = (flags: ReplayFlags): number => {
+  const { file, json, to } = flags
+  if (to !== undefined) return writeTrace(flags, to)
+  const trace = readStored(file)
+  if (!("header" in trace)) throw new BadInput({ message: `${file} is a saved input: give --to FILE for its trace` })
+  if (trace.text.length === 0 && trace.header.input !== undefined) {
+    throw new BadInput({ message: `${file} has an input but no events: add --to FILE to write them` })
+  }
+  const { result, text } = rerun(trace.header, trace.header.broke, flags)
+  const outcome = compare(trace, () => text.split("\n").slice(1, -2))
+  const isSameSimulator = trace.header.simulator === simulatorVersion
+  // The same events without the violation: the property or chart has changed, and the run goes on.
+  const isContinued = !outcome.same && outcome.recorded === undefined && result.broken === undefined
+    && trace.header.broke !== undefined
+  if (!outcome.same && (!isSameSimulator || isContinued)) return compareVerdicts(trace, result, outcome, flags)
+  if (!json) return reportBytes(outcome)
+  console.log(JSON.stringify(outcome))
+  return outcome.same ? 0 : exitCodes.crash
+}

@@ -1,0 +1,42 @@
+/** `check --without` with small scripts in place of a component. */
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { setTimeout } from "node:timers/promises"
+import { expect, it, onTestFinished } from "vitest"
+import { checkComponent } from "#properties/harness/modes/component/run.ts"
+import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
+
+const directory = () => {
+  const out = newDirectory()
+  onTestFinished(() => rmSync(out, { recursive: true }))
+  return out
+}
+
+it.each([
+  [["--without", "scheduler"], "needs the command that takes its place"],
+  [["--without", "kubelet", "--", "true"], "expected one of scheduler, controller-manager, cronjob"],
+  [["--without", "job", "--bug", "API-01", "--", "true"], "--bug cannot be combined with --without"],
+  [["--without", "job", "--", "./no-such-program"], "cannot run ./no-such-program"],
+  [["--without", "job", "--", "sh", "-c", "echo bad flag; exit 3"], /with code 3 before its first request[^]*bad flag/]
+])("check %j is bad input, and leaves no files", async (words, message) => {
+  const out = directory()
+  const { status, stderr } = await inProcess("check", "--out", out, ...words)
+  expect([status, readdirSync(out)]).toEqual([64, []])
+  expect(stderr).toMatch(message)
+})
+
+it("an interrupted run ends its process, is inconclusive, and replays with the process's log", async () => {
+  const [out, stop] = [directory(), new AbortController()]
+  const pidFile = join(out, "pid")
+  const command = ["sh", "-c", `echo starting; sleep 1; echo $$ > ${pidFile}; exec sleep 100`]
+  const flags = { without: "kube-scheduler", command, out, json: true, only: [], skip: [] }
+  const printed = printedBy(() => checkComponent(flags, 1, stop.signal))
+  for (let i = 0; i < 600 && !existsSync(pidFile); i++) await setTimeout(100)
+  stop.abort()
+  const { status, stdout } = await printed
+  const { runs: [run], verdict } = JSON.parse(stdout)
+  expect([status, verdict, run.isInterrupted]).toEqual([5, "unknown", true])
+  expect(() => process.kill(Number(readFileSync(pidFile, "utf8")), 0)).toThrow("ESRCH")
+  expect(readFileSync(run.trace, "utf8")).toContain('"event":{"type":"operator.logged","text":"starting"}')
+  expect((await inProcess("replay", run.trace)).stdout).toContain("byte for byte")
+})

@@ -1,0 +1,79 @@
+/** The process that envtest starts as kube-apiserver. envtest hides its output, so it writes its verdict to a file. */
+import { renameSync } from "node:fs"
+import { join } from "node:path"
+import type { EnvtestFlags } from "#properties/harness/modes/envtest/run.ts"
+import { BadInput, readText, writeText } from "#properties/harness/report/outcome.ts"
+import { runSession } from "#properties/harness/modes/serve/session.ts"
+import { summaryOf } from "#properties/harness/modes/serve/report.ts"
+import type { Topology } from "#properties/harness/generators/run-input.ts"
+import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
+import { sessionInput } from "#properties/harness/serve/session-input.ts"
+import type { Report, SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import { parseRange } from "#model/objects/ip.ts"
+
+const honoured = ["authorization-mode", "bind-address", "cert-dir", "client-ca-file", "disable-admission-plugins",
+  "secure-port", "service-cluster-ip-range"]
+/** envtest always passes these, and the simulator has no use for them. */
+const usual = /^(allow-privileged|etcd-servers|service-account-(issuer|key-file|signing-key-file))$/
+
+/** A repeated flag is a list with commas. */
+const flagsIn = (words: ReadonlyArray<string>): ReadonlyMap<string, string> => {
+  const flags = new Map<string, string>()
+  for (const [i, word] of words.entries()) {
+    const [, name, value = words[i + 1]?.startsWith("-") === false ? words[i + 1]! : ""] =
+      /^--([^=]+)(?:=(.*))?$/s.exec(word) ?? []
+    if (name !== undefined) flags.set(name, flags.has(name) ? `${flags.get(name)},${value}` : value)
+  }
+  return flags
+}
+
+const topologyFrom = (flags: ReadonlyMap<string, string>): Partial<Topology> => {
+  const serviceRange = flags.get("service-cluster-ip-range")?.split(",")[0]
+  if (serviceRange !== undefined && parseRange(serviceRange) === undefined) {
+    throw new BadInput({ message: `--service-cluster-ip-range ${serviceRange} is not a CIDR` })
+  }
+  return {
+    rbac: flags.get("authorization-mode")?.split(",").includes("RBAC") === true,
+    disabledAdmissionPlugins: flags.get("disable-admission-plugins")?.split(",") ?? [],
+    ...serviceRange === undefined ? {} : { serviceRange }
+  }
+}
+
+const serve = (given: EnvtestFlags, flags: ReadonlyMap<string, string>): Promise<SessionVerdict> => {
+  const [directory, authority] = [flags.get("cert-dir"), flags.get("client-ca-file")]
+  const port = Number(flags.get("secure-port"))
+  if (directory === undefined || !Number.isInteger(port)) {
+    throw new BadInput({ message: "kube-apiserver needs --cert-dir and --secure-port, which envtest passes" })
+  }
+  const input = sessionInput(given.seed, { profile: given.profile })
+  return runSession({
+    input: { ...input, topology: { ...input.topology, ...topologyFrom(flags) } }, port,
+    listening: { host: flags.get("bind-address") ?? "127.0.0.1", key: readText(join(directory, "apiserver.key")),
+      certificate: readText(join(directory, "apiserver.crt")),
+      ...authority === undefined ? {} : { clientAuthority: readText(authority) } },
+    faults: parseServedFaults(given.faults, { hasCommand: false, hasNodes: given.profile === "cluster" }),
+    properties: given.properties, out: given.out, endsWithParent: true, say: console.log, onReady: () => {}
+  })
+}
+
+/** Resolves to 0 whatever the verdict, as kube-apiserver exits after SIGTERM. */
+export const actAsApiServer = async (given: EnvtestFlags, reports: string): Promise<number> => {
+  const flags = flagsIn(given.command)
+  const ignoredFlags = [...flags.keys()].filter((name) => !honoured.includes(name) && !usual.test(name))
+  const file = join(reports, `${process.pid}.json`)
+  const report = (end: Omit<Report, "ignoredFlags">): void => {
+    writeText(`${file}.part`, JSON.stringify({ ignoredFlags, ...end }))
+    renameSync(`${file}.part`, file)
+  }
+  report({})
+  if (ignoredFlags.length > 0) console.log(`Plimsoll ignores these flags: --${ignoredFlags.join(", --")}`)
+  try {
+    const session = await serve(given, flags)
+    report({ session })
+    console.log(summaryOf(session))
+    return 0
+  } catch (error) {
+    report({ error: (error as Error).message })
+    throw error
+  }
+}

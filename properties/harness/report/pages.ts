@@ -1,0 +1,15 @@
+/** Writes the HTML pages of traces. */
+import { writeText } from "#properties/harness/report/outcome.ts"
+import { describeViolation } from "#properties/harness/report/violation.ts"
+import { type ShownTrace, tracePage } from "#properties/harness/pages/trace-page.ts"
+
+const holdsSecret = ({ lines }: ShownTrace): boolean =>
+  lines.some(({ event }) => "object" in event && "resource" in event && event.resource === "secrets")
+
+/** Only its owner can read the page if `isPrivate` is set or the trace holds a Secret. Throws BadInput. */
+export const writeTracePage = (file: string, trace: ShownTrace, isPrivate = false): void => {
+  const { broke } = trace.header
+  const header = broke?.id === undefined ? trace.header
+    : { ...trace.header, broke: { ...broke, ...describeViolation({ ...broke, id: broke.id }) } }
+  writeText(file, tracePage({ ...trace, header }), isPrivate || holdsSecret(trace))
+}
