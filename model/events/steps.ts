@@ -115,18 +115,26 @@ export const Script = Schema.Struct({
 })
 export type Script = typeof Script.Type
 
+/** A likely mistake that Kubernetes accepts. `subject` is as "Deployment shop/web", and `field` a path in it. */
+export const Warning = Schema.Struct({
+  id: Schema.String, message: Schema.String, subject: Schema.String, field: optional(Schema.String)
+})
+export type Warning = typeof Warning.Type
+
 /** Events of actor "world", chart "run.step". The entity is the step's number. */
 export const StepEvent = [
   /** The script began a step. */
   Schema.Struct({ type: Schema.tag("step.began"), step: Step }),
   /** The API server refused a request of the step. `subject` is the object, as "Deployment shop/web". */
-  Schema.Struct({ type: Schema.tag("step.rejected"), subject: Schema.String, message: Schema.String }),
+  Schema.Struct({ type: Schema.tag("step.rejected"), subject: Schema.String, message: Schema.String,
+    field: optional(Schema.String) }),
   /** A drain waits for this pod, "<namespace>/<name>". */
   Schema.Struct({ type: Schema.tag("step.blocked"), node: Schema.String, pod: Schema.String, message: Schema.String }),
   /** The operator deleted a pod to get past a known defect of Kubernetes. `reference` names the upstream report. */
   Schema.Struct({ type: Schema.tag("step.workedAround"), subject: Schema.String, pod: Schema.String,
     reference: Schema.String }),
-  /** The step is over, with this `outcome`. */
+  /** The step is over, with this `outcome`. `unexercised` says why it had no object to assert or act on. */
   Schema.Struct({ type: Schema.tag("step.ended"), outcome: Schema.Literals(["ok", "unsettled", "failed"]),
-    message: optional(Schema.String) })
+    message: optional(Schema.String), unexercised: optional(Schema.String),
+    warnings: optional(Schema.Array(Warning)) })
 ] as const

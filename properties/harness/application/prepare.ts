@@ -1,6 +1,6 @@
 /** Turns manifests into an application that can be run: its objects in order, its cluster, and what was assumed. */
 import { unevaluatedRules } from "#impl/api-server/cel/rules.ts"
-import type { ScriptObject } from "#model/events/steps.ts"
+import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { builtInKind, builtInResources, isDefinition, isSimulated, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { asDefinition, schemaOf } from "#model/objects/custom-resource-definition.ts"
 import { selects } from "#model/objects/label-selector.ts"
@@ -33,6 +33,10 @@ export interface Prepared {
   readonly notes: ReadonlyArray<string>
   /** What is stored or skipped, and has no effect on the verdict. */
   readonly notSimulated: ReadonlyArray<string>
+  /** References that match nothing. */
+  readonly warnings: ReadonlyArray<Warning>
+  /** The kinds of the objects that are skipped, because the manifests lack their CustomResourceDefinition. */
+  readonly kindsWithoutDefinition: ReadonlyArray<string>
 }
 
 const builtInGroups: ReadonlySet<string> =
@@ -120,6 +124,8 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
     application: { topology, uncheckedServices,
       objects: [...namespaces, ...included, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b)) },
     sources,
+    warnings: [],
+    kindsWithoutDefinition: [...new Set(skipped.map(({ kind }) => kind))],
     notes: [...missing.length === 0 ? [] : [`created ${plural(missing.length, "namespace")}: ${missing.join(", ")}`],
       ...notes],
     notSimulated: [

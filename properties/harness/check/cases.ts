@@ -5,17 +5,32 @@ export interface CaseCount {
   readonly premises: number
   /** By the name of the exemption. */
   readonly exempted: Readonly<Record<string, number>>
+  /** Why no case was checked, with the nearest existing name. Absent if a case was checked. */
+  readonly whyUnexercised?: string
 }
 /** By property id. */
 export type CaseCounts = Readonly<Record<string, CaseCount>>
 
 export const exemptedOf = ({ exempted }: CaseCount): number => Object.values(exempted).reduce((a, b) => a + b, 0)
 
+/** The cases whose premise was true and that no exemption covered. */
+export const checkedOf = (count: CaseCount): number => count.premises - exemptedOf(count)
+
+/** The reason for a claim without a checked case. A property that states no reason gets a general one. */
+export const unexercisedReason = (count: CaseCount | undefined): string => {
+  if (count === undefined) return "no run checked it"
+  if (count.whyUnexercised !== undefined) return count.whyUnexercised
+  if (count.premises > 0) return `an exemption covered every case: ${Object.keys(count.exempted).join(", ")}`
+  return "its premise was never true, or its monitor counted no case"
+}
+
 export class Cases {
+  readonly #reasons = new Map<string, string>()
   readonly #byId = new Map<string, { premises: number; readonly exempted: Map<string, number> }>()
 
   add(counts: CaseCounts): void {
-    for (const [id, { exempted, premises }] of Object.entries(counts)) {
+    for (const [id, { exempted, premises, whyUnexercised }] of Object.entries(counts)) {
+      if (whyUnexercised !== undefined && !this.#reasons.has(id)) this.#reasons.set(id, whyUnexercised)
       const sum = this.#byId.get(id) ?? { premises: 0, exempted: new Map<string, number>() }
       this.#byId.set(id, sum)
       sum.premises += premises
@@ -24,7 +39,10 @@ export class Cases {
   }
 
   counts(): CaseCounts {
-    return Object.fromEntries([...this.#byId].map(([id, { exempted, premises }]) =>
-      [id, { premises, exempted: Object.fromEntries(exempted) }]))
+    return Object.fromEntries([...this.#byId].map(([id, { exempted, premises }]) => {
+      const count = { premises, exempted: Object.fromEntries(exempted) }
+      const whyUnexercised = checkedOf(count) > 0 ? undefined : this.#reasons.get(id)
+      return [id, whyUnexercised === undefined ? count : { ...count, whyUnexercised }]
+    }))
   }
 }
