@@ -11,6 +11,7 @@ import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import type { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { type Broken, textOf } from "#properties/harness/check/violation.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
+import type { Sliced } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { Checker } from "#properties/harness/run/checker.ts"
 import type { ExternalClients } from "#properties/harness/run/external-clients.ts"
@@ -27,6 +28,7 @@ const healedSlice_ms = 5_000 // ASSUMED: how often liveness is checked; each che
 const sliceSteps_max = 100_000 // ASSUMED: about a fifth of a second; signals are handled between two slices.
 /** How many events the message of a simulator failure quotes. */
 const lastLines = 5
+const stoppedEarly = "the run was stopped before its end"
 
 /** The input names users' controllers, but cannot contain their code. */
 const controllersOf = ({ topology }: RunInput, { controllers = [] }: Options): NonNullable<Options["controllers"]> =>
@@ -49,6 +51,7 @@ export class Run {
   #stop_ms: number
   /** False if the last slice was interrupted before its end. */
   #isSliceDone = true
+  #isStopped = false
 
   constructor(given: RunInput, options: Options) {
     const input = decodeRunInput(given)
@@ -93,6 +96,13 @@ export class Run {
     if (checker.isDecided) phases.phase = "over"
     if (!this.#isOver() && this.#now_ms >= phases.ends_ms) phases.next(this.#now_ms)
     return !this.#isOver()
+  }
+
+  /** Runs to the end, or until the signal aborts. The result of a stopped run is a violation or undecided. */
+  *slices(signal?: AbortSignal): Sliced<void> {
+    while (signal?.aborted !== true && this.step()) yield
+    this.#isStopped = !this.#isOver()
+    if (this.#isStopped) this.#checker.flush()
   }
 
   #sliceEnd_ms(): number {
@@ -178,6 +188,7 @@ export class Run {
     const all = violations.map((broken) => this.withStack(broken))
     const broken = all[0]
     const undecided = [...monitors.undecided, ...unsettled === undefined || broken !== undefined ? [] : [unsettled]]
+    if (this.#isStopped && broken === undefined) undecided.push(stoppedEarly)
     return {
       verdict: broken?.kind ?? (this.#isOver() && undecided.length === 0 ? "held" : "unknown"),
       broken, all, reached: monitors.reached, rested: isQuiescent, undecided,
@@ -206,4 +217,11 @@ export const run = (input: RunInput, options: Options): RunResult => {
   const one = new Run(input, options)
   while (one.step()) { /* The run does the work. */ }
   return one.result()
+}
+
+/** Like `run`, for a caller that must react to signals. */
+export function* slicedRun(input: RunInput, options: Options, signal?: AbortSignal): Sliced<RunResult> {
+  const started = new Run(input, options)
+  yield* started.slices(signal)
+  return started.result()
 }

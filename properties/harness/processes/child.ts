@@ -1,0 +1,83 @@
+/** A child process that ends with its scope, and also if Plimsoll is killed. */
+import { type ChildProcess, spawn, type StdioOptions } from "node:child_process"
+import { once } from "node:events"
+import { Effect, type Scope } from "effect"
+import { childEnvironment } from "#properties/harness/processes/environment.ts"
+import { requirePosix } from "#properties/harness/processes/posix.ts"
+import { startWatchdog } from "#properties/harness/processes/watchdog.ts"
+import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
+
+export interface ChildOptions {
+  readonly command: ReadonlyArray<string>
+  readonly stdio: StdioOptions
+  /** The value of KUBECONFIG. The default names an empty file. */
+  readonly kubeconfig?: string
+  readonly variables?: Readonly<Record<string, string>>
+  /** Gives it a process group of its own. Its descendants then end with it, and the terminal's signals miss it. */
+  readonly isGroup: boolean
+}
+
+/** Exactly one of the fields is null. */
+export interface ExitStatus {
+  readonly code: number | null
+  readonly signal: NodeJS.Signals | null
+}
+
+export interface Child {
+  readonly process: ChildProcess
+  readonly exited: Effect.Effect<ExitStatus>
+  /** Signals the process, or its whole group. */
+  readonly signal: (name: NodeJS.Signals) => void
+}
+
+/** Returns "with code 1" or "by SIGSEGV". */
+export const describeExit = ({ code, signal }: ExitStatus): string =>
+  code === null ? `by ${signal}` : `with code ${code}`
+
+const signalGroup = (leader: number, name: NodeJS.Signals): void => {
+  try {
+    process.kill(-leader, name)
+  } catch {
+    // The group has no process left.
+  }
+}
+
+const start = async (options: ChildOptions): Promise<Child & { readonly release: Effect.Effect<unknown> }> => {
+  const { command, isGroup, kubeconfig, stdio, variables } = options
+  if (isGroup) requirePosix(`running ${command[0]}`)
+  const env = { ...childEnvironment(kubeconfig), ...variables }
+  const child = spawn(command[0]!, command.slice(1), { detached: isGroup, stdio, env, serialization: "advanced" })
+  await once(child, "spawn")
+  const pid = child.pid!
+  const cancelWatchdog = startWatchdog('kill -s KILL -- "$1"', String(isGroup ? -pid : pid))
+  // The system may give the id of an ended process to another.
+  if (!isGroup) child.once("exit", cancelWatchdog)
+  const status = new Promise<ExitStatus>((resolve) => child.once("exit", (code, signal) => resolve({ code, signal })))
+  const exited = Effect.promise(() => status)
+  let isReleased = false
+  const signal = (name: NodeJS.Signals): void => {
+    if (isReleased) return
+    if (isGroup) signalGroup(pid, name)
+    else child.kill(name)
+  }
+  const release = Effect.suspend(() => {
+    signal("SIGKILL")
+    isReleased = true
+    cancelWatchdog()
+    return exited
+  })
+  return { process: child, exited, signal, release }
+}
+
+const startFailure = (command: ReadonlyArray<string>, error: unknown): BadInput => {
+  if (error instanceof BadInput) return error
+  const hint = command.length === 1 && command[0]!.includes(" ") ? "; give the command without quotes" : ""
+  return new BadInput({ message: `cannot run ${command[0]}: ${describeFileError(error)}${hint}` })
+}
+
+/** Closing the scope kills the process, and waits until it has exited. */
+export const childProcess = (options: ChildOptions): Effect.Effect<Child, BadInput, Scope.Scope> =>
+  Effect.acquireRelease(
+    Effect.tryPromise({ try: () => start(options), catch: (error) => startFailure(options.command, error) }),
+    (child) => child.release
+  )

@@ -1,0 +1,28 @@
+/** A private directory that is removed with its scope, and also if Plimsoll is killed. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { resolve } from "node:path"
+import { Effect, type Scope } from "effect"
+import { startWatchdog } from "#properties/harness/processes/watchdog.ts"
+import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
+
+/** The first attempt fails if a child process that is being killed still creates a file. */
+const removal = 'rm -rf -- "$1" || { sleep 1; rm -rf -- "$1"; }'
+
+/** Returns the absolute path of a new directory whose name starts with plimsoll-PURPOSE. */
+export const temporaryDirectory = (purpose: string): Effect.Effect<string, BadInput, Scope.Scope> =>
+  Effect.gen(function* () {
+    const directory = yield* Effect.try({
+      try: () => mkdtempSync(resolve(tmpdir(), `plimsoll-${purpose}-`)),
+      catch: (error) =>
+        new BadInput({ message: `cannot write to ${tmpdir()}: ${describeFileError(error)}; set TMPDIR to another` })
+    })
+    const cancelWatchdog = startWatchdog(removal, directory)
+    yield* Effect.addFinalizer(() =>
+      Effect.sync(() => {
+        rmSync(directory, { recursive: true, force: true, maxRetries: 2 })
+        cancelWatchdog()
+      })
+    )
+    return directory
+  }).pipe(Effect.uninterruptible)
