@@ -30,10 +30,11 @@ export function* problemsOf(now: Now): Generator<Problem & { readonly id: string
   }
 }
 
-const stepSucceeds = always("app.step-succeeds", "every step succeeds", [], () => ({ entity, event }) => {
+const stepSucceeds = always("app.step-succeeds", "every step succeeds", [], (_, giveUp) => ({ entity, event }) => {
   // The deployment goes on after a refused object, so that one run shows all of them.
   if (event.type === "step.rejected") return entity === "0" ? undefined : `${event.subject}: ${event.message}`
   if (event.type !== "step.ended") return undefined
+  if (event.unexercised !== undefined) return void giveUp?.(event.unexercised)
   return event.outcome === "failed" ? event.message ?? "the step failed" : satisfied
 }, ["step."])
 

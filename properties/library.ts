@@ -16,10 +16,11 @@ export type { Verdict } from "#properties/harness/check/external/verdict.ts"
 export { afterFault, clockSkew, recentFault } from "#properties/exemptions.ts"
 export type { ReadHistory as History } from "#properties/history.ts"
 export type { Version, View } from "#properties/history/versioned.ts"
-export { always, eventually, leadsTo, sometimes } from "#properties/property.ts"
+export type { ObjectRef } from "#properties/object-ref.ts"
+export { always, eventually, leadsTo, sometimes, violation } from "#properties/property.ts"
 export type {
   Always, Checked, Context, Each, EventContext, Eventually, Exemption, LeadsTo, Obligation, Property, Sometimes,
-  Subject, Unless, UserProperty
+  Subject, Unless, UserProperty, Violation, ViolationFields
 } from "#properties/property.ts"
 
 /** Every property that `plimsoll check` checks. */

@@ -26,6 +26,7 @@ import type {
   Always, Eventually, Invariants, LeadsTo, Named, Property, Sometimes, UserProperty
 } from "#properties/property/kinds.ts"
 import { declaredLeadsTo, type FollowedByDeclaration, type LeadsToDeclaration } from "#properties/property/leads-to.ts"
+import { messageIn } from "#properties/property/violation.ts"
 import { releasedName } from "#properties/released-names.ts"
 
 export type { Checked } from "#properties/property/checks.ts"
@@ -35,6 +36,7 @@ export type {
   Sometimes,
   UserProperty
 } from "#properties/property/kinds.ts"
+export { about, type Violation, violation, type ViolationFields } from "#properties/property/violation.ts"
 
 /** A hand-written monitor's result for one case in which the premise and the claim both held. */
 export const satisfied = 1
@@ -50,8 +52,7 @@ export const alone = ({ make }: Always): (line: Line) => string | undefined => {
   return (line) => {
     history.settle()
     history.onEvent(line)
-    const said = onEvent(line)
-    return typeof said === "string" ? said : undefined
+    return messageIn(onEvent(line))
   }
 }
 

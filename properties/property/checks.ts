@@ -6,6 +6,7 @@ import {
   matcher, nameOf, type ObjectResource, type Subject, subjectOf, type Unless
 } from "#properties/property/declaration.ts"
 import type { Always, Eventually, Exemption, MonitorResult, Sometimes } from "#properties/property/kinds.ts"
+import { isViolation } from "#properties/property/violation.ts"
 
 /**
  * True or undefined if the claim holds. A string states what was found and what was expected; the name of the object,
@@ -77,6 +78,7 @@ export const declaredEventually = <R extends ObjectResource>(declaration: Eventu
           const said = evaluate(declaration, object as Subject<R>, context)
           if (typeof said === "string") return `${nameOf(object as ApiObject)} ${said}`
           if (typeof said === "number") count += said
+          else if (isViolation(said)) return said
           else if (said !== undefined) exempted?.(said)
         }
         return count

@@ -3,6 +3,8 @@ import type { Line } from "#model/events.ts"
 import type { InvariantNumber } from "#model/invariants.ts"
 import type { Need } from "#properties/required-events.ts"
 import type { History } from "#properties/history.ts"
+import type { Referent } from "#properties/object-ref.ts"
+import type { Violation } from "#properties/property/violation.ts"
 
 /** Numbers from the catalogue in model/invariants.ts; empty for a property that the catalogue does not list. */
 export type Invariants = ReadonlyArray<InvariantNumber>
@@ -31,6 +33,10 @@ export interface Named {
   readonly exemptions?: ReadonlyArray<Exemption>
   /** True if it assumes that code takes no time, or depends on Plimsoll's design. Never checked on external traces. */
   readonly isOurs?: true
+  /** True if the verdict may be "held" although this claim of a user had no case. */
+  readonly isOptional?: true
+  /** Says why no case was checked, with the nearest existing name. */
+  readonly whyUnexercised?: (history: History) => string
 }
 
 /** A reason for which a case is not checked, although the premise is true. Reports count the cases by this name. */
@@ -42,11 +48,11 @@ export interface Exemption {
 }
 
 /**
- * A monitor's result for one event. A string describes a violation, with the values that show it. A number counts the
- * cases in which the premise and the claim both held. An exemption counts one case that was not checked. Undefined
- * means that the event is irrelevant.
+ * A monitor's result for one event. A string is short for a violation with only `found`. A number counts the cases in
+ * which the premise and the claim both held. An exemption counts one case that was not checked. Undefined means that
+ * the event is irrelevant.
  */
-export type MonitorResult = string | number | Exemption | undefined
+export type MonitorResult = Violation | string | number | Exemption | undefined
 
 /** Reports what a monitor could not decide. It claims nothing afterwards, and the run does not count as held. */
 export type GiveUp = (what: string) => void
@@ -59,7 +65,10 @@ export type Always = Named & { readonly kind: "always"; readonly make: Make<(lin
 
 /** Something that must happen. deadline.ts computes by when. */
 export interface Obligation {
+  /** Its name in the message of a violation. */
   readonly entity: string
+  /** The API objects concerned, the subject first. Empty for an obligation of a process or a machine. */
+  readonly objects?: ReadonlyArray<Referent | undefined>
   /** What was expected and what is found, for the message of a violation. */
   readonly detail?: string
   /** The simulated time at which the premise became true. */

@@ -1,6 +1,6 @@
 /** Runs an input with a script, and describes what happened in terms of the application. */
 import type { Line } from "#model/events.ts"
-import type { RequirementName } from "#model/events/steps.ts"
+import type { RequirementName, Warning } from "#model/events/steps.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { problemsOf } from "#properties/application.ts"
 import { Availability, type Replicas, type Requests } from "#properties/application/availability.ts"
@@ -27,6 +27,7 @@ export interface Outcome {
   readonly problems: ReadonlyArray<Problem & { readonly id: string }>
   /** The objects of the deployment that the API server refused. */
   readonly rejections: ReadonlyArray<Problem>
+  readonly warnings: ReadonlyArray<Warning>
   /** When each step began, by its number. */
   readonly began_ms: ReadonlyArray<number>
   readonly workarounds: ReadonlyArray<{ readonly subject: string; readonly reference: string }>
@@ -64,6 +65,7 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
   const { state } = availability
   const [began_ms, rejections, workarounds]: [Array<number>, Array<Problem>, Array<Outcome["workarounds"][0]>] =
     [[], [], []]
+  const warnings: Array<Warning> = []
   let panic: Broken | undefined
   const run = new Run(input, {
     ...scriptChecks({ ...script, requires: [...script.requires ?? [], ...measuring ?? []] }, choice),
@@ -74,6 +76,7 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
       record?.(line)
       if (event.type === "step.began") began_ms[Number(entity)] = at_ms
       else if (event.type === "step.rejected" && entity === "0") rejections.push(event)
+      else if (event.type === "step.ended") warnings.push(...event.warnings ?? [])
       else if (event.type === "step.workedAround") workarounds.push(event)
       else if (event.type === "process.crashed" && event.reason === "panic") {
         panic ??= { ...internalFailure("plimsoll.simulator-threw", `${event.process} threw an exception`, at_ms), line }
@@ -91,7 +94,7 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
   }
   return {
     violations: (panic === undefined ? all : [run.withStack(panic)]).map(violationOf),
-    problems, rejections, began_ms, workarounds, undecided, virtual_ms, faults, cases: run.cases(),
+    problems, rejections, warnings, began_ms, workarounds, undecided, virtual_ms, faults, cases: run.cases(),
     placement: placementIn(state),
     replicas: [...availability.replicas], requests: [...availability.requests]
   }

@@ -10,7 +10,8 @@ const ran = (run: number, more: Partial<Ran> = {}): Ran => ({
   undecided: [], ...more
 })
 const broken = (property: string) =>
-  ({ kind: "safety", id: property, says: property, property, invariants: [], message: "no", at_ms: 1 }) as const
+  ({ kind: "safety", id: property, says: property, property, invariants: [], message: "no", at_ms: 1,
+    objects: [], expected: property, found: "no" }) as const
 const input = generateRun(1, 1)
 
 describe("a tally", () => {

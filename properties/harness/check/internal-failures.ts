@@ -1,4 +1,5 @@
 /** Failures of Plimsoll itself (exit code 4). They are reported like violations, under ids of their own. */
+import type { Broken } from "#properties/harness/check/violation.ts"
 
 /** `name` is the text of release 0.1.0, which stored files and the JSON key `property` still carry. */
 export const internalFailures = {
@@ -14,17 +15,13 @@ export const internalFailures = {
   }
 } as const
 
-export interface InternalFailure {
+export interface InternalFailure extends Broken {
   readonly kind: "crash"
   readonly id: keyof typeof internalFailures
-  readonly says: string
-  readonly property: string
-  readonly invariants: ReadonlyArray<number>
-  readonly message: string
-  readonly at_ms: number
 }
 
 export const internalFailure = (id: InternalFailure["id"], message: string, at_ms: number): InternalFailure => {
   const { name, says } = internalFailures[id]
-  return { kind: "crash", id, says, property: name, invariants: [], message, at_ms }
+  return { kind: "crash", id, says, property: name, invariants: [], objects: [], expected: says, found: message,
+    message, at_ms }
 }

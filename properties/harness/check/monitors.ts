@@ -7,6 +7,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { actorAt, objectsAt } from "#properties/harness/check/event-objects.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { leftOutBy } from "#properties/harness/check/left-out.ts"
 import { foreignWrite, ReleasedObjects } from "#properties/harness/check/released-objects.ts"
@@ -18,6 +19,7 @@ import { History } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
 import type { Exemption, Obligation, Property, MonitorResult } from "#properties/property.ts"
 import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
+import { isViolation, messageOf, type Violation } from "#properties/property/violation.ts"
 
 interface Monitor {
   readonly property: Property
@@ -42,12 +44,16 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 const countExemption = ({ exempted }: Monitor, { name }: Exemption): void =>
   void exempted.set(name, (exempted.get(name) ?? 0) + 1)
 
-const brokenOf = (
-  kind: Broken["kind"], { id, says, name, invariants }: Property, message: string, at_ms: number
-): Broken => ({ kind, id, says, property: name, invariants, message, at_ms })
+const brokenOf = (kind: Broken["kind"], property: Property, violation: Violation, at_ms: number): Broken => {
+  const { id, invariants, name, says } = property
+  const { actor, expected = says, field, found, objects = [] } = violation
+  return { kind, id, says, property: name, invariants, objects, ...(actor === undefined ? {} : { actor }),
+    ...(field === undefined ? {} : { field }), expected, found, message: messageOf(violation), at_ms }
+}
 
-const exceptionFailure = ({ property: { id } }: Monitor, error: unknown, at_ms: number): Broken =>
-  internalFailure("plimsoll.monitor-threw", `${id}: ${textOf(error)}`, at_ms)
+const exceptionFailure = ({ property: { id } }: Monitor, error: unknown, at_ms: number): Broken => ({
+  ...internalFailure("plimsoll.monitor-threw", `${id}: ${textOf(error)}`, at_ms), found: textOf(error), thrownBy: id
+})
 
 export class Monitors {
   /** The ids of the `sometimes` properties that this run reached. */
@@ -134,7 +140,10 @@ export class Monitors {
         const result = monitor.onEvent(line)
         if (result === undefined || result === false) continue
         if (typeof result === "number") monitor.cases += result
-        else if (typeof result === "object" && property.kind === "always") countExemption(monitor, result)
+        else if (isViolation(result)) {
+          monitor.isDone = !this.#keepsGoing
+          into.push([index, { ...brokenOf("safety", property, result, line.at_ms), line }])
+        } else if (typeof result === "object" && property.kind === "always") countExemption(monitor, result)
         else if (result === true && property.kind === "sometimes") {
           monitor.isDone = true
           this.reached.add(property.id)
@@ -143,7 +152,8 @@ export class Monitors {
           countExemption(monitor, foreignWrite)
         } else if (typeof result === "string") {
           monitor.isDone = !this.#keepsGoing
-          into.push([index, { ...brokenOf("safety", property, result, line.at_ms), line }])
+          const violation = { found: result, objects: objectsAt(line), actor: actorAt(line) }
+          into.push([index, { ...brokenOf("safety", property, violation, line.at_ms), line }])
         }
       } catch (error) {
         monitor.isDone = !this.#keepsGoing
@@ -188,7 +198,7 @@ export class Monitors {
         const message = `${entity}: ${detail ? `${detail}; ` : ""}pending since ${seconds(since_ms)}; ` +
           `the deadline was ${seconds(within_ms)} ${from}`
         const actor = by === undefined ? undefined : this.#history.able.actor(by) ?? by
-        yield { ...brokenOf("liveness", monitor.property, message, now_ms), obligation: {
+        yield { ...brokenOf("liveness", monitor.property, { found: message, actor }, now_ms), obligation: {
           entity, since_ms, ...(actor === undefined ? {} : { actor }), ...(seq === undefined ? {} : { seq }) } }
         if (!this.#keepsGoing) return
       }
@@ -225,8 +235,9 @@ export class Monitors {
       const result = typeof found === "string" && this.released.covers(monitor.property.id, found)
         ? this.#withoutReleased(monitor) : found
       monitor.cases = typeof result === "number" ? result : 0
+      if (isViolation(result)) return brokenOf("liveness", monitor.property, result, now_ms)
       if (typeof result === "object") countExemption(monitor, result)
-      return typeof result === "string" ? brokenOf("liveness", monitor.property, result, now_ms) : undefined
+      return typeof result === "string" ? brokenOf("liveness", monitor.property, { found: result }, now_ms) : undefined
     } catch (error) {
       return exceptionFailure(monitor, error, now_ms)
     }
@@ -277,11 +288,13 @@ export class Monitors {
 
   /** Omits `sometimes` properties, and those of components that the run did not start. */
   get cases(): CaseCounts {
-    return Object.fromEntries(this.#all.flatMap(({ cases, exempted, property: { id, kind } }) => {
+    return Object.fromEntries(this.#all.flatMap(({ cases, exempted, property: { id, kind, whyUnexercised } }) => {
+      if (kind === "sometimes" || this.#leftOut.has(id)) return []
       const unchecked = [...exempted.values()].reduce((a, b) => a + b, 0)
       const premises = kind === "leadsTo" ? Math.max(cases, unchecked) : cases + unchecked
-      return kind === "sometimes" || this.#leftOut.has(id) ? []
-        : [[id, { premises, exempted: Object.fromEntries(exempted) }]]
+      const count = { premises, exempted: Object.fromEntries(exempted) }
+      const why = premises > unchecked ? undefined : whyUnexercised?.(this.#history)
+      return [[id, why === undefined ? count : { ...count, whyUnexercised: why }]]
     }))
   }
 }

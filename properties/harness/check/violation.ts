@@ -1,5 +1,6 @@
 /** A violation of a property or a chart, as the checks report it. */
 import type { Line } from "#model/events.ts"
+import type { ObjectRef } from "#properties/object-ref.ts"
 
 /** An obligation that was not met in time. */
 export interface Owed {
@@ -19,7 +20,17 @@ export interface Broken {
   /** The property's `name`; for conformance the chart. Programs written against release 0.1.0 read this. */
   readonly property: string
   readonly invariants: ReadonlyArray<number>
-  /** What was expected and what was found. */
+  /** The API objects concerned, the subject first. Empty if it is about a process, a machine or the whole cluster. */
+  readonly objects: ReadonlyArray<ObjectRef>
+  /** The responsible process or client, if one is known. */
+  readonly actor?: string
+  /** The path of the field concerned in the first object. */
+  readonly field?: string
+  readonly expected: string
+  readonly found: string
+  /** For "plimsoll.monitor-threw": the id of the property. `found` is the exception with its stack. */
+  readonly thrownBy?: string
+  /** The text for a reader. Nothing may depend on its wording. */
   readonly message: string
   /** The simulated time of the violation. */
   readonly at_ms: number

@@ -1,6 +1,7 @@
 /** Passes the events of a run to the monitors and the charts in batches, and collects the violations. */
 import type { Line } from "#model/events.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
+import { objectsAt } from "#properties/harness/check/event-objects.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { Replacement } from "#properties/harness/check/replacement.ts"
@@ -84,6 +85,7 @@ export class Checker {
       if (disagreement === undefined) return
       const { chart, message, obligation } = disagreement
       this.add({ kind: "conformance", id: chart, says: conformsTo(chart), property: chart, invariants: [], message,
+        objects: objectsAt(line), expected: conformsTo(chart), found: message,
         at_ms: line.at_ms, line, ...(obligation === undefined ? {} : { obligation }) })
     } catch (error) {
       this.add(internalFailure("plimsoll.chart-check-threw", textOf(error), line.at_ms))
