@@ -4,14 +4,16 @@
  */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import type { IncomingMessage } from "node:http"
 import { request } from "node:https"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { json, text } from "node:stream/consumers"
 import { fileURLToPath } from "node:url"
+import { Effect, Exit, Scope } from "effect"
 import { packageFile } from "#properties/harness/package-files.ts"
+import { childEnvironment } from "#properties/harness/processes/environment.ts"
+import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import { type Credentials, credentialsIn } from "#properties/harness/serve/kubeconfig.ts"
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
 import { sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
@@ -47,16 +49,19 @@ const advance = async ({ certificate, token, url }: Credentials, seconds: number
 }
 
 export const startCluster = async ({ manifests = [], ...options }: ClusterOptions): Promise<TestCluster> => {
-  const directory = mkdtempSync(join(tmpdir(), "plimsoll-cluster-"))
+  const scope = Scope.makeUnsafe()
+  const directory = await Effect.runPromise(Scope.provide(temporaryDirectory("cluster"), scope))
   const kubeconfig = join(directory, "kubeconfig")
   const flags = [...Object.entries({ ...options, kubeconfig }), ...[manifests].flat().map((one) => ["filename", one])]
     .flatMap(([name, value]) => value === undefined ? []
       : [`--${name}=${value instanceof URL ? fileURLToPath(value) : value}`])
+  // Unlike a scoped child, this one is not killed with its parent: it ends its session and writes the trace.
+  const env = { ...childEnvironment(), PLIMSOLL_PARENT: String(process.pid) }
   const child = spawn(process.execPath, [packageFile("properties/plimsoll.js"), "serve", "--json", "--end-with-parent",
-    ...flags], { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, PLIMSOLL_PARENT: String(process.pid) } })
+    ...flags], { stdio: ["ignore", "pipe", "pipe"], env })
   let messages = ""
   const ended = Promise.all([text(child.stdout), once(child, "close")])
-    .finally(() => rmSync(directory, { recursive: true, force: true }))
+    .finally(() => Effect.runPromise(Scope.close(scope, Exit.void)))
   const isReady = await Promise.race([ended.then(() => false), new Promise<boolean>((resolve) =>
     child.stderr.on("data", (chunk: Buffer) => (messages += chunk.toString()).includes("Ctrl-C") && resolve(true)))])
   if (!isReady) throw new Error(messages.trim())

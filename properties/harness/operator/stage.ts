@@ -1,9 +1,6 @@
 /** The cluster, the server and the process of one trial, and the waiting for them. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
-import { listen, type Listening } from "#impl/http/server.ts"
+import { Effect, Exit, Scope } from "effect"
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
@@ -14,9 +11,9 @@ import type { Violation } from "#properties/harness/operator/reference.ts"
 import type { State } from "#properties/harness/operator/state.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import { type Interception, Interceptor } from "#properties/harness/serve/interceptor.ts"
-import { kubeconfigOf } from "#properties/harness/serve/kubeconfig.ts"
 import { LiveCluster, startingNow } from "#properties/harness/serve/live-cluster.ts"
 import { OwnedController } from "#properties/harness/serve/owned-controller.ts"
+import { type PrivateServer, privateServer } from "#properties/harness/serve/private-server.ts"
 import { sessionInput } from "#properties/harness/serve/session-input.ts"
 
 export interface StageOptions {
@@ -37,7 +34,6 @@ const horizons_ms = { expected: 5_000, unknown: 90_000, wrong: 600_000, realTime
 const [patience, limit] = [5, 30]
 /** ASSUMED: the simulated time in which most requests are answered. It passes at once, which saves many timers. */
 const latency_ms = 20
-const logLines_max = 8
 const noFiles = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
 const inputOf = ({ application, checks, steps }: Workload, seed: number, rootCertificate: string): RunInput => {
@@ -54,7 +50,7 @@ export class Stage {
   readonly interceptor: Interceptor
   readonly controller: OwnedController
   /** The last lines of the controller's output. */
-  readonly log: Array<string> = []
+  readonly log: ReadonlyArray<string>
   /** The API server's refusals of the manifests. */
   readonly rejections: Array<{ readonly subject: string; readonly message: string }> = []
   /** Aborted at the first violation, and by Ctrl-C. */
@@ -63,22 +59,28 @@ export class Stage {
   busy = 0
   readonly #ended = new AbortController()
   readonly #options: StageOptions
-  readonly #server: Listening
-  readonly #directory = mkdtempSync(join(tmpdir(), "plimsoll-trial-"))
+  /** Holds the server, the kubeconfig and the process. */
+  readonly #scope: Scope.Closeable
   readonly #epoch_ms: number
   readonly #checked: ReadonlySet<string>
   #steps = { allowed: 0, returned: 0 }
   #failure: unknown
 
-  static async open(options: StageOptions): Promise<Stage> {
-    return new Stage(options, await listen(0, { rbac: false }))
+  static open(options: StageOptions): Promise<Stage> {
+    const scope = Scope.makeUnsafe()
+    return privateServer({ rbac: false }).pipe(
+      Effect.map((server) => new Stage(options, server, scope)),
+      Scope.provide(scope),
+      Effect.onError(() => Scope.close(scope, Exit.void)),
+      Effect.runPromise
+    )
   }
 
-  constructor(options: StageOptions, server: Listening) {
+  constructor(options: StageOptions, { kubeconfig, server }: PrivateServer, scope: Scope.Closeable) {
     const { onExit, onWrite, seed, signal, workload } = this.#options = options
     const input = inputOf(workload, seed, server.certificate)
     const observer = this.observer = new Observer(input.topology.workers.map(({ name }) => name))
-    this.#server = server
+    this.#scope = scope
     this.#epoch_ms = input.topology.epoch_ms ?? epoch_ms
     this.signal = AbortSignal.any([signal, this.#ended.signal])
     const checks = scriptChecks(input.script!, workload.choice)
@@ -88,10 +90,9 @@ export class Stage {
     this.interceptor = new Interceptor(this.cluster, { onWrite, onTraffic: observer.onTraffic.bind(observer),
       onSent: () => workload.skipsTime && void this.cluster.advance(latency_ms) })
     server.serve(this.interceptor)
-    const kubeconfig = join(this.#directory, "kubeconfig")
-    writeFileSync(kubeconfig, kubeconfigOf(server), { mode: 0o600 })
-    this.controller = new OwnedController({ cluster: this.cluster, command: workload.command, kubeconfig, onExit,
-      onLine: (text) => this.log.push(text) > logLines_max && this.log.shift() })
+    const { command } = workload
+    this.controller = new OwnedController({ scope, cluster: this.cluster, command, kubeconfig, onExit })
+    this.log = this.controller.lastLines
   }
 
   /** False while the process starts, or waits for its Lease. */
@@ -171,10 +172,8 @@ export class Stage {
   /** Ends the process and the session. */
   async close(): ReturnType<LiveCluster["finish"]> {
     this.#ended.abort()
-    await this.controller.end()
-    this.#server.close()
-    rmSync(this.#directory, { recursive: true, force: true })
-    if (this.#failure === undefined) return this.cluster.finish()
+    await Effect.runPromise(Scope.close(this.#scope, Exit.void))
+    if (this.#failure === undefined) return this.cluster.finish(this.#options.signal)
     this.cluster.close()
     throw this.#failure
   }

@@ -4,6 +4,7 @@ import { once } from "node:events"
 import { Effect, type Scope } from "effect"
 import { childEnvironment } from "#properties/harness/processes/environment.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
+import { stopSignals, whenAborted } from "#properties/harness/processes/signals.ts"
 import { startWatchdog } from "#properties/harness/processes/watchdog.ts"
 import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
 
@@ -26,6 +27,8 @@ export interface ExitStatus {
 export interface Child {
   readonly process: ChildProcess
   readonly exited: Effect.Effect<ExitStatus>
+  /** Like `exited`, but also waits for the end of its output and its messages. */
+  readonly closed: Effect.Effect<ExitStatus>
   /** Signals the process, or its whole group. */
   readonly signal: (name: NodeJS.Signals) => void
 }
@@ -42,6 +45,11 @@ const signalGroup = (leader: number, name: NodeJS.Signals): void => {
   }
 }
 
+const statusAt = (child: ChildProcess, event: "exit" | "close"): Effect.Effect<ExitStatus> => {
+  const status = new Promise<ExitStatus>((resolve) => child.once(event, (code, signal) => resolve({ code, signal })))
+  return Effect.promise(() => status)
+}
+
 const start = async (options: ChildOptions): Promise<Child & { readonly release: Effect.Effect<unknown> }> => {
   const { command, isGroup, kubeconfig, stdio, variables } = options
   if (isGroup) requirePosix(`running ${command[0]}`)
@@ -52,8 +60,7 @@ const start = async (options: ChildOptions): Promise<Child & { readonly release:
   const cancelWatchdog = startWatchdog('kill -s KILL -- "$1"', String(isGroup ? -pid : pid))
   // The system may give the id of an ended process to another.
   if (!isGroup) child.once("exit", cancelWatchdog)
-  const status = new Promise<ExitStatus>((resolve) => child.once("exit", (code, signal) => resolve({ code, signal })))
-  const exited = Effect.promise(() => status)
+  const exited = statusAt(child, "exit")
   let isReleased = false
   const signal = (name: NodeJS.Signals): void => {
     if (isReleased) return
@@ -66,7 +73,7 @@ const start = async (options: ChildOptions): Promise<Child & { readonly release:
     cancelWatchdog()
     return exited
   })
-  return { process: child, exited, signal, release }
+  return { process: child, exited, closed: statusAt(child, "close"), signal, release }
 }
 
 const startFailure = (command: ReadonlyArray<string>, error: unknown): BadInput => {
@@ -81,3 +88,19 @@ export const childProcess = (options: ChildOptions): Effect.Effect<Child, BadInp
     Effect.tryPromise({ try: () => start(options), catch: (error) => startFailure(options.command, error) }),
     (child) => child.release
   )
+
+/** Waits for the exit. If `stop` aborts first, the child gets the same signal, and SIGKILL after `grace_ms`. */
+export const exitOrStop = (
+  child: Pick<Child, "exited" | "signal">,
+  stop: AbortSignal,
+  grace_ms: number
+): Effect.Effect<ExitStatus> => {
+  const stopped = Effect.gen(function* () {
+    yield* whenAborted(stop)
+    child.signal(stopSignals.find((name) => name === stop.reason) ?? "SIGTERM")
+    yield* Effect.sleep(grace_ms)
+    child.signal("SIGKILL")
+    return yield* child.exited
+  })
+  return Effect.raceFirst(child.exited, stopped)
+}

@@ -4,6 +4,9 @@ import { setImmediate } from "node:timers/promises"
 /** A computation that yields after each short slice of its work. */
 export type Sliced<A> = Generator<void, A, void>
 
+/** True for one in 4,096 iterations, for a loop whose body is cheaper than a yield. */
+export const endsSlice = (iteration: number): boolean => (iteration & 0xfff) === 0
+
 const pauseEvery_ms = 20
 let paused_ms = 0
 
@@ -31,4 +34,14 @@ export const runYielding = async <A>(work: Sliced<A>): Promise<A> => {
     const slice = work.next()
     if (slice.done === true) return slice.value
   }
+}
+
+/** Abandons the computation, and returns undefined, once the signal is aborted. */
+export function* unlessAborted<A>(work: Sliced<A>, signal: AbortSignal | undefined): Sliced<A | undefined> {
+  while (signal?.aborted !== true) {
+    const slice = work.next()
+    if (slice.done === true) return slice.value
+    yield
+  }
+  return undefined
 }

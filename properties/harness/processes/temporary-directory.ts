@@ -1,5 +1,5 @@
 /** A private directory that is removed with its scope, and also if Plimsoll is killed. */
-import { mkdtempSync, rmSync } from "node:fs"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { resolve } from "node:path"
 import { Effect, type Scope } from "effect"
@@ -9,13 +9,15 @@ import { BadInput, describeFileError } from "#properties/harness/read/files/bad-
 /** The first attempt fails if a child process that is being killed still creates a file. */
 const removal = 'rm -rf -- "$1" || { sleep 1; rm -rf -- "$1"; }'
 
+const writeFailure = (error: unknown): BadInput =>
+  new BadInput({ message: `cannot write to ${tmpdir()}: ${describeFileError(error)}; set TMPDIR to another` })
+
 /** Returns the absolute path of a new directory whose name starts with plimsoll-PURPOSE. */
 export const temporaryDirectory = (purpose: string): Effect.Effect<string, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
     const directory = yield* Effect.try({
       try: () => mkdtempSync(resolve(tmpdir(), `plimsoll-${purpose}-`)),
-      catch: (error) =>
-        new BadInput({ message: `cannot write to ${tmpdir()}: ${describeFileError(error)}; set TMPDIR to another` })
+      catch: writeFailure
     })
     const cancelWatchdog = startWatchdog(removal, directory)
     yield* Effect.addFinalizer(() =>
@@ -26,3 +28,11 @@ export const temporaryDirectory = (purpose: string): Effect.Effect<string, BadIn
     )
     return directory
   }).pipe(Effect.uninterruptible)
+
+/** Returns the path of a private file with this text, in a temporary directory of its own. */
+export const temporaryFile = (name: string, text: string): Effect.Effect<string, BadInput, Scope.Scope> =>
+  Effect.gen(function* () {
+    const file = resolve(yield* temporaryDirectory(name), name)
+    yield* Effect.try({ try: () => writeFileSync(file, text, { mode: 0o600 }), catch: writeFailure })
+    return file
+  })

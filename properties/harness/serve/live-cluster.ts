@@ -197,18 +197,21 @@ export class LiveCluster implements Backend {
   }
 
   /** Closes, and runs until the cluster is quiescent. Returns the input that repeats the session. */
-  async finish(): Promise<Finished> {
+  async finish(signal?: AbortSignal): Promise<Finished> {
     this.close()
     const { healed_ms } = this.#options.input
     const end = !this.#isReplaced || healed_ms === 0 ? { safety_ms: this.#run.endSafetyPhase() }
       : this.#run.isOver ? {} : { stop_ms: this.#run.stop() }
-    while (this.#run.step()) {
+    for (const _ of this.#run.slices(signal)) {
       this.#report()
       await setImmediate()
     }
     this.#report()
-    const input = decodeRunInput({ ...this.#options.input, ...end, external: this.#run.external!.inputs })
-    return { input, result: this.#run.result(), released: this.#run.released,
+    const result = this.#run.result()
+    // The last event may come long before the end, and `judge` must check the session at the same time.
+    const until = this.#options.input.script === undefined ? { until_ms: result.counts.virtual_ms } : {}
+    const input = decodeRunInput({ ...this.#options.input, ...end, ...until, external: this.#run.external!.inputs })
+    return { input, result, released: this.#run.released,
       cases: this.#run.cases(), replacedCases: this.#run.replacedCases }
   }
 

@@ -4,20 +4,14 @@ import type { CallResult } from "#impl/client/transport.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { Lease } from "#model/objects/lease.ts"
-import { Child } from "#properties/harness/serve/child.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
+import { Supervisor, type SupervisorOptions } from "#properties/harness/serve/supervisor.ts"
 
-export interface OwnedOptions {
+export interface OwnedOptions extends SupervisorOptions {
   readonly cluster: LiveCluster
-  readonly command: ReadonlyArray<string>
-  readonly kubeconfig: string
-  readonly onLine?: (text: string) => void
-  /** The process ended by itself. `how` is "with code 1" or "by SIGSEGV". */
-  readonly onExit: (how: string) => void
 }
 
 export const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader"
-const line_max = 2_000
 const rivalRenewal_ms = 500
 const user = { name: "plimsoll", groups: ["system:masters"] }
 
@@ -30,16 +24,20 @@ export class OwnedController {
   readonly #leases = new Map<string, Lease>()
   /** Older versions of client-go keep the holder in a ConfigMap too. */
   readonly #locks = new Map<string, ApiObject>()
-  #child: Child | undefined
+  readonly #supervisor: Supervisor
   #renewed_ms = 0
-  #isEnded = false
 
   constructor(options: OwnedOptions) {
     this.#options = options
+    this.#supervisor = new Supervisor(options)
   }
 
   get isRunning(): boolean {
-    return this.#child !== undefined
+    return this.#supervisor.isRunning
+  }
+
+  get lastLines(): ReadonlyArray<string> {
+    return this.#supervisor.lastLines
   }
 
   /** The longest duration of its Leases; 0 if it holds none. */
@@ -71,51 +69,29 @@ export class OwnedController {
 
   /** Throws BadInput. */
   async start(): Promise<void> {
-    const { cluster, command, kubeconfig, onExit, onLine } = this.#options
-    if (this.#isEnded || this.#child !== undefined) return
-    cluster.note({ type: "operator.started" })
+    if (this.isRunning) return
     this.#renewed_ms = Infinity
-    const child = await Child.start({ command, kubeconfig,
-      onLine: (text) => {
-        cluster.note({ type: "operator.logged", text: text.slice(0, line_max) })
-        onLine?.(text)
-      },
-      onExit: (how) => {
-        this.#child = undefined
-        cluster.note({ type: "operator.exited", how })
-        onExit(how)
-      } })
-    if (this.#isEnded || this.#child !== undefined) await child.kill()
-    else this.#child = child
+    await this.#supervisor.start()
   }
 
   /** Kills the process if it still runs, and frees its Leases, so that its successor need not wait for their expiry. */
   async crash(): Promise<void> {
-    const child = this.#child
-    this.#child = undefined
-    await child?.kill()
-    if (child !== undefined) this.#options.cluster.note({ type: "operator.exited", how: "by SIGKILL" })
+    await this.#supervisor.kill()
     await this.#handLeasesTo("")
   }
 
   /** Pauses the process until its Leases have expired, and lets a rival hold them. Resolves to the rival's release. */
   async depose(signal: AbortSignal): Promise<() => Promise<void>> {
-    this.#child?.signal("SIGSTOP")
+    this.#supervisor.signal("SIGSTOP")
     await sleep(this.leaseDuration_ms, undefined, { signal }).catch(() => {})
     await this.#handLeasesTo("plimsoll-rival")
     const renewals = setInterval(() => void this.#handLeasesTo("plimsoll-rival"), rivalRenewal_ms).unref()
     signal.addEventListener("abort", () => clearInterval(renewals))
-    this.#child?.signal("SIGCONT")
+    this.#supervisor.signal("SIGCONT")
     return () => {
       clearInterval(renewals)
       return this.#handLeasesTo("")
     }
-  }
-
-  /** Kills the process for good. */
-  async end(): Promise<void> {
-    this.#isEnded = true
-    await this.#child?.kill()
   }
 
   async #handLeasesTo(holderIdentity: string): Promise<void> {

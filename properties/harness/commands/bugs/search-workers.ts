@@ -2,7 +2,11 @@
  * Searches for a planted bug in several worker processes. The first worker that finds it shrinks it and the others are
  * stopped. A run with a violation is repeated without the bug, to detect false alarms.
  */
-import { spawn, type ChildProcess } from "node:child_process"
+import { Effect } from "effect"
+import { describeExit, type ExitStatus } from "#properties/harness/processes/child.ts"
+import { pool } from "#properties/harness/processes/pool.ts"
+import { whenAborted } from "#properties/harness/processes/signals.ts"
+import { sendToParent, wasInterrupted, workerProcess } from "#properties/harness/processes/worker.ts"
 import {
   type Alarm, alarms, search, type Search, searchTogether, shrunk, type Share, type SideEffect
 } from "#properties/harness/strength/bug-search.ts"
@@ -13,7 +17,6 @@ import type { CampaignOptions } from "#properties/harness/campaign.ts"
 import { writeText } from "#properties/harness/report/outcome.ts"
 import { encodeRegression, regressionFormat } from "#traces/regression.ts"
 import { sizeOf, type Size } from "#properties/harness/modes/campaign/summary.ts"
-import { v8Flags } from "#properties/harness/modes/campaign/workers.ts"
 import type { Broken } from "#properties/harness/run.ts"
 
 export interface BugSearchOptions {
@@ -51,11 +54,11 @@ export interface Catch extends Omit<Report, "alarms"> {
   readonly falseAlarms: ReadonlyArray<string>
 }
 
-/** A line of a worker's output. `isFound`: a named property is violated, and the worker begins to shrink. */
+/** A worker's message. `isFound`: a named property is violated, and the worker begins to shrink. */
 type Message =
   | { readonly progress: Pick<Report, "runs" | "seconds">; readonly isFound?: boolean }
   | { readonly report: Report }
-const say = (message: Message): void => void process.stdout.write(`${JSON.stringify(message)}\n`)
+const say = (message: Message): void => sendToParent(message)
 /** A worker that is stopped has used at most this much more CPU time than it reported, plus one slice of a run. */
 const progressEvery_s = 0.05
 
@@ -99,8 +102,8 @@ const campaignWith = ({ about, parts }: Bug, { hint, seed }: BugSearchOptions, s
 }
 
 /**
- * The body of a worker process, for the shard "FIRST/EVERY". It prints its progress as `Message`s, and its
- * result at the end. With `healthyRuns` it makes that many runs without the bug and prints their violations instead.
+ * The body of a worker process, for the shard "FIRST/EVERY". It sends its progress as `Message`s, and its
+ * result at the end. With `healthyRuns` it makes that many runs without the bug and sends their violations instead.
  */
 export const work = async (
   bug: Bug, options: BugSearchOptions, shard: string, healthyRuns: number | undefined
@@ -108,7 +111,7 @@ export const work = async (
   const [first, every] = shard.split("/").map(Number) as [number, number]
   const share: Share = { first, every }
   if (healthyRuns !== undefined) {
-    process.stdout.write(JSON.stringify(alarms(options.seed, judging().options, healthyRuns, share)))
+    sendToParent(alarms(options.seed, judging().options, healthyRuns, share))
     return
   }
   let said_s = 0
@@ -128,40 +131,18 @@ export const work = async (
 /** The search of a worker that ended early is incomplete, so it must not count as a miss. */
 class WorkerEnded extends Error {
   readonly isInterrupt: boolean
-  constructor(signal: NodeJS.Signals | null, code: number | null) {
-    super(`a worker process ${signal === null ? `exited with code ${code}` : `was ended by ${signal}`}`)
-    this.isInterrupt = signal === "SIGINT" || signal === "SIGTERM" || code === 130
+  constructor(status: ExitStatus) {
+    super(`a worker process ${status.signal === null ? "exited" : "was ended"} ${describeExit(status)}`)
+    this.isInterrupt = wasInterrupted(status)
   }
 }
 
-interface Child {
-  readonly process: ChildProcess
-  /** Its output, apart from the messages, or undefined if this process has ended it. */
-  readonly text: Promise<string | undefined>
-}
-const start = (args: ReadonlyArray<string>, onMessage?: (message: Message) => void): Child => {
-  const child = spawn(process.execPath, [...v8Flags, ...process.execArgv, process.argv[1]!, "bugs", ...args],
-    { stdio: ["ignore", "pipe", "inherit"] })
-  let text = ""
-  child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
-    text += chunk
-    if (onMessage === undefined) return
-    const lines = text.split("\n")
-    text = lines.pop()!
-    for (const line of lines) onMessage(JSON.parse(line) as Message)
-  })
-  return {
-    process: child,
-    text: new Promise((resolve, reject) => {
-      child.on("error", reject)
-      child.on("close", (code, signal) => {
-        if (child.killed) resolve(undefined)
-        else if (code === 0) resolve(text)
-        else reject(new WorkerEnded(signal, code))
-      })
-    })
-  }
-}
+const runWorker = <M>(args: ReadonlyArray<string>, onMessage: (message: M) => void): Effect.Effect<void, WorkerEnded> =>
+  Effect.gen(function* () {
+    const worker = yield* workerProcess({ args: ["bugs", ...args], onMessage })
+    const status = yield* worker.ended
+    if (status.code !== 0) yield* Effect.fail(new WorkerEnded(status))
+  }).pipe(Effect.scoped)
 
 const textOf = ({ broke, run }: Alarm): string => `run ${run}: ${broke}`
 type Alarms = (runs: number) => Promise<ReadonlyArray<string>>
@@ -170,10 +151,11 @@ const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
   const found: Array<Alarm> = []
   let checkedRuns = 0
   return async (runs) => {
-    const children = Array.from({ length: checkedRuns < runs ? jobs : 0 }, (_, i) => start(["--only", bug.id,
-      "--seed", String(seed), "--healthy", String(runs), "--share", `${checkedRuns + i}/${jobs}`]))
-    const all = await Promise.all(children.map((child) => child.text))
-    found.push(...all.flatMap((text) => JSON.parse(text!) as ReadonlyArray<Alarm>))
+    const workers = Array.from({ length: checkedRuns < runs ? jobs : 0 }, (_, i) => runWorker(
+      ["--only", bug.id, "--seed", String(seed), "--healthy", String(runs), "--share", `${checkedRuns + i}/${jobs}`],
+      (reported: ReadonlyArray<Alarm>) => found.push(...reported)))
+    await Effect.runPromise(pool(jobs, workers))
+    found.sort((a, b) => a.run - b.run)
     checkedRuns = Math.max(checkedRuns, runs)
     return found.filter(({ run }) => run <= runs).map(textOf)
   }
@@ -191,23 +173,19 @@ export const joined = (reports: ReadonlyArray<Report>): Report => {
 
 const searchOne = async (bug: Bug, options: BugSearchOptions): Promise<Catch> => {
   const { jobs, seed } = options
-  let finder: Child | undefined
   const used: Array<Report> = Array.from({ length: jobs }, () => ({ runs: 0, seconds: 0 }))
-  const children: Array<Child> = Array.from({ length: jobs }, (_, first) => start(
-    ["--only", bug.id, "--seed", String(seed), "--find-seconds", String(options.findSeconds / jobs),
-      "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, "--share", `${first}/${jobs}`,
-      ...options.hint === true ? ["--hint"] : []],
-    (message) => {
+  const args = ["--only", bug.id, "--seed", String(seed), "--find-seconds", String(options.findSeconds / jobs),
+    "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, ...options.hint === true ? ["--hint"] : []]
+  const stops = used.map(() => new AbortController())
+  const workers = stops.map((stop, first) => {
+    const onMessage = (message: Message): void => {
       used[first] = "report" in message ? message.report : message.progress
-      if (finder !== undefined || "report" in message || message.isFound !== true) return
-      finder = children[first]!
-      for (const child of children) if (child !== finder) child.process.kill()
-    }))
-  try {
-    await Promise.all(children.map((child) => child.text))
-  } finally {
-    for (const child of children) child.process.kill()
-  }
+      if (stop.signal.aborted || "report" in message || message.isFound !== true) return
+      for (const other of stops) if (other !== stop) other.abort()
+    }
+    return Effect.raceFirst(runWorker([...args, "--share", `${first}/${jobs}`], onMessage), whenAborted(stop.signal))
+  })
+  await Effect.runPromise(pool(jobs, workers))
   const falseAlarms = used.flatMap((one) => one.alarms ?? []).toSorted((a, b) => a.run - b.run).map(textOf)
   return { ...joined(used), bug: bug.id, falseAlarms }
 }

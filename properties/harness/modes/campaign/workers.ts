@@ -1,7 +1,13 @@
 /** Runs the workers of a campaign as child processes. Each takes every n-th run and writes its own results file. */
-import { spawn } from "node:child_process"
+import { Effect } from "effect"
 import type { FocusArea } from "#properties/harness/generators/focus-area-names.ts"
 import type { ChoiceFlags } from "#properties/harness/modes/user-properties.ts"
+import { exitOrStop } from "#properties/harness/processes/child.ts"
+import { pool } from "#properties/harness/processes/pool.ts"
+import { stopSignal } from "#properties/harness/processes/signals.ts"
+import {
+  listenToParent, sendToParent, type WorkerProcess, workerProcess
+} from "#properties/harness/processes/worker.ts"
 
 export interface Worker {
   readonly first: number
@@ -39,44 +45,35 @@ export interface Controls {
   readonly report: (report: Report) => void
 }
 
-/** A run allocates many short-lived objects; a larger young generation collects them less often. */
-export const v8Flags = ["--max-semi-space-size=64"]
+/** A worker that has not reacted to a stop by then is killed. */
+const stop_max_ms = 1_000
 
 /** Resolves to the number of workers that ended with an error. Aborting the signal stops all of them. */
 export const runWorkers = async (
   plan: Plan, workers: ReadonlyArray<Worker>,
   { lastRun, signal }: Omit<Controls, "report">, onReport: (report: Report, worker: Worker) => void
 ): Promise<number> => {
-  const children = workers.map((worker) => spawn(process.execPath,
-    [...v8Flags, ...process.execArgv, process.argv[1]!, "check", "--worker", JSON.stringify({ plan, worker })],
-    { stdio: ["ignore", "inherit", "inherit", "ipc"] }
-  ).on("message", (report: Report) => {
-    const before = lastRun()
-    onReport(report, worker)
-    // The callback drops the error of a send to a worker that has just ended.
-    if (lastRun() < before) for (const child of children) child.send(lastRun(), () => {})
-  }))
-  signal.addEventListener("abort", () => children.forEach((child) => child.kill("SIGINT")))
-  const codes = await Promise.all(children.map((child) => new Promise<number>((resolve, reject) => {
-    child.on("error", reject)
-    // A worker that a signal killed has no code. Its results file lacks the end, which the verdict reports.
-    child.on("close", (code) => resolve(code ?? 0))
-  })))
-  return codes.filter((code) => code !== 0).length
+  const children: Array<WorkerProcess> = []
+  const runWorker = Effect.fnUntraced(function* (worker: Worker) {
+    const onMessage = (report: Report): void => {
+      const before = lastRun()
+      onReport(report, worker)
+      if (lastRun() < before) for (const other of children) other.send(lastRun())
+    }
+    const child = yield* workerProcess({ args: ["check", "--worker", JSON.stringify({ plan, worker })], onMessage })
+    children.push(child)
+    return yield* exitOrStop({ exited: child.ended, signal: child.signal }, signal, stop_max_ms)
+  }, Effect.scoped)
+  const statuses = await Effect.runPromise(pool(workers.length, workers.map((worker) => runWorker(worker))))
+  // A worker that a signal killed has no code. Its results file lacks the end, which the verdict reports.
+  return statuses.filter(({ code }) => code !== null && code !== 0).length
 }
 
-/** The worker's side of `runWorkers`. The worker also stops when its parent is gone, however the parent ended. */
-export const asWorker = async (
-  stop: AbortController, run: (controls: Controls) => Promise<void>
-): Promise<void> => {
-  let lastRun = Infinity
-  const onDisconnect = (): void => stop.abort()
-  if (process.send !== undefined && !process.connected) stop.abort()
-  process.on("disconnect", onDisconnect).on("message", (index: number) => lastRun = index)
-  try {
-    await run({ signal: stop.signal, lastRun: () => lastRun, report: (report) => process.send?.(report, () => {}) })
-  } finally {
-    process.off("disconnect", onDisconnect)
-    if (process.connected) process.disconnect?.()
-  }
-}
+/** The worker's side of `runWorkers`. The worker also stops when its parent is gone. */
+export const asWorker = (stop: AbortController, run: (controls: Controls) => Promise<void>): Promise<void> =>
+  Effect.gen(function* () {
+    let lastRun = Infinity
+    const parentIsGone = yield* listenToParent((index: number) => lastRun = index)
+    const signal = AbortSignal.any([stop.signal, yield* stopSignal, parentIsGone])
+    yield* Effect.promise(() => run({ signal, lastRun: () => lastRun, report: sendToParent }))
+  }).pipe(Effect.scoped, Effect.runPromise)

@@ -1,6 +1,7 @@
 /** One served session from its start to its verdict. `plimsoll serve` and `plimsoll envtest` both run it. */
 import { closeSync, existsSync, openSync, rmSync } from "node:fs"
 import { join } from "node:path"
+import { Effect, Exit, Scope } from "effect"
 import { listen, type Listening, type ListenOptions } from "#impl/http/server.ts"
 import { headerOf, judging } from "#properties/harness/modes/checks.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
@@ -90,12 +91,13 @@ const conclude = async (cluster: LiveCluster, files: SessionFiles): Promise<Sess
 }
 
 const controllerOf = ({ owns, say }: SessionOptions, cluster: LiveCluster, stop: AbortController) => {
-  const controller: OwnedController | undefined = owns && new OwnedController({ ...owns, cluster, onLine: say,
+  const scope = Scope.makeUnsafe()
+  const controller: OwnedController | undefined = owns && new OwnedController({ ...owns, scope, cluster, onLine: say,
     onExit: (how) => {
       say(`${owns.command[0]} exited ${how}, and will be started again`)
       setTimeout(() => void controller!.start().catch((error: unknown) => stop.abort(error)), restart_ms).unref()
     } })
-  stop.signal.addEventListener("abort", () => void controller?.end())
+  stop.signal.addEventListener("abort", () => void Effect.runPromise(Scope.close(scope, Exit.void)))
   return controller
 }
 
