@@ -9,12 +9,15 @@
  * callbacks, and the summary is data.
  */
 import { setImmediate } from "node:timers/promises"
+import { Effect } from "effect"
 import { generateRun, generateVariation, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
 import { onlyAbout, type FocusArea } from "#properties/harness/generators/focus-areas.ts"
 import { Feedback, type Weights } from "#properties/harness/generators/swarm.ts"
+import { whenAborted, withTimeLimit } from "#properties/harness/processes/signals.ts"
+import { runYielding, unlessAborted } from "#properties/harness/processes/slices.ts"
 import { Run, type Broken, type Options } from "#properties/harness/run.ts"
-import { digest, digestInAnotherProcess } from "#properties/harness/run/digest.ts"
+import { digestInAnotherProcess, slicedDigest } from "#properties/harness/run/digest.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { type KeptInput, KeptInputs } from "#properties/harness/campaign/kept-inputs.ts"
 import { Pairs } from "#properties/harness/campaign/pairs.ts"
@@ -83,7 +86,9 @@ const entriesPerRun = 4 // ASSUMED
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
 const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
-const overtime_ms = 30_000 // ASSUMED: a run takes about a second, except for recorded workloads.
+const overtime_ms = 500
+/** The time limit usually cuts a run, which then does not count. A run that has lasted this long may be stuck. */
+const usualRun_max_ms = 30_000 // ASSUMED: a run takes about a second, except for recorded workloads.
 
 /** The number of runs that one worker makes of a campaign: generated runs, corpus entries and variations. */
 export const plannedRuns = (
@@ -104,6 +109,8 @@ class Campaign {
   readonly #tally: Tally
   readonly #kept: KeptInputs | undefined
   readonly #memory: Pick<Memory, "isFull">
+  /** Aborts with the caller's signal, and at the end of the overtime. */
+  readonly #cutOff: AbortSignal
   /** The weights of the current epoch. */
   #weights: Weights
   #triples = 0
@@ -113,6 +120,8 @@ class Campaign {
 
   constructor(options: CampaignOptions) {
     this.#options = options
+    const limit_ms = (options.wall_ms ?? Infinity) + (options.overtime_ms ?? overtime_ms)
+    this.#cutOff = withTimeLimit(options.signal ?? new AbortController().signal, limit_ms)
     this.#weights = this.#feedback.frozen()
     this.#kept = options.kept && new KeptInputs(options.seed, options.kept.loaded)
     this.#memory = options.memory ?? new Memory()
@@ -181,14 +190,14 @@ class Campaign {
   #shouldContinue(count: number): boolean {
     const { lastRun, runs = Infinity, signal } = this.#options
     if (lastRun !== undefined && lastRun() < 0) return false
-    return !this.#isStopped && signal?.aborted !== true && count < runs && !this.#isLate(0)
+    return !this.#isStopped && signal?.aborted !== true && count < runs && !this.#isLate()
   }
 
-  #isLate(overtime: number): boolean {
-    return performance.now() - this.#began_ms >= (this.#options.wall_ms ?? Infinity) + overtime
+  #isLate(): boolean {
+    return performance.now() - this.#began_ms >= (this.#options.wall_ms ?? Infinity)
   }
 
-  /** Returns false if the run was interrupted, which makes the campaign inconclusive. */
+  /** Returns false if the run was interrupted. */
   async #runOne(input: RunInput, which: Pick<Ran, "kind" | "run" | "example">, options: Options): Promise<boolean> {
     const began_ms = performance.now()
     const pairs = this.#kept && new Pairs()
@@ -198,15 +207,18 @@ class Campaign {
     } })
     while (run.step()) {
       if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
-      const stopReason = await this.#yield(run)
+      await this.#yield(run)
       if (which.run > (this.#options.lastRun?.() ?? Infinity)) return false
-      if (stopReason === undefined) continue
-      this.#isStopped = true
-      this.#tally.unfinished(`${nameOf(which)} did not finish: ${stopReason}`)
-      return false
+      if (!this.#cutOff.aborted && !this.#memory.isFull()) continue
+      if (run.violations().length > 0) break
+      return this.#abandon(nameOf(which), began_ms)
     }
     const { broken: found, counts, reached, rested, undecided } = run.result()
-    const broken = found ?? this.#checkDeterminism(input, which.kind === "numbered" && which.run === 0)
+    let broken = found
+    if (broken === undefined && this.#options.selfCheck === true) {
+      broken = await this.#checkDeterminism(input, which.kind === "numbered" && which.run === 0)
+      if (broken === undefined && this.#cutOff.aborted) return this.#abandon(nameOf(which), began_ms)
+    }
     const ran: Ran = {
       ...which, rested, ...counts, reached: [...reached], undecided, wall_ms: performance.now() - began_ms,
       ...(broken === undefined ? {} : { broken, input })
@@ -217,17 +229,25 @@ class Campaign {
     return true
   }
 
-  /** Yields to signals and timers. Returns the reason to end the campaign, if there is one. */
-  async #yield(run: Run): Promise<string | undefined> {
+  /** Ends the campaign in the middle of a run. */
+  #abandon(name: string, began_ms: number): false {
+    this.#isStopped = true
+    const unfinished = (reason: string): void => this.#tally.unfinished(`${name} did not finish: ${reason}`)
+    const isRequired = this.#options.inputs !== undefined || performance.now() - began_ms > usualRun_max_ms
+    if (this.#options.signal?.aborted === true) unfinished("the campaign was stopped")
+    else if (!this.#cutOff.aborted) unfinished("the heap was nearly full")
+    else if (isRequired) unfinished("the time limit was reached")
+    return false
+  }
+
+  /** Yields to signals and timers. */
+  async #yield(run: Run): Promise<void> {
     await setImmediate()
     this.#yielded_ms = performance.now()
     this.#options.progress?.({
       run: this.#tally.runs, virtual_ms: this.#tally.virtual_ms + run.result().counts.virtual_ms,
       wall_ms: this.#yielded_ms - this.#began_ms, triples: this.#triples
     })
-    if (this.#options.signal?.aborted === true) return "the campaign was stopped"
-    if (this.#isLate(this.#options.overtime_ms ?? overtime_ms)) return "the time limit was reached"
-    return this.#memory.isFull() ? "the heap was nearly full" : undefined
   }
 
   #beginEpoch(run: number): void {
@@ -241,12 +261,17 @@ class Campaign {
     if (this.#options.coverage !== undefined) this.#feedback.learn(input.swarm, this.#options.coverage.rarity())
   }
 
-  #checkDeterminism(input: RunInput, isFirst: boolean): Broken | undefined {
-    if (this.#options.selfCheck !== true) return undefined
+  async #checkDeterminism(input: RunInput, isFirst: boolean): Promise<Broken | undefined> {
     const { parts } = this.#options
-    const once = digest(input, parts)
-    const again = [digest(input, parts), ...(isFirst && parts === undefined ? [digestInAnotherProcess(input)] : [])]
-    const other = again.find((one) => one !== once)
+    const digest = (): Promise<string | undefined> =>
+      runYielding(unlessAborted(slicedDigest(input, parts), this.#cutOff))
+    const once = await digest()
+    const again = [await digest()]
+    if (isFirst && parts === undefined) {
+      const cutOff = Effect.as(whenAborted(this.#cutOff), undefined)
+      again.push(await Effect.runPromise(Effect.raceFirst(cutOff, digestInAnotherProcess(input))))
+    }
+    const other = again.find((repeated) => repeated !== once)
     return other === undefined ? undefined :
       internalFailure("plimsoll.nondeterministic", `the same input gave ${once} and ${other}`, 0)
   }

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto"
 import { describe, expect, it } from "vitest"
+import { Effect } from "effect"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
@@ -32,12 +33,12 @@ const createsPods = [...Array(20).keys()].find((index) => {
 })!
 
 describe("a run", () => {
-  it("is the same byte for byte, twice and in another process", { timeout: 60_000 }, () => {
+  it("is the same byte for byte, twice and in another process", { timeout: 60_000 }, async () => {
     const input = { ...withFaults, core_ms: 30_000, healed_ms: 120_000 }
     const once = digest(input)
     expect(Number(once.split(" ")[0])).toBeGreaterThan(500)
     expect(digest(input)).toBe(once)
-    expect(digestInAnotherProcess(input)).toBe(once)
+    expect(await Effect.runPromise(digestInAnotherProcess(input))).toBe(once)
     expect(digest({ ...input, seed: input.seed + 1 })).not.toBe(once)
   })
 

@@ -8,6 +8,7 @@ import { build, type Cluster } from "#impl/cluster.ts"
 import { Livelock } from "#impl/sim/world.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
+import { healedCheck_ms } from "#properties/harness/check/liveness.ts"
 import type { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { type Broken, textOf } from "#properties/harness/check/violation.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
@@ -24,8 +25,7 @@ export { batch } from "#properties/harness/run/checker.ts"
 export type { Counts, Disagreement, Judge, Options, RunResult, Verdict } from "#properties/harness/run/options.ts"
 
 const slice_ms = 1_000 // ASSUMED: how far a run goes on after Ctrl-C.
-const healedSlice_ms = 5_000 // ASSUMED: how often liveness is checked; each check may cost the size of the store.
-const sliceSteps_max = 100_000 // ASSUMED: about a fifth of a second; signals are handled between two slices.
+const sliceSteps_max = 500 // ASSUMED: a step of a large cluster takes a millisecond; signals wait for the slice.
 /** How many events the message of a simulator failure quotes. */
 const lastLines = 5
 const stoppedEarly = "the run was stopped before its end"
@@ -107,7 +107,7 @@ export class Run {
 
   #sliceEnd_ms(): number {
     const { ends_ms, phase } = this.#phases
-    return Math.min(ends_ms, this.#sliced_ms + (phase === "healed" ? healedSlice_ms : slice_ms))
+    return Math.min(ends_ms, this.#sliced_ms + (phase === "healed" ? healedCheck_ms : slice_ms))
   }
 
   /**
@@ -184,7 +184,7 @@ export class Run {
 
   result(): RunResult {
     const { checked, monitors, unchecked, violations } = this.#checker
-    const { isQuiescent, noted, unsettled } = this.#phases
+    const { isQuiescent, noted, unsettled } = this.#phases.liveness
     const all = violations.map((broken) => this.withStack(broken))
     const broken = all[0]
     const undecided = [...monitors.undecided, ...unsettled === undefined || broken !== undefined ? [] : [unsettled]]

@@ -3,6 +3,7 @@
  * every state, and liveness afterwards on the state graph (search/liveness.ts).
  */
 import type { At, Scope, View } from "#model/cluster/scope.ts"
+import { endsSlice, runBlocking, type Sliced, unlessAborted } from "#properties/harness/processes/slices.ts"
 import { Batch } from "#properties/harness/search/batch.ts"
 import { expand } from "#properties/harness/search/expand.ts"
 import { GraphBuilder } from "#properties/harness/search/graph.ts"
@@ -44,7 +45,7 @@ export interface Report {
   /** The number of local states of each component, and of distinct contents of each channel. */
   readonly tables: Readonly<Record<string, number>>
   readonly verdicts: ReadonlyArray<Verdict>
-  /** False if the search stopped at a violation or at `states_max`. */
+  /** False if the search stopped at a violation, at `states_max` or at the signal. */
   readonly complete: boolean
 }
 
@@ -58,8 +59,16 @@ const labelOf = ({ labels = {} }: Scope, sentence: string): Pick<Verdict, "id" |
   return { id: label?.id ?? sentence, says: label?.says ?? sentence }
 }
 
-export const search = (scope: Scope, options: { readonly states_max?: number } = {}): Report =>
-  new Search(scope, options.states_max ?? 50_000_000).run()
+export interface SearchOptions {
+  readonly states_max?: number
+  /** Stops the search. A property that is not decided by then is "unknown". */
+  readonly signal?: AbortSignal
+}
+
+export const slicedSearch = (scope: Scope, options: SearchOptions = {}): Sliced<Report> =>
+  new Search(scope, options.states_max ?? 50_000_000).run(options.signal)
+
+export const search = (scope: Scope, options?: SearchOptions): Report => runBlocking(slicedSearch(scope, options))
 
 class Search {
   readonly #scope: Scope
@@ -99,9 +108,16 @@ class Search {
     this.#batch = new Batch(this.#successors.layout.words)
   }
 
-  run(): Report {
+  *run(signal: AbortSignal | undefined): Sliced<Report> {
     this.#begin()
+    const complete = yield* unlessAborted(this.#explore(), signal)
+    return yield* this.#report(complete === true, signal)
+  }
+
+  /** Returns true if it has visited every state. */
+  *#explore(): Sliced<boolean> {
     while (!this.#done) {
+      yield
       try {
         this.#expandBatch()
         if (!this.#hasLowFields && this.#canChooseLowFields && !this.#done) {
@@ -114,8 +130,13 @@ class Search {
         this.#widenLayout()
       }
     }
-    while (this.#current < this.#pool.count && this.#broken === undefined) this.#checkState(this.#current++)
-    return this.#report()
+    while (this.#current < this.#pool.count && this.#broken === undefined) {
+      this.#checkState(this.#current++)
+      if (endsSlice(this.#current)) yield
+    }
+    if (this.#isAtStateLimit || this.#broken !== undefined) return false
+    if (this.#graph !== undefined) yield* this.#markStates(this.#graph)
+    return true
   }
 
   #begin(): void {
@@ -240,7 +261,7 @@ class Search {
   }
 
   /** Notes in the graph which premises and goals each state satisfies. */
-  #markStates(graph: GraphBuilder): void {
+  *#markStates(graph: GraphBuilder): Sliced<void> {
     const successors = this.#successors
     const { data, count, layout: { words } } = this.#pool
     const questions = this.#leadsTo
@@ -249,13 +270,12 @@ class Search {
       let bits = 0
       for (let i = 0; i < questions.length; i++) bits |= (successors.holds(questions[i]!) ? 1 : 0) << i
       graph.mark(state, bits)
+      if (endsSlice(state)) yield
     }
   }
 
-  #report(): Report {
+  *#report(complete: boolean, signal: AbortSignal | undefined): Sliced<Report> {
     const { components, wires } = this.#successors.rules
-    const complete = !this.#isAtStateLimit && this.#broken === undefined
-    if (complete && this.#graph !== undefined) this.#markStates(this.#graph)
     const bounded = complete && this.#cut === 0
     const verdicts: Array<Omit<Verdict, "id" | "says">> = []
     for (const sentence of Object.keys(this.#scope.always)) {
@@ -269,8 +289,8 @@ class Search {
         verdict: this.#reached.has(sentence) ? "holds" : bounded ? "broken" : "unknown" })
     }
     for (const [i, sentence] of Object.keys(this.#scope.leadsTo ?? {}).entries()) {
-      verdicts.push({ sentence, kind: "leadsTo",
-        ...complete ? this.#checkLeadsTo(i) : { verdict: "unknown" as const } })
+      const decided = complete ? yield* unlessAborted(this.#checkLeadsTo(i), signal) : undefined
+      verdicts.push({ sentence, kind: "leadsTo", verdict: "unknown", ...decided })
     }
     return { scope: this.#scope.name, states: this.#pool.count, transitions: this.#transitions, cut: this.#cut,
       complete,
@@ -278,9 +298,9 @@ class Search {
       verdicts: verdicts.map((verdict) => ({ ...labelOf(this.#scope, verdict.sentence), ...verdict })) }
   }
 
-  #checkLeadsTo(propertyIndex: number): Pick<Verdict, "verdict" | "counterexample"> {
+  *#checkLeadsTo(propertyIndex: number): Sliced<Pick<Verdict, "verdict" | "counterexample">> {
     const fair = this.#successors.rules.actions.map((action) => action.fair)
-    const { lasso, cut } = findUnfulfilled(this.#graph!.graph(this.#pool.count), propertyIndex, fair)
+    const { lasso, cut } = yield* findUnfulfilled(this.#graph!.graph(this.#pool.count), propertyIndex, fair)
     if (lasso === undefined) return { verdict: cut ? "unknown" : "holds" }
     return { verdict: "broken", counterexample: { ...this.#pathTo(lasso.state), loop: this.#loop(lasso) } }
   }

@@ -1,11 +1,18 @@
 import { describe, expect, it } from "vitest"
 import { generateWholeRun } from "#properties/harness/generators.ts"
 import { sizeOf, type RunInput } from "#properties/harness/generators/run-input.ts"
-import { shrink, type Failure } from "#properties/harness/shrink.ts"
+import { runBlocking } from "#properties/harness/processes/slices.ts"
+import { shrink as slicedShrink, type Failure } from "#properties/harness/shrink.ts"
 
+const shrink = (
+  input: RunInput, test: (candidate: RunInput) => Failure | undefined,
+  { budget_ms, now_ms }: { budget_ms: number; now_ms: () => number }
+) => runBlocking(slicedShrink(input, function* (candidate) {
+  return test(candidate)
+}, { isOver: () => now_ms() >= budget_ms }))
 const clock = () => {
   let now = 0
-  return () => now++
+  return () => ++now
 }
 const big = (wanted: (input: RunInput) => boolean): RunInput => {
   for (let i = 0; ; i++) {

@@ -15,6 +15,7 @@ import { simplerFault, within } from "#properties/harness/generators/faults.ts"
 import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { sizeOf, type RunInput, type Topology } from "#properties/harness/generators/run-input.ts"
 import { simplerOperation } from "#properties/harness/generators/operations/table.ts"
+import type { Sliced } from "#properties/harness/processes/slices.ts"
 
 /** The identity and the time of a candidate's failure. */
 export interface Failure {
@@ -23,7 +24,7 @@ export interface Failure {
   /** True of a liveness failure, which needs the later phases. */
   readonly needsLiveness: boolean
 }
-export type Test = (input: RunInput) => Failure | undefined
+export type Test = (input: RunInput) => Sliced<Failure | undefined>
 /**
  * The result of running a candidate. Undefined means that it held. "failed" has no details and counts as the same
  * failure.
@@ -285,18 +286,16 @@ function* shrinkTime(shrinker: Shrinker): Candidates<void> {
   }
 }
 
-/**
- * Shrinks within a time budget, which includes the first run, and returns the best input so far. `now_ms` is the wall
- * clock.
- */
-export const shrink = (
-  input: RunInput, test: Test,
-  options: { readonly budget_ms: number; readonly now_ms: () =>
-    number; readonly progress?: (progress: Progress) => void }
-): Shrunk => {
-  const end_ms = options.now_ms() + options.budget_ms
-  const isOver = () => options.now_ms() >= end_ms
-  const first = test(input)
+interface ShrinkOptions {
+  /** True once the budget is used up. */
+  readonly isOver: () => boolean
+  readonly progress?: ((progress: Progress) => void) | undefined
+}
+
+/** Shrinks within a budget, which includes the first run, and returns the best input so far. */
+export function* shrink(input: RunInput, test: Test, options: ShrinkOptions): Sliced<Shrunk> {
+  const { isOver } = options
+  const first = yield* test(input)
   if (first === undefined) return { input, executions: 1, isMinimal: false, repeats: false }
   const shrinker = new Shrinker(input, first)
   const candidates = shrinker.candidates(first)
@@ -305,7 +304,7 @@ export const shrink = (
   while (next.done !== true && !isOver()) {
     executions++
     const { best } = shrinker
-    next = candidates.next(test(next.value))
+    next = candidates.next(yield* test(next.value))
     if (best === shrinker.best) continue
     options.progress?.({
       executions, operations: shrinker.best.operations.length, faults: shrinker.best.faults.length,

@@ -5,6 +5,7 @@
  * contain a fair strongly connected component: one in which every fair action that is enabled in all its states is also
  * taken. A single state with no enabled fair action, a quiescent state, is such a component.
  */
+import { endsSlice, type Sliced } from "#properties/harness/processes/slices.ts"
 
 /** Compressed rows: the edges of state s are offsets[s] … offsets[s + 1]. An edge to -1 was cut. */
 export interface Graph {
@@ -26,8 +27,8 @@ export interface Lasso {
   readonly loop: ReadonlyArray<Edge>
 }
 
-export const findUnfulfilled = (graph: Graph, propertyIndex: number, fair: ReadonlyArray<boolean>):
-  { readonly lasso: Lasso | undefined; readonly cut: boolean } => {
+export function* findUnfulfilled(graph: Graph, propertyIndex: number, fair: ReadonlyArray<boolean>):
+  Sliced<{ readonly lasso: Lasso | undefined; readonly cut: boolean }> {
   const waiting = waitingStates(graph, propertyIndex)
   let cut = false
   for (let s = 0; s < graph.states && !cut; s++) {
@@ -35,7 +36,7 @@ export const findUnfulfilled = (graph: Graph, propertyIndex: number, fair: Reado
     for (let e = graph.offsets[s]!; e < graph.offsets[s + 1]!; e++) if (graph.to[e] === -1) cut = true
   }
   let lasso: Lasso | undefined
-  forEachComponent(graph, waiting, (members, component) => {
+  yield* forEachComponent(graph, waiting, (members, component) => {
     const missed = neverTaken(graph, members, component, waiting, fair)
     if (missed) return true
     lasso = { state: members[0]!, loop: fairCycle(graph, members, component, fair) }
@@ -93,8 +94,8 @@ const neverTaken = (graph: Graph, members: ReadonlyArray<number>, component: Int
 /**
  * Tarjan's strongly connected components of the waiting states, without recursion. `visit` returns whether to continue.
  */
-const forEachComponent = (graph: Graph, waiting: Uint8Array,
-  visit: (members: ReadonlyArray<number>, component: Int32Array) => boolean): void => {
+function* forEachComponent(graph: Graph, waiting: Uint8Array,
+  visit: (members: ReadonlyArray<number>, component: Int32Array) => boolean): Sliced<void> {
   const { states, offsets, to } = graph
   const index = new Int32Array(states).fill(-1)
   const low = new Int32Array(states)
@@ -123,6 +124,7 @@ const forEachComponent = (graph: Graph, waiting: Uint8Array,
         continue
       }
       path.pop()
+      if (endsSlice(s)) yield
       const up = path[path.length - 1]
       if (up !== undefined) low[up] = Math.min(low[up]!, low[s]!)
       if (low[s] !== index[s]) continue

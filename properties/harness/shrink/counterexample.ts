@@ -8,6 +8,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#properties/harness/check/violation.ts"
+import { runBlocking, type Sliced } from "#properties/harness/processes/slices.ts"
 import { Run, run, type Broken, type Options, type RunResult } from "#properties/harness/run.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { shrink, type Failure, type Progress, type Shrunk, type Test } from "#properties/harness/shrink.ts"
@@ -33,24 +34,35 @@ export const failureOf = (broken: Broken): Failure =>
   ({ key: keyOf(broken), at_ms: broken.at_ms, needsLiveness: broken.kind === "liveness" })
 
 /** Runs a candidate. One that is unfinished when the time is up counts as held. */
-const testOf = (options: Options, isOver: () => boolean): Test => (input) => {
+const testOf = (options: Options, isOver: () => boolean): Test => function* (input) {
   const one = new Run(input, options)
-  while (one.step()) if (isOver()) return undefined
+  while (one.step()) {
+    if (isOver()) return undefined
+    yield
+  }
   const { broken } = one.result()
   return broken === undefined ? undefined : failureOf(broken)
 }
 
+export interface ShrinkBudget {
+  readonly budget_ms: number
+  readonly signal?: AbortSignal | undefined
+  readonly progress?: (progress: Progress) => void
+}
+
 /** If the input does not fail again in time, it is returned unchanged and `repeats` is false. */
-export const reduce = (
-  input: RunInput, broken: Broken, options: Options, budget_ms: number, progress?: (progress: Progress) => void
-): Shrunk => {
-  const now_ms = () => performance.now()
-  const end_ms = now_ms() + budget_ms
-  const test = testOf(narrowed(options, broken), () => now_ms() >= end_ms)
-  const small = shrink(broken.kind === "crash" ? input : pinned(input, broken), test,
-    { budget_ms, now_ms, ...(progress === undefined ? {} : { progress }) })
+export function* slicedReduce(input: RunInput, broken: Broken, options: Options, budget: ShrinkBudget): Sliced<Shrunk> {
+  const { budget_ms, progress, signal } = budget
+  const end_ms = performance.now() + budget_ms
+  const isOver = (): boolean => signal?.aborted === true || performance.now() >= end_ms
+  const test = testOf(narrowed(options, broken), isOver)
+  const small = yield* shrink(broken.kind === "crash" ? input : pinned(input, broken), test, { isOver, progress })
   return small.repeats ? small : { ...small, input }
 }
+
+export const reduce = (
+  input: RunInput, broken: Broken, options: Options, budget_ms: number, progress?: (progress: Progress) => void
+): Shrunk => runBlocking(slicedReduce(input, broken, options, { budget_ms, ...progress && { progress } }))
 
 /** Runs the input again with a recorder, up to the event that violates `what`. */
 export const recorded = (input: RunInput, what: What, options: Options, record: (line: Line) => void): RunResult =>

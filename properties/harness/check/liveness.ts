@@ -1,0 +1,150 @@
+/**
+ * Decides the liveness properties of a simulated run. The run and `judge` on a session's trace both use this class, so
+ * they reach the same verdict.
+ */
+import type { Line } from "#model/events.ts"
+import { machineOf } from "#properties/faults.ts"
+import type { Monitors } from "#properties/harness/check/monitors.ts"
+import { RunObservations } from "#properties/harness/check/observations.ts"
+import type { Replacement } from "#properties/harness/check/replacement.ts"
+import type { Broken } from "#properties/harness/check/violation.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+
+export const healedCheck_ms = 5_000 // ASSUMED: how often liveness is checked; a check may cost the size of the store.
+/** The same for the safety phase, in a run with a script or a replaced component. */
+export const safetyCheck_ms = 5_000
+const startAfterBoot_ms = 5_000 // ASSUMED: the processes of a machine start and connect.
+const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a management controller takes 273 s.
+
+export interface LivenessChecks {
+  readonly monitors: Monitors
+  readonly replacement: Replacement | undefined
+  /** Passes the events so far to the monitors. */
+  readonly flush: () => void
+  /** Receives a violation at every check that finds it. */
+  readonly add: (broken: Broken) => void
+  /** True for a property that only delays the end of the run. */
+  readonly isOnlyAwaited: (id: string) => boolean
+}
+
+export class Liveness {
+  readonly noted = new RunObservations()
+  isQuiescent = false
+  /** Why the run reached its time limit without becoming quiescent and without a violation. */
+  unsettled: string | undefined
+  /** When the phase's healing was complete, which is after the machines that it powered on have booted. */
+  healed_ms = 0
+  readonly #input: RunInput
+  readonly #checks: LivenessChecks
+  #phase: "safety" | "core" | "healed" = "safety"
+  #began_ms = 0
+  /** The run is not quiescent before this time, when the processes of the last rebooted machine have started. */
+  #started_ms = 0
+  /** The `eventually` property that did not hold when no obligation was open the last time. */
+  #unmet: Broken | undefined
+
+  constructor(input: RunInput, checks: LivenessChecks) {
+    this.#input = input
+    this.#checks = checks
+  }
+
+  onEvent(line: Line): void {
+    // The first boot of a new machine is no recovery from a fault.
+    const hasRecovered = line.event.type === "machine.unitsStarted" && this.noted.down.has(machineOf(line.actor))
+    this.noted.onEvent(line)
+    if (!hasRecovered || this.#phase === "safety") return
+    this.healed_ms = line.at_ms
+    this.#started_ms = line.at_ms + startAfterBoot_ms
+  }
+
+  begin(phase: "core" | "healed", now_ms: number): void {
+    this.#phase = phase
+    this.#began_ms = now_ms
+    this.healed_ms = now_ms
+  }
+
+  /**
+   * Returns false if an obligation is overdue. Deadlines count from the last boot of a healed machine, so none is
+   * overdue while one boots. `core` has the healed machines of the core phase.
+   */
+  checkDeadlines(now_ms: number, core?: ReadonlySet<string>): boolean {
+    const isDown = [...this.noted.down].some((machine) => core === undefined || core.has(machine))
+    if (isDown && now_ms <= this.#began_ms + longestBoot_ms) return true
+    const overdue = this.#checks.monitors.overdue(now_ms, this.healed_ms, core === undefined ? "healed" : "core")
+    if (overdue !== undefined) this.#checks.add(overdue)
+    return overdue === undefined
+  }
+
+  /** One check of the healed phase. Returns true if the cluster is quiescent, so that the run can end. */
+  checkHealed(now_ms: number, isLast: boolean): boolean {
+    const isOnTime = this.checkDeadlines(now_ms)
+    const awaited = this.#awaited(now_ms)
+    if (isOnTime && awaited === undefined) {
+      // The property that failed last time usually fails again, and the others need not be evaluated. Later in the
+      // phase the properties' own order decides which one is reported.
+      const isEarly = now_ms < this.#began_ms + this.#input.healed_ms / 4
+      this.#unmet = this.#checks.monitors.firstViolationAtQuiescence(now_ms, isEarly ? this.#unmet?.id : undefined)
+      if (this.#unmet?.kind === "crash") {
+        this.#checks.add(this.#unmet)
+        return false
+      }
+      this.isQuiescent = this.#unmet === undefined && now_ms >= Math.max(this.#started_ms, this.#input.until_ms ?? 0)
+      if (this.isQuiescent) return true
+    }
+    if (isLast) this.#endUnsettled(now_ms, awaited)
+    return false
+  }
+
+  /** An obligation may be open at this very moment. A property that failed before that, and still fails, counts. */
+  #endUnsettled(now_ms: number, awaited: string | undefined): void {
+    const last = this.#unmet && this.#checks.monitors.firstViolationAtQuiescence(now_ms)
+    const isUnmet = last !== undefined && last.id === this.#unmet?.id
+    if (isUnmet && !this.#checks.isOnlyAwaited(last.id)) return this.#checks.add(last)
+    const reason = isUnmet ? last.message : awaited
+    if (reason === undefined) return
+    this.unsettled = `the cluster was not quiescent ${(now_ms - this.#began_ms) / 1000} s after the faults: ${reason}`
+  }
+
+  /**
+   * Describes the first obligation that the run still waits for. Containers that restart forever open new obligations
+   * all the time, so the run does not wait for those that begin in the second half of the phase.
+   */
+  #awaited(now_ms: number): string | undefined {
+    const half_ms = this.#began_ms + this.#input.healed_ms / 2
+    for (const [id, { entity, since_ms }] of this.#checks.monitors.pending(now_ms, this.healed_ms, "healed")) {
+      if (now_ms > half_ms && since_ms > half_ms) continue
+      return `${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
+    }
+    return undefined
+  }
+
+  /** One check of a run with a replaced component. Returns true if the run can end. */
+  checkReplaced(now_ms: number): boolean {
+    const replacement = this.#checks.replacement!
+    this.#checks.flush()
+    const overdue = this.#isHealed() ? replacement.overdue(now_ms, this.healed_ms) : undefined
+    if (overdue !== undefined) this.#checks.add(overdue)
+    const isSettled = (monitors: Monitors): boolean =>
+      monitors.pending(now_ms, this.healed_ms, "healed").next().done === true &&
+      monitors.firstViolationAtQuiescence(now_ms) === undefined
+    this.isQuiescent = this.#phase === "healed" && isSettled(this.#checks.monitors) && isSettled(replacement.monitors)
+    if (!this.isQuiescent || !replacement.hasStarted) return false
+    replacement.wasQuiescent = true
+    return true
+  }
+
+  /** The external process keeps its own time, so such a run ends with open obligations. Checks what is due by now. */
+  endReplaced(now_ms: number): void {
+    const replacement = this.#checks.replacement!
+    this.#checks.flush()
+    if (!replacement.hasStarted) this.unsettled = `no client took the place of ${this.#input.topology.replaced}`
+    for (const broken of this.#isHealed() ? replacement.atEnd(now_ms, this.healed_ms) : []) this.#checks.add(broken)
+    this.isQuiescent = replacement.wasQuiescent
+    // The simulated components depend on the external one.
+    if (replacement.wasQuiescent) this.checkDeadlines(now_ms)
+  }
+
+  #isHealed(): boolean {
+    return this.#phase === "healed" || Object.keys(this.noted.faults).length === 0
+  }
+}
