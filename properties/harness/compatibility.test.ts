@@ -1,5 +1,5 @@
 /** The two guarantees of docs/compatibility.md, against what earlier releases wrote (traces/fixtures/releases/). */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -10,6 +10,9 @@ import { show } from "#properties/harness/commands/show/trace.ts"
 import { readStored, runInputOf } from "#properties/harness/modes/stored.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
+import { fixtures, invocations } from "#properties/testing/invocations.ts"
+import { exportsOf, flagsOf, lostSinceRelease, readSurface } from "#properties/testing/release-surface.ts"
+import { loadCorpus, openCorpus } from "#properties/harness/modes/campaign/corpus-directory.ts"
 import { helpOf } from "#properties/harness/docs/cli.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import * as library from "#properties/library.ts"
@@ -106,6 +109,53 @@ describe("files of release 0.1.0", () => {
     expect([held.runs, reached.length > 10]).toEqual([2, true])
     expect(reached.map((id) => held.sometimes[releasedNames[id][0]]))
       .toEqual(reached.map((id) => held.sometimesById[id]))
+  })
+})
+
+describe("a program written against release 0.2.0", () => {
+  const { exports, flags } = readSurface()
+
+  it("finds its exports", async () => {
+    for (const [specifier, names] of Object.entries(exports)) {
+      expect(missing(names, await exportsOf(new URL(import.meta.resolve(specifier)))), specifier).toEqual([])
+    }
+  })
+  it("finds its commands and flags", async () => {
+    for (const [command, names] of Object.entries(flags)) {
+      expect(missing(names, flagsOf(await helpOf(command))), command).toEqual([])
+    }
+  })
+  it.each(invocations.filter(({ isSlow }) => !isSlow))("keeps the output of $name", async (invocation) => {
+    expect(await lostSinceRelease(invocation)).toEqual([])
+  })
+})
+
+describe("files of release 0.2.0", () => {
+  const written = (file) => join(fixtures, "written", file)
+
+  it.each(["session", "resilience", "violation"])("the %s trace is shown whole, and replays", async (name) => {
+    const file = written(`${name}.ndjson.gz`)
+    const stored = readText(file).trimEnd().split("\n").slice(1, -1).map((line) => JSON.parse(line))
+    const { lines } = JSON.parse((await inProcess("show", file, "--json")).stdout)
+    expect(lines.map(({ event }) => event.type)).toEqual(stored.map(({ event }) => event.type))
+    expect(readStored(file).lines).toEqual(stored)
+    expect(await inProcess("replay", file)).toMatchObject({ status: 0 })
+  })
+  it("a request log gives the session with its last write", async () => {
+    const trace = newTrace()
+    await inProcess("replay", written("session.requests.ndjson.gz"), "--to", trace)
+    const names = readStored(trace).lines.map(({ event }) => event.object?.metadata?.name)
+    expect(names).toContain("settings")
+  })
+  it("the scenario of a counterexample violates the same property", async () => {
+    const { stdout } =
+      await inProcess("run", written("app.drain-finishes.scenario.yaml"), "--json", "--out", newDirectory())
+    expect(JSON.parse(stdout).findings).toMatchObject([{ id: "app.drain-finishes" }])
+  })
+  it("every entry of a corpus is read", () => {
+    const directory = newDirectory()
+    cpSync(written("corpus"), directory, { recursive: true })
+    expect(loadCorpus(openCorpus(directory), expect.fail)).toHaveLength(2)
   })
 })
 

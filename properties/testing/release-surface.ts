@@ -1,0 +1,121 @@
+/** What a program can rely on in release 0.2.0. As a script, it records that from a built checkout of the release. */
+import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { join, resolve } from "node:path"
+import { pathToFileURL } from "node:url"
+import type { helpOf } from "#properties/harness/docs/cli.ts"
+import { fixtures, type Invocation, invocations, invoke } from "#properties/testing/invocations.ts"
+
+interface Surface {
+  /** Names separated by spaces, for each import path. */
+  readonly exports: Record<string, string>
+  /** Names separated by spaces, for each command. */
+  readonly flags: Record<string, string>
+  /** Facts about the output, under the comma-separated names of the invocations that share them. */
+  readonly outputs: Record<string, ReadonlyArray<string>>
+}
+
+const surfaceFile = join(fixtures, "surface.json")
+const withoutJUnit = /^(component|crash-each-write|serve|envtest|replay|model-check) /
+/** The keys of these objects are data, which depends on the run. */
+const keyedByData = /\.(faults|operations|sometimes|sometimesById|cases|exempted|tables|changed)$/
+/** Events have their own schema, and the other values are present only in some runs. */
+const notEntered = /\.(event|exempted|knownDefects)$/
+
+export const readSurface = (): Surface => JSON.parse(readFileSync(surfaceFile, "utf8")) as Surface
+
+/** The values and types that a source file exports. */
+export const exportsOf = async (file: URL): Promise<ReadonlyArray<string>> => {
+  const source = readFileSync(file, "utf8")
+  const declared = [...source.matchAll(/^export (?:interface|type) (\w+)/gm)].map((match) => match[1]!)
+  const listed = [...source.matchAll(/^export (?:type )?\{([^}]*\})/gm)].flatMap(
+    (match) => match[1]!.match(/\w+(?=\s*[,}])/g) ?? []
+  )
+  const values = file.pathname.endsWith(".d.ts") ? [] : Object.keys(await import(file.href))
+  return [...new Set([...values, ...declared, ...listed])].toSorted()
+}
+
+export const flagsOf = (help: Awaited<ReturnType<typeof helpOf>>): ReadonlyArray<string> =>
+  help.flags.flatMap(({ aliases, name }) => [`--${name}`, ...aliases])
+
+const jsonFacts = (value: unknown, path: string): ReadonlyArray<string> => {
+  const own = `json ${path}: ${Array.isArray(value) ? "array" : typeof value}`
+  if (typeof value !== "object" || value === null || notEntered.test(path)) return [own]
+  if (Array.isArray(value)) {
+    const objects = value.filter((item) => typeof item === "object")
+    return [own, ...objects.flatMap((item) => jsonFacts(item, `${path}[]`))]
+  }
+  const pathTo = (key: string): string => `${path}.${keyedByData.test(path) ? "*" : key}`
+  return [own, ...Object.entries(value).flatMap(([key, item]) => jsonFacts(item, pathTo(key)))]
+}
+
+const junitFacts = (file: string): ReadonlyArray<string> => {
+  const xml = existsSync(file) ? readFileSync(file, "utf8") : ""
+  const suites = [...xml.matchAll(/<testsuite name="(.*?)"/g)]
+  const tests = [...xml.matchAll(/<testcase classname="(.*?)" name="(.*?)"/g)]
+  return [
+    ...suites.map(([, name]) => `suite ${name!.replace(/--seed \d+/, "--seed N")}`),
+    ...tests.map(([, className, name]) => `test ${className} ${name}`)
+  ]
+}
+
+const outputOf = async (invocation: Invocation, program?: string): Promise<ReadonlySet<string>> => {
+  const flags = withoutJUnit.test(invocation.name) ? ["--json"] : ["--json", "--junit", "junit.xml"]
+  const { directory, status, stderr, stdout } = await invoke(invocation, flags, program)
+  if (stdout === "") throw new Error(`${invocation.name} exited with ${status} and printed no JSON: ${stderr}`)
+  const document = JSON.parse(stdout) as { readonly verdict?: string }
+  const facts = new Set([
+    `exit code ${status}`,
+    ...(document.verdict === undefined ? [] : [`verdict ${document.verdict}`]),
+    ...jsonFacts(document, "$"),
+    ...junitFacts(join(directory, "junit.xml")),
+    ...globSync("plimsoll-out/**/*", { cwd: directory }).map((file) => `file ${file}`)
+  ])
+  rmSync(directory, { recursive: true })
+  return facts
+}
+
+/** Runs an invocation, and returns the facts about the release's output that are no longer true. */
+export const lostSinceRelease = async (invocation: Invocation): Promise<ReadonlyArray<string>> => {
+  const released = Object.entries(readSurface().outputs)
+    .filter(([names]) => names.split(", ").includes(invocation.name))
+    .flatMap(([, facts]) => facts)
+  if (released.length === 0) throw new Error(`the output of "${invocation.name}" was not recorded`)
+  const present = await outputOf(invocation)
+  return released.filter((fact) => !present.has(fact))
+}
+
+const recordSurface = async (checkout: string): Promise<Surface> => {
+  const urlOf = (file: string): URL => pathToFileURL(join(checkout, file))
+  const surface: Surface = { exports: {}, flags: {}, outputs: {} }
+  const modelFiles = globSync("model/**/*.ts", { cwd: checkout, exclude: ["**/*.test.ts"] }).toSorted()
+  const modules = {
+    plimsoll: "properties/library.ts",
+    "plimsoll/controller": "properties/harness/library/controller.ts",
+    ...Object.fromEntries(modelFiles.map((file) => [`plimsoll/${file}`, file]))
+  }
+  for (const [specifier, file] of Object.entries(modules)) {
+    surface.exports[specifier] = (await exportsOf(urlOf(file))).join(" ")
+  }
+
+  const docs = (await import(urlOf("properties/harness/docs/cli.ts").href)) as { readonly helpOf: typeof helpOf }
+  const { subcommands = [] } = await docs.helpOf()
+  for (const { name } of subcommands.flatMap(({ commands }) => commands)) {
+    surface.flags[name] = flagsOf(await docs.helpOf(name)).join(" ")
+  }
+
+  const namesByFact = new Map<string, ReadonlyArray<string>>()
+  for (const invocation of invocations) {
+    for (const fact of await outputOf(invocation, join(checkout, "properties/plimsoll.js"))) {
+      namesByFact.set(fact, [...(namesByFact.get(fact) ?? []), invocation.name])
+    }
+  }
+  for (const [fact, names] of namesByFact) {
+    const key = names.join(", ")
+    surface.outputs[key] = [...(surface.outputs[key] ?? []), fact]
+  }
+  return surface
+}
+
+if (import.meta.main) {
+  writeFileSync(surfaceFile, `${JSON.stringify(await recordSurface(resolve(process.argv[2]!)), undefined, 1)}\n`)
+}
