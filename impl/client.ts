@@ -52,6 +52,10 @@ export interface DeleteOptions {
 export interface BodyOptions {
   readonly fieldValidation?: FieldValidation
 }
+export interface PatchOptions extends BodyOptions {
+  /** Receives each warning of the response. */
+  readonly onWarning?: (text: string) => void
+}
 export interface WatchStream {
   /** The next event, or "closed" once the server has ended the stream or the connection is lost. */
   readonly next: Effect.Effect<WatchFrameEvent | "closed">
@@ -93,7 +97,7 @@ export class Client extends Context.Service<Client, {
     resource: R, object: GivenObjects[R]) => Effect.Effect<Objects[R], ApiError>
   /** `type` defaults to a merge patch. */
   readonly patch: <R extends Resource>(
-    resource: R, namespace: string, name: string, patch: object, type?: PatchType, options?: BodyOptions
+    resource: R, namespace: string, name: string, patch: object, type?: PatchType, options?: PatchOptions
   ) => Effect.Effect<Objects[R], ApiError>
   readonly patchStatus: <R extends Resource>(
     resource: R, namespace: string, name: string, patch: object, type?: PatchType
@@ -184,19 +188,24 @@ class Requests {
       ? Effect.succeed(response as Extract<CallResult, { readonly type: A }>) : fail(response, false))
   }
 
-  mutate(request: Mutation, timeout_ms = requestTimeout_ms): Effect.Effect<ApiObject | Scale | undefined, ApiError> {
+  mutate(
+    request: Mutation, timeout_ms = requestTimeout_ms, onWarning?: PatchOptions["onWarning"]
+  ): Effect.Effect<ApiObject | Scale | undefined, ApiError> {
     const id = this.#nextId++
     const recorder = !isJournalled(request) ? undefined
       : recorderOf(this.#journal, `${this.#process.incarnation}.${id}`, request, timeout_ms)
     return Effect.flatMap(Requests.#call(this, id, request, timeout_ms, recorder), (response) => {
+      if (response.type === "object" && onWarning !== undefined) response.warnings?.forEach((text) => onWarning(text))
       if (response.type === "object") return Effect.succeed(response.object)
       const isSuccess = response.type === "list" || (response.type === "status" && response.status.status === "Success")
       return isSuccess ? Effect.succeed(undefined) : fail(response, true)
     })
   }
 
-  written<R extends Resource>(request: Mutation, timeout_ms?: number): Effect.Effect<Objects[R], ApiError> {
-    return this.mutate(request, timeout_ms) as Effect.Effect<Objects[R], ApiError>
+  written<R extends Resource>(
+    request: Mutation, timeout_ms?: number, onWarning?: PatchOptions["onWarning"]
+  ): Effect.Effect<Objects[R], ApiError> {
+    return this.mutate(request, timeout_ms, onWarning) as Effect.Effect<Objects[R], ApiError>
   }
 
   watch(resource: Resource, options: WatchOptions): Effect.Effect<WatchStream, ApiError> {
@@ -243,8 +252,8 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
     requests.written({ verb: "update", resource, ...namespaceAndName(object), object }, options?.timeout_ms),
   updateStatus: (resource, object) =>
     requests.written({ verb: "update", resource, subresource: "status", ...namespaceAndName(object), object }),
-  patch: (resource, namespace, name, patch, type, options) => requests.written({ verb: "patch", resource, namespace,
-    name, patch, ...(type === undefined ? {} : { type }), ...options }),
+  patch: (resource, namespace, name, patch, type, { onWarning, ...options } = {}) => requests.written({ verb: "patch",
+    resource, namespace, name, patch, ...(type === undefined ? {} : { type }), ...options }, undefined, onWarning),
   patchStatus: (resource, namespace, name, patch, type) => requests.written({ verb: "patch", resource,
     subresource: "status", namespace, name, patch, ...(type === undefined ? {} : { type }) }),
   debug: (namespace, name, container) => Effect.asVoid(requests.mutate({ verb: "patch", resource: "pods",

@@ -8,6 +8,7 @@ import { expectationsIn } from "#properties/harness/read/expectations.ts"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { History } from "#properties/history.ts"
 import type { Always, Eventually, LeadsTo } from "#properties/property.ts"
+import { messageIn } from "#properties/property/violation.ts"
 
 const read = (claim: string, kind = "Pod") => expectationsIn(parseDocuments(
   `expectations:\n- name: a\n  select: { kind: ${kind}, labels: { app: web } }\n  ${claim}`, "e.yaml"))
@@ -16,7 +17,11 @@ const pod = (name: string, status: string, app = "web") => ({ seq: 1, at_ms: 5, 
     metadata: { name, uid: name, labels: { app }, creationTimestamp: timeOf(epoch_ms) },
     status: { conditions: [{ type: "Ready", status }] } }
 } }) as unknown as Line
-const monitor = (claim: string) => (read(claim)[0] as Always).make(new History())
+const plain = (result: unknown) => messageIn(result) ?? result
+const monitor = (claim: string) => {
+  const onEvent = (read(claim)[0] as Always).make(new History())
+  return (line: Line) => plain(onEvent(line))
+}
 const twoReady = "always: size(objects.filter(p, ready(p))) >= 2"
 
 it("checks always from the moment at which it is first true", () => {
@@ -28,14 +33,14 @@ it("reports an always that never becomes true", () => {
   const { holds, line } = (read(twoReady)[1] as Eventually).make(new History())
   expect(holds()).toBe(0)
   line!(pod("a", "True"))
-  expect(holds()).toContain("1 selected")
+  expect(plain(holds())).toContain("1 selected")
 })
 it.each([[60_000, 0], [600_000, expect.stringContaining("not ready")]])(
   "gives a new pod time to start when a recording ends after %d ms", (end_ms, result) => {
   const history = Object.assign(new History(), { end_ms })
   const { holds, line } = (read("always: ready(object)")[1] as Eventually).make(history)
   line!(pod("a", "False"))
-  expect(holds()).toEqual(result)
+  expect(plain(holds())).toEqual(result)
 })
 it("keeps an obligation while an object does not meet eventually", () => {
   const { line, open } = (read("eventually: ready(object)\n  within: 1m30s")[0] as LeadsTo).make(new History())
@@ -48,7 +53,7 @@ it.each(["object.n + 1 == 3", "quantity(object.q) < 1", "object.q.matches('(?i)^
   "object.?absent.orValue(0) == 0", "!condition(object, 'Ready')"
 ])("evaluates %s", (source) => expect(compileCel(source).test({ n: 2, q: "500m" })).toBe(true))
 it("reports mistakes with file and line", () => {
-  expect(() => monitor("always: object.status.phaze == 'a'")(pod("a", "True"))).toThrow(/e.yaml:4: .*Pod a.*phaze/)
+  expect(() => monitor("always: object.status.phase == 'a'")(pod("a", "True"))).toThrow(/e.yaml:4: .*Pod a.*phase/)
   expect(() => read("always: ready(pod)")).toThrow("e.yaml:4: invalid CEL")
   expect(() => read("always: size(objects)")).toThrow("expected bool")
   expect(() => read("always: ready(object)\n  within: 1s")).toThrow("e.yaml:2: expectations[0]: expected either")

@@ -1,115 +1,134 @@
 /** Compiles a user's expectations to properties. See docs/expectations.md. */
-import type { Line } from "#model/events.ts"
 import { duration_ms, type Expectation } from "#model/events/expectation.ts"
-import type { ApiObject } from "#model/kinds.ts"
 import { createdAt_ms } from "#model/objects/time.ts"
 import { keptResources, kindOf } from "#model/observed.ts"
+import { type Case, Cases, type Compiled } from "#properties/expectations/cases.ts"
 import { compileCel, type Expression } from "#properties/expectations/cel.ts"
-import { foundText, isSelected, selectionText } from "#properties/expectations/selection.ts"
-import { isChange } from "#properties/history.ts"
-import { always, eventually, leadsTo, needing, type Property, satisfied } from "#properties/property.ts"
-import { nameOf } from "#properties/property/declaration.ts"
-
-/** The state of the expression for one object, or for the set. */
-interface Case {
-  readonly entity: string
-  readonly isTrue: boolean
-  readonly wasEverTrue: boolean
-  /** The event since which `isTrue` is unchanged. */
-  readonly since: Line
-  readonly objects: ReadonlyArray<ApiObject>
-  readonly found: () => string
-}
+import { expressionText } from "#properties/expectations/secrets.ts"
+import { selectionText } from "#properties/expectations/selection.ts"
+import type { History } from "#properties/history.ts"
+import { about, always, eventually, leadsTo, needing, type Property, satisfied } from "#properties/property.ts"
 
 /** A recording may end while an object of this age is still starting. */
 const starting_ms = 5 * 60_000 // ASSUMED: an image pull and a slow start.
 
-const isStartingAt = (wall_ms: number, { objects }: Case): boolean =>
-  objects.some(({ metadata }) => wall_ms - createdAt_ms(metadata) < starting_ms)
+const isStarting = ({ objects }: Case, { end_ms, epoch_ms }: History): boolean =>
+  end_ms !== undefined && objects.some(({ metadata }) => epoch_ms + end_ms - createdAt_ms(metadata) < starting_ms)
 
-/** Follows the selected objects through one run. */
-class Cases {
-  readonly all = new Map<string, Case>()
-  readonly #objects = new Map<string, ApiObject>()
-  readonly #compiled: Compiled
-
-  constructor(compiled: Compiled) {
-    this.#compiled = compiled
-  }
-  /** Returns the case that the event changes. */
-  onEvent(line: Line): Case | undefined {
-    if (!isChange(line.event)) return undefined
-    const { expression: { isOverSet, test }, select, source, where } = this.#compiled
-    const object = line.event.object as ApiObject
-    const { uid } = object.metadata
-    if (line.event.type !== "object.deleted" && isSelected(select, object)) this.#objects.set(uid, object)
-    else if (!this.#objects.delete(uid)) return undefined
-    else if (!isOverSet) return void this.all.delete(uid)
-    const [key, entity] = isOverSet ? ["", selectionText(select)] : [uid, nameOf(object)]
-    const objects = isOverSet ? [...this.#objects.values()] : [object]
-    const found = (): string => foundText(source, objects, isOverSet)
-    let isTrue: boolean
-    try {
-      isTrue = test(isOverSet ? objects : object)
-    } catch (error) {
-      const message = `${where}: cannot evaluate the expression for ${entity}: ${(error as Error).message}`
-      throw Object.assign(new Error(message), { stack: message })
-    }
-    const before = this.all.get(key)
-    const since = before?.isTrue === isTrue ? before.since : line
-    const now = { entity, isTrue, wasEverTrue: isTrue || before?.wasEverTrue === true, since, objects, found }
-    this.all.set(key, now)
-    return now
+const isFalseOfEmptySet = ({ isOverSet, test }: Expression): boolean => {
+  try {
+    return isOverSet && !test([])
+  } catch {
+    // An expression such as `objects[0].spec.paused` says nothing about the empty set.
+    return false
   }
 }
 
-interface Compiled {
-  readonly select: Expectation["select"]
-  readonly source: string
-  readonly expression: Expression
-  readonly where: string
+/** Builds one property of an expectation. */
+class Builder {
+  readonly #id: string
+  readonly #compiled: Compiled
+  readonly #claim: string
+  readonly #runs = new WeakMap<History, Cases>()
+
+  constructor(id: string, compiled: Compiled) {
+    this.#id = id
+    this.#compiled = compiled
+    this.#claim = expressionText(compiled.source, compiled.select)
+  }
+
+  invariant(from: Expectation["from"]): Property {
+    return this.#explained("the expression was never true of a selected object",
+      always(this.#id, this.#says("always"), [], (history) => {
+        const cases = this.#follow(history)
+        return (line) => {
+          const changed = cases.onEvent(line)
+          if (changed === undefined || (from !== "start" && !changed.wasEverTrue)) return undefined
+          return changed.isTrue ? satisfied : this.#violation(cases, changed)
+        }
+      }, Cases.hears))
+  }
+
+  bounded(within: string): Property {
+    return this.#explained("the run or the selected objects ended before the expression was true or overdue",
+      leadsTo(this.#id, this.#says(`within ${within}`), [], (history) => {
+        const cases = this.#follow(history)
+        return {
+          line: (line) => {
+            const changed = cases.onEvent(line)
+            return changed?.since === line && changed.isTrue ? 1 : 0
+          },
+          open: () => cases.all.filter(({ isTrue }) => !isTrue).map((unmet) => ({
+            entity: unmet.entity, objects: unmet.objects, detail: this.#detail(cases, unmet),
+            since_ms: unmet.since.at_ms, seq: unmet.since.seq, within_ms: duration_ms(within)
+          }))
+        }
+      }, Cases.hears))
+  }
+
+  /** `isMet` returns undefined for a case that cannot be decided. */
+  atEnd(when: string, isMet: (last: Case, history: History) => boolean | undefined): Property {
+    return this.#explained("the run did not end in a quiescent cluster with a selected object",
+      eventually(this.#id, this.#says(when), [], (history) => {
+        const cases = this.#follow(history)
+        return {
+          line: (line) => void cases.onEvent(line),
+          holds: () => {
+            const unmet = cases.all.find((last) => isMet(last, history) === false)
+            return unmet ? this.#violation(cases, unmet) : cases.all.filter((last) => isMet(last, history)).length
+          }
+        }
+      }, Cases.hears))
+  }
+
+  #follow(history: History): Cases {
+    const cases = new Cases(this.#compiled, history)
+    this.#runs.set(history, cases)
+    return cases
+  }
+
+  #explained(otherwise: string, property: Property): Property {
+    const reason = (history: History): string => this.#runs.get(history)?.whyUnevaluated ?? otherwise
+    return { ...property, whyUnexercised: (history) => `${reason(history)} (${this.#compiled.where})` }
+  }
+
+  #says(when: string): string {
+    return `${selectionText(this.#compiled.select)}: ${when} ${this.#claim}`
+  }
+
+  #detail(cases: Cases, unmet: Case): string {
+    const found = cases.found(unmet)
+    return `does not meet ${this.#claim} (${this.#compiled.where})${found === "" ? "" : `: ${found}`}`
+  }
+
+  #violation(cases: Cases, unmet: Case) {
+    return about(unmet.objects, `${unmet.entity} ${this.#detail(cases, unmet)}`)
+  }
+}
+
+const wasReached = (last: Case, history: History): boolean | undefined => {
+  if (last.wasEverTrue) return true
+  return last.isTrue || isStarting(last, history) ? undefined : false
+}
+
+const claimsOf = (expectation: Expectation, compiled: Compiled): ReadonlyArray<Property> => {
+  const { from, name, within } = expectation
+  const builder = new Builder(`expect.${name}`, compiled)
+  if (within !== undefined) return [builder.bounded(within)]
+  if (expectation.always === undefined) return [builder.atEnd("eventually", ({ isTrue }) => isTrue)]
+  if (from === "start" && !compiled.needsObject) return [builder.invariant(from)]
+  const reached = new Builder(`expect.${name}.reached`, compiled).atEnd("at some time", wasReached)
+  // The invariant reports an expectation that was not exercised. Its objects need not last until the end.
+  return [builder.invariant(from), { ...reached, isOptional: true }]
 }
 
 /** `where` names the expectation in messages, as "FILE:LINE". Throws an Error if the expression is invalid. */
 export const propertiesOf = (expectation: Expectation, where = expectation.name): ReadonlyArray<Property> => {
-  const { from = "first-true", name, select, within } = expectation
+  const { optional = false, select } = expectation
   const source = (expectation.always ?? expectation.eventually!).trim()
-  const compiled = { select, source, expression: compileCel(source), where }
-  const resource = keptResources.find((one) => kindOf(one)?.kind === select.kind)
-  const hears = [resource === undefined ? "object." : `${resource}.`]
-  const [id, claim] = [`expect.${name}`, source.replace(/\s*\n\s*/g, " ")]
-  const says = (when: string): string => `${selectionText(select)}: ${when} ${claim}`
-  const detail = ({ found }: Case): string => `does not meet ${claim} (${where})${found() === "" ? "" : `: ${found()}`}`
-  const atEnd = (id: string, when: string, isMet: (one: Case) => boolean, isExempt?: typeof isStartingAt): Property =>
-    eventually(id, says(when), [], (history) => {
-      const cases = new Cases(compiled)
-      return { line: (line) => void cases.onEvent(line), holds: () => {
-        const { end_ms, epoch_ms } = history
-        const all = [...cases.all.values()]
-          .filter((one) => isMet(one) || end_ms === undefined || isExempt?.(epoch_ms + end_ms, one) !== true)
-        const unmet = all.find((one) => !isMet(one))
-        return unmet === undefined ? all.length : `${unmet.entity} ${detail(unmet)}`
-      } }
-    }, hears)
-  const invariant = (): Property => always(id, says("always"), [], () => {
-    const cases = new Cases(compiled)
-    return (line) => {
-      const one = cases.onEvent(line)
-      if (one === undefined || (from === "first-true" && !one.wasEverTrue)) return undefined
-      return one.isTrue ? satisfied : `${one.entity} ${detail(one)}`
-    }
-  }, hears)
-  const bounded = (within: string): Property => leadsTo(id, says(`within ${within}`), [], () => {
-    const cases = new Cases(compiled)
-    return {
-      line: (line) => cases.onEvent(line)?.since === line ? 1 : 0,
-      open: () => [...cases.all.values()].filter(({ isTrue }) => !isTrue).map((one) => ({ entity: one.entity,
-        detail: detail(one), since_ms: one.since.at_ms, seq: one.since.seq, within_ms: duration_ms(within) }))
-    }
-  }, hears)
-  const properties = expectation.always === undefined
-    ? [within === undefined ? atEnd(id, "eventually", ({ isTrue }) => isTrue) : bounded(within)]
-    : [invariant(), ...from === "start" ? []
-      : [atEnd(`${id}.reached`, "at some time", (one) => one.wasEverTrue, isStartingAt)]]
-  return properties.map((property) => needing(resource === undefined ? [] : [resource], property))
+  const expression = compileCel(source)
+  const needs = keptResources.filter((resource) => kindOf(resource)?.kind === select.kind).slice(0, 1)
+  const needsObject = !optional && isFalseOfEmptySet(expression)
+  return claimsOf(expectation, { select, source, expression, where, needsObject, isKindRequired: needs.length > 0 })
+    .map((property) => needing(needs, optional ? { ...property, isOptional: true } : property))
 }

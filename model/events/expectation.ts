@@ -24,7 +24,9 @@ export const Expectation = Schema.Struct({
   always: Schema.optionalKey(Schema.String),
   from: Schema.optionalKey(Schema.Literals(["first-true", "start"])),
   eventually: Schema.optionalKey(Schema.String),
-  within: Schema.optionalKey(Duration)
+  within: Schema.optionalKey(Duration),
+  /** The selection need not match any object. */
+  optional: Schema.optionalKey(Schema.Boolean)
 }).check(Schema.makeFilter(({ always, eventually, from, within }) =>
   always === undefined ? eventually !== undefined && from === undefined : (eventually ?? within) === undefined,
 { expected: 'either "always", with an optional "from", or "eventually", with an optional "within"' }))

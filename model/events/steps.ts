@@ -75,6 +75,9 @@ const faultSteps = [
   Schema.Struct({ type: Schema.tag("heal") })
 ] as const
 
+/** With `optional`, the step passes if no object has ever matched. */
+const selecting = { select: Selection, optional: optional(Schema.Boolean) }
+
 const waitingSteps = [
   Schema.Struct({ type: Schema.tag("advance"), by_ms: Schema.Number }),
   /**
@@ -83,10 +86,10 @@ const waitingSteps = [
    */
   Schema.Struct({ type: Schema.tag("settle") }),
   /** Waits for a CEL expression (`until`), or as `kubectl wait --for` does. It fails after `timeout_ms`. */
-  Schema.Struct({ type: Schema.tag("wait"), select: Selection, until: optional(Schema.String),
+  Schema.Struct({ type: Schema.tag("wait"), ...selecting, until: optional(Schema.String),
     for: optional(Schema.String), timeout_ms: Schema.Number }),
   /** Fails unless the CEL expression is true now. */
-  Schema.Struct({ type: Schema.tag("expect"), select: Selection, that: Schema.String })
+  Schema.Struct({ type: Schema.tag("expect"), ...selecting, that: Schema.String })
 ] as const
 
 export const Step = Schema.Union([...operatorSteps, ...faultSteps, ...waitingSteps])
@@ -133,8 +136,8 @@ export const StepEvent = [
   /** The operator deleted a pod to get past a known defect of Kubernetes. `reference` names the upstream report. */
   Schema.Struct({ type: Schema.tag("step.workedAround"), subject: Schema.String, pod: Schema.String,
     reference: Schema.String }),
-  /** The step is over, with this `outcome`. `unexercised` says why it had no object to assert or act on. */
+  /** The step is over, with this `outcome`. `unexercised` says why it asserted nothing. */
   Schema.Struct({ type: Schema.tag("step.ended"), outcome: Schema.Literals(["ok", "unsettled", "failed"]),
-    message: optional(Schema.String), unexercised: optional(Schema.String),
-    warnings: optional(Schema.Array(Warning)) })
+    message: optional(Schema.String), subject: optional(Schema.String), field: optional(Schema.String),
+    unexercised: optional(Schema.String), warnings: optional(Schema.Array(Warning)) })
 ] as const

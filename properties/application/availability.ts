@@ -48,12 +48,14 @@ const failures: Readonly<Record<string, string>> = {
 }
 const none: ReadonlyArray<Harm> = []
 
-/** The measurement begins with the first disruptive step after the deployment. */
+/** The measurement of a workload begins with the first disruptive step at which it has a ready replica. */
 export class Availability {
   readonly state = new ApplicationState()
   /** By subject, such as "Deployment shop/web". */
   readonly replicas = new Map<string, Replicas>()
   #isMeasuring = false
+  /** The workloads that were scaled to zero when a disruption began. They may return to zero. */
+  readonly #idle = new Set<string>()
   readonly #downSince_ms = new Map<string, number>()
   readonly #open = new Map<string, Request>()
   readonly #sent = new Map<string, Array<Request>>()
@@ -63,10 +65,8 @@ export class Availability {
     const { state } = this
     if (event.type.startsWith("connection.")) return this.#isMeasuring ? this.#onConnection(line) : none
     state.onEvent(line)
-    if (!this.#isMeasuring) {
-      if (event.type === "step.began" && entity !== "0" && isDisruptive(event.step)) this.#begin()
-      return none
-    }
+    if (event.type === "step.began" && entity !== "0" && isDisruptive(event.step)) this.#begin()
+    if (!this.#isMeasuring) return none
     if (isChange(event)) {
       return event.resource === "pods" ? this.#count(state.rootOf(event.object as ApiObject), at_ms) : none
     }
@@ -81,9 +81,18 @@ export class Availability {
       : none
   }
 
+  get isMeasuring(): boolean {
+    return this.#isMeasuring
+  }
+  get hasSentRequest(): boolean {
+    return this.#sent.size > 0
+  }
+
   #begin(): void {
     this.#isMeasuring = true
     for (const workload of this.state.workloads) {
+      if (this.state.desiredCount(workload) === 0) this.#idle.add(nameOf(workload))
+      if (this.replicas.has(nameOf(workload)) || this.#idle.has(nameOf(workload))) continue
       const before = this.state.readyCount(workload)
       if (before > 0) this.replicas.set(nameOf(workload), { before, fewest: before, outage_ms: 0, isStuck: false })
     }

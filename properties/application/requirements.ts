@@ -2,41 +2,102 @@
 import type { Line } from "#model/events.ts"
 import type { RequirementName } from "#model/events/steps.ts"
 import { Availability, type Harm } from "#properties/application/availability.ts"
-import { missingReplicas } from "#properties/application/problems.ts"
-import { always, type Property, satisfied } from "#properties/property.ts"
+import { missingReplicas, type Problem } from "#properties/application/problems.ts"
+import { whyNoReplicas, whyNoRequests, whyUnscaled } from "#properties/application/unexercised.ts"
+import type { History } from "#properties/history.ts"
+import { refOfText } from "#properties/object-ref.ts"
+import { always, type MonitorResult, type Property, satisfied, violation } from "#properties/property.ts"
+import type { GiveUp } from "#properties/property/kinds.ts"
 
 const events = ["run.started", "phase.", "object.", "fault.", "machine.", "step.", "connection."]
 
-/** `describe` returns a message for harm that the property forbids. Each step counts as one case. */
-const without = (id: string, says: string, describe: (harm: Harm) => string | false): Property =>
-  always(id, says, [], () => {
-    const availability = new Availability()
-    return (line: Line) => availability.onEvent(line).flatMap((harm) => {
-      const message = describe(harm)
-      return message === false ? [] : `${harm.subject}: ${message}`
-    })[0] ?? (line.event.type === "step.ended" ? satisfied : undefined)
-  }, events)
-
-export const requirements: Readonly<Record<RequirementName, Property>> = {
-  available: without("app.available", "every workload keeps at least one ready replica",
-    ({ before, nodes = [], ready }) => ready === 0
-      && `its ready replicas fell from ${before} to 0`
-        + (nodes.length === 0 ? "" : `; its pods are on ${nodes.join(", ")}`)),
-  steady: without("app.steady", "no workload has fewer ready replicas than before",
-    ({ before, ready, type }) => type === "replicas" && `its ready replicas fell from ${before} to ${ready}`),
-  "no-failed-requests": without("app.no-failed-requests", "every request to a Service succeeds",
-    ({ failure, type }) => type === "request" && `a request ${failure}`),
-  recovers: always("app.recovers", "every workload gets all its replicas back while the fault lasts", [], () => {
-    const availability = new Availability()
-    return (line: Line) => {
-      availability.onEvent(line)
-      const { at_ms, event } = line
-      if (event.type !== "step.ended" || event.outcome !== "unsettled") {
-        return event.type === "step.ended" ? satisfied : undefined
-      }
-      const problem = missingReplicas({ state: availability.state, at_ms, uncheckedServices: [] })
-        .find((one) => one !== undefined && availability.replicas.get(one.subject)?.isStuck === true)
-      return problem === undefined ? satisfied : `${problem.subject}: ${problem.message}`
-    }
-  }, events)
+interface Requirement {
+  readonly id: string
+  readonly says: string
+  /** The monitor receives each event after the measurement has, with the harm that it did. */
+  readonly make: (measured: Availability, giveUp?: GiveUp) => (line: Line, harms: ReadonlyArray<Harm>) => MonitorResult
+  readonly whyUnexercised: (measured: Availability) => string | undefined
 }
+
+const requirement = ({ id, make, says, whyUnexercised }: Requirement): Property => {
+  const runs = new WeakMap<History, Availability>()
+  const property = always(id, says, [], (history, giveUp) => {
+    const measured = new Availability()
+    const monitor = make(measured, giveUp)
+    runs.set(history, measured)
+    return (line: Line) => monitor(line, measured.onEvent(line))
+  }, events)
+  return { ...property, whyUnexercised: (history) => whyUnexercised(runs.get(history)!) ?? "no disruptive step ended" }
+}
+
+const violated = ({ field, message, subject }: Problem): MonitorResult =>
+  violation({ objects: [refOfText(subject)], field, found: `${subject}: ${message}` })
+
+/** Each measured workload is one case for each step. */
+const workloadCases = ({ event }: Line, { replicas }: Availability): MonitorResult =>
+  event.type === "step.ended" ? replicas.size : undefined
+
+const available = requirement({
+  id: "app.available",
+  says: "every workload keeps at least one ready replica",
+  whyUnexercised: whyNoReplicas,
+  make: (measured) => (line, harms) => {
+    const harm = harms.find(({ ready }) => ready === 0)
+    if (harm === undefined) return workloadCases(line, measured)
+    const { before, nodes = [], subject } = harm
+    const places = nodes.length === 0 ? "" : `; its pods are on ${nodes.join(", ")}`
+    return violated({ subject, message: `its ready replicas fell from ${before} to 0${places}` })
+  }
+})
+
+const steady = requirement({
+  id: "app.steady",
+  says: "no workload has fewer ready replicas than before",
+  whyUnexercised: whyNoReplicas,
+  make: (measured, giveUp) => (line, harms) => {
+    // An apply that undoes an autoscaler's work is the main harm, and an autoscaler without a target does no work.
+    if (line.event.type === "phase.began" && line.event.phase === "healed") {
+      for (const reason of whyUnscaled(measured)) giveUp?.(reason)
+    }
+    const harm = harms.find(({ type }) => type === "replicas")
+    if (harm === undefined) return workloadCases(line, measured)
+    return violated({ subject: harm.subject, message: `its ready replicas fell from ${harm.before} to ${harm.ready}` })
+  }
+})
+
+const noFailedRequests = requirement({
+  id: "app.no-failed-requests",
+  says: "every request to a Service succeeds",
+  whyUnexercised: whyNoRequests,
+  make: (measured) => ({ event }, harms) => {
+    const harm = harms.find(({ type }) => type === "request")
+    if (harm !== undefined) return violated({ subject: harm.subject, message: `a request ${harm.failure}` })
+    return event.type === "connection.answered" && measured.hasSentRequest ? satisfied : undefined
+  }
+})
+
+const recovers = requirement({
+  id: "app.recovers",
+  says: "every workload gets all its replicas back while the fault lasts",
+  whyUnexercised: (measured) => whyNoReplicas(measured)
+    ?? 'no settle step waited during a fault; a fault with "for" ends first, and with a controller settle never waits',
+  make: ({ replicas, state }) => {
+    const faults = new Set<number>()
+    let settle: Line | undefined
+    return (line) => {
+      const { at_ms, entity, event } = line
+      if (event.type === "fault.injected") faults.add(event.fault.id)
+      if (event.type === "fault.ended") faults.delete(event.fault.id)
+      if (event.type === "step.began" && event.step.type === "settle") settle = line
+      if (event.type !== "step.ended" || entity !== settle?.entity || at_ms === settle.at_ms) return undefined
+      const problem = missingReplicas({ state, at_ms, uncheckedServices: [] })
+        .find((found) => found !== undefined && replicas.get(found.subject)?.isStuck === true)
+      if (problem !== undefined) return violated(problem)
+      const isDisrupted = faults.size > 0 || state.all("nodes").some(({ spec }) => spec.unschedulable === true)
+      return isDisrupted ? replicas.size : undefined
+    }
+  }
+})
+
+export const requirements: Readonly<Record<RequirementName, Property>> =
+  { available, steady, "no-failed-requests": noFailedRequests, recovers }

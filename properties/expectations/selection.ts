@@ -2,9 +2,10 @@
 import type { Selection } from "#model/events/expectation.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isReady } from "#properties/expectations/cel.ts"
+import { isSecret, withoutValues } from "#properties/expectations/secrets.ts"
 
 /** A kind may be qualified with its group, as in "Service.serving.knative.dev". */
-const isOfKind = (kind: string, object: ApiObject): boolean =>
+export const isOfKind = (kind: string, object: ApiObject): boolean =>
   object.kind === kind || (kind.includes(".") && `${object.kind}.${object.apiVersion?.split("/")[0]}` === kind)
 
 export const isSelected = ({ kind, labels = {}, name, namespace }: Selection, object: ApiObject): boolean =>
@@ -25,7 +26,8 @@ const valuesOf = (source: string, object: ApiObject): ReadonlyArray<string> => [
   ...new Set([...source.matchAll(/\b\w+\.\??((?:metadata|spec|status|data)(?:\.\??\w+\b(?!\())*)/g)].map(([, read]) => {
     const path = read!.replaceAll("?", "")
     const value = path.split(".").reduce<unknown>((inner, key) => (inner as Record<string, unknown>)?.[key], object)
-    return `${path} is ${JSON.stringify(value)?.slice(0, 120) ?? "absent"}`
+    const shown = isSecret(object) ? withoutValues(value, `/${path.replaceAll(".", "/")}`) : value
+    return `${path} is ${JSON.stringify(shown)?.slice(0, 120) ?? "absent"}`
   }))
 ]
 

@@ -2,15 +2,31 @@
 import type { StepOf } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { compileCel } from "#properties/expectations/cel.ts"
+import { CostExceeded } from "#properties/expectations/cost.ts"
+import { expressionText } from "#properties/expectations/secrets.ts"
 import { foundText, selectionText } from "#properties/expectations/selection.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 
 type Claim = StepOf<"wait" | "expect">
+export interface Unmet {
+  readonly message: string
+  /** The object that does not meet the condition, as "Deployment shop/web". */
+  readonly subject?: string
+}
 /** Returns undefined if the selected objects meet the condition. Otherwise it names one, with the values found. */
-export type Test = (objects: ReadonlyArray<ApiObject>) => string | undefined
+export type Test = (objects: ReadonlyArray<ApiObject>) => Unmet | undefined
+
+/** The step's CEL expression, if it has one. */
+export const sourceOf = (step: Claim): string | undefined => step.type === "expect" ? step.that : step.until
 
 export const claimText = (step: Claim): string =>
-  (step.type === "expect" ? step.that : step.until ?? step.for ?? "").trim().replace(/\s*\n\s*/g, " ")
+  expressionText(step.type === "expect" ? step.that : step.until ?? step.for ?? "", step.select)
+
+/** True if the step says only that no object is selected. */
+export const claimsAbsence = (step: Claim): boolean => {
+  const source = sourceOf(step)
+  return source === undefined ? claimText(step) === "delete" : compileCel(source).claimsAbsence
+}
 
 const count = (field: string): string => `object.status.?${field}.orValue(0)`
 const isObserved = `${count("observedGeneration")} >= object.metadata.generation`
@@ -32,9 +48,9 @@ const unmet = (subject: string, step: Claim, found: string): string =>
 const forEach = (step: Claim, find: (object: ApiObject) => string | undefined): Test => (objects) => {
   for (const object of objects) {
     const found = find(object)
-    if (found !== undefined) return unmet(nameOf(object), step, found)
+    if (found !== undefined) return { message: unmet(nameOf(object), step, found), subject: nameOf(object) }
   }
-  return objects.length > 0 ? undefined : `no object matches ${selectionText(step.select)}`
+  return objects.length > 0 ? undefined : { message: `no object matches ${selectionText(step.select)}` }
 }
 
 const ofCel = (step: Claim, source: string): Test => {
@@ -43,12 +59,13 @@ const ofCel = (step: Claim, source: string): Test => {
     try {
       return test(isOverSet ? objects : objects[0]!) ? undefined : foundText(source, objects, isOverSet)
     } catch (error) {
+      if (error instanceof CostExceeded) throw error
       return (error as Error).message
     }
   }
   return !isOverSet ? forEach(step, (object) => find([object])) : (objects) => {
     const found = find(objects)
-    return found && unmet(selectionText(step.select), step, found)
+    return found === undefined ? undefined : { message: unmet(selectionText(step.select), step, found) }
   }
 }
 
@@ -62,7 +79,7 @@ const ofCondition = (step: Claim, type: string, wanted: string): Test => forEach
     : [`${String(found["type"])} is ${String(found["status"])}`, found["message"] ?? []].flat().join(": ")
 })
 
-/** Throws an Error if the condition is invalid. */
+/** Throws an Error if the condition is invalid. The test throws only CostExceeded. */
 export const testOf = (step: Claim): Test => {
   if (step.type === "expect" || step.until !== undefined) {
     return ofCel(step, step.type === "expect" ? step.that : step.until!)
@@ -70,7 +87,9 @@ export const testOf = (step: Claim): Test => {
   const [, type, wanted = "True"] = /^condition=([^=]+)(?:=(.+))?$/.exec(step.for ?? "") ?? []
   if (type !== undefined) return ofCondition(step, type, wanted)
   if (step.for === "create") return forEach(step, () => undefined)
-  if (step.for === "delete") return ([object]) => object && `${nameOf(object)} still exists`
+  if (step.for === "delete") {
+    return ([object]) => object && { message: `${nameOf(object)} still exists`, subject: nameOf(object) }
+  }
   if (step.for !== "rollout") throw new Error("expected condition=TYPE[=STATUS], rollout, create or delete")
   const source = rolledOut.get(step.select.kind)
   if (source === undefined) throw new Error(`a ${step.select.kind} has no rollout`)

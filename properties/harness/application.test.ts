@@ -55,7 +55,7 @@ describe("manifests", () => {
       `---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: a, namespace: shop}`
     expect(() => prepared(object("policy/v1beta1", "PodDisruptionBudget")))
       .toThrow('app.yaml:2: no matches for kind "PodDisruptionBudget" in version "policy/v1beta1"')
-    const { application, notes, notSimulated } = prepared(web("", "other") + object("example.com/v1", "Database"))
+    const { application, notes, notSimulated } = prepared(web("", "database") + object("example.com/v1", "Database"))
     expect(application.uncheckedServices).toEqual(["shop/web"])
     expect(notes).toEqual(["created 1 namespace: shop"])
     expect(notSimulated[0]).toMatch(/^skipped.*: Database$/)

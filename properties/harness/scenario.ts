@@ -5,6 +5,7 @@ import { Schema } from "effect"
 import { isDynamicPattern } from "tinyglobby"
 import type { Script, Step } from "#model/events/steps.ts"
 import { isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
+import { fileArguments } from "#properties/harness/application/narration.ts"
 import { checkAnnotations, placed, prepare, type Prepared } from "#properties/harness/application/prepare.ts"
 import type { Filter } from "#properties/harness/check/selection.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
@@ -15,7 +16,7 @@ import { decodeAt, readDocuments } from "#properties/harness/read/files/decode.t
 import { badInputAt, childOf, type Located } from "#properties/harness/read/files/documents.ts"
 import { forApply, type Manifest, objectsIn, readManifestsSync } from "#properties/harness/read/manifests.ts"
 import { type ControllerFault, stepProblemOf } from "#properties/harness/scenario/controller-faults.ts"
-import { kindAt, type Scope } from "#properties/harness/scenario/names.ts"
+import { checkLimits } from "#properties/harness/scenario/limits.ts"
 import { decodeStep, stepOf } from "#properties/harness/scenario/read-steps.ts"
 import { Settings } from "#properties/harness/scenario/schema.ts"
 
@@ -41,6 +42,8 @@ export interface Additions {
   /** A further file of expectations or module of properties. */
   readonly properties?: string | undefined
   readonly allProperties?: boolean | undefined
+  /** The command of a controller, which may define kinds of its own. */
+  readonly command?: ReadonlyArray<string>
 }
 
 const File = Schema.Struct({ ...Settings.fields, steps: Schema.optionalKey(Schema.Array(Schema.Unknown)) })
@@ -79,16 +82,11 @@ const placedLater = (manifest: Manifest, all: ReadonlyArray<Manifest>, namespace
   return { ...manifest, object: placed(manifest.object, located.namespaced, namespace) }
 }
 
-const expectationsOf = (at: Located, files: ReadonlyArray<string>, scope: Scope): Script["expectations"] & {} => {
-  const own = itemsOf(childOf(at, "expectations"))
-  const all = placedExpectations([...own, ...files.flatMap(readExpectationItems)])
-  // A shared file may also have expectations about kinds that this scenario lacks.
-  for (const item of own) {
-    const given = childOf(item, "select", "kind")
-    const { kind } = kindAt(given, String(given.value), scope)
-    if (kind !== given.value) throw badInputAt(given, [], `write the kind as ${kind}`)
-  }
-  return all
+/** The values of the fields named `image` at any depth, as in `setImage` and `patch` steps. */
+const imagesIn = (value: unknown): ReadonlyArray<string> => {
+  if (typeof value !== "object" || value === null) return []
+  if ("path" in value && "value" in value && String(value.path).endsWith("/image")) return [String(value.value)]
+  return Object.entries(value).flatMap(([key, inner]) => key === "image" ? [String(inner)] : imagesIn(inner))
 }
 
 /** Paths in the scenario are relative to `directory`. Throws BadInput. */
@@ -107,7 +105,8 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   if (first.length + later.flat().length === 0) throw badInputAt(at, [], "the scenario has no manifests")
   const cluster =
     typeof described === "string" ? readClusterDescription(pathAt(childOf(at, "cluster"), directory)) : described
-  const prepared = prepare(first, { namespace, later: laterObjects.flat(), cluster })
+  const laterImages = imagesIn(written.map(({ body }) => body))
+  const prepared = prepare(first, { namespace, laterImages, later: laterObjects.flat(), cluster })
   for (const [i, fault] of controllerFaults?.entries() ?? []) {
     const problem = stepProblemOf(fault, written.length + 1)
     if (problem !== undefined) throw badInputAt(at, ["controllerFaults", i, "step"], problem)
@@ -116,16 +115,22 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   const scope = { objects: [...objects, ...laterObjects.flat()], namespace, topology }
   const sources = [properties && pathAt(childOf(at, "properties"), directory), additions.properties]
     .filter((path) => path !== undefined).filter((path, i, all) => i === 0 || resolve(path) !== resolve(all[0]!))
-  const expectations = expectationsOf(at, sources.filter(isExpectationsFile), scope)
+  const expectations = placedExpectations(
+    [...itemsOf(childOf(at, "expectations")), ...sources.filter(isExpectationsFile).flatMap(readExpectationItems)],
+    { objects: scope.objects, isComplete: (additions.command ?? []).length === 0 })
+  const steps = written.map((step, i) =>
+    stepOf(step, scope, childOf(step.at, "manifests").value === undefined ? undefined : laterObjects[i]))
+  checkLimits(childOf(at, "steps"), steps)
+  if (requirements.includes("recovers") && !steps.some(({ type }) => type === "settle")) {
+    throw badInputAt(at, ["requirements"], "recovers is checked by a settle step during a fault, and there is none")
+  }
   return {
     ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
-    cluster, namespace, controllerFaults,
-    steps: written.map((one, i) =>
-      stepOf(one, scope, childOf(one.at, "manifests").value === undefined ? undefined : laterObjects[i])),
+    cluster, namespace, controllerFaults, steps,
     origins: [{ line: at.lineAt(["manifests"]), manifests: [] },
       ...later.map((manifests, i) => ({ line: at.lineAt(["steps", i]), manifests }))],
-    files: [...new Set(itemsOf(childOf(at, "manifests")).map((item) =>
-      `-f ${typeof item.value === "string" ? pathAt(item, directory) : "-"}`))].join(" "),
+    files: fileArguments(itemsOf(childOf(at, "manifests")).map((item) =>
+      typeof item.value === "string" ? pathAt(item, directory) : "-")),
     modules: sources.filter((path) => !isExpectationsFile(path)),
     checks: { ...requirements.length > 0 && { requires: [...new Set(requirements)] },
       ...expectations.length > 0 && { expectations },

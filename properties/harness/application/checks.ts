@@ -6,10 +6,11 @@ import { applicationProperties } from "#properties/application.ts"
 import { propertiesOf } from "#properties/expectations.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { type Choice, select } from "#properties/harness/check/selection.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Options } from "#properties/harness/run.ts"
 import { operatorProperties } from "#properties/operator.ts"
 
-/** Throws BadInput for an unknown id in `choice`. */
+/** Throws BadInput for an unknown id in `choice`, and if it leaves out a requirement. */
 export const scriptChecks = (
   script: Pick<Script, "requires" | "expectations" | "uncheckedServices" | "checksCluster" | "isLive">,
   choice: Choice = {}
@@ -23,6 +24,10 @@ export const scriptChecks = (
   const others =
     requirementNames.filter((name) => script.requires?.includes(name) !== true).map((name) => `app.${name}`)
   const { all, ids } = select(builtIn, choice, others)
+  const dropped = script.requires?.find((name) => !ids.has(`app.${name}`))
+  if (dropped !== undefined) {
+    throw new BadInput({ message: `"${dropped}" is required, but --only or --skip leaves out app.${dropped}` })
+  }
   const judge: Options["judge"] = () => {
     const conformance = new Conformance({ charts })
     return { line: (line) => {

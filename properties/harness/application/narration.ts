@@ -1,7 +1,10 @@
 /** Tells steps in the user's terms: as kubectl commands and as faults. */
-import type { Step, Target } from "#model/events/steps.ts"
+import type { Step, StepOf, Target } from "#model/events/steps.ts"
+import { isCustom } from "#model/kinds/catalogue.ts"
+import { isSecret, patchWithoutValues } from "#properties/expectations/secrets.ts"
 import { selectionText } from "#properties/expectations/selection.ts"
 import { claimText } from "#properties/expectations/step-conditions.ts"
+import { shellWord } from "#properties/harness/shell-word.ts"
 
 /** "5 s", "1 min 30 s". */
 export const timeText = (ms: number): string => {
@@ -12,32 +15,55 @@ export const timeText = (ms: number): string => {
 }
 
 const inNamespace = ({ namespace }: Target): string =>
-  namespace === "" || namespace === "default" ? "" : ` -n ${namespace}`
-const named = (target: Target): string => `${target.kind.toLowerCase()}/${target.name}${inNamespace(target)}`
-const lasting = ({ for_ms }: { readonly for_ms?: number }, what = "for"): string =>
-  for_ms === undefined ? "" : `${what === "for" ? "" : ","} ${what} ${timeText(for_ms)}`
+  namespace === "" || namespace === "default" ? "" : ` -n ${shellWord(namespace)}`
+const named = (target: Target): string => {
+  const kind = isCustom(target.resource) ? target.resource : target.kind.toLowerCase()
+  return shellWord(`${kind}/${target.name}`) + inNamespace(target)
+}
+const lasting = ({ for_ms }: { readonly for_ms?: number }, lead = "for"): string =>
+  for_ms === undefined ? "" : ` ${lead} ${timeText(for_ms)}`
 
-/** `files` are the arguments of `kubectl apply`. */
-export const stepText = (step: Step, files: string): string => {
+/** The arguments of `kubectl apply` for these paths. */
+export const fileArguments = (paths: ReadonlyArray<string>): string =>
+  [...new Set(paths)].map((path) => `-f ${shellWord(path)}`).join(" ")
+
+const applyText = ({ objects }: StepOf<"apply">, files: string): string => {
+  if (objects === undefined) return `kubectl apply ${files}`
+  const names = objects.map(({ kind, metadata }) => shellWord(`${kind.toLowerCase()}/${metadata.name}`))
+  return `kubectl apply -f - # ${names.join(" ").replaceAll("\n", " ")}`
+}
+
+const patchText = ({ patch, patchType, target }: StepOf<"patch">): string => {
+  const type = patchType ?? (isCustom(target.resource) ? "merge" : undefined)
+  const body = JSON.stringify(isSecret(target) ? patchWithoutValues(patch) : patch)
+  return `kubectl patch ${named(target)}${type === undefined ? "" : ` --type ${type}`} -p ${shellWord(body)}`
+}
+
+const drainText = ({ keepCordoned, node, timeout_ms }: StepOf<"drain">): string => {
+  const timeout = timeout_ms === undefined ? "" : ` --timeout ${timeout_ms / 1000}s`
+  const drain = `kubectl drain ${shellWord(node)} --ignore-daemonsets --delete-emptydir-data --force${timeout}`
+  return keepCordoned === true ? drain : `${drain} && kubectl uncordon ${shellWord(node)}`
+}
+
+/** `files` are the arguments of `kubectl apply`. `number` is the step's in its script, where the deployment is 0. */
+export const stepText = (step: Step, files: string, number = 1): string => {
   switch (step.type) {
-    case "apply": return `kubectl apply ${step.objects?.map(({ kind, metadata }) =>
-      `${kind.toLowerCase()}/${metadata.name}`).join(" ") ?? files}`
-    case "patch": return `kubectl patch ${named(step.target)}${step.patchType ? ` --type ${step.patchType}` : ""}`
-      + ` -p '${JSON.stringify(step.patch)}'`
+    case "apply": return applyText(step, files)
+    case "patch": return patchText(step)
     case "delete": return `kubectl delete ${named(step.target)}${step.force === true ? " --force" : ""}`
-      + (step.cascade === undefined ? "" : ` --cascade=${step.cascade.toLowerCase()}`)
-    case "deletePod": return `kubectl delete pod, for one pod of ${named(step.target)}`
+      + `${step.cascade === undefined ? "" : ` --cascade=${step.cascade.toLowerCase()}`} --wait=false`
+    case "deletePod": return `delete one pod of ${named(step.target)}`
     case "restart": return `kubectl rollout restart ${named(step.target)}`
-    case "setImage": return `kubectl set image ${named(step.target)} ${step.container}=${step.image}`
-      + lasting(step, "rolled back after")
+    case "setImage": return `kubectl set image ${named(step.target)} ${shellWord(`${step.container}=${step.image}`)}`
+      + lasting(step, "# rolled back after")
     case "scale": return `kubectl scale ${named(step.target)} --replicas ${step.replicas}`
-      + lasting(step, "and back after")
+      + lasting(step, "# and back after")
     case "load": return `the load on ${named(step.target)} becomes ${step.cpu_m}m of CPU`
       + (step.memory_mib === undefined ? "" : ` and ${step.memory_mib}Mi of memory`)
-    case "trigger": return `kubectl create job --from ${named(step.target)}`
-    case "drain": return `kubectl drain ${step.node} --ignore-daemonsets`
-      + (step.keepCordoned === true ? "" : ` && kubectl uncordon ${step.node}`)
-    case "uncordon": return `kubectl uncordon ${step.node}`
+    case "trigger":
+      return `kubectl create job ${shellWord(`${step.target.name}-manual-${number}`)} --from ${named(step.target)}`
+    case "drain": return drainText(step)
+    case "uncordon": return `kubectl uncordon ${shellWord(step.node)}`
     case "upgrade": return `drain, reboot and uncordon in turn: ${step.nodes.join(", ")}`
     case "loseNode": return `fault: node ${step.node} loses power${lasting(step)}`
     case "loseZone": return `fault: every node of ${step.zone} loses power${lasting(step)}`

@@ -1,13 +1,15 @@
 /** Turns manifests into an application that can be run: its objects in order, its cluster, and what was assumed. */
 import { unevaluatedRules } from "#impl/api-server/cel/rules.ts"
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
+import { apiVersionOf, type Kind } from "#model/kinds.ts"
 import { builtInKind, builtInResources, isDefinition, isSimulated, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { asDefinition, schemaOf } from "#model/objects/custom-resource-definition.ts"
-import { selects } from "#model/objects/label-selector.ts"
 import { notSimulated } from "#model/objects/not-simulated.ts"
 import { validateProgramAnnotations } from "#model/objects/programs/settings.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { templateOf, unlessMalformed } from "#properties/harness/application/objects.ts"
+import { programWarnings, referenceWarnings } from "#properties/harness/application/references.ts"
+import { type Labels, operatorOf, selectedBy } from "#properties/harness/application/selectors.ts"
 import { plural } from "#properties/harness/counts.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { clusterFor } from "#properties/harness/read/cluster-description.ts"
@@ -18,6 +20,7 @@ import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Manifest } from "#properties/harness/read/manifests.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { nameDistance } from "#properties/nearest-name.ts"
 
 /** Plain data, so that it can be sent to a worker. */
 export interface Application {
@@ -69,16 +72,24 @@ const kindCounts = (objects: ReadonlyArray<ManifestObject>): string => [...group
   builtInGroups.has(groupOf(one)) || !builtInKinds.has(one.kind) ? one.kind : `${one.kind}.${groupOf(one)}`)]
   .map(([kind, all]) => all.length === 1 ? kind : `${kind} (${all.length})`).sort().join(", ")
 
-/** A Service that selects none of the manifests' pods, in a namespace in which an operator may create others. */
-const operatorServices = (objects: ReadonlyArray<ManifestObject>, custom: ReadonlyArray<ManifestObject>) =>
-  objects.filter((service) => {
-    const { namespace } = service.metadata
-    const matchLabels = fieldOf(service, "spec.selector") as Record<string, string> | undefined
-    return service.kind === "Service" && groupOf(service) === "" && Object.keys(matchLabels ?? {}).length > 0
-      && custom.some((one) => (one.metadata.namespace ?? namespace) === namespace)
-      && !objects.some((one) => one.metadata.namespace === namespace && templateOf(one) !== undefined
-        && selects({ matchLabels: matchLabels! }, templateOf(one)!.template.metadata?.labels ?? {}))
-  }).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
+/** True for a Service that selects none of the manifests' pods, and may select those that an operator creates. */
+const isOperatorService = (service: ManifestObject, all: ReadonlyArray<ManifestObject>): boolean => {
+  const matchLabels = (fieldOf(service, "spec.selector") ?? {}) as Labels
+  if (service.kind !== "Service" || groupOf(service) !== "" || Object.keys(matchLabels).length === 0) return false
+  return selectedBy(service, { matchLabels }, all).length === 0 && operatorOf(service, matchLabels, all) !== "none"
+}
+
+const builtInNamesake = ({ kind }: ManifestObject): Kind | undefined =>
+  builtInResources.map(builtInKind).find((candidate) => candidate?.kind === kind)
+
+/** A custom kind may have a built-in kind's name, but not in a group that Kubernetes reserves or nearly has. */
+const hasMisspeltGroup = (object: ManifestObject): boolean => {
+  const meant = builtInNamesake(object)?.group
+  if (meant === undefined) return false
+  const group = groupOf(object)
+  const stem = (name: string): string => name.replace(/(?:\.k8s)?(?:\.io)?$/, "")
+  return /(?:^|\.)(?:k8s|kubernetes)\.io$/.test(group) || stem(group) === stem(meant) || nameDistance(group, meant) <= 2
+}
 
 export interface PrepareOptions {
   readonly cluster?: ClusterDescription | undefined
@@ -86,10 +97,13 @@ export interface PrepareOptions {
   readonly namespace?: string | undefined
   /** Objects that later steps apply. The cluster must serve their kinds and have room for them. */
   readonly later?: ReadonlyArray<ManifestObject>
+  /** The images that later steps set. */
+  readonly laterImages?: ReadonlyArray<string>
 }
 
 /** Throws BadInput. */
-export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [], namespace }: PrepareOptions = {}
+export const prepare = (
+  manifests: ReadonlyArray<Manifest>, { cluster, later = [], laterImages = [], namespace }: PrepareOptions = {}
 ): Prepared => {
   const given = manifests.map(({ object }) => object)
   const definitions = given.filter(isDefinition)
@@ -99,9 +113,11 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
     const { file, object } = manifest
     const located = locate(object.apiVersion, object.kind, definitions)
     if (located === undefined && (builtInGroups.has(groupOf(object)) || !groupOf(object).includes(".")
-      || definitions.some((one) => fieldOf(one, "spec.group") === groupOf(object)))) {
+      || hasMisspeltGroup(object) || definitions.some((one) => fieldOf(one, "spec.group") === groupOf(object)))) {
       const line = manifest.lineOf("apiVersion")
-      throw new BadInput({ message: `${file}:${line}: ${noMatches(object.apiVersion, object.kind)}` })
+      const meant = builtInNamesake(object)
+      const hint = meant === undefined ? "" : `; its apiVersion is "${apiVersionOf(meant)}"`
+      throw new BadInput({ message: `${file}:${line}: ${noMatches(object.apiVersion, object.kind)}${hint}` })
     }
     const one = placed(object, located?.namespaced ?? true, namespace)
     if (located === undefined) skipped.push(one)
@@ -118,13 +134,14 @@ export const prepare = (manifests: ReadonlyArray<Manifest>, { cluster, later = [
     .filter((name) => !named.has(name))
   const { notes, objects: included, topology } = clusterFor([...kept, ...later], cluster)
   const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
-  const uncheckedServices =
-    operatorServices(kept, [...skipped, ...stored].filter((one) => !builtInGroups.has(groupOf(one))))
+  const all = [...kept, ...skipped, ...later]
+  const uncheckedServices = kept.filter((object) => unlessMalformed(() => isOperatorService(object, all), false))
+    .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
   return {
     application: { topology, uncheckedServices,
       objects: [...namespaces, ...included, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b)) },
     sources,
-    warnings: [],
+    warnings: [...referenceWarnings(all), ...programWarnings(topology.programs ?? [], all, laterImages)],
     kindsWithoutDefinition: [...new Set(skipped.map(({ kind }) => kind))],
     notes: [...missing.length === 0 ? [] : [`created ${plural(missing.length, "namespace")}: ${missing.join(", ")}`],
       ...notes],

@@ -1,32 +1,34 @@
 /** Plays the script of an input: deploys its objects, performs its steps in order, and ends the safety phase. */
 import { Effect } from "effect"
 import { type Client, layer } from "#impl/client.ts"
-import { messageOf } from "#impl/client/errors.ts"
 import * as kubeProxy from "#impl/kube-proxy.ts"
 import { Process } from "#impl/ports.ts"
 import type { World } from "#impl/sim/world.ts"
 import type { EventOf, Line } from "#model/events.ts"
-import type { Script, Step, StepOf } from "#model/events/steps.ts"
+import type { Script, Step, StepOf, Warning } from "#model/events/steps.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { problemsOf } from "#properties/application.ts"
 import { unfinishedDrains } from "#properties/application/problems.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { Applier, subjectOf } from "#properties/harness/run/script/apply.ts"
-import { Changes, deletePod, patch, remove, restart, trigger } from "#properties/harness/run/script/changes.ts"
+import {
+  Changes, deletePod, patchWithWarnings, remove, restart, trigger
+} from "#properties/harness/run/script/changes.ts"
 import { Clients } from "#properties/harness/run/script/clients.ts"
 import { Conditions } from "#properties/harness/run/script/conditions.ts"
 import { durationOf, type FaultBody, faultsOf } from "#properties/harness/run/script/faults.ts"
 import { cordon, drain, upgrade } from "#properties/harness/run/script/maintenance.ts"
 import { setReadinessGates } from "#properties/harness/run/script/readiness-gates.ts"
-import { type Action, type Stage, until } from "#properties/harness/run/script/stage.ts"
+import { rejectionOf } from "#properties/harness/run/script/rejection.ts"
+import { type Action, type Ending, type Stage, until } from "#properties/harness/run/script/stage.ts"
 
-type Ending = Omit<Extract<EventOf<"step">, { readonly type: "step.ended" }>, "type">
 /** What a step returns: how it ended, or the rest of its work, which goes on beside the next steps. */
 type Result = Ending | { readonly rest: Action } | void
 
 const failed = (message: string): Ending => ({ outcome: "failed", message })
-const failedIf = (message: string | undefined): Result => message === undefined ? undefined : failed(message)
+const warned = (warnings: ReadonlyArray<Warning>): Result =>
+  warnings.length === 0 ? undefined : { outcome: "ok", warnings }
 /**
  * The control plane needs this long to notice a lost node or a new load, so the application cannot have settled before.
  */
@@ -109,8 +111,9 @@ export class ScriptPlayer {
     const ended = (action: Action<Result>): Effect.Effect<Result, never, Client> => Effect.catch(action, (error) => {
       const subject = "target" in step ? subjectOf({ kind: step.target.kind, metadata: step.target })
         : "node" in step ? `Node ${step.node}` : `step ${number}`
-      wrote({ type: "step.rejected", subject, message: messageOf(error) })
-      return Effect.succeed(failed(messageOf(error)))
+      const rejection = rejectionOf(error, "target" in step ? step.target.kind : undefined)
+      wrote({ type: "step.rejected", subject, ...rejection })
+      return Effect.succeed(failed(rejection.message))
     })
     const end = (result: Result): void =>
       wrote({ type: "step.ended", ...result !== undefined && "outcome" in result ? result : { outcome: "ok" } })
@@ -143,9 +146,9 @@ export class ScriptPlayer {
     switch (step.type) {
       case "apply": return Effect.map(this.#applier.apply(step.objects ?? script.objects, stage), (isAccepted) =>
         isAccepted ? undefined : failed("the API server refused an object"))
-      case "patch": return patch(step)
+      case "patch": return Effect.map(patchWithWarnings(step), warned)
       case "delete": return remove(step)
-      case "deletePod": return deletePod(step, stage)
+      case "deletePod": return Effect.map(deletePod(step, stage), warned)
       case "restart": return restart(step)
       case "trigger": return trigger(step, number)
       case "setImage": return Effect.map(this.#changes.setImage(step, stage), (rest) =>
@@ -163,8 +166,8 @@ export class ScriptPlayer {
       case "heal": return Effect.sync(() => world.heal())
       case "advance": return Effect.sleep(step.by_ms)
       case "settle": return this.#permits === undefined ? this.#settle() : Effect.void
-      case "wait": return Effect.map(this.#conditions.wait(step), failedIf)
-      case "expect": return Effect.sync(() => failedIf(this.#conditions.expect(step)))
+      case "wait": return this.#conditions.wait(step, number)
+      case "expect": return Effect.sync(() => this.#conditions.expect(step, number))
       default: return Effect.sync(() => faultsOf(step, stage).forEach((fault) => this.#inject(fault)))
     }
   }
@@ -185,7 +188,9 @@ export class ScriptPlayer {
     const { script, state, world } = this.#stage
     return Effect.timeoutOrElse(rest, { duration: timeout_ms ?? script.deadline_ms, orElse: () => Effect.sync(() => {
       const problem = unfinishedDrains({ state, at_ms: world.now_ms, uncheckedServices: [] }).find(Boolean)
-      return failed(problem === undefined ? `the ${type} has not finished` : `${problem.subject}: ${problem.message}`)
+      if (problem === undefined) return failed(`the ${type} has not finished`)
+      const { field, message, subject } = problem
+      return { ...failed(`${subject}: ${message}`), ...subject !== "the cluster" && { subject }, ...field && { field } }
     }) })
   }
 

@@ -4,6 +4,7 @@ import { builtInKind, builtInResources, isDefinition } from "#model/kinds/catalo
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import { badInputAt, type Located } from "#properties/harness/read/files/documents.ts"
+import { nearestHint } from "#properties/nearest-name.ts"
 
 /** What the names can refer to. */
 export interface Scope {
@@ -19,7 +20,7 @@ export const oneOf = (at: Located, what: string, name: string, known: Iterable<s
   const all = [...new Set(known)]
   if (all.includes(name)) return name
   throw badInputAt(at, [], `unknown ${what} "${name}"; ` + (all.length === 0 ? "the scenario has none"
-    : `expected ${all.slice(0, listed_max).join(", ")}${all.length > listed_max ? " …" : ""}`))
+    : `expected ${all.slice(0, listed_max).join(", ")}${all.length > listed_max ? ` …${nearestHint(what, name, all)}` : ""}`))
 }
 
 interface NamedKind {
@@ -51,7 +52,8 @@ export const findKind = (text: string, { objects }: Pick<Scope, "objects">): Nam
 export const kindAt = (at: Located, text: string, scope: Scope): NamedKind => {
   const found = findKind(text, scope)
   if (found !== undefined) return found
-  throw badInputAt(at, [], `unknown kind "${text}": it is not built in, and no manifest defines it`)
+  throw badInputAt(at, [], `unknown kind "${text}": it is not built in, and no manifest defines it`
+    + nearestHint("kind", text, kindsOf(scope.objects).map(({ kind }) => kind)))
 }
 
 /** The namespaces in which the manifests have such an object. */

@@ -4,7 +4,10 @@ import { duration_ms, type Selection } from "#model/events/expectation.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { ScriptObject, Step, StepOf, Target } from "#model/events/steps.ts"
 import { amount, quantity } from "#model/objects/quantity.ts"
-import { testOf } from "#properties/expectations/step-conditions.ts"
+import { compileCel } from "#properties/expectations/cel.ts"
+import { unknownField } from "#properties/expectations/field-paths.ts"
+import { builtInKinds, definedKinds, kindsNamed } from "#properties/expectations/kinds.ts"
+import { sourceOf, testOf } from "#properties/expectations/step-conditions.ts"
 import { templateOf } from "#properties/harness/application/objects.ts"
 import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { processesOf } from "#properties/harness/generators/run-input.ts"
@@ -71,13 +74,17 @@ const selectionAt = (at: Located, { namespace, select, target }: Body<"wait">, s
   return { kind: found.kind, name: found.name, ...found.namespace !== "" && { namespace: found.namespace } }
 }
 
-const checked = (at: Located, field: string, step: StepOf<"wait" | "expect">): Step => {
+const checked = (at: Located, field: string, step: StepOf<"wait" | "expect">, scope: Scope): Step => {
   try {
     testOf(step)
-    return step
   } catch (error) {
     throw badInputAt(at, [field], `${field === "for" ? "wait.for" : "invalid CEL"}: ${(error as Error).message}`)
   }
+  const source = sourceOf(step)
+  const kinds = kindsNamed(step.select.kind, [...builtInKinds, ...definedKinds(scope.objects)])
+  const problem = source === undefined ? undefined : unknownField(compileCel(source), kinds)
+  if (problem !== undefined) throw badInputAt(at, [field], problem)
+  return childOf(at, "optional").value === true ? { ...step, optional: true } : step
 }
 
 const waitAt = (at: Located, body: Body<"wait">, scope: Scope): Step => {
@@ -86,7 +93,7 @@ const waitAt = (at: Located, body: Body<"wait">, scope: Scope): Step => {
   }
   const field = body.for === undefined ? "until" : "for"
   return checked(at, field, { type: "wait", select: selectionAt(at, body, scope), [field]: body[field],
-    timeout_ms: duration_ms(body.timeout ?? defaultTimeout) })
+    timeout_ms: duration_ms(body.timeout ?? defaultTimeout) }, scope)
 }
 
 const faultAt = (at: Located, { for: lasts, ...body }: Readonly<Record<string, unknown>>, scope: Scope): Fault => {
@@ -162,7 +169,7 @@ export const stepOf = (written: Written, scope: Scope, objects: ReadonlyArray<Sc
     case "heal": case "settle": return { type }
     case "advance": return { type, by_ms: duration_ms(body.by) }
     case "wait": return waitAt(at, body, scope)
-    case "expect": return checked(at, "that", { type, select: selectionAt(at, body, scope), that: body.that })
+    case "expect": return checked(at, "that", { type, select: selectionAt(at, body, scope), that: body.that }, scope)
     default: return objectStep(written, scope)
   }
 }

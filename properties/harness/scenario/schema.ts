@@ -17,7 +17,8 @@ const Sources = Schema.Union([Source, Schema.Array(Source)])
 
 const Reference = Schema.String.check(Schema.isPattern(/^[^/]+\/[^/]+$/u, { expected: "KIND/NAME, as deployment/web" }))
 const target = { target: Reference, namespace: optional(Text) }
-const selecting = { target: optional(Reference), namespace: optional(Text), select: optional(Selection) }
+const selecting =
+  { target: optional(Reference), namespace: optional(Text), select: optional(Selection), optional: Flag }
 const node = { node: Text }
 const lasting = { for: optional(Duration) }
 const blocking = { background: Flag, timeout: optional(Duration) }

@@ -5,10 +5,11 @@
 import { Effect } from "effect"
 import { schemaAt } from "#impl/api-server/schema-tree.ts"
 import { Client } from "#impl/client.ts"
-import { type ApiError, messageOf } from "#impl/client/errors.ts"
+import type { ApiError } from "#impl/client/errors.ts"
 import type { ScriptObject } from "#model/events/steps.ts"
 import type { GivenObject, Resource } from "#model/kinds.ts"
 import { builtInKind, isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
+import { type Rejection, rejectionOf } from "#properties/harness/run/script/rejection.ts"
 import { type Action, poll_ms, retried, type Stage } from "#properties/harness/run/script/stage.ts"
 import { threeWayPatch } from "#properties/harness/run/script/three-way-patch.ts"
 
@@ -27,18 +28,17 @@ export class Applier {
   /** Applies every object, and journals those that are refused. Returns false if there was one. */
   apply(objects: ReadonlyArray<ScriptObject>, { wrote }: Stage): Action<boolean> {
     this.#definitions.unshift(...objects.filter(isDefinition))
-    return Effect.map(Effect.forEach(objects, (object) => Effect.map(this.#one(object), (message) => {
-      if (message !== undefined) wrote({ type: "step.rejected", subject: subjectOf(object), message })
-      return message === undefined
+    return Effect.map(Effect.forEach(objects, (object) => Effect.map(this.#one(object), (rejection) => {
+      if (rejection !== undefined) wrote({ type: "step.rejected", subject: subjectOf(object), ...rejection })
+      return rejection === undefined
     })), (results) => results.every(Boolean))
   }
 
-  /** Returns the message of a refusal. */
-  #one(object: ScriptObject, attempt = 1): Action<string | undefined> {
+  #one(object: ScriptObject, attempt = 1): Action<Rejection | undefined> {
     const resource = locate(object.apiVersion, object.kind, this.#definitions)?.resource as Resource | undefined
-    if (resource === undefined) return Effect.succeed(noMatches(object.apiVersion, object.kind))
+    if (resource === undefined) return Effect.succeed({ message: noMatches(object.apiVersion, object.kind) })
     return Effect.catch(Effect.as(retried(this.#write(resource, object)), undefined), (error) =>
-      !mayPass(error) || attempt === attempts_max ? Effect.succeed(messageOf(error))
+      !mayPass(error) || attempt === attempts_max ? Effect.succeed(rejectionOf(error, object.kind))
         : Effect.andThen(Effect.sleep(poll_ms), this.#one(object, attempt + 1)))
   }
 

@@ -1,7 +1,7 @@
 /** The steps that change one object, as kubectl's commands do. */
 import { Clock, Effect } from "effect"
 import { Client } from "#impl/client.ts"
-import type { StepOf, Target } from "#model/events/steps.ts"
+import type { StepOf, Target, Warning } from "#model/events/steps.ts"
 import type { Resource } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
@@ -11,11 +11,25 @@ import type { Workload } from "#properties/application/state.ts"
 import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
 import { stuckRollback } from "#properties/known-defects.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { decodedField } from "#properties/harness/run/script/rejection.ts"
 import { type Action, retried, type Stage, until } from "#properties/harness/run/script/stage.ts"
 
-export const patch = ({ patch: body, patchType, target }: Omit<StepOf<"patch">, "type">): Action =>
-  Effect.asVoid(retried(Effect.flatMap(Client, (client) => client.patch(target.resource as Resource, target.namespace,
-    target.name, body, patchType ?? (builtInKind(target.resource) === undefined ? "merge" : "strategic")))))
+type Warnings = ReadonlyArray<Warning>
+
+/** Succeeds with the API server's warnings, which kubectl prints. */
+export const patchWithWarnings =
+  ({ patch: body, patchType, target }: Omit<StepOf<"patch">, "type">): Action<Warnings> =>
+  retried(Effect.flatMap(Client, (client) => {
+    const type = patchType ?? (builtInKind(target.resource) === undefined ? "merge" : "strategic")
+    const subject = subjectOf({ kind: target.kind, metadata: target })
+    const warnings: Array<Warning> = []
+    const onWarning = (text: string): void => void warnings.push(
+      { id: "step.api-warning", subject, message: `its patch got a warning: ${text}`, ...decodedField(text) })
+    const { name, namespace, resource } = target
+    return Effect.as(client.patch(resource as Resource, namespace, name, body, type, { onWarning }), warnings)
+  }))
+
+const patch = (step: Omit<StepOf<"patch">, "type">): Action => Effect.asVoid(patchWithWarnings(step))
 
 export const remove = ({ cascade = "Background", force, target }: Omit<StepOf<"delete">, "type">): Action =>
   retried(Effect.flatMap(Client, (client) => client.delete(target.resource as Resource, target.namespace, target.name,
@@ -27,10 +41,11 @@ const read = ({ name, namespace, resource }: Target): Action<Workload> =>
 const removePod = (namespace: string, name: string): Action => Effect.catchTag(
   remove({ target: { resource: "pods", kind: "Pod", namespace, name } }), "NotFound", () => Effect.void)
 
-export const deletePod = ({ target }: StepOf<"deletePod">, { state }: Stage): Action =>
-  Effect.flatMap(read(target), (workload) => {
+export const deletePod = ({ target }: StepOf<"deletePod">, { state }: Stage): Action<Warnings> =>
+  Effect.flatMap(read(target), (workload): Action<Warnings> => {
     const [name] = state.podsOf(workload).filter(isActive).map(({ metadata }) => metadata.name).sort()
-    return name === undefined ? Effect.void : removePod(target.namespace, name)
+    if (name !== undefined) return Effect.as(removePod(target.namespace, name), [])
+    return Effect.succeed([{ id: "step.no-effect", subject: subjectOf(workload), message: "it had no pod to delete" }])
   })
 
 export const restart = ({ target }: StepOf<"restart">): Action => Effect.flatMap(Clock.currentTimeMillis, (now_ms) =>

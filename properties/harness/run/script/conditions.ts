@@ -4,49 +4,91 @@ import type { Line } from "#model/events.ts"
 import type { Selection } from "#model/events/expectation.ts"
 import type { Step, StepOf } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { isSelected } from "#properties/expectations/selection.ts"
-import { testOf } from "#properties/expectations/step-conditions.ts"
-import { until } from "#properties/harness/run/script/stage.ts"
+import { CostExceeded } from "#properties/expectations/cost.ts"
+import { Matches } from "#properties/expectations/matches.ts"
+import { isSelected, selectionText } from "#properties/expectations/selection.ts"
+import { claimsAbsence, type Test, testOf } from "#properties/expectations/step-conditions.ts"
+import { templateOf } from "#properties/harness/application/objects.ts"
+import { type Ending, until } from "#properties/harness/run/script/stage.ts"
 import { isChange } from "#properties/history.ts"
+
+type Claim = StepOf<"wait" | "expect">
 
 const resume_ms = 100
 
+/** True if the step would show that the selection is not misspelt: it applies such an object, or must find one. */
+const confirms = (step: Step, select: Selection): boolean => {
+  if ("select" in step) {
+    return step.optional !== true && selectionText(step.select) === selectionText(select) && !claimsAbsence(step)
+  }
+  return step.type === "apply" && (step.objects ?? []).some((object) => {
+    const labels = templateOf(object)?.template.metadata?.labels
+    const pods = labels ? [{ kind: "Pod", metadata: { namespace: object.metadata.namespace, labels } }] : []
+    return [object, ...pods].some((candidate) => isSelected(select, candidate as ApiObject))
+  })
+}
+
 export class Conditions {
+  readonly #steps: ReadonlyArray<Step>
   /** The objects of the kinds that the steps select, by kind and uid. */
   readonly #objects: ReadonlyMap<string, Map<string, ApiObject>>
+  readonly #matches: ReadonlyMap<Selection, Matches>
   #onChange: ((kind: string) => void) | undefined
 
   constructor(steps: ReadonlyArray<Step>) {
-    this.#objects = new Map(steps.flatMap((step) => "select" in step ? [[step.select.kind, new Map()] as const] : []))
+    const selections = steps.flatMap((step) => "select" in step ? [step.select] : [])
+    this.#steps = steps
+    this.#objects = new Map(selections.map(({ kind }) => [kind, new Map()]))
+    this.#matches = new Map(selections.map((select) => [select, new Matches(select)]))
   }
 
   onEvent({ event }: Line): void {
     if (this.#objects.size === 0 || !isChange(event)) return
     const object = event.object as ApiObject
+    for (const matches of this.#matches.values()) matches.observe(object)
     if (event.type === "object.deleted") this.#objects.get(object.kind)?.delete(object.metadata.uid)
     else this.#objects.get(object.kind)?.set(object.metadata.uid, object)
     this.#onChange?.(object.kind)
   }
 
-  #selected(select: Selection): ReadonlyArray<ApiObject> {
-    return [...this.#objects.get(select.kind)!.values()].filter((object) => isSelected(select, object))
-  }
-
-  /** Returns the message of a failure. */
-  expect(step: StepOf<"expect">): string | undefined {
-    return testOf(step)(this.#selected(step.select))
+  expect(step: StepOf<"expect">, number: number): Ending {
+    return this.#ending(step, number, this.#evaluate(step, testOf(step)))
   }
 
   /** Like a watch, it sees every change, so a condition that is true only for a moment ends it. */
-  wait(step: StepOf<"wait">): Effect.Effect<string | undefined> {
+  wait(step: StepOf<"wait">, number: number): Effect.Effect<Ending> {
     const test = testOf(step)
-    let unmet = test(this.#selected(step.select))
+    let result = this.#evaluate(step, test)
+    const isOver = (): boolean => result === undefined || result instanceof CostExceeded
     this.#onChange = (kind) => {
-      if (unmet !== undefined && kind === step.select.kind) unmet = test(this.#selected(step.select))
+      if (!isOver() && kind === step.select.kind) result = this.#evaluate(step, test)
     }
-    return Effect.map(until(() => unmet === undefined, step.timeout_ms, resume_ms), () => {
+    return Effect.map(until(isOver, step.timeout_ms, resume_ms), () => {
       this.#onChange = undefined
-      return unmet && `${unmet} (timed out)`
+      return this.#ending(step, number, result)
     })
+  }
+
+  #evaluate({ select }: Claim, test: Test): ReturnType<Test> | CostExceeded {
+    try {
+      return test([...this.#objects.get(select.kind)!.values()].filter((object) => isSelected(select, object)))
+    } catch (error) {
+      if (error instanceof CostExceeded) return error
+      throw error
+    }
+  }
+
+  #ending(step: Claim, number: number, result: ReturnType<Test> | CostExceeded): Ending {
+    const matches = this.#matches.get(step.select)!
+    // Reports count the deployment as step 1.
+    const unexercised = (why: string): Ending =>
+      ({ outcome: "ok", unexercised: `step ${number + 1} (${step.type}) asserted nothing: ${why}` })
+    if (result instanceof CostExceeded) return unexercised(result.message)
+    if (step.optional === true && !matches.hasMatched) return { outcome: "ok" }
+    const timedOut = step.type === "wait" ? " (timed out)" : ""
+    if (result !== undefined) return { outcome: "failed", ...result, message: result.message + timedOut + matches.hint }
+    if (matches.hasMatched) return { outcome: "ok" }
+    const isSpeltRight = matches.namesOnlyWhatExists || this.#steps.some((other) => confirms(other, step.select))
+    return claimsAbsence(step) && isSpeltRight ? { outcome: "ok" } : unexercised(matches.whyUnmatched)
   }
 }

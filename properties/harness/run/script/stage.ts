@@ -10,6 +10,8 @@ import type { Topology } from "#properties/harness/generators/run-input.ts"
 
 export type Action<A = void> = Effect.Effect<A, ApiError, Client>
 
+export type Ending = Omit<Extract<EventOf<"step">, { readonly type: "step.ended" }>, "type">
+
 export interface Stage {
   readonly world: World
   readonly topology: Topology

@@ -1,0 +1,49 @@
+/** Explains why a requirement had nothing to apply to. */
+import type { Objects } from "#model/kinds.ts"
+import type { Availability } from "#properties/application/availability.ts"
+import { nearestHint } from "#properties/nearest-name.ts"
+import { nameOf } from "#properties/property/declaration.ts"
+
+const noDisruption = "no step disrupted the application"
+
+/** Undefined if a workload was measured. */
+export const whyNoReplicas = ({ isMeasuring, replicas, state }: Availability): string | undefined => {
+  if (replicas.size > 0) return undefined
+  const [workload] = state.workloads
+  if (workload === undefined) {
+    const [pod] = state.all("pods")
+    const nearest = pod === undefined ? "" : `; ${nameOf(state.rootOf(pod))} does not count`
+    return `the application has no Deployment, StatefulSet, DaemonSet or ReplicaSet without an owner${nearest}`
+  }
+  if (!isMeasuring) return noDisruption
+  const wanted = `${nameOf(workload)} asks for ${state.desiredCount(workload)}`
+  return `no workload had a ready replica before a disruptive step; ${wanted}`
+}
+
+const whyUncalled = ({ spec }: Objects["services"]): string | undefined => {
+  if (spec.internalTrafficPolicy === "Local") return "has internalTrafficPolicy: Local"
+  if (spec.ports?.some(({ protocol }) => protocol === "TCP") !== true) return "has no TCP port"
+  return undefined
+}
+
+export const whyNoRequests = ({ isMeasuring, state }: Availability): string => {
+  const services = state.all("services").filter(({ spec }) => Object.keys(spec.selector ?? {}).length > 0)
+  const service = services.find((candidate) => whyUncalled(candidate) === undefined) ?? services[0]
+  if (service === undefined) return "no request was sent, because the application has no Service with a selector"
+  if (!isMeasuring) return noDisruption
+  const cause = whyUncalled(service) ?? "had no ready endpoint, or no time passed after the disruptive step"
+  return `no request was sent: ${nameOf(service)} ${cause}`
+}
+
+/** One reason for each autoscaler whose target does not exist. */
+export const whyUnscaled = ({ replicas, state }: Availability): ReadonlyArray<string> => {
+  const existing = [...state.all("deployments"), ...state.all("statefulsets"), ...state.all("replicasets")]
+  const names = [...replicas.keys(), ...existing.map(nameOf)]
+  return state.all("horizontalpodautoscalers").flatMap((autoscaler) => {
+    const { apiVersion = "", kind, name } = autoscaler.spec.scaleTargetRef
+    const target = `${kind} ${autoscaler.metadata.namespace}/${name}`
+    const isCustom = apiVersion.includes(".")
+    if (isCustom || names.includes(target)) return []
+    return `${nameOf(autoscaler)} scaled nothing: ${target} does not exist${nearestHint("workload", target, names)}`
+  })
+}

@@ -1,0 +1,110 @@
+/** Finds the references in manifests that match nothing. Kubernetes accepts them, so each is a warning. */
+import type { ScriptObject, Warning } from "#model/events/steps.ts"
+import type { selects } from "#model/objects/label-selector.ts"
+import { imageSettings, type ProgramRules } from "#model/objects/programs/settings.ts"
+import { labelTexts } from "#properties/expectations/matches.ts"
+import { templateOf, unlessMalformed } from "#properties/harness/application/objects.ts"
+import {
+  isCustomObject,
+  type Labels,
+  operatorOf,
+  podLabelsOf,
+  selectedBy,
+  workloadsBeside
+} from "#properties/harness/application/selectors.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { nearestHint } from "#properties/nearest-name.ts"
+
+type Objects = ReadonlyArray<ScriptObject>
+type Check = (object: ScriptObject, all: Objects) => ReadonlyArray<Omit<Warning, "subject">>
+
+const containersOf = (workload: ScriptObject) => {
+  const spec = templateOf(workload)?.template.spec
+  return [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]
+}
+
+const autoscalerTarget: Check = (autoscaler, all) => {
+  const { kind, name } = fieldOf(autoscaler, "spec.scaleTargetRef") as { kind: string; name: string }
+  const target = subjectOf({ kind, metadata: { ...autoscaler.metadata, name } })
+  if (all.some((object) => subjectOf(object) === target)) return []
+  const workloads = all.filter((object) => templateOf(object) !== undefined).map(subjectOf)
+  const message = `its target ${target} is not in the manifests${nearestHint("workload", target, workloads)}`
+  return [{ id: "manifest.autoscaler-target", field: "spec.scaleTargetRef", message }]
+}
+
+const unmatchedText = (object: ScriptObject, selector: Labels, all: Objects): string => {
+  const labels = workloadsBeside(object, all).flatMap((workload) => labelTexts(podLabelsOf(workload)))
+  const missing = labelTexts(selector).find((label) => !labels.includes(label))
+  const lead = "its selector matches no pod of the manifests"
+  return missing === undefined ? lead : `${lead}: none has the label ${missing}${nearestHint("label", missing, labels)}`
+}
+
+const budgetSelector: Check = (budget, all) => {
+  const selector = fieldOf(budget, "spec.selector") as Parameters<typeof selects>[0] | undefined
+  const labels = selector?.matchLabels ?? {}
+  if (selector && selectedBy(budget, selector, all).length > 0) return []
+  if (operatorOf(budget, labels, all) === "evident") return []
+  return [{ id: "manifest.budget-selector", field: "spec.selector", message: unmatchedText(budget, labels, all) }]
+}
+
+/** A program may listen on a port that its pod does not declare, so pods without declared ports get no warning. */
+const targetPorts = (service: ScriptObject, backends: Objects): ReturnType<Check> => {
+  const declared = backends.flatMap(containersOf).flatMap(({ ports }) => ports ?? [])
+  const numbers = [...new Set(declared.map(({ containerPort }) => containerPort))]
+  if (numbers.length === 0) return []
+  const ports = fieldOf(service, "spec.ports") as ReadonlyArray<{ port: number; targetPort?: unknown }> | undefined
+  return (ports ?? []).flatMap(({ port, targetPort }, index) => {
+    // A headless Service forwards nothing, and often has a port only as a placeholder.
+    const target = targetPort || (fieldOf(service, "spec.clusterIP") === "None" ? undefined : port)
+    if (typeof target !== "number" || numbers.includes(target)) return []
+    const message = `its target port is ${target}, but its pods declare only ${numbers.join(", ")}`
+    return [{ id: "manifest.target-port", field: `spec.ports[${index}].targetPort`, message }]
+  })
+}
+
+const serviceBackends: Check = (service, all) => {
+  const matchLabels = (fieldOf(service, "spec.selector") ?? {}) as Labels
+  if (Object.keys(matchLabels).length === 0) return []
+  const backends = selectedBy(service, { matchLabels }, all)
+  if (backends.length > 0) return targetPorts(service, backends)
+  // Without a possible operator, the Service violates a property.
+  if (operatorOf(service, matchLabels, all) !== "possible") return []
+  return [
+    { id: "manifest.service-selector", field: "spec.selector", message: unmatchedText(service, matchLabels, all) }
+  ]
+}
+
+const checks = new Map<string, Check>([
+  ["HorizontalPodAutoscaler", autoscalerTarget],
+  ["PodDisruptionBudget", budgetSelector],
+  ["Service", serviceBackends]
+])
+
+export const referenceWarnings = (all: Objects): ReadonlyArray<Warning> => {
+  const latest = new Map(all.filter((object) => !isCustomObject(object)).map((object) => [subjectOf(object), object]))
+  return [...latest].flatMap(([subject, object]) =>
+    unlessMalformed(() => checks.get(object.kind)?.(object, all) ?? [], []).map((found) => ({ ...found, subject }))
+  )
+}
+
+/** `laterImages` are those that steps set. */
+export const programWarnings = (
+  rules: ProgramRules,
+  all: Objects,
+  laterImages: ReadonlyArray<string>
+): ReadonlyArray<Warning> => {
+  const given = unlessMalformed(() => all.flatMap(containersOf).map(({ image }) => String(image)), [])
+  // A served cluster or a controller gets its pods later.
+  if (given.length === 0) return []
+  const images = [...given, ...laterImages]
+  return rules.flatMap((rule, index) => {
+    if (images.some((image) => Object.keys(imageSettings([rule], image)).length > 0)) return []
+    return {
+      id: "manifest.program-image",
+      subject: "the cluster description",
+      field: `programs[${index}].image`,
+      message: `the image "${rule.image}" of programs matches no container${nearestHint("image", rule.image, images)}`
+    }
+  })
+}

@@ -1,0 +1,81 @@
+/** Decides whose pods a selector in the manifests means: those of a workload, or those that an operator creates. */
+import type { ScriptObject } from "#model/events/steps.ts"
+import { locate } from "#model/kinds/catalogue.ts"
+import { selects } from "#model/objects/label-selector.ts"
+import { labelTexts } from "#properties/expectations/matches.ts"
+import { templateOf } from "#properties/harness/application/objects.ts"
+import { nameDistance } from "#properties/nearest-name.ts"
+
+export type Labels = Readonly<Record<string, string>>
+type Objects = ReadonlyArray<ScriptObject>
+
+export const isCustomObject = ({ apiVersion, kind }: ScriptObject): boolean => locate(apiVersion, kind) === undefined
+
+export const podLabelsOf = (workload: ScriptObject): Labels => templateOf(workload)?.template.metadata?.labels ?? {}
+
+/** The objects that run pods in the namespace of `object`. */
+export const workloadsBeside = (object: ScriptObject, all: Objects): Objects =>
+  all.filter((other) => other.metadata.namespace === object.metadata.namespace && templateOf(other) !== undefined)
+
+/** The labels that a controller adds to those of its template. */
+const addedLabels = new Map([
+  ["StatefulSet", ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"]],
+  ["Job", ["job-name", "batch.kubernetes.io/job-name"]]
+])
+
+/** The workloads whose pods the selector of `object` matches. */
+export const selectedBy = (object: ScriptObject, selector: Parameters<typeof selects>[0], all: Objects): Objects =>
+  workloadsBeside(object, all).filter((workload) => {
+    const added = Object.entries(selector?.matchLabels ?? {}).filter(
+      ([key, value]) =>
+        addedLabels.get(workload.kind)?.includes(key) &&
+        (!key.endsWith("name") || value.startsWith(workload.metadata.name))
+    )
+    return selects(selector, { ...Object.fromEntries(added), ...podLabelsOf(workload) })
+  })
+
+/** ASSUMED: by convention, kinds with these endings configure something and run no pod. */
+const podlessEndings = `Monitor Monitoring Probe Rule Policy Certificate Issuer Route VirtualService Middleware Secret
+  SecretStore Class Config Dashboard Autoscaler ScaledObject Authentication Binding Constraints`.split(/\s+/)
+
+/** The labels that a custom object's fields give to pods, as in `template.metadata.labels` or `podLabels`. */
+const labelsWithin = (value: unknown): ReadonlyArray<string> => {
+  if (typeof value !== "object" || value === null) return []
+  return Object.entries(value).flatMap(([key, inner]) => {
+    if (/selector$/i.test(key)) return []
+    return /labels$/i.test(key) ? labelTexts(inner) : labelsWithin(inner)
+  })
+}
+
+const wordsOf = (text: string): string => ` ${text.toLowerCase().replace(/[^a-z0-9]+/g, " ")} `
+
+/** True if the label has the custom object's kind or domain, or its name if no workload has that name too. */
+const refersTo = (label: string, custom: ScriptObject, workloads: Objects): boolean => {
+  const { name } = custom.metadata
+  const domain = custom.apiVersion.split("/")[0]!.split(".").slice(-2).join(".")
+  const names = workloads.some(({ metadata }) => metadata.name === name) ? [] : [name]
+  const value = label.slice(label.indexOf("=") + 1)
+  return (
+    labelsWithin(custom["spec"]).includes(label) ||
+    names.some((word) => wordsOf(value).includes(wordsOf(word))) ||
+    [custom.kind, domain].some((word) => wordsOf(label).includes(wordsOf(word)))
+  )
+}
+
+const typoDistance_max = 2
+
+/** For a selector that matches no workload: how likely it means the pods that an operator runs for a custom object. */
+export const operatorOf = (object: ScriptObject, selector: Labels, all: Objects): "evident" | "possible" | "none" => {
+  const { name, namespace } = object.metadata
+  const candidates = all
+    .filter((other) => isCustomObject(other) && (other.metadata.namespace ?? namespace) === namespace)
+    .filter(({ kind }) => !podlessEndings.some((ending) => kind.endsWith(ending)))
+  if (candidates.length === 0) return "none"
+  const workloads = workloadsBeside(object, all)
+  const existing = workloads.flatMap((workload) => labelTexts(podLabelsOf(workload)))
+  const missing = labelTexts(selector).filter((label) => !existing.includes(label))
+  if (missing.some((label) => candidates.some((custom) => refersTo(label, custom, workloads)))) return "evident"
+  const isTypo = (label: string): boolean => existing.some((other) => nameDistance(label, other) <= typoDistance_max)
+  const meansWorkload = workloads.some(({ metadata }) => metadata.name === name)
+  return meansWorkload || (missing.length > 0 && missing.every(isTypo)) ? "none" : "possible"
+}
