@@ -82,7 +82,12 @@ export class CostMeter {
         isRunning = false
       }
     }
-    Object.defineProperty(node, "evaluate", { get: () => metered, set: (next: Evaluate) => void (inner = next) })
+    Object.defineProperty(node, "evaluate", {
+      get: () => metered,
+      set: (next: Evaluate) => {
+        inner = next
+      }
+    })
     for (const child of childrenOf(node)) this.#attach(child, operandMeasure(node))
   }
 }

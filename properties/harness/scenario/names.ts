@@ -19,8 +19,9 @@ const listed_max = 30
 export const oneOf = (at: Located, what: string, name: string, known: Iterable<string>): string => {
   const all = [...new Set(known)]
   if (all.includes(name)) return name
+  const rest = all.length > listed_max ? ` …${nearestHint(what, name, all)}` : ""
   throw badInputAt(at, [], `unknown ${what} "${name}"; ` + (all.length === 0 ? "the scenario has none"
-    : `expected ${all.slice(0, listed_max).join(", ")}${all.length > listed_max ? ` …${nearestHint(what, name, all)}` : ""}`))
+    : `expected ${all.slice(0, listed_max).join(", ")}${rest}`))
 }
 
 interface NamedKind {
