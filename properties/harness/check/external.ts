@@ -2,6 +2,7 @@
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
+import { inputIn } from "#properties/harness/check/external/simulated-run.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { everything, type Need, sourceOf as needOf } from "#properties/required-events.ts"
 import { isChange } from "#properties/history.ts"
@@ -78,6 +79,9 @@ const checkTrace =
   const { broke } = await readTraceInto(source, facts, checker, ({ event }: Line) => {
     if (isChange(event)) metNeeds.add("objects").add(event.resource as Need)
     else metNeeds.add(needOf(event.type))
+  }, (header) => {
+    const input = inputIn(header)
+    if (input !== undefined) checker.beginRun(input, header.broke !== undefined)
   })
   return { metNeeds, partial: new Set(), ...broke === undefined ? {} : { recorded: storedId(broke) } }
 }
@@ -142,7 +146,7 @@ const check = async (
     isSnapshot && one.verdict === "held" && (one.times === 0 || one.kind === "eventually")
       ? { ...one, times: 0, verdict: "not judged", ...needsHistory } : one)
     .map((one) => facts.namespace === undefined ? one : withinOneNamespace(one))
-    .filter(({ id }) => ids.has(id))
+    .filter(({ id }) => !isNarrowed || ids.has(id))
   const isConfirmed = recorded === undefined || (!ids.has(recorded) && all.some(({ id }) => id === recorded)) ||
     verdicts.some(({ id, verdict }) => id === recorded && (verdict === "broken" || verdict === "allowed"))
   const unconfirmed = isConfirmed ? []

@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import { ExternalProcess } from "#properties/harness/check/external-process.ts"
-import { endsQuiescence } from "#properties/harness/check/external/checker.ts"
+import { endsQuiescence } from "#properties/harness/check/ends-quiescence.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import type { Broken, BrokenAt } from "#properties/harness/check/violation.ts"

@@ -6,15 +6,22 @@
 import type { AnyStateMachine } from "xstate"
 import type { Line } from "#model/events.ts"
 import { chartOf } from "#model/observed.ts"
-import { isHeartbeat } from "#properties/cluster/quiescence.ts"
+import { properties as builtIn } from "#properties/all.ts"
+import { endsQuiescence } from "#properties/harness/check/ends-quiescence.ts"
+import {
+  awaitsQuiescence, clockOffset_ms, isSession, RunLiveness
+} from "#properties/harness/check/external/simulated-run.ts"
+import { Replacement } from "#properties/harness/check/replacement.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { withCompleteObjects } from "#properties/harness/read/zero-values.ts"
+import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
 import { isSource, type Need, needsOf, sourceOf } from "#properties/required-events.ts"
-import { committed, isChange } from "#properties/history.ts"
+import { isChange } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
 import type { Allowance } from "#properties/harness/check/external/allow.ts"
 import { Findings } from "#properties/harness/check/external/findings.ts"
 import {
-  endsInGap, simulatorOnly, skipFor, skipForIncomplete, type Restriction
+  endsEarly, endsInGap, notForSessions, simulatorOnly, skipFor, skipForIncomplete, type Restriction, type Skip
 } from "#properties/harness/check/external/needs.ts"
 import { Subjects } from "#properties/harness/check/external/violation-object.ts"
 import { type Breach, breachOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
@@ -60,12 +67,6 @@ const isLocal = (property: Property): boolean => {
   return property.kind === "always" && need !== undefined && other === undefined && !isSource(need)
 }
 
-export const endsQuiescence = (line: Line): boolean => {
-  if (!isChange(line.event) || line.event.resource === "leases" || line.event.resource === "events") return false
-  const node = committed(line, "nodes")
-  return node?.type !== "object.updated" || !isHeartbeat(node.previous, node.object)
-}
-
 const needsOfChart = ({ events }: AnyStateMachine): ReadonlyArray<Need> =>
   [...new Set((events as ReadonlyArray<string>).filter((event) => !event.startsWith("xstate.")).map(sourceOf))]
 
@@ -86,14 +87,25 @@ interface PropertyCheck {
   isUndecided: boolean
 }
 
+const checkOf = (property: Property, { allowances }: Options): PropertyCheck => ({
+  property, needs: needsOf(property), findings: new Findings(property.id, allowances), isActive: true,
+  lacked: undefined, wasActiveAtEnd: false, isUndecided: false
+})
+
 export class ExternalChecker implements Sink {
   readonly #options: Options
-  readonly #checked: ReadonlyArray<PropertyCheck>
+  #checked: ReadonlyArray<PropertyCheck>
   readonly #charts: ReadonlyMap<string, Findings>
   /** The first event of each chart that the model does not have. */
   readonly unknownCharts = new Map<string, Breach>()
   #conformance!: Conformance
   #monitors!: Monitors
+  /** These four are set by `beginRun`. */
+  #runLiveness: RunLiveness | undefined
+  #replacement: Replacement | undefined
+  readonly #leftOut = new Map<Property, Skip>()
+  #clockOffset_ms = 0
+  #hasAllowedLiveness = false
   #lines: Array<Line> = []
   #wheres: Array<string> = []
   #last: Line | undefined
@@ -109,10 +121,8 @@ export class ExternalChecker implements Sink {
 
   constructor(options: Options) {
     this.#options = options
-    this.#checked = options.properties.filter((property) => shouldRun(property, options)).map((property) => ({
-      property, needs: needsOf(property), findings: new Findings(property.id, options.allowances), isActive: true,
-      lacked: undefined, wasActiveAtEnd: false, isUndecided: false
-    }))
+    this.#checked = options.properties.filter((property) => shouldRun(property, options))
+      .map((property) => checkOf(property, options))
     this.#charts = new Map(Object.keys(options.charts).map((name) => [name, new Findings(name, options.allowances)]))
     this.begin(0)
   }
@@ -131,6 +141,44 @@ export class ExternalChecker implements Sink {
       checked.lacked ??= lacked
     }
   }
+
+  /** Receives the input of a simulated run before its first event. `isViolated`: its header records a violation. */
+  beginRun(input: RunInput, isViolated: boolean): void {
+    this.#clockOffset_ms = clockOffset_ms(input)
+    if (!awaitsQuiescence(input)) {
+      return this.#leaveOut([...builtIn, ...externalOnly].filter(({ kind }) => kind === "eventually"), endsEarly)
+    }
+    // Any other run ends at its violation.
+    if (isSession(input)) this.#leaveOut(externalOnly, notForSessions)
+    else if (isViolated) return
+    const { replaced } = input.topology
+    if (replaced !== undefined) {
+      this.#replacement = new Replacement(replaced, this.#options.properties)
+      const more = propertiesOf(replaced).filter((property) => isCheckable(property) && externalOnly.includes(property))
+      this.#checked = [...this.#checked, ...more.map((property) => checkOf(property, this.#options))]
+    }
+    this.#runLiveness = new RunLiveness(input, { monitors: this.#monitors, replacement: this.#replacement,
+      flush: () => this.#flushBatch(), add: (broken) => this.#addFirstLiveness(broken), isOnlyAwaited: () => false })
+  }
+
+  #leaveOut(properties: ReadonlyArray<Property>, skip: Skip): void {
+    for (const property of properties) this.#leftOut.set(property, skip)
+    this.#checked = this.#checked.filter(({ property }) => !this.#leftOut.has(property))
+    this.begin(0)
+  }
+
+  /** A run's checks name only the first violation. Behind one that --allow accepts there may be others. */
+  #addFirstLiveness(broken: Broken): void {
+    const checked = this.#active(broken)
+    if (checked?.findings.isEmpty !== true) return
+    this.#addLiveness(checked, broken, new Subjects(this.#monitors.store))
+    this.#hasAllowedLiveness ||= checked.findings.result.verdict === "allowed"
+  }
+
+  #breachOf(broken: Parameters<typeof breachOf>[0], where: string | undefined): Breach {
+    return breachOf({ ...broken, at_ms: broken.at_ms + this.#clockOffset_ms }, where)
+  }
+
   disturbed(at_ms: number): void {
     this.#faultFreeSince_ms = at_ms
   }
@@ -149,12 +197,13 @@ export class ExternalChecker implements Sink {
     }
   }
   #deactivate(checked: PropertyCheck, index: number): void {
-    if (checked.isActive) checked.findings.times += this.#monitors.premises[index]!
+    if (checked.isActive) checked.findings.times += this.#monitors.premises[index] ?? 0
     checked.isActive = false
   }
 
   line(given: Line, where: string): void {
     const line = this.#options.isOwn === true ? given : withCompleteObjects(given)
+    this.#runLiveness?.onEvent(line)
     this.lines++
     this.#last = line
     this.#step(line, where)
@@ -183,14 +232,14 @@ export class ExternalChecker implements Sink {
       // An external object may lack any field. With a simulated one the fault is Plimsoll's.
       if (this.#options.isOwn === true) throw error
       this.#hasMalformed = true
-      const breach = breachOf({ kind: "conformance", at_ms: line.at_ms, line,
+      const breach = this.#breachOf({ kind: "conformance", at_ms: line.at_ms, line,
         message: `the object does not have the shape that an API server stores: ${String(error)}` }, where)
       this.#charts.get(line.chart)?.add(breach, subjectOf(breach, line))
     }
   }
   #recordDisagreement(disagreement: Disagreement, where: string): void {
     const { chart, line } = disagreement
-    const breach = breachOf({ ...disagreement, kind: "conformance", at_ms: line.at_ms }, where)
+    const breach = this.#breachOf({ ...disagreement, kind: "conformance", at_ms: line.at_ms }, where)
     const findings = this.#charts.get(chart)
     if (findings !== undefined) findings.add(breach, subjectOf(breach, disagreement))
     else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, { ...breach, chart })
@@ -201,8 +250,8 @@ export class ExternalChecker implements Sink {
     this.#lines = []
     this.#wheres = []
     try {
-      for (const broken of this.#monitors.onEvent(lines)) {
-        const breach = breachOf(broken, wheres[lines.indexOf(broken.line)])
+      for (const broken of [...this.#monitors.onEvent(lines), ...this.#replacement?.onEvent(lines) ?? []]) {
+        const breach = this.#breachOf(broken, wheres[lines.indexOf(broken.line)])
         const checked = this.#active(broken)
         const isUnsupported = isChange(broken.line.event) && checked?.needs.includes("requests") === true &&
           this.#options.hasRequestsAt?.(broken.at_ms) === false
@@ -252,7 +301,8 @@ export class ExternalChecker implements Sink {
   end(at_ms: number, why: string | undefined, isLast = why === undefined): void {
     this.#flushBatch()
     if (why !== undefined) this.gaps.push({ at_ms, why })
-    if (isLast) this.#checkLiveness(at_ms)
+    if (isLast && this.#runLiveness !== undefined) this.#endRun(this.#runLiveness)
+    else if (isLast) this.#checkLiveness(at_ms)
     // A chart's deadlines also hold under faults.
     for (let overdue; why === undefined && this.#last && (overdue = this.#conformance.end({ ...this.#last, at_ms }));) {
       this.#recordDisagreement(overdue, "")
@@ -262,6 +312,14 @@ export class ExternalChecker implements Sink {
       this.#deactivate(checked, index)
     }
     for (const [name, judged] of this.#conformance.judgedBy) this.#charts.get(name)!.times += judged
+  }
+
+  #endRun(liveness: RunLiveness): void {
+    const end_ms = liveness.end()
+    if (this.#hasAllowedLiveness) this.#checkLiveness(end_ms)
+    this.#flushBatch()
+    const cases = this.#replacement?.cases ?? {}
+    for (const { findings, property } of this.#checked) findings.times += cases[property.id]?.premises ?? 0
   }
 
   #checkLiveness(at_ms: number): void {
@@ -279,9 +337,9 @@ export class ExternalChecker implements Sink {
     const { findings, needs, property } = checked
     const allowed = new Set<string>()
     for (let broken: Broken | undefined = first; broken !== undefined;) {
-      if (broken.kind === "crash") return void findings.add(breachOf(broken, undefined))
+      if (broken.kind === "crash") return void findings.add(this.#breachOf(broken, undefined))
       const subject = subjects.of(broken.obligation?.entity ?? broken.message, needs)
-      const breach = { ...breachOf(broken, undefined), ...(subject === undefined ? {} : { object: subject.object }) }
+      const breach = { ...this.#breachOf(broken, undefined), ...subject && { object: subject.object } }
       if (!findings.add(breach) || property.kind !== "eventually") return
       if (this.#options.allowances!.some((one) => one.property === property.id && one.object === "*")) return
       if (subject === undefined || allowed.has(subject.uid)) {
@@ -293,8 +351,10 @@ export class ExternalChecker implements Sink {
 
   /** What monitors could not decide, as "id: cause". `metNeeds`: the needs that the input met. */
   undecided(metNeeds: ReadonlySet<Need>): ReadonlyArray<string> {
-    return this.#undecided.flatMap(({ checked, text }) =>
+    const ofMonitors = this.#undecided.flatMap(({ checked, text }) =>
       checked.needs.every((need) => metNeeds.has(need)) ? [text] : [])
+    const unsettled = this.#runLiveness?.unsettled
+    return unsettled === undefined || this.#hasAllowedLiveness ? ofMonitors : [...ofMonitors, unsettled]
   }
 
   /** `metNeeds`: the needs that the input met. `partial`: the resources of which it has only some objects. */
@@ -310,7 +370,8 @@ export class ExternalChecker implements Sink {
       ...needsOf(property).filter((need) => !metNeeds.has(need) && !(partial.has(need) && isLocal(property))),
       ...(property.optional ?? []).filter((need) => partial.has(need))
     ]
-    const { properties, restriction } = this.#options
+    const { restriction } = this.#options
+    const properties = [...new Set([...this.#options.properties, ...this.#checked.map(({ property }) => property)])]
     return [...ofCharts, ...properties.flatMap((one) => this.#verdictOf(one, unmetBy(one)))]
       .map((one) => restriction === undefined || restriction.ids.has(one.id) ? one : { ...one, ...restriction.skip })
   }
@@ -320,7 +381,7 @@ export class ExternalChecker implements Sink {
     const skipped = { id, says, name, kind, invariants, times: 0, verdict: "not judged" } as const
     const checked = this.#checked.find((one) => one.property === property)
     if (unmet.length > 0) return [{ ...skipped, ...skipFor(unmet) }]
-    if (checked === undefined) return [{ ...skipped, ...simulatorOnly }]
+    if (checked === undefined) return [{ ...skipped, ...this.#leftOut.get(property) ?? simulatorOnly }]
     const { findings, isUndecided, lacked, wasActiveAtEnd } = checked
     if (findings.isEmpty && isUndecided) {
       return [{ ...skipped, lacks: "a decision", reason: "the check was inconclusive" }]

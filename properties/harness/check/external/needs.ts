@@ -43,6 +43,12 @@ export interface Restriction {
 export const simulatorOnly: Skip = {
   lacks: "Plimsoll's own run: it holds where code takes no time", reason: "valid only for simulated runs"
 }
+export const notForSessions: Skip = {
+  lacks: "lines that tell of it", reason: "for recorded clusters; a session has equivalents that use more events"
+}
+export const endsEarly: Skip = {
+  lacks: "lines that tell of it", reason: "without --all-properties, the run ended before the cluster was quiescent"
+}
 export const endsInGap: Skip = { lacks: "lines that tell of it", reason: "the input ends in a gap, or under faults" }
 export const needsHistory: Skip = { lacks: "lines that tell of it", reason: "a snapshot has no history" }
 

@@ -12,8 +12,11 @@ import type { Source } from "#properties/harness/read/source.ts"
 import { isEarlyLine, migrateLine } from "#traces/early-shape.ts"
 import { BadTrace, type Header, TraceReader } from "#traces/format.ts"
 
+const hasReplacement = ({ input }: Header): boolean => Object(input).topology?.replaced !== undefined
+
 export const readTraceInto = async (
-  { account, input }: Source, facts: Facts, sink: Sink, onEvent: (line: Line) => void
+  { account, input }: Source, facts: Facts, sink: Sink, onEvent: (line: Line) => void,
+  onHeader?: (header: Header) => void
 ): Promise<Header> => {
   let reader: TraceReader | undefined
   let last_ms = 0
@@ -26,7 +29,8 @@ export const readTraceInto = async (
       reader = new TraceReader(input.name, text, (value, at) => {
         if (isTooDeep(value)) throw overLimit("nesting", at)
       })
-      return sink.begin(0)
+      sink.begin(0)
+      return onHeader?.(reader.header)
     }
     const stored = reader.take(text)
     if (stored === undefined) return
@@ -53,7 +57,8 @@ export const readTraceInto = async (
   } catch (error) {
     throw error instanceof BadTrace ? new BadInputFile(error.message) : error
   }
-  const isCutOff = reader.header.input !== undefined && !isHealed
+  // A session with a replaced component may have no healed phase.
+  const isCutOff = reader.header.input !== undefined && !isHealed && !hasReplacement(reader.header)
   if (isCutOff) facts.notes.push(`${input.name}: the run ended before its faults were healed; liveness was not checked`)
   sink.end(last_ms, undefined, !isCutOff)
   return reader.header
