@@ -19,6 +19,7 @@ import { withSimulatedDriver } from "#properties/harness/read/cluster-descriptio
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Manifest } from "#properties/harness/read/manifests.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
+import { checkPods } from "#properties/harness/read/pod-limit.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { nameDistance } from "#properties/nearest-name.ts"
 
@@ -133,6 +134,7 @@ export const prepare = (
   const missing = [...new Set([...kept, ...later].flatMap(({ metadata }) => metadata.namespace ?? []))]
     .filter((name) => !named.has(name))
   const { notes, objects: included, topology } = clusterFor([...kept, ...later], cluster)
+  checkPods(manifests, topology.workers.length)
   const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
   const all = [...kept, ...skipped, ...later]
   const uncheckedServices = kept.filter((object) => unlessMalformed(() => isOperatorService(object, all), false))

@@ -66,6 +66,8 @@ Input beyond a limit is refused with exit code 64.
 | One line or JSON record; the items of a list count one by one | ${mebibytes(inputLimits.line)} |
 | Lines of one record or list item | ${number(inputLimits.recordLines)} |
 | One YAML document or list item | ${mebibytes(inputLimits.yamlDocument)} |
+| YAML aliases in one file; what they expand to | ${number(inputLimits.aliases)}; ${
+  number(inputLimits.aliasedValues)} values, or ${mebibytes(inputLimits.aliasedSize)} |
 | Items in one list | ${number(inputLimits.listItems)} |
 | Nesting | ${inputLimits.nesting} levels |
 | Decompressed text without a record | ${mebibytes(inputLimits.sizeWithoutRecord)}, or ${
@@ -73,6 +75,13 @@ Input beyond a limit is refused with exit code 64.
 | A file that is read whole, as by \`show\` and \`replay\` | ${mebibytes(inputLimits.wholeFile)} |
 | Nodes, operations and faults of a run | ${
   [runLimits.nodes, runLimits.operations, runLimits.faults].map(number).join("; ")} |
+| Pods of an application: the sum of replicas or \`minReplicas\`, Jobs' completions, and DaemonSets times nodes | ${
+  number(runLimits.pods)} |
+| Pods that a generated load fills; a larger \`maxReplicas\` is accepted | ${number(runLimits["loaded pods"])} |
+| Rows of \`--nodes\` and \`--pods\`; one row | ${number(inputLimits.workloadNodes)} and ${
+  number(inputLimits.workloadPods)}; ${mebibytes(inputLimits.csvRow)} |
+| Entries and size of a Jepsen history; one of its tokens | ${number(inputLimits.historyEntries)} and ${
+  mebibytes(inputLimits.historySize)}; ${number(inputLimits.ednToken)} characters |
 | Instances of each control plane component | ${runLimits["control plane instances"]} |
 | Simulated time of one phase | ${number(runLimits["simulated days"])} days |
 | \`--jobs\`; shards | ${runLimits.jobs}; ${number(runLimits.shards)} |

@@ -44,7 +44,8 @@ const kustomizeHint = (file: string): string => `kubectl kustomize ${dirname(fil
 export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
   const { value, file, lineAt } = at
   if (!isMapping(value)) {
-    const found = Array.isArray(value) ? "a list; separate objects with ---" : JSON.stringify(value)?.slice(0, 60)
+    // Stray text may be a part of a Secret, so the message does not quote it.
+    const found = Array.isArray(value) ? "a list; separate objects with ---" : "a scalar"
     throw badInputAt(at, [], `expected a Kubernetes object, found ${found}`)
   }
   const { kind, apiVersion, items, metadata } = value

@@ -1,7 +1,8 @@
 /** Parses YAML or JSON text as kubectl does, into documents that know the line of each field. */
-import { type Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument, type Scalar, type YAMLMap } from "yaml"
+import { type Document, isMap, isNode, isScalar, isSeq, type Scalar, type YAMLMap } from "yaml"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { inputLimits, isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
+import { describeYamlError, YamlTrees } from "#properties/harness/read/files/yaml-tree.ts"
 
 /** The keys and indexes that lead to a value. */
 export type Path = ReadonlyArray<string | number>
@@ -50,16 +51,12 @@ const isMergeKey = (key: unknown): boolean => isScalar(key) && key.type === "PLA
 const offsetOf = (node: unknown): number => isNode(node) ? node.range?.[0] ?? 0 : 0
 const countLines = (text: string): number => text.split("\n").length - 1
 
-/** Aliases can expand a small file without bound. */
-const values_max = 2_000_000
-
 /** The text of one document. Its syntax tree is large, so it is parsed again when a line is first asked for. */
 class Source {
   readonly #text: string
   readonly #file: string
   readonly #firstLine: number
   #kept: Document | undefined
-  #values = 0
 
   constructor(text: string, file: string, firstLine: number) {
     this.#text = text
@@ -69,17 +66,18 @@ class Source {
   located(value: unknown): Located {
     return { value, file: this.#file, lineAt: (path) => this.#lineAt(path) }
   }
-  yamlValue(): unknown {
+  yamlValue(trees: YamlTrees): unknown {
     if (this.#text.length > inputLimits.yamlDocument) throw overLimit("yamlDocument", this.#where(0))
-    const document = this.#parse()
+    const document = this.#parse(trees)
     // go-yaml accepts a comment directly after a quote or a bracket.
     const error = document.errors.find(({ message }) => !message.startsWith("Comments must be separated"))
-    if (error !== undefined) throw this.#invalid(error.pos[0], error.message)
-    return this.#convert(document.contents, document, 0)
+    if (error !== undefined) throw this.#invalid(error.pos[0], describeYamlError(error, this.#text))
+    return this.#convert(document.contents, 0)
   }
 
-  #parse(): Document {
-    return parseDocument(this.#text, { schema: "failsafe", uniqueKeys: false, prettyErrors: false, logLevel: "error" })
+  #parse(trees = new YamlTrees()): Document {
+    const options = { schema: "failsafe", uniqueKeys: false, logLevel: "error" } as const
+    return trees.parse(this.#text, options, (offset) => this.#where(offset))
   }
   #line(offset: number): number {
     return this.#firstLine + countLines(this.#text.slice(0, offset))
@@ -96,30 +94,24 @@ class Source {
     })
   }
 
-  #convert(node: unknown, document: Document, depth: number): unknown {
+  #convert(node: unknown, depth: number): unknown {
     if (depth > inputLimits.nesting) throw overLimit("nesting", this.#where(offsetOf(node)))
-    if (++this.#values > values_max) throw this.#invalid(0, "the aliases expand to too many values")
-    if (isAlias(node)) {
-      const target = node.resolve(document)
-      if (target === undefined) throw this.#invalid(offsetOf(node), `the anchor ${node.source} is not defined`)
-      return this.#convert(target, document, depth + 1)
-    }
-    if (isSeq(node)) return node.items.map((item) => this.#convert(item, document, depth + 1))
-    if (isMap(node)) return Object.fromEntries(this.#entries(node, document, depth + 1))
+    if (isSeq(node)) return node.items.map((item) => this.#convert(item, depth + 1))
+    if (isMap(node)) return Object.fromEntries(this.#entries(node, depth + 1))
     const value = isScalar(node) ? scalarValue(node) : null
     if (Number.isNaN(value)) throw this.#invalid(offsetOf(node), "JSON has no infinity and no NaN")
     return value
   }
   /** As in go-yaml v2, a later entry replaces an earlier one, even if it comes from a merge key. */
-  #entries(map: YAMLMap, document: Document, depth: number): ReadonlyArray<readonly [string, unknown]> {
+  #entries(map: YAMLMap, depth: number): ReadonlyArray<readonly [string, unknown]> {
     return map.items.flatMap((pair): ReadonlyArray<readonly [string, unknown]> => {
-      const value = this.#convert(pair.value, document, depth)
+      const value = this.#convert(pair.value, depth)
       if (isMergeKey(pair.key)) {
         const merged: ReadonlyArray<unknown> = Array.isArray(value) ? value.toReversed() : [value]
         if (merged.every(isMapping)) return merged.flatMap((one) => Object.entries(one))
         throw this.#invalid(offsetOf(pair.key), "a merge key takes a mapping or a list of mappings")
       }
-      const key = this.#convert(pair.key, document, depth)
+      const key = this.#convert(pair.key, depth)
       if (typeof key !== "object") return [[String(key), value]]
       throw this.#invalid(offsetOf(pair.key), "a key must be a string, a number or a boolean")
     })
@@ -128,19 +120,18 @@ class Source {
   #lineAt(path: Path): number {
     if (path.length === 0) return this.#line(Math.max(0, this.#text.search(/^(?!---|[ \t]*(?:#|$))|^--- +[^\s#]/m)))
     const document = this.#kept ??= this.#parse()
-    const resolved = (node: unknown): unknown => isAlias(node) ? node.resolve(document) : node
     const find = (node: unknown, key: string | number): readonly [label: unknown, value: unknown] | undefined => {
       const item = isSeq(node) && typeof key === "number" ? node.items[key] : undefined
       if (item !== undefined) return [item, item]
       if (!isMap(node)) return undefined
       return node.items.flatMap((pair) => isMergeKey(pair.key)
-        ? (isSeq(pair.value) ? pair.value.items.toReversed() : [pair.value]).map((one) => find(resolved(one), key))
+        ? (isSeq(pair.value) ? pair.value.items.toReversed() : [pair.value]).map((one) => find(one, key))
         : isScalar(pair.key) && String(scalarValue(pair.key)) === key ? [[pair.key, pair.value] as const] : [])
         .findLast((found) => found !== undefined)
     }
     let [label, node]: readonly [unknown, unknown] = [document.contents, document.contents]
     for (const key of path) {
-      const found = find(resolved(node), key)
+      const found = find(node, key)
       if (found === undefined) break
       ;[label, node] = found
     }
@@ -170,10 +161,11 @@ const jsonDocuments = (text: string, file: string): ReadonlyArray<Located> | und
 }
 
 const yamlDocuments = (text: string, file: string, firstLine: number): ReadonlyArray<Located> => {
+  const trees = new YamlTrees()
   let line = firstLine
   return text.replace(/^%YAML.*/gm, "").split(/^(?=---(?:\s|$))/m).flatMap((part) => {
     const source = new Source(part, file, line)
-    const value = source.yamlValue()
+    const value = source.yamlValue(trees)
     line += countLines(part)
     return value === null ? [] : [source.located(value)]
   })

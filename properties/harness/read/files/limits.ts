@@ -13,6 +13,10 @@ export const inputLimits = {
   recordLines: 500_000,
   /** One YAML document, or one item of a list in it. */
   yamlDocument: 8 * MiB,
+  /** The YAML aliases of one file, and what they expand to. */
+  aliases: 50_000,
+  aliasedValues: 1_000_000,
+  aliasedSize: 32 * MiB,
   /** Kubernetes supports 150,000 pods in a cluster. */
   listItems: 1_000_000,
   /** Levels of objects and arrays. The schemas of large CustomResourceDefinitions have fewer than 100. */
@@ -40,6 +44,9 @@ const limitMessages: Readonly<Record<keyof typeof inputLimits, string>> = {
   line: `a line or record is longer than the limit of ${size(inputLimits.line)}`,
   recordLines: `a record has more lines than the limit of ${number(inputLimits.recordLines)}`,
   yamlDocument: `a YAML document is longer than the limit of ${size(inputLimits.yamlDocument)}; use JSON`,
+  aliases: `the file has more YAML aliases than the limit of ${number(inputLimits.aliases)}`,
+  aliasedValues: `the YAML aliases expand to more values than the limit of ${number(inputLimits.aliasedValues)}`,
+  aliasedSize: `the YAML aliases expand to more text than the limit of ${size(inputLimits.aliasedSize)}`,
   listItems: `a list has more items than the limit of ${number(inputLimits.listItems)}`,
   nesting: `values are nested deeper than the limit of ${inputLimits.nesting} levels`,
   sizeWithoutRecord: `the text without a record is longer than the limit of ${size(inputLimits.sizeWithoutRecord)}`,

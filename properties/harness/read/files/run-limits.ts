@@ -4,6 +4,10 @@ import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 export const runLimits = {
   /** Kubernetes supports 5,000 nodes and 150,000 pods. */
   nodes: 20_000,
+  /** The pods of an application. A run of 15,000 pods needs 1.2 GB. */
+  pods: 20_000,
+  /** A generated load is at most what this many pods request, whatever the autoscaler's maximum is. */
+  "loaded pods": 1_000,
   operations: 500_000,
   faults: 100_000,
   /** The limit for each of etcd members, API servers, schedulers and controller managers. */

@@ -2,17 +2,15 @@
  * Splits text into YAML records: documents, or the elements of a top-level sequence. The `items` of a list are parsed
  * one by one if they are written as kubectl writes them, because the parser needs much memory for a large document.
  */
-import { parse } from "yaml"
 import { inputLimits, isTooDeep, overLimit, SinceLastRecord } from "#properties/harness/read/files/limits.ts"
 import { LineSplitter } from "#properties/harness/read/files/lines.ts"
 import { type InputRecord, ListItems, type RecordReader, withoutContainerLogs } from
   "#properties/harness/read/files/record.ts"
+import { describeYamlError, YamlTrees } from "#properties/harness/read/files/yaml-tree.ts"
 
 const isBlank = (text: string): boolean => /^\s*(?:#|$)/.test(text)
 /** An item with an anchor cannot be parsed apart from the items that refer to it. */
 const hasAnchor = (text: string): boolean => /(?:^\s*-|:)\s+&\S/.test(text)
-/** The parser recurses, so deep nesting is refused before it runs. */
-const deepRun = new RegExp(`^(?:\\s*[-?] ){${inputLimits.nesting}}`)
 
 class Block {
   text = ""
@@ -26,6 +24,7 @@ export class YamlReader implements RecordReader {
   readonly #emit: (record: InputRecord) => void
   readonly #splitter: LineSplitter
   readonly #sinceLast: SinceLastRecord
+  readonly #trees = new YamlTrees()
   #document = new Block()
   #item: Block | undefined
   #list: { readonly values: Array<unknown>; readonly items: ListItems } | undefined
@@ -66,7 +65,6 @@ export class YamlReader implements RecordReader {
     block.text += `${rest}\n`
     if (block.text.length > inputLimits.yamlDocument) throw overLimit("yamlDocument", `${this.#name}:${block.line}`)
     if (++block.lines > inputLimits.recordLines) throw overLimit("recordLines", `${this.#name}:${block.line}`)
-    if (deepRun.test(rest)) throw overLimit("nesting", `${this.#name}:${line}`)
   }
 
   /** A line without indentation begins an item, or a key of the document. */
@@ -81,14 +79,19 @@ export class YamlReader implements RecordReader {
   }
 
   #parse({ line, text }: Block): unknown {
-    if (flowDepthExceeds(text)) throw overLimit("nesting", `${this.#name}:${line}`)
+    const lineAt = (offset: number): number => line + text.slice(0, offset).split("\n").length - 1
+    const where = (offset: number): string => `${this.#name}:${lineAt(offset)}`
+    const document = this.#trees.parse(text, { merge: true, logLevel: "error" }, where)
+    const [error] = document.errors
+    if (error !== undefined) {
+      this.#problem ??= { line: lineAt(error.pos[0]), why: `is not YAML: ${describeYamlError(error, text)}` }
+      return undefined
+    }
     let value: unknown
     try {
-      value = parse(text, { merge: true, logLevel: "error", prettyErrors: false })
-    } catch (error) {
-      const { message, pos } = error as Error & { readonly pos?: readonly [number, number] }
-      const lines = text.slice(0, pos?.[0] ?? 0).split("\n").length - 1
-      this.#problem ??= { line: line + lines, why: `is not YAML: ${message}` }
+      value = document.toJS()
+    } catch (thrown) {
+      this.#problem ??= { line, why: `is not YAML: ${(thrown as Error).message}` }
     }
     if (isTooDeep(value)) throw overLimit("nesting", `${this.#name}:${line}`)
     return value
@@ -133,14 +136,4 @@ export class YamlReader implements RecordReader {
     this.#emit(problem === undefined ? { line, problem: "text", why: "is not a YAML mapping" }
       : { ...problem, problem: "damaged" })
   }
-}
-
-/** True if brackets nest beyond the limit. Brackets in strings count too: real text does not leave hundreds open. */
-const flowDepthExceeds = (text: string): boolean => {
-  let depth = 0
-  for (const [bracket] of text.matchAll(/[[\]{}]/g)) {
-    depth = bracket === "[" || bracket === "{" ? depth + 1 : Math.max(0, depth - 1)
-    if (depth > inputLimits.nesting) return true
-  }
-  return false
 }
