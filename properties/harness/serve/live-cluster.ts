@@ -52,7 +52,7 @@ export interface LiveOptions {
   readonly checks: Options
   readonly files: Pick<SessionFiles, "addEvent" | "addInput" | "flush">
   readonly onViolation: (broken: Broken) => void
-  /** The session cannot go on, for example because the disk is full. */
+  /** The session cannot go on. */
   readonly onFailure: (error: unknown) => void
   /** Receives each event inside the simulation, so it must not act on the cluster. */
   readonly onEvent?: (line: Line) => void
@@ -253,6 +253,7 @@ export class LiveCluster implements Backend {
       if (this.#now_ms - this.#checked_ms >= checkEvery_ms) this.#report()
     } catch (error) {
       this.#isOpen = false
+      for (const { resolve } of this.#waiting.values()) resolve({ type: "unsent" })
       return this.#options.onFailure(error)
     }
     const wait_ms = Math.min(checkEvery_ms, this.#run.nextTimer_ms - this.#now_ms)
