@@ -1,8 +1,11 @@
 /** Compares the generic search with an oracle that tries every order, and runs it on histories too wide for that. */
 import { describe, expect, it } from "vitest"
-import { search } from "#properties/cluster/linearizability/any-model.ts"
+import { search as slicedSearch } from "#properties/cluster/linearizability/any-model.ts"
+import { runBlocking } from "#properties/harness/processes/slices.ts"
 import { bent, isLegal, served, type Kind, type Play } from "#properties/testing/linearizability-oracle.ts"
 import { Transactions } from "#properties/cluster/linearizability/transactions.ts"
+
+const search = (...given: Parameters<typeof slicedSearch>) => runBlocking(slicedSearch(...given))
 
 const verdict = (play: Play, budget = 100_000) => {
   const model = new Transactions(play.map(({ steps }) => steps))

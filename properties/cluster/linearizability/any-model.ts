@@ -91,9 +91,10 @@ class Visited {
   }
 }
 
-export const search = <O extends Operation>(
+/** Yields now and then, so that its caller can react to signals. */
+export function* search<O extends Operation>(
   model: Model, operations: ReadonlyArray<O>, budget: number
-): Verdict<O> => {
+): Generator<void, Verdict<O>, void> {
   const responses = responsesOf(operations)
   const unknown = unknownOf(operations)
   const visited = new Visited()
@@ -108,7 +109,8 @@ export const search = <O extends Operation>(
     if (current.at === furthest) states.add(current.state)
   }
   visit({ at: 0, state: model.initial, done: 0n, used: unknown.map(() => 0) })
-  while (stack.length > 0) {
+  for (let step = 1; stack.length > 0; step++) {
+    if (step % 1_024 === 0) yield
     if (visited.size > budget) return { type: "outOfBudget", answered: furthest }
     const current = stack.pop()!
     if (current.at === responses.length) return { type: "linearizable", configurations: visited.size }

@@ -1,5 +1,6 @@
 /** Checks Jepsen histories from their text to a verdict, also against an oracle that tries every order. */
 import { describe, expect, it } from "vitest"
+import { runBlocking } from "#properties/harness/processes/slices.ts"
 import { bent, isLegal, served, type Done, type Kind, type Play }
   from "#properties/testing/linearizability-oracle.ts"
 import type { Step } from "#properties/cluster/linearizability/transactions.ts"
@@ -12,7 +13,7 @@ import { readEntries } from "#properties/harness/read/jepsen/read.ts"
 const read = (text: string) => readEntries({ name: "F", head: text.slice(0, 1 << 16), isRereadable: true, isCut: false,
   chunks: async function*() { yield text } })
 const judge = async (text: string, initial?: string, budget?: number) =>
-  judgeObjects(historyOf((await read(text)).entries), initial, budget)
+  runBlocking(judgeObjects(historyOf((await read(text)).entries), initial, budget))
 const isHeld = async (text: string): Promise<boolean> => {
   const { broken, undecided } = await judge(text)
   expect(undecided).toEqual([])

@@ -5,6 +5,7 @@
 import { search, type Operation, type Verdict } from "#properties/cluster/linearizability/any-model.ts"
 import { Transactions } from "#properties/cluster/linearizability/transactions.ts"
 import { groupBy } from "#properties/group-by.ts"
+import { type Sliced, unlessAborted } from "#properties/harness/processes/slices.ts"
 import { describeOperation, withoutCompletion, type History, type HistoryOperation }
   from "#properties/harness/read/jepsen/operations.ts"
 
@@ -32,7 +33,7 @@ export interface JudgedObjects {
   /** An object is one key, or all the keys that transactions join. */
   readonly objects: number
   readonly broken: ReadonlyArray<Broken>
-  /** The keys of each object whose search ran out of budget. */
+  /** The keys of each object whose search ran out of budget or was stopped. */
   readonly undecided: ReadonlyArray<ReadonlyArray<string>>
 }
 
@@ -51,12 +52,13 @@ const objectsOf = (operations: ReadonlyArray<HistoryOperation>): ReadonlyArray<R
 
 interface SearchResult { readonly model: Transactions; readonly verdict: Verdict<Operation & { op: HistoryOperation }> }
 
-const searchOf =
-  (operations: ReadonlyArray<HistoryOperation>, initial: string | undefined, searchBudget: number): SearchResult => {
+function* searchOf(
+  operations: ReadonlyArray<HistoryOperation>, initial: string | undefined, searchBudget: number
+): Sliced<SearchResult> {
   const model = new Transactions(operations.map(({ steps }) => steps), initial)
   const searchOperations = operations.map((op) => ({ op, what: model.whatOf(op.steps), invoked: op.invoked,
     answered: op.answered }))
-  return { model, verdict: search(model, searchOperations, searchBudget) }
+  return { model, verdict: yield* search(model, searchOperations, searchBudget) }
 }
 
 /** The prefix of the history that ends with the completion at `last`. */
@@ -67,15 +69,15 @@ const prefixUntil = (operations: ReadonlyArray<HistoryOperation>, last: number):
 interface Breach { readonly last: number; readonly isShortest: boolean; readonly unwritten?: string }
 
 /** Bisects for the shortest invalid prefix. It may end after `first`, since the full search knows later results. */
-const shortestInvalidPrefix = (
+function* shortestInvalidPrefix(
   operations: ReadonlyArray<HistoryOperation>, first: number, initial: string | undefined, searchBudget: number
-): Breach => {
+): Sliced<Breach> {
   const completions = operations.map(({ answered }) => answered).filter((at) => at !== undefined && at >= first)
     .sort((a, b) => a! - b!) as ReadonlyArray<number>
   let [from, to, isShortest] = [0, completions.length - 1, true]
   while (from < to) {
     const middle = (from + to) >> 1
-    const { verdict: { type } } = searchOf(prefixUntil(operations, completions[middle]!), initial, searchBudget)
+    const { verdict: { type } } = yield* searchOf(prefixUntil(operations, completions[middle]!), initial, searchBudget)
     if (type === "outOfBudget") isShortest = false
     if (type === "violation") to = middle
     else from = middle + 1
@@ -101,29 +103,29 @@ const unwrittenIn = (operations: ReadonlyArray<HistoryOperation>, initial: strin
   return found.sort((a, b) => a.last - b.last)[0]
 }
 
-/** The first violation in the object's history, "undecided", or undefined if the history is valid. */
-const findViolation = (
+/** The first violation in the object's history, if it has one. */
+function* findViolation(
   object: ReadonlyArray<HistoryOperation>, initial: string | undefined, searchBudget: number
-): Breach | "undecided" | undefined => {
+): Sliced<Breach | "undecided" | "valid"> {
   const unwritten = unwrittenIn(object, initial)
   const prefix = unwritten === undefined ? object : prefixUntil(object, unwritten.last - 1)
-  const { verdict } = searchOf(prefix, initial, searchBudget)
-  if (verdict.type === "violation") return shortestInvalidPrefix(prefix, verdict.answer.answered!, initial,
+  const { verdict } = yield* searchOf(prefix, initial, searchBudget)
+  if (verdict.type === "violation") return yield* shortestInvalidPrefix(prefix, verdict.answer.answered!, initial,
     searchBudget)
   if (unwritten !== undefined) {
     return { last: unwritten.last, isShortest: verdict.type === "linearizable", unwritten: unwritten.value }
   }
-  return verdict.type === "outOfBudget" ? "undecided" : undefined
+  return verdict.type === "outOfBudget" ? "undecided" : "valid"
 }
 
 const listed_max = 8
 
-const explain = (
+function* explain(
   keys: ReadonlyArray<string>, operations: ReadonlyArray<HistoryOperation>,
   { isShortest, last, unwritten }: Breach, initial: string | undefined, searchBudget: number
-): Broken => {
+): Sliced<Broken> {
   const prefix = prefixUntil(operations, last)
-  const { model, verdict } = searchOf(prefix, initial, unwritten === undefined ? searchBudget : 0)
+  const { model, verdict } = yield* searchOf(prefix, initial, unwritten === undefined ? searchBudget : 0)
   const answer = prefix.find(({ answered }) => answered === last)!
   const later = new Set(operations.filter(({ answered }) => answered !== undefined && answered > last)
     .map(({ invoked }) => invoked))
@@ -139,17 +141,18 @@ const explain = (
 }
 
 /** `initial` is the canonical text of every register's first value; undefined means nil. */
-export const judgeObjects = (
-  { operations }: Pick<History, "operations">, initial?: string, searchBudget: number = budget
-): JudgedObjects => {
+export function* judgeObjects(
+  { operations }: Pick<History, "operations">, initial?: string, searchBudget: number = budget, signal?: AbortSignal
+): Sliced<JudgedObjects> {
   const broken: Array<Broken> = []
   const undecided: Array<ReadonlyArray<string>> = []
   const objects = objectsOf(operations)
   for (const object of objects) {
     const keys = [...new Set(object.flatMap(({ steps }) => steps.map(({ key }) => key)))].sort()
-    const found = findViolation(object, initial, searchBudget)
-    if (found === "undecided") undecided.push(keys)
-    else if (found !== undefined) broken.push(explain(keys, object, found, initial, searchBudget))
+    const found = yield* unlessAborted(findViolation(object, initial, searchBudget), signal)
+    if (found === undefined || found === "undecided") undecided.push(keys)
+    else if (found !== "valid") broken.push(yield* explain(keys, object, found, initial, searchBudget))
+    yield
   }
   return { objects: objects.length, broken, undecided }
 }

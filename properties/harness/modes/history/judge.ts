@@ -1,9 +1,10 @@
 /** plimsoll judge --history FILE: checks a Jepsen history for linearizability or strict serializability. */
+import { runYielding } from "#properties/harness/processes/slices.ts"
 import { BadInput, type Verdict } from "#properties/harness/report/outcome.ts"
 import { openInput } from "#properties/harness/read/files/input.ts"
 import { BadHistory } from "#properties/harness/read/jepsen/edn-split.ts"
 import { type Edn, fromJson, textOf, valuesOf } from "#properties/harness/read/jepsen/edn.ts"
-import { judgeObjects, type JudgedObjects } from "#properties/harness/check/jepsen.ts"
+import { budget, judgeObjects, type JudgedObjects } from "#properties/harness/check/jepsen.ts"
 import { type History, historyOf } from "#properties/harness/read/jepsen/operations.ts"
 import { type Entries, readEntries } from "#properties/harness/read/jepsen/read.ts"
 
@@ -44,13 +45,14 @@ const initialOf = (text: string, format: Entries["format"]): Edn => {
 }
 
 /** `initial` is the text of --initial. Throws BadInput. */
-export const judgeHistory = async (file: string, initial?: string): Promise<JudgedHistory> => {
+export const judgeHistory = async (file: string, initial?: string, signal?: AbortSignal): Promise<JudgedHistory> => {
   const input = await openInput(file)
   try {
     const { entries, format, skipped } = await readEntries(input)
     const first = initial === undefined ? null : initialOf(initial, format)
     const history = historyOf(entries, first !== null)
-    const judged = judgeObjects(history, first === null ? undefined : textOf(first))
+    const firstText = first === null ? undefined : textOf(first)
+    const judged = await runYielding(judgeObjects(history, firstText, budget, signal))
     const answered = history.operations.filter((operation) => operation.answered !== undefined).length
     const isUnknown = judged.undecided.length > 0 || answered === 0
     return {
