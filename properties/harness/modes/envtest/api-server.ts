@@ -1,5 +1,5 @@
 /** The process that envtest starts as kube-apiserver. envtest hides its output, so it writes its verdict to a file. */
-import { renameSync } from "node:fs"
+import { existsSync, renameSync } from "node:fs"
 import { join } from "node:path"
 import type { EnvtestFlags } from "#properties/harness/modes/envtest/run.ts"
 import { BadInput, readText, writeText } from "#properties/harness/report/outcome.ts"
@@ -69,7 +69,8 @@ export const actAsApiServer = async (given: EnvtestFlags, reports: string): Prom
   if (ignoredFlags.length > 0) console.log(`Plimsoll ignores these flags: --${ignoredFlags.join(", --")}`)
   try {
     const session = await serve(given, flags)
-    report({ session })
+    // The directory is gone if plimsoll envtest has ended, and a report would create it again.
+    if (existsSync(reports)) report({ session })
     console.log(summaryOf(session))
     return 0
   } catch (error) {
