@@ -1,4 +1,5 @@
 /** The entry point of `import … from "plimsoll"`. docs/library.md describes it. */
+import { completeTrace } from "#properties/harness/modes/judge/complete-trace.ts"
 import { properties as all } from "#properties/all.ts"
 import type { Given, Judged } from "#properties/harness/check/external.ts"
 import type { Conclusion } from "#properties/harness/check/external/conclusion.ts"
@@ -30,7 +31,7 @@ export const properties: ReadonlyArray<Property> = all
 export const promises: ReadonlyArray<Property> = all.flatMap((property) => [property,
   ...(property.aliases ?? []).map((id) => ({ ...property, id, name: releasedName(id) ?? id }))])
 
-export type JudgeOptions = Omit<Given, "onProgress">
+export type JudgeOptions = Omit<Given, "onProgress" | "completeTrace">
 export type JudgeResult = Conclusion & Judged
 
 /** Checks recordings, audit logs or a trace as `plimsoll judge` does. Rejects if a file or an option is invalid. */
@@ -39,7 +40,7 @@ export const judge = async (
 ): Promise<JudgeResult> => {
   const [{ judgeFiles }, { conclusionOf }] = await Promise.all([
     import("#properties/harness/check/external.ts"), import("#properties/harness/check/external/conclusion.ts")])
-  const judged = await judgeFiles([files].flat(), options)
+  const judged = await judgeFiles([files].flat(), { ...options, completeTrace })
   return { ...conclusionOf(judged), ...judged }
 }
 

@@ -10,6 +10,8 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
 
 /** Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 1 is still read. */
 export const formatVersion = 2
+/** Format 3 adds `omittedEvents`. Only a trace with that field has it, so that older readers still take the others. */
+export const inputOnlyFormat = 3
 
 export const Header = Schema.Struct({
   plimsoll: Schema.Literal("trace"),
@@ -47,6 +49,8 @@ export const Header = Schema.Struct({
     faults: Schema.Tuple([Schema.Number, Schema.Number]),
     choices: Schema.Tuple([Schema.Number, Schema.Number])
   })),
+  /** Present if the file has no events: the number and the SHA-256 of the lines that a run of `input` writes. */
+  omittedEvents: Schema.optionalKey(Schema.Struct({ count: Schema.Number, sha256: Schema.String })),
   /** The run's input: seed, topology, options, operations, faults and choices. Absent in an external trace. */
   input: Schema.optionalKey(Schema.Unknown)
 })
@@ -100,9 +104,9 @@ const readHeader = (text: string | undefined, file: string, inspect: Inspect | u
   if (raw === null || typeof raw !== "object" || raw.plimsoll !== "trace") {
     throw new BadTrace({ message: `${file} is not a Plimsoll trace: line 1 must be a header with "plimsoll":"trace"` })
   }
-  if (raw.format !== 1 && raw.format !== formatVersion) {
+  if (raw.format !== 1 && raw.format !== formatVersion && raw.format !== inputOnlyFormat) {
     throw new BadTrace({
-      message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${formatVersion}. ` +
+      message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${inputOnlyFormat}. ` +
         "Use the version of Plimsoll that the header names, or a newer one"
     })
   }

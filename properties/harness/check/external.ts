@@ -34,6 +34,8 @@ export interface Given extends Choice {
   readonly flags?: ReadonlyArray<string>
   /** The path of a file of accepted findings. */
   readonly allow?: string | undefined
+  /** Computes the events of a trace that holds only its input. */
+  readonly completeTrace?: (opened: Opened) => Promise<Opened>
   /** Called after each batch of events, with the bytes read so far and the size of all regular files. */
   readonly onProgress?: (read: number, size: number) => void
 }
@@ -183,7 +185,10 @@ export const judgeInput = async (
   const selection = select(allProperties, options, [watchOrder.id])
   const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id])
   const allowances = options.allow === undefined ? [] : readAllowances(options.allow, ids)
-  const files = await openFiles(paths, options.keepsPipes)
+  const opened = await openFiles(paths, options.keepsPipes)
+  const isAlone = opened.filter(({ form }) => form !== "other").length === 1
+  const complete = isAlone ? options.completeTrace : undefined
+  const files = await Promise.all(opened.map((file) => complete?.(file) ?? file))
   const header = files.find(({ form }) => form === "trace")?.firstRecords[0]?.value as Header | undefined
   const judge = async (reading: Reading): Promise<Judgement> => ({ header,
     judged: await check(files, allowances, selection, reading), readAgain: (sink) => readAgain(files, sink, reading) })

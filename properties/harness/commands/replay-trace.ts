@@ -5,6 +5,8 @@
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { judging, record, type Recorded } from "#properties/harness/modes/checks.ts"
 import { BadInput, exitCodes, probeFile, writeText } from "#properties/harness/report/outcome.ts"
+import { originalEvents } from "#properties/harness/modes/input-trace.ts"
+import { runBlocking } from "#properties/harness/processes/slices.ts"
 import { readStored, runInputOf, type StoredTrace } from "#properties/harness/modes/stored.ts"
 import { coloured, plural, row } from "#properties/harness/report/terminal.ts"
 import type { Broken, RunResult } from "#properties/harness/run.ts"
@@ -80,7 +82,7 @@ const writerOf = ({ simulator, version }: Header): string =>
   `Plimsoll ${version} (${simulator === undefined ? "no simulator version" : `simulator version ${simulator}`})`
 
 /** Exit code 0 if the verdict is the same; else that of the new violation, or 5 if the old one did not recur. */
-const compareVerdicts = ({ header }: StoredTrace, first: RunResult, outcome: Replay, flags: ReplayFlags): number => {
+const compareVerdicts = ({ header }: StoredTrace, first: RunResult, outcome: object, flags: ReplayFlags): number => {
   const { broke } = header
   // The first rerun checked the recorded property alone, which is too little to say that the run held.
   const { broken, verdict } = broke === undefined || first.broken !== undefined ? first
@@ -104,12 +106,27 @@ const compareVerdicts = ({ header }: StoredTrace, first: RunResult, outcome: Rep
   return sameVerdict ? 0 : exitCodes[broken?.kind ?? "unknown"]
 }
 
+/** For a trace that has a digest in place of its events. */
+const compareDigests = (trace: StoredTrace, flags: ReplayFlags): number => {
+  const { header } = trace
+  const same = runBlocking(originalEvents(header, runInputOf(header.input, flags.file))) !== undefined
+  if (!same && header.simulator !== simulatorVersion) {
+    return compareVerdicts(trace, rerun(header, header.broke, flags).result, { same }, flags)
+  }
+  const lines = header.omittedEvents!.count
+  if (flags.json) console.log(JSON.stringify({ same, lines }))
+  else if (same) reportBytes({ same, lines })
+  else console.log(coloured("crash", "differs: the trace was edited, or the simulator is not deterministic"))
+  return same ? 0 : exitCodes.crash
+}
+
 /** Returns the exit code. */
 export const replay = (flags: ReplayFlags): number => {
   const { file, json, to } = flags
   if (to !== undefined) return writeTrace(flags, to)
   const trace = readStored(file)
   if (!("header" in trace)) throw new BadInput({ message: `${file} is a saved input: give --to FILE for its trace` })
+  if (trace.header.omittedEvents !== undefined) return compareDigests(trace, flags)
   if (trace.text.length === 0 && trace.header.input !== undefined) {
     throw new BadInput({ message: `${file} has an input but no events: add --to FILE to write them` })
   }

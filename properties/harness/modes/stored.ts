@@ -4,6 +4,8 @@ import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
 import { checkRunSize } from "#properties/harness/read/files/run-limits.ts"
 import { fileKindOf, wrongFileKindError } from "#properties/harness/read/files/file-kind.ts"
+import { isMapping } from "#properties/harness/read/files/documents.ts"
+import { checkPods } from "#properties/harness/read/pod-limit.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { headerOfRequestLog } from "#properties/harness/serve/request-log.ts"
 import { storedId } from "#properties/harness/check/stored-id.ts"
@@ -18,7 +20,7 @@ export interface StoredTrace extends Trace {
 /** A regression, or the input of a planted bug. Its violation has an id, whichever release wrote it. */
 export type SavedInput = Regression & { readonly broke: { readonly id: string } }
 
-const traceIn = (text: string, name: string): StoredTrace => {
+export const traceIn = (text: string, name: string): StoredTrace => {
   try {
     const trace = decodeTrace(text, name, (value, where) => {
       if (isTooDeep(value)) throw overLimit("nesting", where)
@@ -70,6 +72,13 @@ export const runInputOf = (input: unknown, file: string): RunInput => {
       message: `${name} is an external trace: it has no input to run. \`plimsoll judge\` checks its events` })
   }
   checkRunSize(input, name)
+  const decoded = decodedInput(input, name)
+  const objects = (decoded.script?.objects ?? []).filter((object) => isMapping(object?.metadata))
+  checkPods(objects.map((object) => ({ object, file: name, lineOf: () => 1 })), decoded.topology.workers.length)
+  return decoded
+}
+
+const decodedInput = (input: unknown, name: string): RunInput => {
   try {
     return decodeRunInput(migrateInput(input))
   } catch (error) {

@@ -20,6 +20,8 @@ export interface Opened {
   readonly isInDirectory: boolean
   /** The first few records, if they are complete within the head of the file. */
   readonly firstRecords: ReadonlyArray<Parsed>
+  /** What the report must say about the file. */
+  readonly note?: string | undefined
 }
 export interface Source extends Opened {
   readonly account: Account
@@ -91,6 +93,7 @@ export const sourceOf = (opened: Opened, facts: Facts): Source => {
   const { form, input, isInDirectory, fileKind } = opened
   const account = new Account(input.name, form, isInDirectory)
   facts.accounts.push(account)
+  if (opened.note !== undefined) facts.notes.push(`${input.name}: ${opened.note}`)
   if (form === "other" && fileKind !== "empty") {
     account.read()
     account.skip("other-file", `${input.name} (${describeFileKind(fileKind)})`)

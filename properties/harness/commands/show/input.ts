@@ -1,6 +1,7 @@
 /** Reads the file of `show`: a trace of Plimsoll's own, or anything else that `judge` reads. */
 import { statSync } from "node:fs"
 import type { Bounds } from "#properties/harness/check/external/excerpts.ts"
+import { completeTrace } from "#properties/harness/modes/judge/complete-trace.ts"
 import { readTrace, type StoredTrace } from "#properties/harness/modes/stored.ts"
 import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { fileKindOf } from "#properties/harness/read/files/file-kind.ts"
@@ -20,12 +21,19 @@ const isOwnTrace = async (file: string): Promise<boolean> => {
   return fileKindOf(head) === "trace" && /^[^\n]*"(?:input|broke)"\s*:/.test(head.trimStart())
 }
 
+const readOwnTrace = async (file: string): Promise<StoredTrace> => {
+  const trace = readTrace(file)
+  if (trace.header.omittedEvents === undefined) return trace
+  const { withEvents } = await import("#properties/harness/modes/input-trace.ts")
+  return withEvents(trace, file)
+}
+
 /** For `judge`'s inputs, the header has the first violation that `judge` finds, if any. Rejects with BadInput. */
 export const readShown = async (file: string): Promise<StoredTrace> => {
-  if (await isOwnTrace(file)) return readTrace(file)
+  if (await isOwnTrace(file)) return readOwnTrace(file)
   const [{ judgeInput }, { firstViolations, readJudgedTraces }] = await Promise.all([
     import("#properties/harness/check/external.ts"), import("#properties/harness/modes/judge/judged-traces.ts")])
-  const judgement = await judgeInput([file], { keepsPipes: true })
+  const judgement = await judgeInput([file], { keepsPipes: true, completeTrace })
   const { header, judged } = judgement
   if (judged.lines === 0 && header === undefined) {
     const { conclusionOf } = await import("#properties/harness/check/external/conclusion.ts")

@@ -5,6 +5,7 @@ import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
 import { judging, record } from "#properties/harness/modes/checks.ts"
 import { BadInput, exitCodes } from "#properties/harness/report/outcome.ts"
+import { withEvents } from "#properties/harness/modes/input-trace.ts"
 import { readTrace } from "#properties/harness/modes/stored.ts"
 import type { TeethFlags } from "#properties/harness/commands/teeth/flags.ts"
 import { percent } from "#properties/harness/report/terminal.ts"
@@ -29,7 +30,7 @@ const table = ({ scores, survivors }: MutationResult, listed_max: number): strin
 ].join("\n")
 
 const linesIn = (file: string): ReadonlyArray<Line> => {
-  const { header, lines } = readTrace(file)
+  const { header, lines } = withEvents(readTrace(file), file)
   if (header.broke === undefined) return lines
   throw new BadInput({ message: `${file} is the trace of a violation; teeth needs traces of runs that held` })
 }

@@ -1,4 +1,5 @@
 /** Runs `plimsoll judge`. The text, the JSON, the JUnit and the exit code all come from one conclusion. */
+import { completeTrace } from "#properties/harness/modes/judge/complete-trace.ts"
 import type { JudgeFlags } from "#properties/harness/modes/judge/flags.ts"
 import { BadInput, exitCodes, writeText } from "#properties/harness/report/outcome.ts"
 import { Progress } from "#properties/harness/report/progress.ts"
@@ -42,7 +43,7 @@ const judgeClusterFiles = async (given: JudgeFlags): Promise<number> => {
   const progress = new Progress()
   const megabytes = (bytes: number): string => count(Math.round(bytes / 1e6))
   const judgement = await judgeInput(files, {
-    ...choice, flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow, keepsPipes: true,
+    ...choice, flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow, keepsPipes: true, completeTrace,
     onProgress: (read, size) => progress.update(read > size ? 0 : read / size,
       `read ${megabytes(read)}${read > size ? "" : ` of ${megabytes(size)}`} MB`)
   }).finally(() => progress.clear())

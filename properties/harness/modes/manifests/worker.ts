@@ -7,7 +7,8 @@ import type { Application } from "#properties/harness/application/prepare.ts"
 import { runInputFor } from "#properties/harness/application/run-input.ts"
 import { type Outcome, runTrial } from "#properties/harness/application/trial.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
-import { traceOf } from "#properties/harness/modes/checks.ts"
+import { headerOf, traceOf } from "#properties/harness/modes/checks.ts"
+import { inputTraceOf } from "#properties/harness/modes/input-trace.ts"
 import { BadInput, writeText } from "#properties/harness/report/outcome.ts"
 import { type ChoiceFlags, loadChoice } from "#properties/harness/modes/user-properties.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -36,6 +37,13 @@ export const writeTrace = (
     hasSecret(input.script!.objects, input.script!.steps))
 }
 
+/** The same without the events: a campaign measures many disruptions, and few of their traces are read. */
+const writeInputTrace: typeof writeTrace = (file, why, input, lines, broken) => {
+  const header = headerOf(broken === undefined ? input : pinned(input, broken), broken, { why })
+  writeText(file, inputTraceOf(header, lines.slice(0, (broken?.line?.seq ?? Infinity) + 1)),
+    hasSecret(input.script!.objects, input.script!.steps))
+}
+
 const perform = (setup: Setup, choice: Choice, task: Task): Outcome => {
   const { application, checksCluster } = setup
   const { measuring, only, requires = [], seed, steps, trace } = task
@@ -46,10 +54,11 @@ const perform = (setup: Setup, choice: Choice, task: Task): Outcome => {
     record: trace && ((line) => void lines.push(line)),
     choice: only === undefined ? choice : { ...choice, only: [only], skip: [] } })
   const first = outcome.violations.find(({ broken }) => !measuring?.some((name) => `app.${name}` === broken.id))
+  const write = measuring === undefined ? writeTrace : writeInputTrace
   // A trace ends at its violation, and a measuring run goes on after it.
   if (first !== undefined && measuring !== undefined && measuring.length > 0) perform(setup, choice,
-    { seed, steps, ...trace && { trace } })
-  else if (trace !== undefined) writeTrace(trace.file, trace.why, input, lines, first?.broken)
+    { seed, steps, measuring: [], ...trace && { trace } })
+  else if (trace !== undefined) write(trace.file, trace.why, input, lines, first?.broken)
   return outcome
 }
 

@@ -29,6 +29,9 @@ export const readTraceInto = async (
       reader = new TraceReader(input.name, text, (value, at) => {
         if (isTooDeep(value)) throw overLimit("nesting", at)
       })
+      if (reader.header.omittedEvents !== undefined) {
+        throw new BadInputFile(`${input.name} has an input but no events: plimsoll replay --to FILE writes them`)
+      }
       sink.begin(0)
       return onHeader?.(reader.header)
     }
