@@ -89,7 +89,13 @@ class Builder {
 
   #explained(otherwise: string, property: Property): Property {
     const reason = (history: History): string => this.#runs.get(history)?.whyUnevaluated ?? otherwise
-    return { ...property, whyUnexercised: (history) => `${reason(history)} (${this.#compiled.where})` }
+    const { where } = this.#compiled
+    const place = /^(.+):(\d+)$/s.exec(where)
+    return {
+      ...property,
+      ...place && { source: { file: place[1]!, line: Number(place[2]) } },
+      whyUnexercised: (history) => `${reason(history)} (${where})`
+    }
   }
 
   #says(when: string): string {

@@ -18,6 +18,7 @@ export interface KnownKind {
   readonly kind: string
   readonly group: string
   readonly resource: string
+  readonly namespaced: boolean
   /** One for each version. */
   readonly schemas: ReadonlyArray<FieldSchema>
 }
@@ -38,11 +39,12 @@ export const resolved = (schema: FieldSchema | undefined): FieldSchema => {
 }
 
 export const builtInKinds: ReadonlyArray<KnownKind> = builtInResources.map((resource) => {
-  const { group, kind, schema } = builtInKind(resource)!
-  return { kind, group, resource, schemas: [published[schema]!] }
+  const { group, kind, namespaced, schema } = builtInKind(resource)!
+  return { kind, group, resource, namespaced, schemas: [published[schema]!] }
 })
 
 interface DefinitionSpec {
+  readonly scope?: string
   readonly group?: string
   readonly names?: { readonly kind?: string; readonly plural?: string }
   readonly versions?: ReadonlyArray<{ readonly schema?: { readonly openAPIV3Schema?: FieldSchema } }>
@@ -51,12 +53,13 @@ interface DefinitionSpec {
 /** The kinds of the CustomResourceDefinitions among the objects. */
 export const definedKinds = (objects: ReadonlyArray<Manifest>): ReadonlyArray<KnownKind> =>
   objects.filter(isDefinition).map((definition) => {
-    const { group, names, versions } = (definition.spec ?? {}) as DefinitionSpec
+    const { group, names, scope, versions } = (definition.spec ?? {}) as DefinitionSpec
     const roots = [versions].flat().map((version) => version?.schema?.openAPIV3Schema)
     return {
       kind: String(names?.kind),
       group: String(group),
       resource: `${names?.plural}.${group}`,
+      namespaced: scope === "Namespaced",
       schemas: roots.map((root) => (root ? resolved({ ...root, "x-kubernetes-embedded-resource": true }) : {}))
     }
   })

@@ -62,7 +62,7 @@ export class Matches {
   }
 
   get #isClusterScoped(): boolean {
-    return this.#names.size > 0 && this.#namespaces.size === 0
+    return this.kinds.length > 0 && !this.kinds.some(({ namespaced }) => namespaced)
   }
 
   /** The end of a message, with the nearest existing name. It is empty once an object has matched. */

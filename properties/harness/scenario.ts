@@ -120,7 +120,8 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
     { objects: scope.objects, isComplete: (additions.command ?? []).length === 0 })
   const steps = written.map((step, i) =>
     stepOf(step, scope, childOf(step.at, "manifests").value === undefined ? undefined : laterObjects[i]))
-  checkLimits(childOf(at, "steps"), steps)
+  const deployed = first.map((manifest) => ({ ...manifest, object: placed(manifest.object, true, namespace) }))
+  checkLimits(childOf(at, "steps"), steps, [...deployed, ...later.flat()], topology.workers.length)
   if (requirements.includes("recovers") && !steps.some(({ type }) => type === "settle")) {
     throw badInputAt(at, ["requirements"], "recovers is checked by a settle step during a fault, and there is none")
   }

@@ -35,6 +35,8 @@ export interface Named {
   readonly isOurs?: true
   /** True if the verdict may be "held" although this claim of a user had no case. */
   readonly isOptional?: true
+  /** Where the user wrote it. */
+  readonly source?: { readonly file: string; readonly line: number }
   /** Says why no case was checked, with the nearest existing name. */
   readonly whyUnexercised?: (history: History) => string
 }

@@ -6,6 +6,8 @@ import { CliOutput, Command, type HelpDoc } from "effect/cli"
 import { plimsoll, withDefault } from "#properties/harness/cli/command-tree.ts"
 import { inputLimits } from "#properties/harness/read/files/limits.ts"
 import { runLimits } from "#properties/harness/read/files/run-limits.ts"
+import { scenarioTime_max_h } from "#properties/harness/scenario/limits.ts"
+import { celCost_max } from "#properties/expectations/cost.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 export const helpOf = async (...command: ReadonlyArray<string>): Promise<HelpDoc.HelpDoc> => {
@@ -84,6 +86,8 @@ Input beyond a limit is refused with exit code 64.
   mebibytes(inputLimits.historySize)}; ${number(inputLimits.ednToken)} characters |
 | Instances of each control plane component | ${runLimits["control plane instances"]} |
 | Simulated time of one phase | ${number(runLimits["simulated days"])} days |
+| Durations and timeouts of a scenario's steps, added up | ${scenarioTime_max_h} hours |
+| One evaluation of a CEL expression; in a step, the verdict is inconclusive | ${number(celCost_max)} operations |
 | \`--jobs\`; shards | ${runLimits.jobs}; ${number(runLimits.shards)} |
 `
 

@@ -1,6 +1,10 @@
 /** Refuses a scenario whose steps would take too long to simulate. */
 import type { Step } from "#model/events/steps.ts"
+import { apiVersionOf } from "#model/kinds.ts"
+import { builtInKind } from "#model/kinds/catalogue.ts"
 import { badInputAt, type Located } from "#properties/harness/read/files/documents.ts"
+import type { Manifest } from "#properties/harness/read/manifests.ts"
+import { checkPods } from "#properties/harness/read/pod-limit.ts"
 import { durationOf } from "#properties/harness/run/script/faults.ts"
 
 const hour_ms = 3_600_000
@@ -24,7 +28,38 @@ const checkTime = (at: Located, steps: ReadonlyArray<Step>): void => {
   }
 }
 
-/** `at` is the list of steps. Throws BadInput. */
-export const checkLimits = (at: Located, steps: ReadonlyArray<Step>): void => {
+/** The fields that a step sets, each time as a part of an object. */
+const changesOf = (step: Step): ReadonlyArray<object> => {
+  if (step.type === "scale") return [{ spec: { replicas: step.replicas } }]
+  if (step.type !== "patch") return []
+  if (!Array.isArray(step.patch)) return [step.patch]
+  return step.patch
+    .filter(({ op }) => op !== "test")
+    .map(({ path, value }) => {
+      const keys = String(path).split("/").slice(1)
+      return keys.reduceRight((inner, key) => ({ [key]: inner }), value)
+    })
+}
+
+const changesAsManifests = (at: Located, step: Step, index: number): Parameters<typeof checkPods>[0] => {
+  if (!("target" in step)) return []
+  const { name, namespace, resource } = step.target
+  const kind = builtInKind(resource)
+  if (kind === undefined) return []
+  return changesOf(step).map((change) => ({
+    object: { ...change, apiVersion: apiVersionOf(kind), kind: kind.kind, metadata: { name, namespace } },
+    file: at.file,
+    lineOf: () => at.lineAt([index])
+  }))
+}
+
+/** `at` is the list of steps, and `manifests` includes those of the `apply` steps. Throws BadInput. */
+export const checkLimits = (
+  at: Located,
+  steps: ReadonlyArray<Step>,
+  manifests: ReadonlyArray<Manifest>,
+  nodes: number
+): void => {
   checkTime(at, steps)
+  checkPods([...manifests, ...steps.flatMap((step, index) => changesAsManifests(at, step, index))], nodes)
 }

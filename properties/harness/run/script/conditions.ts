@@ -8,7 +8,7 @@ import { CostExceeded } from "#properties/expectations/cost.ts"
 import { Matches } from "#properties/expectations/matches.ts"
 import { isSelected, selectionText } from "#properties/expectations/selection.ts"
 import { claimsAbsence, type Test, testOf } from "#properties/expectations/step-conditions.ts"
-import { templateOf } from "#properties/harness/application/objects.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import { type Ending, until } from "#properties/harness/run/script/stage.ts"
 import { isChange } from "#properties/history.ts"
 
@@ -22,7 +22,7 @@ const confirms = (step: Step, select: Selection): boolean => {
     return step.optional !== true && selectionText(step.select) === selectionText(select) && !claimsAbsence(step)
   }
   return step.type === "apply" && (step.objects ?? []).some((object) => {
-    const labels = templateOf(object)?.template.metadata?.labels
+    const labels = fieldOf(object, "spec.template.metadata.labels")
     const pods = labels ? [{ kind: "Pod", metadata: { namespace: object.metadata.namespace, labels } }] : []
     return [object, ...pods].some((candidate) => isSelected(select, candidate as ApiObject))
   })
