@@ -11,13 +11,15 @@ import { requestProperties } from "#properties/api-server/requests.ts"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { resetNeedsCompaction } from "#properties/api-server/relists.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
-import { always, satisfied, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { always, leadsTo, type Property, satisfied, sharing, sometimes, type Traits } from "#properties/property.ts"
 import { dialTimeout_ms } from "#model/limits/hardware.ts"
 import { customResourceProperties } from "#properties/api-server/custom-resources.ts"
 import { slack_ms } from "#properties/history/bounds.ts"
 
 const readiness = leadsTo({ id: "api-server.becomes-ready",
   says: "an API server that has started, or has lost etcd, eventually becomes ready",
+  trust: { taken: "that it started and is ready: its machine reports the first; it serves nothing earlier, and the "
+    + "core must work" },
   each: ["apiServer.started", "apiServer.becameUnready"], until: ["apiServer.becameReady", "process.terminating"],
   // It dials etcd, and lists every resource.
   within_ms: dialTimeout_ms + 2 * slack_ms })
@@ -34,7 +36,9 @@ const closed = always("api-server.no-requests-after-shutdown",
         : satisfied
       return undefined
     }
-  }, ["process.terminating", "apiServer.started", "apiServer.draining", "read.requested", "write.requested"])
+  }, ["process.terminating", "apiServer.started", "apiServer.draining", "read.requested", "write.requested"], {
+    trust: "stated"
+  })
 
 const reached: ReadonlyArray<Property> = [
   sometimes({ id: "api-server.request-retried-after-delay", says: "a request is told to retry later, and is retried",
@@ -66,8 +70,10 @@ const reached: ReadonlyArray<Property> = [
     each: "serverWatch.bookmarked", while: ({ events }) => events > 0 })
 ]
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "api-server" }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
   ...servingProperties, ...customResourceProperties, ...order, closed, readiness, priorityFollowsClass,
   ...requestProperties, resetNeedsCompaction, ...reached
-]
+])

@@ -9,7 +9,8 @@ import {
 } from "#properties/application/problems.ts"
 import { requirements } from "#properties/application/requirements.ts"
 import { ApplicationState } from "#properties/application/state.ts"
-import { always, eventually, type Property, satisfied } from "#properties/property.ts"
+import { refOfText } from "#properties/object-ref.ts"
+import { always, eventually, type Property, satisfied, type Violation } from "#properties/property.ts"
 
 /** A cause comes before its consequences, because a run reports the first property that does not hold. */
 const checks = [
@@ -30,15 +31,20 @@ export function* problemsOf(now: Now): Generator<Problem & { readonly id: string
   }
 }
 
+const violationOf = ({ field, message, subject }: Problem): Violation =>
+  ({ objects: [refOfText(subject)], field, found: `${subject}: ${message}` })
+
 const stepSucceeds = always("app.step-succeeds", "every step succeeds", [], (_, giveUp) => ({ entity, event }) => {
   // The deployment goes on after a refused object, so that one run shows all of them.
-  if (event.type === "step.rejected") return entity === "0" ? undefined : `${event.subject}: ${event.message}`
+  if (event.type === "step.rejected") return entity === "0" ? undefined : violationOf(event)
   if (event.type !== "step.ended") return undefined
   if (event.unexercised !== undefined) return void giveUp?.(event.unexercised)
-  return event.outcome === "failed" ? event.message ?? "the step failed" : satisfied
+  if (event.outcome !== "failed") return satisfied
+  const objects = event.subject === undefined ? [] : [refOfText(event.subject)]
+  return { objects, field: event.field, found: event.message ?? "the step failed" }
 }, ["step."])
 
-/** The default properties, and those that the script requires. A message begins with the problem's subject. */
+/** The default properties, and those that the script requires. */
 export const applicationProperties = (
   { requires = [], uncheckedServices = [] }: Pick<Script, "requires" | "uncheckedServices">
 ): ReadonlyArray<Property> => [
@@ -47,7 +53,7 @@ export const applicationProperties = (
     return { holds: () => {
       const findings = find({ state, at_ms: history.at_ms, uncheckedServices })
       const problem = findings.find((one) => one !== undefined)
-      return problem === undefined ? findings.length : `${problem.subject}: ${problem.message}`
+      return problem === undefined ? findings.length : violationOf(problem)
     } }
   }, [])),
   stepSucceeds, ...requires.map((name) => requirements[name])

@@ -2,11 +2,14 @@
 import { requestTimeout_ms } from "#model/limits.ts"
 import { responses } from "#properties/client/responses.ts"
 import { slack_ms, slow } from "#properties/history/bounds.ts"
-import { always, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { always, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "api-server" }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   always({ id: "client.acknowledged-write-committed", invariants: [11, 15],
     says: "a write that was acknowledged with a revision is committed at that revision",
+    trust: "stated",
     each: "request.answered", while: ({ revision }) => revision !== undefined,
     check: ({ revision, uid }, { entity, history }) => {
       const changed = history.changes.at(revision!)?.uid
@@ -16,6 +19,8 @@ export const properties: ReadonlyArray<Property> = [
     } }),
   leadsTo({ id: "client.request-resolved",
     says: "every request eventually gets a response or ends with an unknown outcome",
+    trust: { unchecked: "that it was postponed or lost its connection: no other component emits an event for a 429 "
+      + "or a closed connection" },
     each: "request.sent",
     until: ["request.answered", "request.postponed", "request.outcomeUnknown", "request.unreached"],
     within_ms: slow(requestTimeout_ms) + slack_ms }),
@@ -26,4 +31,4 @@ export const properties: ReadonlyArray<Property> = [
     each: "request.answered", while: ({ reason }) => reason === "Conflict" }),
   sometimes({ id: "client.api-server-unreachable", says: "a request cannot be sent because no API server is reachable",
     each: "request.unreached" })
-]
+])

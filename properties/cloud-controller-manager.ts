@@ -6,9 +6,10 @@ import { always, type Property, sometimes } from "#properties/property.ts"
 export const properties: ReadonlyArray<Property> = [
   always("cloud-controller-manager.leader-holds-lease",
     "a cloud controller manager leads only after it was committed as the Lease's holder", [106],
-    leadsAsHolder("kube-system/cloud-controller-manager"), ["cloudManager.led"]),
+    leadsAsHolder("kube-system/cloud-controller-manager"), ["cloudManager.led"], { trust: "stated" }),
   atOnce({ id: "cloud-controller-manager.leads-on-lease-acquired",
     says: "a cloud controller manager becomes leader exactly when it acquires the Lease",
+    trust: "stated",
     first: keyed("elector.acquired", (_event, { actor, entity }) =>
       actor.startsWith("cloud-controller-manager/") ? entity : undefined),
     second: keyed("cloudManager.led") }),

@@ -5,6 +5,7 @@ import * as hardware from "#model/limits/hardware.ts"
 import { machineOf } from "#properties/faults.ts"
 import { balancers } from "#properties/cloud-provider/balancers.ts"
 import { noticed_ms, sync_ms } from "#properties/history/bounds.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 
@@ -27,7 +28,8 @@ const groupsReachTargetSize = () => {
         if (event.reason === "QuotaExceeded") atQuota.add(groups.get(entity)!)
       } else if (event.type.startsWith("instanceGroup.")) {
         const detail = "has fewer instances than its target size"
-        if (state === "short") belowTarget.set(entity, { entity, detail, since_ms, seq, within_ms: try_ms })
+        if (state === "short") belowTarget.set(entity, { objects: [],
+          entity, detail, since_ms, seq, within_ms: try_ms })
         else return belowTarget.delete(entity) ? 1 : undefined
       }
       return undefined
@@ -49,7 +51,8 @@ const machinesJoin = () => {
           return undefined
         case "instance.started": {
           const name = names.get(entity)!
-          joining.set(name, { entity: name, detail: "has not registered a Node", since_ms, seq, within_ms: join_ms })
+          joining.set(name, { objects: [refOfKey("Node", name)],
+            entity: name, detail: "has not registered a Node", since_ms, seq, within_ms: join_ms })
           return undefined
         }
         case "instance.stopping":

@@ -12,6 +12,7 @@ import { properties as machineLoss } from "#properties/cluster/machine-loss.ts"
 import { ownershipMatchesSelector } from "#properties/controller/selectors.ts"
 import { committed, type History } from "#properties/history.ts"
 import { unelectedOf } from "#properties/history/processes.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { always, satisfied, leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
 import { nodeLeaseRenewInterval_ms } from "#model/limits.ts"
 import { reflectorBackoff_max_ms } from "#model/limits/client.ts"
@@ -35,7 +36,8 @@ const coreWorks = (history: History) => {
   let leaders = ["kube-scheduler", "kube-controller-manager"]
   const open = new Map<string, Obligation>()
   const owe = ({ at_ms, seq }: Line, entity: string, within_ms = coreWorks_ms) =>
-    open.set(entity, { entity, detail: "the Lease was not renewed", since_ms: at_ms, seq, within_ms })
+    open.set(entity, { objects: [refOfKey("Lease", entity.slice(1))],
+      entity, detail: "the Lease was not renewed", since_ms: at_ms, seq, within_ms })
   const oweNode = (line: Line, name: string): void => {
     // The bound covers the default interval between two renewals.
     const longer_ms = slow(history.heartbeats.nodeLeaseRenewInterval_ms - nodeLeaseRenewInterval_ms)

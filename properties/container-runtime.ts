@@ -101,7 +101,12 @@ const givesFullGrace = always("container-runtime.full-grace-period-given",
         : `pod ${event.pod} (${event.podUid}) was stopped with ${event.grace_ms} ms, ` +
           `but its grace period is ${least_s} s`
     }
-  }, ["container.stopping"])
+  }, ["container.stopping"], {
+    trust: { taken: "that a container failed a probe, which gives one exemption: its program must be able to fail "
+      + "that probe, unless the container is ending or its runtime has a fault; that it terminates the whole pod: "
+      + "its reason must match the committed pod, the disk and the runtime; that it shortens the grace period for "
+      + "pressure or a shutdown: either must be real" }
+  })
 
 /** The run of the same container that started before this one. */
 const predecessorOf = (history: History, { name, podUid }: LineOf<"container.started">["event"]
@@ -118,6 +123,8 @@ const wasKilledAlone = (history: History, { machine, podUid, probeFailure, stops
 const restartsByPolicy = always({
   id: "container-runtime.restart-policy-respected", invariants: [49], ...using(Kubelets, Runs),
   says: "a container is restarted only if its restart policy allows it",
+  trust: { taken: "that a container failed a probe, which gives one exemption: its program must be able to fail "
+    + "that probe, unless the container is ending or its runtime has a fault" },
   each: "container.started",
   while: (event, { history, now }) =>
     predecessorOf(history, event) !== undefined && now.pods.known(event.podUid) !== undefined,
@@ -179,12 +186,17 @@ const waitsForBackOff = always("container-runtime.restart-backoff-respected",
         : `container ${event.pod}/${event.name} restarted ${clock_ms - finished_ms} ms after its exit; ` +
           `expected ${wait_ms} to ${wait_ms + late_ms_max} ms`
     }
-  }, ["container.started"])
+  }, ["container.started"], {
+    trust: { taken: "that a container failed a probe, which gives one exemption: its program must be able to fail "
+      + "that probe, unless the container is ending or its runtime has a fault" }
+  })
 
 /** order.ts checks the attempt numbers. */
 const oneSandbox = always({
   id: "container-runtime.one-ready-sandbox", uses: [Runs], needs: ["machines"],
   says: "a pod has at most one ready sandbox on its machine",
+  trust: { taken: "that it starts a static pod, whose attempt count restarts: its chart allows that once until the "
+    + "pod ends" },
   each: "sandbox.created",
   check: ({ pod, podUid }, { actor, entity, history }) => {
     const other = history.part(Runs).sandboxes(podUid)

@@ -4,10 +4,11 @@ import { controllers } from "#properties/controllers.ts"
 import { elected_ms, reconnected_ms, slack_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
 import { ofElectors } from "#properties/leader-election/unelected.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { atOnce, keyed } from "#properties/order.ts"
 import { processOf as processAt, startOf } from "#properties/order/keys.ts"
 import {
-  always, satisfied, leadsTo, type Obligation, type Property, type MonitorResult, sometimes
+  about, always, leadsTo, type MonitorResult, type Obligation, type Property, satisfied, sharing, sometimes, type Traits
 } from "#properties/property.ts"
 
 /** An identity is the process's name and a random part. */
@@ -23,7 +24,8 @@ export const leadsAsHolder = (leaseName: string) => ({ now, processes }: History
     if (seq < started) break
     if (object !== undefined && processOf(object.spec.holderIdentity ?? "") === actor) return satisfied
   }
-  return `${actor} became leader but has not held the Lease ${leaseName} since it started`
+  return about([refOfKey("Lease", leaseName)],
+    `${actor} became leader but has not held the Lease ${leaseName} since it started`)
 }
 
 /** A standby may first have to reconnect. */
@@ -55,7 +57,8 @@ const leaderElected = (): { line: (line: Line) => number | void; open: () => Ite
     open: function*() {
       if (leading.size === 0 && running.size > 0) {
         const { at_ms: since_ms, seq } = last
-        yield { entity: "kube-controller-manager", since_ms, seq, within_ms: succession_ms,
+        yield { objects: [refOfKey("Lease", "kube-system/kube-controller-manager")],
+          entity: "kube-controller-manager", since_ms, seq, within_ms: succession_ms,
           detail: `${[...running].join(" and ")} run, and none leads` }
       }
     }
@@ -64,25 +67,40 @@ const leaderElected = (): { line: (line: Line) => number | void; open: () => Ite
 
 const ends = ["process.crashed", "process.stopped"]
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "controller-manager" }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ofElectors(always("controller-manager.leader-holds-lease",
     "a controller manager leads only after it was committed as the Lease's holder", [106],
-    leadsAsHolder("kube-system/kube-controller-manager"), ["controllerManager.led"])),
+    leadsAsHolder("kube-system/kube-controller-manager"), ["controllerManager.led"], {
+      releasedBy: ["leases/spec"],
+      trust: "stated"
+    })),
   leadsTo("controller-manager.leader-elected", "some controller manager eventually becomes leader",
-    [105], leaderElected, ["controllerManager.", ...ends]),
+    [105], leaderElected, ["controllerManager.", ...ends], {
+      releasedBy: ["leases/spec"],
+      trust: { taken: "that it runs and leads: it must report the first at its start, and the second only if its "
+        + "elector has the Lease" }
+    }),
   atOnce({ id: "controller-manager.starts-as-standby",
     says: "a controller manager enters standby as soon as its process starts, with that process's incarnation number",
+    trust: "stated",
     home: processAt,
     first: startOf("controller-manager"),
     second: keyed("controllerManager.started", ({ incarnation }) => String(incarnation)) }),
   ofElectors(atOnce({ id: "controller-manager.leads-on-lease-acquired",
     says: "a controller manager becomes leader exactly when it acquires the Lease",
+    releasedBy: ["leases/spec"],
+    trust: "stated",
     first: keyed("elector.acquired", (_event, { actor, entity }) =>
       actor.startsWith("controller-manager/") ? entity : undefined),
     second: keyed("controllerManager.led") })),
   ...Object.keys(controllers).map((controller) => atOnce({
     id: `controller-manager.starts-${controller}`,
     says: `a controller manager starts ${controller} exactly when it becomes leader`,
+    leftOutWith: controller,
+    trust: { taken: "that it leads and started the controller: its elector confirms the first; undone work reveals "
+      + "the second" },
     first: keyed("controllerManager.led", () => controller),
     second: keyed("controllerManager.controllerStarted", (event) =>
       event.controller === controller ? controller : undefined)
@@ -91,4 +109,4 @@ export const properties: ReadonlyArray<Property> = [
     const leaders = new Set<string>()
     return ({ actor }) => leaders.add(actor).size > 1
   }, ["controllerManager.led"])
-]
+])

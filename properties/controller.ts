@@ -14,27 +14,41 @@ import { expectationsLowered } from "#properties/controller/expectations-lowered
 import { ownership } from "#properties/controller/owners.ts"
 import { noSpuriousSync, retriesFailedSyncs, syncFailureJustified } from "#properties/controller/syncs.ts"
 import { writesMatchCache } from "#properties/controller/writes-match-cache.ts"
+import { workloadStatus } from "#properties/foreign-writes.ts"
 import { after, keyed } from "#properties/order.ts"
-import { always, type Property, sometimes } from "#properties/property.ts"
+import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 
 const processEnds = ["process.crashed", "process.stopped"]
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "controller-manager", releasedBy: workloadStatus }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   always("controller.failed-sync-retried", "a controller retries a sync exactly when it failed", [107],
     retriesFailedSyncs, ["key.taken", "key.done", "retry.postponed", "sync.began", "sync.stale", "sync.ended",
-      "garbageOwner.", ...processEnds]),
+      "garbageOwner.", ...processEnds], {
+        trust: { unchecked: "a sync's outcome: its chart compares that with the failed writes, but a read may fail "
+          + "too, and reads emit no events" }
+      }),
   syncFailureJustified,
   after({ id: "controller.writes-only-for-taken-key",
     says: "a controller writes only for a key that one of its workers holds", first: keyed("key.taken"),
+    trust: { taken: "that it wrote: it must report every response, except for Nodes, pod status, and marked or "
+      + "finished pods" },
     until: keyed("key.done"),
     second: { ...keyed("sync.began"), ...keyed("sync.stale"), ...keyed("sync.planned"), ...keyed("sync.wrote"),
       ...keyed("sync.failed"), ...keyed("expectations.set") } }),
   always("controller.batch-sent-concurrently", "a controller sends the requests of one batch concurrently", [],
     batchIsConcurrent, ["sync.", "request.sent", "request.postponed", "request.unreached", "run.started",
-      "process.paused", ...processEnds]),
+      "process.paused", ...processEnds], {
+        trust: { unchecked: "that its plan has custom actions, which exempts its deletions: no other event shows "
+          + "that; creations always need a batch" }
+      }),
   always("controller.expectations-set-before-write",
     "a controller sets its expectations after planning a batch and before sending it", [80], expectationsComeFirst,
-    ["sync.", "expectations.", ...processEnds]),
+    ["sync.", "expectations.", ...processEnds], {
+      trust: { unchecked: "that its expectations are unsatisfied: its informer ends that unless it missed a "
+        + "creation, and no event shows its memory" }
+    }),
   adoptsObservedObject,
   sometimes({
     id: "controller.sync-waited-for-cache", each: "sync.stale",
@@ -46,7 +60,7 @@ export const properties: ReadonlyArray<Property> = [
     each: "expectations.met", recalls: ["sync.began", "sync.ended"],
     while: (_, { last }) => (last("sync.began")?.seq ?? -1) > (last("sync.ended")?.seq ?? -1)
   })
-]
+])
 
 export const controllerProperties = <R extends Resource, W extends Resource>(
   described: Controller<R, W>

@@ -17,7 +17,8 @@ import { order } from "#properties/etcd/order.ts"
 import { snapshots } from "#properties/etcd/snapshots.ts"
 import { elects_ms, properties as pace } from "#properties/etcd/latency.ts"
 import {
-  always, satisfied, eventually, leadsTo, needing, sometimes, type Obligation, type Property
+  about, always, eventually, leadsTo, needing, type Obligation, type Property, satisfied, sharing, sometimes,
+  type Traits
 } from "#properties/property.ts"
 import { slack_ms, slow, sync_ms } from "#properties/history/bounds.ts"
 import { needsOf } from "#properties/required-events.ts"
@@ -95,7 +96,7 @@ const raft: ReadonlyArray<Property> = [
       return recorded === undefined || recorded === leader ? satisfied
         : `${recorded} and ${leader} both lead term ${event.term}`
     }
-  }, ["raft."]),
+  }, ["raft."], { trust: "stated" }),
 
   always("etcd.one-vote-per-term", "an etcd member votes for at most one candidate per term", [10], () => {
     const votes = new Map<string, { readonly term: number; readonly candidate: string }>()
@@ -108,7 +109,7 @@ const raft: ReadonlyArray<Property> = [
       return event.term === last.term && candidate === last.candidate ? satisfied
         : `${actor} voted for ${last.candidate} in term ${last.term}, then for ${candidate} in term ${event.term}`
     }
-  }, ["vote.granted", "raft.campaigned"]),
+  }, ["vote.granted", "raft.campaigned"], { trust: "stated" }),
 
   always("etcd.leader-has-majority", "an etcd leader was granted the votes of a majority", [10], () => {
     const grantedVotes = new Set<string>()
@@ -127,7 +128,10 @@ const raft: ReadonlyArray<Property> = [
       }
       return undefined
     }
-  }, ["raft.", "vote.granted"]),
+  }, ["raft.", "vote.granted"], {
+    trust: { taken: "the number of members: its chart keeps that fixed, and another property checks for two leaders "
+      + "in a term" }
+  }),
 
   always("etcd.state-machine-safety", "etcd members apply the same entries in the same order, also across restarts",
     [11], () => {
@@ -162,7 +166,7 @@ const raft: ReadonlyArray<Property> = [
             event.revision}; before it was ${recorded.proposal} of term ${recorded.term} at revision ${
             recorded.revision}`
       }
-    }, ["raft.recovered", "entry.applied"]),
+    }, ["raft.recovered", "entry.applied"], { trust: "stated" }),
 
   always("etcd.leader-completeness", "a new etcd leader has every entry that was applied before its election",
     [11], () => {
@@ -187,7 +191,7 @@ const raft: ReadonlyArray<Property> = [
         return event.term > debt.term || event.index > debt.index ? satisfied
           : `${actor}'s first entry of term ${debt.term} is ${event.index}, but ${debt.index} was applied before`
       }
-    }, ["raft.elected", "entry.applied"])
+    }, ["raft.elected", "entry.applied"], { trust: "stated" })
 ]
 
 const watch: ReadonlyArray<Property> = [
@@ -204,7 +208,7 @@ const watch: ReadonlyArray<Property> = [
       } else if (event.type !== "etcdWatch.progressed") last.take(actor, entity)
       return undefined
     }
-  }, ["etcdWatch."]),
+  }, ["etcdWatch."], { trust: "stated" }),
   ofRevisions(always("etcd.watch-complete",
     "an etcd watch delivers every change to its keys from its start revision on, each revision atomically",
     [5, 6, 7], (history) => {
@@ -213,7 +217,10 @@ const watch: ReadonlyArray<Property> = [
         const wrong = watches.onEvent(line)
         return wrong?.kind === "reliable" ? wrong.text : line.event.type === "etcdWatch.sent" ? satisfied : undefined
       }
-    }, watchEvents)),
+    }, watchEvents, {
+      trust: { taken: "where a watch began, and that it ended: it begins at an applied revision; informers must "
+        + "match the committed state" }
+    })),
   ofRevisions(always("etcd.progress-notification-ordered",
     "an etcd progress notification follows all events up to its revision", [8], (history) => {
       const watches = new Watches(history)
@@ -222,7 +229,10 @@ const watch: ReadonlyArray<Property> = [
         return wrong?.kind === "bookmarkable" ? wrong.text
           : line.event.type === "etcdWatch.progressed" ? satisfied : undefined
       }
-    }, watchEvents)),
+    }, watchEvents, {
+      trust: { taken: "where a watch began, and that it ended: it begins at an applied revision; informers must "
+        + "match the committed state" }
+    })),
   ofRevisions(eventually("etcd.watches-caught-up",
     "at quiescence every open watch on a working etcd member has delivered all committed changes", [5], (history) => {
       const watches = new Watches(history)
@@ -236,13 +246,15 @@ const watch: ReadonlyArray<Property> = [
           for (const [member, name, open] of watches.open) {
             const due = members.isFree(member) ? watches.next(open) : undefined
             if (due !== undefined && history.at_ms - due.at_ms > sync_ms) {
-              return `${member} has not delivered revision ${due.revision} on watch ${name}`
+              return about([], `${member} has not delivered revision ${due.revision} on watch ${name}`)
             }
           }
           return [...watches.open].length
         }
       }
-    }, [...watchEvents, ...memberEvents]))
+    }, [...watchEvents, ...memberEvents], {
+      trust: { taken: "that it works, or had no leader: a healthy cluster has one, and informers must catch up" }
+    }))
 ]
 
 /**
@@ -278,10 +290,12 @@ const progress: ReadonlyArray<Property> = [
       open: (): ReadonlyArray<Obligation> => {
         if (!members.canWork || [...leading.keys()].some((leader) => members.isFree(leader))) return []
         const { at_ms: since_ms, seq } = lost.at_ms >= members.since.at_ms ? lost : members.since
-        return [{ entity: "etcd", since_ms, seq, within_ms: election_ms }]
+        return [{ objects: [], entity: "etcd", since_ms, seq, within_ms: election_ms }]
       }
     }
-  }, memberEvents),
+  }, memberEvents, {
+    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
+  }),
   leadsTo("etcd.leader-commits-own-term", "an etcd leader eventually commits an entry of its own term", [12], () => {
     const members = new Members()
     const leading = new Map<string, number>()
@@ -292,7 +306,7 @@ const progress: ReadonlyArray<Property> = [
         followLeader(leading, line)
         const { actor, at_ms, event, seq } = line
         if (event.type === "raft.elected") {
-          owing.set(actor, { entity: actor, since_ms: at_ms, within_ms: election_ms, seq, by: actor })
+          owing.set(actor, { objects: [], entity: actor, since_ms: at_ms, within_ms: election_ms, seq, by: actor })
         } else if (event.type === "entry.applied" && event.term === leading.get(actor)) owing.delete(actor)
         return event.type === "raft.elected" ? 1 : 0
       },
@@ -303,7 +317,10 @@ const progress: ReadonlyArray<Property> = [
           .map((debt) => debt.since_ms >= since_ms ? debt : { ...debt, since_ms, seq })
       }
     }
-  }, memberEvents, true),
+  }, memberEvents, {
+    inCore: true,
+    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
+  }),
   eventually("etcd.members-caught-up", "at quiescence every working etcd member has applied all committed entries",
     [12], (history) => {
       const members = new Members()
@@ -318,13 +335,16 @@ const progress: ReadonlyArray<Property> = [
             const next_ms = firstApplied_ms[applied + 1]
             if (members.isFree(member) && members.canWork && next_ms !== undefined
               && history.at_ms - next_ms > sync_ms) {
-              return `${member} has not applied committed entry ${applied + 1}`
+              return about([], `${member} has not applied committed entry ${applied + 1}`)
             }
           }
           return members.applied.size
         }
       }
-    }, memberEvents)
+    }, memberEvents, {
+      trust: { unchecked: "that it has recovered: a trace does not show how long reading a log may take; only a "
+        + "majority is required to work" }
+    })
 ]
 
 const reached: ReadonlyArray<Property> = [
@@ -338,7 +358,9 @@ const reached: ReadonlyArray<Property> = [
     each: "etcdWatch.opened", while: ({ revision, startRevision }) => startRevision > 0 && startRevision <= revision })
 ]
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "api-server" }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...revisions, ...raft, ...durable, ...watch, ...healthy, ...pace, ...lease, ...progress, ...notifications, ...order,
   ...majority, ...members, ...snapshots, ...reached
-]
+])

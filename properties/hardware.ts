@@ -5,7 +5,9 @@ import * as limits from "#model/limits/hardware.ts"
 import { survival } from "#properties/hardware/survival.ts"
 import { atOnce, keyed } from "#properties/order.ts"
 import { anywhere } from "#properties/order/keys.ts"
-import { always, satisfied, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import {
+  always, leadsTo, type Obligation, type Property, satisfied, sharing, sometimes, type Traits
+} from "#properties/property.ts"
 import { slack_ms, slow } from "#properties/history/bounds.ts"
 
 const machineOf = (line: Line): string | undefined =>
@@ -192,7 +194,7 @@ const bootsComplete = leadsTo("hardware.boot-completes", "a machine that begins 
       open: function* (): Iterable<Obligation> {
         const within_ms = slow(limits.panicTimeout_ms + boot_ms_max) + slack_ms
         for (const [entity, { at_ms: since_ms, seq }] of starting) {
-          yield { entity, since_ms, seq, within_ms, detail: "its boot has not started its units" }
+          yield { objects: [], entity, since_ms, seq, within_ms, detail: "its boot has not started its units" }
         }
       }
     }
@@ -228,7 +230,9 @@ const selfTestsFindLostMemory = always("hardware.self-test-detects-memory-loss",
 /** Builds a `sometimes` property that holds if the event occurs. */
 const happens = (id: string, says: string, each: Line["event"]["type"]): Property => sometimes({ id, says, each })
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "api-server" }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   nothingRunsWithoutPower, memoryDoesNotSurvive, destroyedStayDown, hasPowerWhileFed, bootIdsAreNew,
   incarnationsFollow, endedAreSilent, pausedAreSilent, clocksGoForward, bootsComplete, changesAreFaults,
   selfTestsFindLostMemory, ...survival,
@@ -278,4 +282,4 @@ export const properties: ReadonlyArray<Property> = [
   happens("hardware.nic-flapped", "a network card loses its carrier", "machine.carrierLost"),
   happens("hardware.process-stopped-gracefully", "a process stops gracefully", "process.stopped"),
   happens("hardware.process-paused-and-resumed", "a process is paused and resumed", "process.resumed")
-]
+])

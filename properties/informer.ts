@@ -6,7 +6,9 @@ import type { Line } from "#model/events.ts"
 import { isResource } from "#model/kinds.ts"
 import { expiredRelist_ms, reconnected_ms, reported_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import { CommittedSets } from "#properties/history/committed-sets.ts"
-import { always, satisfied, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import {
+  always, leadsTo, type Obligation, type Property, satisfied, sharing, sometimes, type Traits
+} from "#properties/property.ts"
 import { ByActor } from "#properties/by-actor.ts"
 
 /** A dead connection is detected and dialled again, the watch has expired, and the new list is reported. */
@@ -15,6 +17,7 @@ const catchUp_ms = slow(reconnected_ms + expiredRelist_ms) + retried_ms + report
 /** The cache matches the revision that it reports. It may be stale, but not wrong. */
 const cacheMatches = always({ id: "informer.cache-matches-revision", invariants: [26, 109],
   says: "an informer's cache equals the committed state at the cache's revision",
+  trust: "stated",
   each: ["reflector.listed", "reflector.reported"], uses: [CommittedSets],
   unless: [{ name: "untracked-selector",
     when: (_, { entity, history }) => history.part(CommittedSets).get(entity) === undefined }],
@@ -43,7 +46,10 @@ const listIsFresh = always("informer.initial-list-fresh",
         : `${actor} listed ${entity} at stale revision ${event.resourceVersion}; expected at least revision ` +
           `${since.revision}, which was committed before the request at ${since.at_ms} ms`
     }
-  }, ["reflector.listStarted", "reflector.listed"])
+  }, ["reflector.listStarted", "reflector.listed"], {
+    trust: { taken: "that it listed, and at which revision: its chart requires the latest first, and later no less "
+      + "than it had" }
+  })
 
 const catchesUp = leadsTo("informer.catches-up",
   "every informer eventually catches up with the committed state", [109], (history) => {
@@ -61,23 +67,29 @@ const catchesUp = leadsTo("informer.catches-up",
         for (const [actor, entity] of started) {
           const missing = sets.get(entity)?.firstAfter(history.informers.revision(actor, entity))
           if (missing === undefined) continue
-          yield { entity: `${entity} of ${actor}`, detail: `the cache lacks revision ${missing.revision}`,
+          yield { objects: [], entity: `${entity} of ${actor}`, detail: `the cache lacks revision ${missing.revision}`,
             since_ms: missing.at_ms, within_ms: catchUp_ms, seq: missing.seq, by: actor }
         }
       }
     }
-  }, ["reflector.listStarted", "process.crashed", "process.stopped"])
+  }, ["reflector.listStarted", "process.crashed", "process.stopped"], {
+    trust: { taken: "that it began, and its revision: its digest must match that revision; a silent informer shows "
+      + "in its component" }
+  })
 
 /** Bookmarks keep a watch within the server's history. A custom resource's watch ends with its definition. */
 const listsOnce = always({ id: "informer.no-relist-without-fault",
   says: "before any fault, an informer of a built-in resource lists only once", each: "reflector.listStarted",
+  trust: { unchecked: "that it began a list: a list that it does not report is not counted" },
   while: ({ resource }, { at_ms, history: { faultFree } }) =>
     isResource(resource) && faultFree.isSinceStart && faultFree.wasSettled(at_ms),
   check: (_, { actor, entity, history }) => history.informers.last(actor, entity) === undefined
     || `${actor} lists ${entity} again although no fault has occurred` })
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "controller-manager" }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   cacheMatches, listIsFresh, catchesUp, listsOnce,
   sometimes({ id: "informer.watch-resumed", says: "a watch resumes from the revision at which it was interrupted",
     each: "reflector.watched" })
-]
+])

@@ -35,12 +35,14 @@ import { staticPods } from "#properties/kubelet/static-pods.ts"
 import { status } from "#properties/kubelet/status.ts"
 import { terminationReasons } from "#properties/kubelet/termination-reasons.ts"
 import { volumes } from "#properties/kubelet/volumes.ts"
-import type { Property } from "#properties/property.ts"
+import { type Property, sharing, type Traits } from "#properties/property.ts"
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["pods/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...identity, ...status, ...admission, ...rejections, ...graces, ...liveness, ...order, ...initialisation, ...hooks,
   ...probes, ...probeRequests, ...staticPods, ...mirrors, ...evictions, ...pressure, ...preemption, ...shutdown,
   ...containerStatuses, ...containerSpec, ...conditions, ...reasons, ...terminationReasons, ...nodeStatus,
   ...nodeImages, ...registration, ...promptness, ...imageWaits, ...quiescence, ...records, ...volumes, ...mounts,
   ...patches, ...references
-]
+])

@@ -8,9 +8,12 @@ import { Clocks } from "#properties/history/clocks.ts"
 import { processOf } from "#properties/leader-election/electors.ts"
 import { overlap } from "#properties/leader-election/overlap.ts"
 import { ofElectors } from "#properties/leader-election/unelected.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { atOnce, keyed } from "#properties/order.ts"
 import { itself } from "#properties/order/keys.ts"
-import { always, satisfied, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import {
+  always, leadsTo, needing, type Obligation, type Property, satisfied, sharing, sometimes, type Traits
+} from "#properties/property.ts"
 
 const holderOf = ({ spec }: Lease): string => spec.holderIdentity ?? ""
 
@@ -25,7 +28,8 @@ const electsLeader = ({ processes }: History) => {
         if (processes.leaderOf(lease) !== undefined) elections.set(lease, undefined)
         else if (open === undefined) {
           const detail = "has no leader"
-          elections.set(lease, { entity: lease, detail, since_ms, seq, within_ms: reconnected_ms + elected_ms })
+          elections.set(lease, { objects: [refOfKey("Lease", `kube-system/${lease}`)],
+            entity: lease, detail, since_ms, seq, within_ms: reconnected_ms + elected_ms })
           opened++
         }
       }
@@ -48,7 +52,9 @@ const matchesLease = () => {
   }
 }
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "controller-manager", releasedBy: ["leases/spec"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...overlap,
   needing(["leases", "times", "machines"], always({
     id: "leader-election.takeover-needs-expiry", invariants: [106],
@@ -68,12 +74,16 @@ export const properties: ReadonlyArray<Property> = [
     }
   })),
   leadsTo("leader-election.leader-elected", "when no instance is leader, one eventually becomes leader", [12],
-    electsLeader, ["elector.", "process.crashed", "process.stopped"]),
+    electsLeader, ["elector.", "process.crashed", "process.stopped"], {
+      trust: { taken: "that it competes and leads: a standby competes at once, the history names the holder, and "
+        + "the core must work" }
+    }),
   always("leader-election.holder-matches-lease",
     "an instance that reports holding a Lease matches its committed holderIdentity and leaseTransitions", [],
-    matchesLease, ["leases.created", "leases.updated", "elector.acquired"]),
+    matchesLease, ["leases.created", "leases.updated", "elector.acquired"], { trust: "stated" }),
   ofElectors(atOnce({ id: "leader-election.standby-competes",
     says: "a standby process starts competing for its Lease immediately",
+    trust: "stated",
     first: { ...keyed("controllerManager.started", itself), ...keyed("schedulerProcess.started", itself),
       ...keyed("cloudManager.started", itself) },
     // A storage driver emits no start event first.
@@ -83,4 +93,4 @@ export const properties: ReadonlyArray<Property> = [
     each: "elector.acquired", while: ({ how }) => how === "expired" }),
   sometimes({ id: "leader-election.lease-released", says: "a leader releases its Lease when it stops",
     each: "elector.released" })
-]
+])

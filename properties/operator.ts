@@ -2,6 +2,7 @@
  * The properties of a controller that runs as a real process. They compare a trial with a reference trial, or need real
  * time, so properties/harness/operator/ decides them and records a violation as an event. A replay reports it again.
  */
+import { replaceable } from "#model/events/replaceable.ts"
 import { always, type Property } from "#properties/property.ts"
 
 export const operatorSentences = {
@@ -19,5 +20,7 @@ export const operatorSentences = {
 export type OperatorProperty = keyof typeof operatorSentences
 
 export const operatorProperties: ReadonlyArray<Property> = Object.entries(operatorSentences).map(([id, says]) =>
-  always(id, says, [], () => ({ event }) =>
-    event.type === "operator.violated" && event.id === id ? event.message : undefined, ["operator.violated"]))
+  always(id, says, [], () => ({ event }) => {
+    if (event.type !== "operator.violated" || event.id !== id) return undefined
+    return { found: event.message, objects: event.objects ?? [], field: event.field }
+  }, ["operator.violated"], id === "operator.keeps-running" ? { alsoAbout: replaceable } : {}))

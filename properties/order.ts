@@ -11,7 +11,12 @@
  */
 import { SmallMap } from "#model/objects/small-map.ts"
 import type { Event, Line } from "#model/events.ts"
-import { always, satisfied, type Invariants, type Always, simulatorOnly } from "#properties/property.ts"
+import { objectsAt } from "#properties/event-objects.ts"
+import type { Stored } from "#properties/history/store.ts"
+import {
+  about, always, type Always, type Invariants, satisfied, simulatorOnly, type Traits, type Violation
+} from "#properties/property.ts"
+import { traitsOf } from "#properties/property/traits.ts"
 
 type EventNamed<Type extends Event["type"]> = Extract<Event, { readonly type: Type }>
 
@@ -22,7 +27,7 @@ export const keyed = <Type extends Event["type"]>(
   type: Type, key: (event: EventNamed<Type>, line: Line) => string | undefined = (_event, { entity }) => entity
 ): EventKeys => ({ [type]: (line) => key(line.event as EventNamed<Type>, line) })
 
-export interface Rule {
+export interface Rule extends Traits {
   readonly id: string
   readonly says: string
   readonly invariants?: Invariants
@@ -41,8 +46,8 @@ const subscriptionsOf = (...sides: ReadonlyArray<EventKeys>): ReadonlyArray<stri
   [...new Set(sides.flatMap((side) => Object.keys(side)))]
 const describe = ({ actor, entity, event, seq }: Line): string => `line ${seq}, ${event.type} of ${actor} ${entity}`
 const typesOf = (side: EventKeys): string => Object.keys(side).join(" or ")
-const unfollowed = (rule: Rule, first: Line): string =>
-  `${describe(first)} was not followed by ${typesOf(rule.second)} in the same instant`
+const unfollowed = (store: Stored, rule: Rule, first: Line): Violation =>
+  about(objectsAt(store, first), `${describe(first)} was not followed by ${typesOf(rule.second)} in the same instant`)
 
 /** The latest instant of one home. The object is reused for each new instant. */
 interface Instant {
@@ -59,14 +64,14 @@ export const atOnce = (
   rule: Rule & { readonly onlyBack?: true; readonly onlyForth?: true; readonly orElse?: Event["type"] }
 ): Always => simulatorOnly(always(
   rule.id, rule.says, rule.invariants ?? [],
-  () => {
+  ({ now }) => {
     const home = rule.home ?? byActor
     const instants = new Map<string, Instant>()
     return (line) => {
       const { event } = line
       const { type } = event
       if (type === "phase.began") return rule.onlyBack === true ? undefined
-        : firstUnfollowed(rule, instants, line.at_ms)
+        : firstUnfollowed(now, rule, instants, line.at_ms)
       if (event.type === "process.paused" || event.type === "process.resumed") {
         hold(instants.get(event.process), line)
         return undefined
@@ -87,7 +92,7 @@ export const atOnce = (
         if (instant.open.size > 0) {
           const [unmatched] = instant.open.values()
           instant.open.clear()
-          if (rule.onlyBack !== true) return unfollowed(rule, unmatched!.line)
+          if (rule.onlyBack !== true) return unfollowed(now, rule, unmatched!.line)
         }
       }
       if (second !== undefined) {
@@ -108,7 +113,8 @@ export const atOnce = (
   },
   [...subscriptionsOf(rule.first, rule.second), ...endings, ...pauses,
     ...rule.orElse === undefined ? [] : [rule.orElse],
-    ...(rule.onlyBack === true ? [] : ["phase.began"])]
+    ...(rule.onlyBack === true ? [] : ["phase.began"])],
+  traitsOf(rule)
 ))
 
 const openKeyOf = (instant: Instant | undefined, { entity }: Line): string | undefined =>
@@ -125,10 +131,12 @@ const hold = (instant: Instant | undefined, { at_ms, event }: Line): void => {
 }
 
 /** Describes a first event whose instant has ended without the second, if there is one. */
-const firstUnfollowed = (rule: Rule, instants: ReadonlyMap<string, Instant>, now_ms: number): string | undefined => {
+const firstUnfollowed = (
+  store: Stored, rule: Rule, instants: ReadonlyMap<string, Instant>, now_ms: number
+): Violation | undefined => {
   for (const { at_ms, isHeld, open } of instants.values()) {
     const [unmatched] = open.values()
-    if (at_ms < now_ms && !isHeld && unmatched !== undefined) return unfollowed(rule, unmatched.line)
+    if (at_ms < now_ms && !isHeld && unmatched !== undefined) return unfollowed(store, rule, unmatched.line)
   }
   return undefined
 }
@@ -170,7 +178,8 @@ export const after = (rule: After): Always => always(
       return result
     }
   },
-  [...subscriptionsOf(rule.first, rule.second, rule.until ?? {}), ...(rule.stays === true ? [] : endings)]
+  [...subscriptionsOf(rule.first, rule.second, rule.until ?? {}), ...(rule.stays === true ? [] : endings)],
+  traitsOf(rule)
 )
 
 export interface InTime extends Rule {
@@ -186,7 +195,7 @@ interface Awaited {
 
 export const inTime = (rule: InTime): Always => always(
   rule.id, rule.says, rule.invariants ?? [],
-  (_history, _giveUp, exempted) => {
+  ({ now }, _giveUp, exempted) => {
     const home = rule.home ?? byActor
     const open = new Map<string, SmallMap<string, Awaited>>()
     /** In order of creation, which is nearly deadline order. An overdue entry is found when it reaches the front. */
@@ -207,7 +216,8 @@ export const inTime = (rule: InTime): Always => always(
       const { type } = line.event
       const late = overdue(line.at_ms)
       if (late !== undefined) {
-        return `${describe(late.line)} was not followed by ${typesOf(rule.second)}, due at ${late.due_ms} ms`
+        return about(objectsAt(now, late.line),
+          `${describe(late.line)} was not followed by ${typesOf(rule.second)}, due at ${late.due_ms} ms`)
       }
       const { event } = line
       if (event.type === "process.crashed" || event.type === "process.stopped" || event.type === "process.paused") {
@@ -241,5 +251,6 @@ export const inTime = (rule: InTime): Always => always(
       return satisfied
     }
   },
-  [...subscriptionsOf(rule.first, rule.second), ...endings, "process.paused"]
+  [...subscriptionsOf(rule.first, rule.second), ...endings, "process.paused"],
+  traitsOf(rule)
 )

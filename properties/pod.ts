@@ -14,7 +14,7 @@ import { committed } from "#properties/history.ts"
 import { failedByPodGc } from "#properties/kubelet/facts.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
 import { Renewed, staticPodRenewed } from "#properties/kubelet/renewed.ts"
-import { always, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, needing, type Property, satisfied, sharing, sometimes, type Traits } from "#properties/property.ts"
 
 const nodeOf = (pod: Pod): string => pod.spec.nodeName ?? ""
 
@@ -62,7 +62,10 @@ const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
         ? satisfied
         : `${at(change)}: the phase changed from ${was} to ${is}`
     }
-  }, ["pods.updated", ...Renewed.hears]))
+  }, ["pods.updated", ...Renewed.hears], {
+    trust: { taken: "that a static pod ended and restarted, which gives one exemption: its reason for terminating "
+      + "must be true" }
+  }))
 
 /**
  * Pod GC writes only the phase, since no kubelet is left. The remaining conditions may stay, or turn False one at a
@@ -89,6 +92,8 @@ const terminalIsNotReady = needing(["pods", "nodes", "times"], always("pod.termi
 const readyNeedsGates = always({
   id: "pod.ready-needs-readiness-gates", needs: ["times"],
   says: "a pod becomes Ready only after the conditions of its readiness gates were True",
+  trust: { taken: "its informer's revision: the cache must match the committed state at that revision, and must "
+    + "catch up" },
   each: "pods.updated",
   while: (pod, { previous }) => (pod.spec.readinessGates ?? []).length > 0 && isReady(pod) && !isReady(previous),
   check: ({ metadata: { uid }, spec: { nodeName, readinessGates } }, { at_ms, history, now }) => {
@@ -127,7 +132,9 @@ const removalIsJustified = always({
 const reached = (id: string, says: string, holds: (pod: Pod, previous: Pod) => boolean): Property =>
   sometimes({ id, says, each: "pods.updated", while: (pod, { previous }) => holds(pod, previous) })
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["pods/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   boundOnce, bindsOnlyLivePods, phaseIsMonotonic, terminalIsNotReady, readyNeedsGates, kubeletDeletesByUid,
   removalIsJustified,
   reached("pod.bound", "a pod is bound", (pod, before) => nodeOf(pod) !== "" && nodeOf(before) === ""),
@@ -142,4 +149,4 @@ export const properties: ReadonlyArray<Property> = [
   reached("pod.grace-period-shortened", "the grace period of a terminating pod is shortened",
     ({ metadata: current }, { metadata: before }) =>
       before.deletionTimestamp !== undefined && current.deletionTimestamp! < before.deletionTimestamp)
-]
+])

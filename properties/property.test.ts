@@ -41,7 +41,8 @@ it("an obligation names the event that opened it and an actor that exists", { ti
         if (!subscriptionsOf(property, line)) continue
         made.line?.(line)
         if (line.seq % 20 !== 0) continue
-        for (const { by, seq, since_ms } of made.open() as Iterable<Obligation>) {
+        for (const { by, objects, seq, since_ms } of made.open() as Iterable<Obligation>) {
+          expect(objects, property.id).toBeDefined()
           if (by !== undefined) expect([property.id, by, actors.has(by) || isElected(by)]).toEqual([property.id, by,
             true])
           // The obligation may start later: at a deadline, or when the controller observes the object.

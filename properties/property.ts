@@ -7,8 +7,8 @@
  * sometimes: true in at least one run of a campaign (reachability).
  *
  * Each takes a declaration, or a hand-written monitor as separate arguments: the id, the sentence, the numbers of the
- * invariants in model/invariants.ts that it covers, the function that creates the monitor, and the prefixes of the
- * event types that it subscribes to. property/kinds.ts describes them, and `inCore`.
+ * invariants in model/invariants.ts that it covers, the function that creates the monitor, the prefixes of the
+ * event types that it subscribes to, and its traits. property/kinds.ts and property/traits.ts describe them.
  *
  * A monitor takes amortised O(1) per event, imports nothing from impl/, and is created for each run. Each monitor
  * processes a batch of a few hundred events before the next monitor does. All share one history, which answers queries
@@ -26,6 +26,7 @@ import type {
   Always, Eventually, Invariants, LeadsTo, Named, Property, Sometimes, UserProperty
 } from "#properties/property/kinds.ts"
 import { declaredLeadsTo, type FollowedByDeclaration, type LeadsToDeclaration } from "#properties/property/leads-to.ts"
+import type { Traits } from "#properties/property/traits.ts"
 import { messageIn } from "#properties/property/violation.ts"
 import { releasedName } from "#properties/released-names.ts"
 
@@ -36,7 +37,8 @@ export type {
   Sometimes,
   UserProperty
 } from "#properties/property/kinds.ts"
-export { about, type Violation, violation, type ViolationFields } from "#properties/property/violation.ts"
+export { sharing, type Traits, withTraits } from "#properties/property/traits.ts"
+export { about, isViolation, type Violation, violation, type ViolationFields } from "#properties/property/violation.ts"
 
 /** A hand-written monitor's result for one case in which the premise and the claim both held. */
 export const satisfied = 1
@@ -61,38 +63,45 @@ const metadata = (id: string, says: string, invariants: Invariants, hears: Prefi
   ({ id, says, name: releasedName(id) ?? says, invariants, ...(hears === undefined ? {} : { hears }) })
 
 export function always<const E extends Each>(declaration: AlwaysDeclaration<E>): Always
-export function always(id: string, says: string, invariants: Invariants, make: Always["make"], hears?: Prefixes): Always
 export function always(
-  id: string | AlwaysDeclaration<Each>, says = "", invariants: Invariants = [], make?: Always["make"], hears?: Prefixes
+  id: string, says: string, invariants: Invariants, make: Always["make"], hears?: Prefixes, traits?: Traits
+): Always
+export function always(
+  id: string | AlwaysDeclaration<Each>, says = "", invariants: Invariants = [], make?: Always["make"], hears?: Prefixes,
+  traits?: Traits
 ): Always {
-  return typeof id === "string" ? { kind: "always", ...metadata(id, says, invariants, hears), make: make! }
+  return typeof id === "string" ? { kind: "always", ...metadata(id, says, invariants, hears), ...traits, make: make! }
     : declaredAlways(id)
 }
+
+/** In its place, `true` is short for `{ inCore: true }`. */
+type LeadsToTraits = Traits & Pick<LeadsTo, "inCore">
 
 export function leadsTo<const R extends ObjectResource>(declaration: LeadsToDeclaration<R>): LeadsTo
 export function leadsTo<const E extends EventType>(declaration: FollowedByDeclaration<E>): LeadsTo
 export function leadsTo(
-  id: string, says: string, invariants: Invariants, make: LeadsTo["make"], hears?: Prefixes, inCore?: true
+  id: string, says: string, invariants: Invariants, make: LeadsTo["make"], hears?: Prefixes,
+  traits?: true | LeadsToTraits
 ): LeadsTo
 export function leadsTo(
   id: string | LeadsToDeclaration<ObjectResource> | FollowedByDeclaration<EventType>, says = "",
-  invariants: Invariants = [], make?: LeadsTo["make"], hears?: Prefixes, inCore?: true
+  invariants: Invariants = [], make?: LeadsTo["make"], hears?: Prefixes, traits?: true | LeadsToTraits
 ): LeadsTo {
   if (typeof id !== "string") return declaredLeadsTo(id)
   return { kind: "leadsTo", ...metadata(id, says, invariants, hears), make: make!,
-    ...(inCore === true ? { inCore } : {}) }
+    ...(traits === true ? { inCore: true } : traits) }
 }
 
 export function eventually<const R extends ObjectResource>(declaration: EventuallyDeclaration<R>): Eventually
 export function eventually(
-  id: string, says: string, invariants: Invariants, make: Eventually["make"], hears?: Prefixes
+  id: string, says: string, invariants: Invariants, make: Eventually["make"], hears?: Prefixes, traits?: Traits
 ): Eventually
 export function eventually(
   id: string | EventuallyDeclaration<ObjectResource>, says = "", invariants: Invariants = [], make?: Eventually["make"],
-  hears?: Prefixes
+  hears?: Prefixes, traits?: Traits
 ): Eventually {
-  return typeof id === "string" ? { kind: "eventually", ...metadata(id, says, invariants, hears), make: make! }
-    : declaredEventually(id)
+  if (typeof id !== "string") return declaredEventually(id)
+  return { kind: "eventually", ...metadata(id, says, invariants, hears), ...traits, make: make! }
 }
 
 export function sometimes<const E extends Each>(declaration: SometimesDeclaration<E>): Sometimes

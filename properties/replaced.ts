@@ -11,9 +11,6 @@ import { isSource, type Need, needsOf } from "#properties/required-events.ts"
 
 const internal: ReadonlySet<Need> =
   new Set<Need>(["clients", "elections", "informers", "queues", "scheduler", "controllers"])
-/** The properties of other components that rely on the scheduler's events or writes. */
-const ofScheduler = ["persistent-volume.delayed-binding-waits-for-pod", "node-lifecycle.pod-condition-status-valid"]
-const reportingGenerations = ["deployment", "stateful-set", "disruption", "resource-quota"]
 const prefixOf = ({ id }: Property): string => id.slice(0, id.indexOf("."))
 
 /** The sources of events that the property needs, and that an external process does not provide. */
@@ -28,12 +25,10 @@ export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operat
 
 /** The properties that are about the component, whether or not they can be checked. */
 export const propertiesOf = (component: Replaceable): ReadonlyArray<Property> => {
-  const own = partsOf(component).flatMap((name) => byComponent[name] ?? [])
+  const parts = partsOf(component)
+  const own = parts.flatMap((name) => byComponent[name] ?? [])
   const prefixes = new Set(own.map(prefixOf))
-  const shared = new Set(["operator.keeps-running", "leader-election.writer-holds-lease",
-    ...component === "scheduler" ? ofScheduler : [],
-    ...reportingGenerations.some((prefix) => prefixes.has(prefix)) ? ["cluster.spec-observed-promptly"] : [],
-    ...prefixes.has("replica-set") ? ["cluster.workloads-converge", "controller.ownership-matches-selector"] : []])
+  const reliesOnIt = ({ alsoAbout = [] }: Property): boolean => alsoAbout.some((name) => parts.includes(name))
   return [...properties, ...externalOnly].filter((property) =>
-    property.kind !== "sometimes" && (prefixes.has(prefixOf(property)) || shared.has(property.id)))
+    property.kind !== "sometimes" && (prefixes.has(prefixOf(property)) || reliesOnIt(property)))
 }

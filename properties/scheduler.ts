@@ -3,7 +3,7 @@
  * committed objects. properties/pod.ts checks that a terminating or gated pod is never bound (invariant 37).
  */
 import { changesStatus } from "#properties/cluster/idle-writes.ts"
-import { always, eventually, leadsTo, sometimes, type Property } from "#properties/property.ts"
+import { always, eventually, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 import { processEnds as ends } from "#properties/property/declaration.ts"
 import { assumptions } from "#properties/scheduler/assumptions.ts"
 import { cacheEvents, cacheIsFresh, cacheConverges } from "#properties/scheduler/cache-freshness.ts"
@@ -29,76 +29,130 @@ import { podsWithClaimsAreRequeued } from "#properties/scheduler/waiting-claims.
 /** The events from which a decision and its snapshot are rebuilt. */
 const decided = ["schedulerNode.", "schedulerCache.", "podNomination.", "scheduling.", ...ends]
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["pods/status", "pods/binding"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   leadsTo("scheduler.feasible-pod-scheduled", "every pod without claims that fits on a node is eventually scheduled",
     [68], fittingPodIsBound, ["pods.", "nodes."], true),
   boundPodRuns,
   always("scheduler.no-overcommit",
     "the pods bound to a node fit its allocatable resources, unless the scheduler's cache was legitimately stale",
     [53], boundPodsFit,
-    ["pods.", "nodes.", "request.sent", "schedulerProcess.led", "podBinding.began", "podBinding.failed"]),
+    ["pods.", "nodes.", "request.sent", "schedulerProcess.led", "podBinding.began", "podBinding.failed"], {
+      trust: { taken: "that it became leader, got no response, or had not observed a change: leading needs the "
+        + "Lease, its client must confirm the missing response, and its snapshot must match the committed state at "
+        + "the reported revisions" }
+    }),
   ...cycleResults,
   victimsAreMinimal,
   always("scheduler.nomination-needs-victims",
     "an unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave that node", [67],
-    nominatesWithVictims, [...decided, "preemption.", "phase.began"]),
+    nominatesWithVictims, [...decided, "preemption.", "phase.began"], {
+      trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that "
+        + "it reports; that it deleted victims: another property checks which pods it may preempt" }
+    }),
   always("scheduler.deletes-only-victims",
     "the scheduler deletes only the victims that it selected, after setting their DisruptionTarget condition",
-    [67], deletesOnlyVictims, ["preemption.began", "request.answered", "write.requested"]),
+    [67], deletesOnlyVictims, ["preemption.began", "request.answered", "write.requested"], {
+      trust: { taken: "its victims: a cycle of a higher-priority pod must just have failed, and another property "
+        + "checks which pods it may preempt" }
+    }),
   always("scheduler.victim-marked-once",
     "the scheduler does not set a DisruptionTarget condition again once it has observed it", [], marksVictimsOnce,
-    ["preemption.began", "pods.updated"]),
+    ["preemption.began", "pods.updated"], {
+      trust: { taken: "the revision of its pod cache: the pods that it counts must agree with its informer's events" }
+    }),
   always("scheduler.preemption-complete",
     "a preemptor waits for its preemption, which deletes every victim and clears lower-priority nominations", [67],
-    preemptionIsComplete, ["schedulingQueue.popped", "podNomination.", "preemption.", ...ends]),
+    preemptionIsComplete, ["schedulingQueue.popped", "podNomination.", "preemption.", ...ends], {
+      trust: { taken: "that it failed: its client must report a failed request meanwhile" }
+    }),
   always("scheduler.reported-failure-matches-request",
     "the scheduler reports a failed preemption or an unknown binding outcome only if a request ended that way", [67],
-    failuresMatchRequests, ["preemption.", "podBinding.", "request.", ...ends]),
+    failuresMatchRequests, ["preemption.", "podBinding.", "request.", ...ends], { trust: "stated" }),
   leadsTo("scheduler.stale-nomination-cleared",
     "the nomination of a pod that is deleted or bound is eventually cleared", [67], nominationsEnd,
-    ["podNomination.", ...ends]),
+    ["podNomination.", ...ends], {
+      trust: { taken: "its nominations: an unreported one shows when a feasible node is passed over" }
+    }),
   always("scheduler.cache-fresh",
     "while no fault is active, the scheduler's cache reflects changes to nodes and pods within 10 s", [],
-    cacheIsFresh, cacheEvents),
+    cacheIsFresh, cacheEvents, {
+      renewals: "ticks",
+      trust: { taken: "that it started, leads, or assumed a pod with claims: its machine and the Lease confirm the "
+        + "first two, and each assumption must end" }
+    }),
   eventually("scheduler.cache-converges", "at quiescence the scheduler's cache matches the committed nodes and pods",
-    [109], cacheConverges, cacheEvents),
+    [109], cacheConverges, cacheEvents, {
+      renewals: "ticks",
+      trust: { taken: "that it started, leads, or assumed a pod with claims: its machine and the Lease confirm the "
+        + "first two, and each assumption must end" }
+    }),
   cachedNodeWasCommitted,
   always("scheduler.snapshot-pods-committed",
     "the bound pods in the scheduler's snapshot and their requests match the committed pods at the cycle's revision",
     [64, 109],
     countsAsOfItsRevision,
-    ["pods.", "schedulerCache.", "scheduling.began", "reflector.listed", "reflector.reported", ...ends]),
+    ["pods.", "schedulerCache.", "scheduling.began", "reflector.listed", "reflector.reported", ...ends], {
+      trust: "stated"
+    }),
   always("scheduler.condition-matches-cycle",
     "the scheduler writes a PodScheduled condition that a cycle produced, and changes no other condition",
-    [], conditionIsTrue, ["pods.", "scheduling.failed", "podBinding.failed"]),
+    [], conditionIsTrue, ["pods.", "scheduling.failed", "podBinding.failed"], {
+      trust: { taken: "a cycle's result: compared with its snapshot, and the snapshot with the committed nodes and "
+        + "pods" }
+    }),
   always("scheduler.unschedulable-message-correct",
     "an unschedulable pod's message describes one of its scheduling attempts, in Kubernetes' wording", [],
-    messageIsCorrect, ["scheduling.failed", "pods.updated", "pods.deleted"]),
+    messageIsCorrect, ["scheduling.failed", "pods.updated", "pods.deleted"], {
+      trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that "
+        + "it reports; that there was an attempt which cannot be checked: each exempts one message" }
+    }),
   always("scheduler.no-redundant-status-write", "the scheduler writes a pod's status only to change it", [],
     changesStatus("kube-scheduler", "pods"), ["write.", "request.", "process."]),
   leadsTo("scheduler.unschedulable-pod-reported",
     "an unschedulable pod eventually has a PodScheduled condition that gives the reason", [], reasonIsReported,
-    ["pods.", "scheduling.failed"]),
+    ["pods.", "scheduling.failed"], {
+      trust: { taken: "that a cycle failed: no pod is requeued otherwise; that its cache was stale, which restarts "
+        + "the deadline: the pods that it counts must agree with its informer's events" }
+    }),
   always("scheduler.no-lost-wake-up",
     "an unschedulable pod without claims is requeued when a node becomes feasible for it",
     [70], noLostWakeUp,
     ["schedulerNode.", "schedulerCache.", "schedulingQueue.", "scheduling.began", "scheduling.placed", "podNomination.",
-      "preemption.", "pods.updated", ...ends]),
+      "preemption.", "pods.updated", ...ends], {
+        trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that "
+          + "it reports; which pods are unschedulable, and that it preempts: unschedulable pods are flushed, and a "
+          + "pod that fits must be bound, whatever the scheduler reports" }
+      }),
   always("scheduler.wakes-when-claims-available",
     "an unschedulable pod is requeued when its claims can be satisfied on a feasible node", [70],
     podsWithClaimsAreRequeued, [...decided, "preemption.", "schedulingQueue.", "podBinding.failed",
-      "persistentvolumeclaims.", "persistentvolumes.", "storageclasses.", "csinodes.", "phase.began"]),
+      "persistentvolumeclaims.", "persistentvolumes.", "storageclasses.", "csinodes.", "phase.began"], {
+        trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that "
+          + "it reports; that it preempts, or that a binding failed: a pod whose claims no other pod needs must run" }
+      }),
   always("scheduler.delayed-binding-follows-pod",
     "a WaitForFirstConsumer claim is assigned to its pod's node, or to a volume that is usable there", [61],
-    assignsUsableVolumes, ["podBinding.began", "persistentvolumeclaims.updated", "persistentvolumes.updated"]),
+    assignsUsableVolumes, ["podBinding.began", "persistentvolumeclaims.updated", "persistentvolumes.updated"], {
+      trust: { taken: "the node that it binds to: its cycle must have chosen that node, and the pod is bound to no "
+        + "other" }
+    }),
   always("scheduler.waits-for-volume-binding",
     "before any fault, the scheduler waits for a pod's volumes until they are bound, cannot be bound, or time out",
     [61], waitsForVolumes,
-    ["podBinding.began", "podBinding.failed", "persistentvolumes.updated"]),
+    ["podBinding.began", "podBinding.failed", "persistentvolumes.updated"], {
+      trust: { unchecked: "why it abandoned a binding: only NotBound is checked; other reasons are not compared "
+        + "with its client's events, which do not show for which pod a claim or volume was written" }
+    }),
   always("scheduler.wake-up-justified",
     "an unschedulable pod is requeued only by an event that may make it schedulable", [70], wakeUpIsJustified,
     ["schedulerNode.", "schedulerCache.", "schedulingQueue.", "podBinding.failed", "pods.updated",
-      "podNomination.", "preemption.", "scheduling.began", ...ends]),
+      "podNomination.", "preemption.", "scheduling.began", ...ends], {
+        trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that "
+          + "it reports; the rejecting plugins, and that a preemption failed: its cycle's result and its client "
+          + "must confirm them" }
+      }),
   ...reasons, ...assumptions, ...queue, ...order,
 
   sometimes({ id: "scheduler.pod-preempted", says: "a pod preempts other pods", each: "preemption.began" }),
@@ -125,4 +179,4 @@ export const properties: ReadonlyArray<Property> = [
     const leaders = new Set<string>()
     return ({ actor }) => leaders.add(actor).size > 1
   }, ["schedulerProcess.led"])
-]
+])

@@ -2,14 +2,17 @@
  * Properties of network volumes: written data is there at the next mount on any node, and no other writer has the
  * volume meanwhile. Checked on the storage system's own events.
  */
-import { type Property, sometimes } from "#properties/property.ts"
+import { volumeFinalizers } from "#properties/foreign-writes.ts"
+import { type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 import { durability } from "#properties/storage/durability.ts"
 import { local } from "#properties/storage/local.ts"
 import { liveness } from "#properties/storage/liveness.ts"
 import { writers } from "#properties/storage/writers.ts"
 import { zones } from "#properties/storage/zones.ts"
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: [...volumeFinalizers, "volumeattachments/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...writers, ...durability, ...liveness, ...local, ...zones,
   sometimes("storage.data-read-on-other-node", "a pod reads data that was written on another node", () => {
     const last = new Map<string, string>()
@@ -19,4 +22,4 @@ export const properties: ReadonlyArray<Property> = [
     }
   }, ["volume.read", "volume.written"]),
   sometimes({ id: "storage.volume-reclaimed", says: "the storage system deletes a volume", each: "volume.deleted" })
-]
+])

@@ -1,8 +1,7 @@
 /** Every property that trusts the component under test has a documented trust assumption. */
 import { describe, expect, it } from "vitest"
 import { byComponent, properties } from "#properties/all.ts"
-import { ownLines, words } from "#properties/trust-assumptions.ts"
-import { stated } from "#properties/trust-assumptions/cross-checked.ts"
+import { ownLines } from "#properties/trust-assumptions.ts"
 
 /**
  * A component's properties that subscribe to its own events. One that receives all events checks only at quiescence.
@@ -11,22 +10,17 @@ const hearing = (component: string): ReadonlyArray<string> => (byComponent[compo
   .filter(({ hears, kind }) => kind !== "sometimes" && hears !== undefined && hears.some((beginning) =>
     ownLines[component]!.some((own) => own.startsWith(beginning) || beginning.startsWith(own))))
   .map(({ id }) => id)
-const listed = [...stated,
-  ...words.flatMap(({ taken, unchecked, witnessed = {} }) => [taken, witnessed, unchecked].flatMap(Object.keys))]
+const listed = properties.filter(({ trust }) => trust !== undefined).map(({ id }) => id)
 
 describe("the events of the component under test", () => {
   it("are listed for every component", () => {
     expect(Object.keys(ownLines).toSorted()).toEqual(Object.keys(byComponent).toSorted())
   })
-  it("are classified for each property that subscribes to them (properties/trust-assumptions/)", () => {
+  it("are classified for each property that subscribes to them", () => {
     expect(Object.keys(ownLines).flatMap(hearing).filter((id) => !listed.includes(id))).toEqual([])
   })
-  it("are classified once per property, and only for properties that exist", () => {
-    const ids = new Set(properties.map(({ id }) => id))
-    expect(listed.filter((id) => !ids.delete(id))).toEqual([])
-  })
   it("are heard by no witness", () => {
-    const witnesses = words.flatMap(({ witnessed = {} }) => Object.values(witnessed).flatMap(({ by }) => by))
+    const witnesses = properties.flatMap(({ trust }) => typeof trust === "object" && "by" in trust ? trust.by : [])
     const reports = Object.keys(ownLines).flatMap(hearing)
     expect(witnesses.length).toBeGreaterThan(0)
     expect(witnesses.filter((id) => reports.includes(id) || !properties.some((one) => one.id === id))).toEqual([])

@@ -1,17 +1,8 @@
 /**
- * The trust assumptions of the properties. A property that subscribes to events of the component under test either
- * checks those events themselves (trust-assumptions/cross-checked.ts), or trusts them as an exemption or a premise. In
- * that case it is listed in `taken`, with the check that covers the event; in `witnessed`, with the properties over
- * outcomes that see the harm which a false report could hide; or in `unchecked`, where a false report would go
- * unnoticed. All other properties rely on committed objects, the simulator, and clients, informers and queues, which
- * are checked separately.
+ * The events with which each component reports on itself. A property that subscribes to those of the component under
+ * test declares how it uses them, in `trust` (property/traits.ts). All other properties rely on committed objects, the
+ * simulator, and clients, informers and queues, which are checked separately.
  */
-import { words as controllers } from "#properties/trust-assumptions/controllers.ts"
-import { words as kubelet } from "#properties/trust-assumptions/kubelet.ts"
-import { words as nodes } from "#properties/trust-assumptions/nodes.ts"
-import { words as scheduler } from "#properties/trust-assumptions/scheduler.ts"
-import { words as store } from "#properties/trust-assumptions/store.ts"
-import type { Words } from "#properties/trust-assumptions/entries.ts"
 
 const ofFramework = ["sync.", "expectations."]
 const ofKubelet = ["kubelet.", "podWorker.", "podStatus.", "containerStatus.", "nodeStatus.", "probe.", "shortage.",
@@ -51,6 +42,3 @@ export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
   // Machines and the cloud belong to the simulator. The others use etcd's responses and the committed objects.
   hardware: [], "cloud-provider": [], linearizability: [], rest: []
 }
-
-/** The trust assumptions, grouped by area of the cluster. */
-export const words: ReadonlyArray<Words> = [store, scheduler, controllers, nodes, kubelet]

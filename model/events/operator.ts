@@ -16,6 +16,10 @@ export const OperatorEvent = [
   /** The interruption with this cause is over. */
   Schema.Struct({ type: Schema.tag("operator.continued"), cause: Schema.String }),
   /** The controller violated the property `id`. The comparison with the reference trial happened outside this run. */
-  Schema.Struct({ type: Schema.tag("operator.violated"), id: Schema.String, message: Schema.String })
+  Schema.Struct({ type: Schema.tag("operator.violated"), id: Schema.String, message: Schema.String,
+    /** The objects concerned, and the field of the first. A generated name ends with "*". */
+    objects: Schema.optionalKey(Schema.Array(
+      Schema.Struct({ kind: Schema.String, namespace: Schema.optionalKey(Schema.String), name: Schema.String }))),
+    field: Schema.optionalKey(Schema.String) })
 ] as const
 export type OperatorEvent = typeof OperatorEvent[number]["Type"]

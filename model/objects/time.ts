@@ -45,7 +45,7 @@ export const millisOf = (timestamp: Time | MicroTime): number => {
   if (before !== undefined) return before
   const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:\d\d)$/.exec(timestamp)
   const wholeSeconds_ms = match === null ? Number.NaN : Date.parse(`${match[1]}${match[3]}`)
-  if (Number.isNaN(wholeSeconds_ms)) throw new TypeError(`"${timestamp}" is not a stamp of RFC 3339`)
+  if (Number.isNaN(wholeSeconds_ms)) throw new InvalidTimestamp(`"${timestamp}" is not a stamp of RFC 3339`)
   const value = wholeSeconds_ms + Math.round(Number(match![2] ?? 0) * 1e6) / 1_000
   if (parseCache.size >= parseCache_max) parseCache.clear()
   parseCache.set(timestamp, value)
@@ -61,3 +61,7 @@ export const createdAt_ms = ({ creationTimestamp }: { readonly creationTimestamp
 
 /** For libraries that take an instant as a Date. */
 export const dateOf = (wall_ms: number): Date => new Date(wall_ms)
+
+class InvalidTimestamp extends TypeError {
+  override readonly name = "InvalidTimestamp"
+}

@@ -99,6 +99,7 @@ export const customResourceProperties: ReadonlyArray<Property> = [
   always({
     id: "api-server.custom-object-pruned",
     says: "a custom object is stored without fields that its schema does not have",
+    renewals: "none",
     each: ["object.created", "object.updated"], needs,
     // An API server may use an earlier schema for a while.
     while: ({ resource }, { now }) => isCustom(resource) && definitionOf(now, resource)?.metadata.generation === 1,
@@ -112,6 +113,7 @@ export const customResourceProperties: ReadonlyArray<Property> = [
   always({
     id: "api-server.custom-status-separate", each: "object.updated", needs,
     says: "with a status subresource, a write of a custom object's status changes neither its spec nor its generation",
+    renewals: "none",
     while: ({ object, previous, resource }, { now }) => isCustom(resource) && separatesStatus(now, resource)
       && definitionOf(now, resource)!.metadata.generation === 1
       && !equal(fieldOf(object, "status"), fieldOf(previous, "status")),

@@ -17,6 +17,8 @@ export const ofUpdates = (
   id: string, says: string, invariants: Invariants,
   wrong: (object: ApiObject, before: ApiObject, event: Updated) => MonitorResult
 ): Property => always(id, says, invariants, () => ({ event }) => event.type === "object.updated"
-  ? wrong(event.object as ApiObject, event.previous as ApiObject, event) : undefined, ["object.updated"])
+  ? wrong(event.object as ApiObject, event.previous as ApiObject, event) : undefined, ["object.updated"], {
+    renewals: "none"
+  })
 
 export const versionOf = (object: ApiObject): number => Number(object.metadata.resourceVersion)

@@ -9,6 +9,7 @@ import { apiVersionOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { anyResourceOf, kindOf, type ObservedResource } from "#model/observed.ts"
+import { workloadStatus } from "#properties/foreign-writes.ts"
 import { isChange } from "#properties/history.ts"
 import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
@@ -120,13 +121,19 @@ const revisionsAreUnique = () => {
   }
 }
 
-/** Kinds whose conditions a controller writes. A kubelet, or a stand-in for one, may rewrite the time. */
-const timed: ReadonlySet<string> = new Set(["deployments", "replicasets", "statefulsets", "daemonsets", "jobs"])
+/** The conditions that a controller writes. A client may add others, and a kubelet may rewrite the times of a pod's. */
+const controllersConditions: ReadonlyMap<string, ReadonlyArray<string>> = new Map([
+  ["deployments", ["Available", "Progressing", "ReplicaFailure"]],
+  ["replicasets", ["ReplicaFailure"]],
+  ["jobs", ["Suspended", "Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"]]
+])
 /** lastTransitionTime changes only with a transition. Source: the controllers' Set…Condition. */
 const transitionTimeIsStable = () => ({ event }: Line): MonitorResult => {
-  if (event.type !== "object.updated" || !timed.has(event.resource)) return undefined
-  const [current, before] = [conditionsOf(event.object), conditionsOf(event.previous)]
-  if (current === before) return undefined
+  if (event.type !== "object.updated") return undefined
+  const types = controllersConditions.get(event.resource)
+  const before = conditionsOf(event.previous)
+  if (types === undefined || conditionsOf(event.object) === before) return undefined
+  const current = conditionsOf(event.object).filter(({ type }) => types.includes(type))
   let count = 0
   for (const one of current) {
     const was = before.find(({ type }) => type === one.type)
@@ -179,13 +186,12 @@ export const identityProperties: ReadonlyArray<Property> = [
   always("api-server.created-object-valid", "a newly created object has only valid values in its enumerated fields",
     [], isValid, ["object.seen", "object.created"]),
   always("api-server.node-lease-owned-by-node", "a node Lease that has an owner is owned by its Node",
-    [], leaseIsOwnedByNode, ["leases."]),
+    [], leaseIsOwnedByNode, ["leases."], { releasedBy: ["leases/owners"] }),
   always("api-server.revision-unique", "no two changes share a revision", [], revisionsAreUnique, ["object."]),
   always("api-server.finalized-removal-needs-deletion",
     "an object with finalizers is removed only after its deletion was requested", [21], removalFollowsDeletion,
     ["object.deleted"]),
   always("api-server.condition-transition-time-stable",
     "a controller changes a condition's lastTransitionTime only together with its status or reason", [],
-    transitionTimeIsStable,
-    ["object.updated"])
+    transitionTimeIsStable, ["object.updated"], { releasedBy: workloadStatus })
 ]

@@ -36,6 +36,8 @@ const writeEnds = ["write.done", "write.refused", "write.outcomeUnknown"] as con
 
 const lostUpdates = always({ id: "api-server.no-lost-update", invariants: [15],
   says: "a write that carries a resourceVersion is committed only on top of that version",
+  trust: { witnessed: "which version the write carried: a client's event has no body",
+    by: ["cluster.user-fields-preserved"] },
   each: "write.done", recalls: ["write.requested"], forgetsAt: writeEnds, needs: ["objects", "versions"],
   while: ({ revision }, { history, last }) => {
     const write = last("write.requested")?.event
@@ -51,6 +53,8 @@ const lostUpdates = always({ id: "api-server.no-lost-update", invariants: [15],
 
 const preconditions = always({ id: "api-server.delete-honors-uid-precondition", invariants: [19],
   says: "a delete with a UID precondition affects only the object with that UID",
+  trust: { unchecked: "that the request named a uid: a client's event has no preconditions; only a preemption must "
+    + "have one" },
   each: "write.done", recalls: ["write.requested"], forgetsAt: writeEnds,
   while: (_, { history, last }) => {
     const write = last("write.requested")?.event
@@ -106,7 +110,7 @@ const uids = always("api-server.uid-unique", "a UID is assigned only once, and a
     assignedUids.set(uid, true)
     return satisfied
   }
-}, ["object."])
+}, ["object."], { renewals: "none" })
 
 /**
  * The garbage collector's own finalizers follow the policy of the last DELETE: one that asks for none of them removes
@@ -164,7 +168,12 @@ const finalizers = needing(["objects", "requests", "servers"], always("api-serve
       return held.length === 0 || isEmptied || isGivenUp ? satisfied
         : `${at(event)} was removed with the finalizers ${held.join(", ")}`
     }
-  }, ["object.", "finalizers.", "write.", "process.crashed", "process.stopped"]))
+  }, ["object.", "finalizers.", "write.", "process.crashed", "process.stopped"], {
+    renewals: "none",
+    trust: { witnessed: "that an update removed the last finalizer, or that a deletion's outcome is unknown: traces "
+      + "have no request bodies",
+      by: ["cluster.finalizer-removal-requested"] }
+  }))
 
 /** Changing a Service's type clears its load balancer status (dropTypeDependentFields). */
 const losesItsBalancer = (object: ApiObject, before: ApiObject): boolean =>
@@ -233,7 +242,7 @@ export const objectProperties: ReadonlyArray<Property> = [
       const isCarriedOver = (event.previous as unknown as Reported).status.observedGeneration === observedGeneration
       return isCarriedOver || mayBePredecessorsStatus(history, line) ? { name: "name-reused" }
         : `${at(event)}: observedGeneration is ${observedGeneration}, but generation is only ${generation}`
-    }, ["object.updated"]),
+    }, ["object.updated"], { renewals: "none" }),
   // A binding writes spec.nodeName and the PodScheduled condition in one step.
   ofUpdates("api-server.spec-and-status-separate", "a write changes the spec or the status, never both",
     [24], (object, before, event) => {
@@ -246,6 +255,7 @@ export const objectProperties: ReadonlyArray<Property> = [
     }),
   always({ id: "api-server.single-controller-reference", invariants: [81], aliases: ["replica-set.single-controller"],
     says: "an object has at most one controller reference",
+    renewals: "none",
     each: ["object.seen", "object.created", "object.updated"], while: (event) => controllersOf(event).length > 0,
     check: (event) =>
       controllersOf(event).length === 1 || `has the controllers ${controllersOf(event).join(" and ")}` })

@@ -37,7 +37,10 @@ const responsesFollowEtcd = simulatorOnly(always("api-server.write-response-matc
       return undefined
     }
   }, ["kv.returned", "write.requested", "write.done", "write.refused", "write.outcomeUnknown", "process.paused",
-    "process.resumed", "webhook.returned"]))
+    "process.resumed", "webhook.returned"], {
+      trust: { taken: "that etcd responded: a write that it reports as acknowledged must be in the history, and "
+        + "linearizable" }
+    }))
 
 const conditional = (verb: string): boolean => verb === "update" || verb === "patch" || verb === "delete"
 const isRecorded = (resource: string): boolean => resource !== "leases" && resource !== "events"
@@ -45,6 +48,7 @@ const isRecorded = (resource: string): boolean => resource !== "leases" && resou
 const sentBeforeServed = after({
   id: "api-server.write-served-once",
   says: "an API server handles only conditional writes that a client sent, each at most once",
+  trust: "stated",
   home: anywhere, spends: true,
   stays: true,
   first: keyed("request.sent", ({ key, resource, verb }) =>
@@ -65,43 +69,52 @@ const numbersRise = always("api-server.etcd-requests-sequential",
       last.set(actor, number)
       return number > before ? satisfied : `${actor} sent etcd request ${event.id} after number ${before}`
     }
-  }, ["kv.invoked", "process.crashed", "process.stopped"])
+  }, ["kv.invoked", "process.crashed", "process.stopped"], { trust: "stated" })
 
 const bound = (): number => requestTimeout_ms * clockLeeway
 /** A list that learns its revision just before the timeout still waits for the watch cache. */
 const boundOfLists = (): number => (requestTimeout_ms + waitForRevision_ms) * clockLeeway
 const responsesInTime: ReadonlyArray<Property> = [
   inTime({ id: "api-server.write-completes", says: "an API server completes every write that it begins",
+    trust: { taken: "that it began: its client's request must end, and a server must have reported every success" },
     within_ms: bound, first: keyed("write.requested"),
     second: { ...keyed("write.done"), ...keyed("write.refused"), ...keyed("write.outcomeUnknown") } }),
   inTime({ id: "api-server.list-completes", says: "an API server completes every list that it begins",
+    trust: { taken: "that it began: every informer must eventually hold the committed state" },
     within_ms: boundOfLists,
     first: keyed("read.requested"), second: { ...keyed("read.served"), ...keyed("read.refused") } }),
   inTime({ id: "api-server.etcd-request-completes", says: "every request to etcd gets a response or times out",
+    trust: { taken: "that it sent a request and timed out: a write is forwarded at once, and a healthy etcd leaves "
+      + "no outcome unknown" },
     within_ms: bound, first: keyed("kv.invoked"),
     second: keyed("kv.returned") })
 ]
 
 export const order: ReadonlyArray<Property> = [
   atOnce({ id: "api-server.starts-with-process", says: "an API server starts when its process starts",
+    trust: "stated",
     home: processOf,
     first: keyed("process.started", ({ process }) => process.startsWith("api-server/") ? process : undefined),
     second: keyed("apiServer.started") }),
   atOnce({ id: "api-server.write-handled-on-arrival",
     says: "an API server starts handling a write as soon as it arrives", onlyForth: true, orElse: "write.refused",
+    trust: "stated",
     first: keyed("write.requested", ({ key }) => key), second: keyed("kv.invoked", ({ key }) => key) }),
   after({ id: "api-server.watch-cache-filled-after-start",
     says: "an API server initializes its watch caches only after it has started",
+    trust: "stated",
     first: keyed("apiServer.started", itself),
     second: { ...keyed("watchCache.initialised", itself), ...keyed("watchCache.resumed", itself) } }),
   ...resources.map((resource) => after({
     id: `api-server.ready-after-${resource}-cache`,
     says: `an API server becomes ready only after its watch cache of ${resource} is initialized`,
+    trust: "stated",
     first: keyed("watchCache.initialised", (_event, { entity }) => entity === resource ? entity : undefined),
     second: keyed("apiServer.becameReady", () => resource)
   })),
   after({ id: "api-server.no-serving-before-ready",
     says: "an API server serves no request before it has first become ready",
+    trust: "stated",
     first: keyed("apiServer.becameReady", itself),
     second: { ...keyed("serverWatch.opened", itself), ...keyed("serverWatch.refused", itself),
       ...keyed("read.requested", itself), ...keyed("write.requested", itself) } }),

@@ -17,4 +17,7 @@ export const resetNeedsCompaction: Property = always("api-server.watch-reset-nee
       return event.revision + 1 < compacted ? satisfied
         : `${actor} reset its watches at revision ${event.revision}, but compaction has only reached ${compacted}`
     }
-  }, ["history.marked", "etcdWatch.opened", "serverWatch.closed"])
+  }, ["history.marked", "etcdWatch.opened", "serverWatch.closed"], {
+    trust: { unchecked: "the reason for which it closed a watch: a reset that it reports with another reason is not "
+      + "checked" }
+  })

@@ -16,7 +16,8 @@ import type { Service } from "#model/objects/service.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
 import { settled_ms, slow } from "#properties/history/bounds.ts"
 import {
-  always, satisfied, leadsTo, needing, type Obligation, type Property, type MonitorResult, sometimes
+  about, always, leadsTo, type MonitorResult, needing, type Obligation, type Property, satisfied, sometimes,
+  type Violation
 } from "#properties/property.ts"
 
 const addressesOf = ({ clusterIPs = [], type }: Service["spec"]): ReadonlyArray<string> =>
@@ -113,7 +114,7 @@ const belongsToOne = (history: History) => {
         const isDeleted = leaks.deletedByClients.has(otherHolding[1])
         if (!isDeleted && !both.some((one) => sharers.has(one)) && !leaks.spend(allocation)
           && !leaks.spend(otherHolding[1])) {
-          return `${keyOf(object)} and ${keyOf(other)} both have ${what}`
+          return about([object, other], `${keyOf(object)} and ${keyOf(other)} both have ${what}`)
         }
         for (const one of both) sharers.add(one)
         result = { name: isDeleted ? "foreign-write" : "late-commit" }
@@ -173,23 +174,29 @@ const allocationsAreReleased = ({ now }: History) => {
   const ports = new Ports()
   let open = new Map<string, Obligation>()
   /** Yields a description of each difference. */
-  const differences = function*(): Generator<string> {
+  const differences = function*(): Generator<Violation> {
     const services = now.services.all()
     const used = new Set<string>()
     for (const one of services) {
       for (const ip of addressesOf(one.spec)) {
         used.add(`${ip} ${keyOf(one)}`)
-        if (now.ipaddresses.named(ip) === undefined) yield `the address ${ip} of ${keyOf(one)}, which is not allocated`
+        if (now.ipaddresses.named(ip) === undefined) {
+          yield about([one], `the address ${ip} of ${keyOf(one)}, which is not allocated`)
+        }
       }
     }
     for (const address of now.ipaddresses.all().filter(isOfAllocator)) {
       const [ip, parent] = [address.metadata.name, parentOf(address)]
       // If two Services share it after a late write, the allocation stays with one (repairip.go syncService).
-      if (!used.has(`${ip} ${parent}`)) yield `the address ${ip}, allocated for ${parent}, which does not have it`
+      if (!used.has(`${ip} ${parent}`)) {
+        yield about([address], `the address ${ip}, allocated for ${parent}, which does not have it`)
+      }
     }
     const usedPorts = new Set(services.flatMap(({ spec }) => portsOf(spec)))
-    for (const port of usedPorts) if (!ports.taken.has(port)) yield `the port ${port}, which is not allocated`
-    for (const port of ports.taken) if (!usedPorts.has(port)) yield `the port ${port}, which no Service has`
+    for (const port of usedPorts) {
+      if (!ports.taken.has(port)) yield { found: `the port ${port}, which is not allocated` }
+    }
+    for (const port of ports.taken) if (!usedPorts.has(port)) yield { found: `the port ${port}, which no Service has` }
   }
   return {
     line: (line: Line) => {
@@ -197,8 +204,8 @@ const allocationsAreReleased = ({ now }: History) => {
       const { at_ms, seq } = line
       const before = open
       open = new Map()
-      for (const entity of differences()) {
-        open.set(entity, before.get(entity) ?? { entity, since_ms: at_ms, within_ms: repaired_ms, seq })
+      for (const { found: entity, objects = [] } of differences()) {
+        open.set(entity, before.get(entity) ?? { entity, objects, since_ms: at_ms, within_ms: repaired_ms, seq })
       }
       return [...open.keys()].filter((entity) => !before.has(entity)).length
     },

@@ -34,9 +34,13 @@ const lists: ReadonlyArray<Property> = [
         }
         return undefined
       }
-    }, ["object.", "read.", "process.crashed", "process.stopped"]),
+    }, ["object.", "read.", "process.crashed", "process.stopped"], {
+      trust: { taken: "what was requested, and when: an informer's cache must hold everything committed before its "
+        + "request" }
+    }),
   always({ id: "api-server.list-honors-resource-version", invariants: [30],
     says: "a list with a resourceVersion is at least that new, or exactly that version if Exact was requested",
+    trust: { unchecked: "what was requested: only informers emit events for lists" },
     each: "read.served", ...ofLists, while: (_, context) => requestOf(context) !== undefined,
     check: ({ revision }, context) => {
       const { asked, mode } = requestOf(context)!
@@ -56,9 +60,13 @@ const lists: ReadonlyArray<Property> = [
         return event.type === "read.served" || event.reason !== "Expired" || revision < compacted ? satisfied
           : `${actor} rejected revision ${revision} as expired, but compaction has only reached ${compacted}`
       }
-    }, ["read.", "history.marked"]),
+    }, ["read.", "history.marked"], {
+      trust: { unchecked: "that an exact revision was requested, and why it was rejected: no client emits an event "
+        + "for such a list" }
+    }),
   always({ id: "api-server.list-is-snapshot", invariants: [26],
     says: "a list returns the complete state at one revision",
+    trust: { taken: "what was requested and sent: an informer's digest must match the committed objects" },
     each: "read.served", ...ofLists, uses: [Scopes], while: (_, context) => requestOf(context) !== undefined,
     check: ({ count, revision, versions }, context) => {
       const state = context.history.part(Scopes).cursor(requestOf(context)!, revision).state()
@@ -71,6 +79,7 @@ const lists: ReadonlyArray<Property> = [
 const watches: ReadonlyArray<Property> = [
   always({ id: "api-server.watch-initial-events-are-snapshot", invariants: [26],
     says: "the initial events of a watch are the complete state at one revision",
+    trust: { taken: "what was requested and sent: an informer's digest must match the committed objects" },
     each: "serverWatch.opened", uses: [Scopes], while: ({ initial }) => initial !== undefined,
     check: (watch, { history }) => {
       const [{ count, versions }, state] = [watch.initial!, history.part(Scopes).cursor(watch, watch.from).state()]
@@ -99,7 +108,9 @@ const watches: ReadonlyArray<Property> = [
           : `${watch.agent} was sent ${event.events} changes of ${watch.resource} up to revision `
             + `${event.revision}, expected ${due.events}` + (due.events === event.events ? " different ones" : "")
       }
-    }, ["serverWatch.", "process.crashed", "process.stopped"])
+    }, ["serverWatch.", "process.crashed", "process.stopped"], {
+      trust: { taken: "what was requested and sent: an informer's digest must match the committed objects" }
+    })
 ]
 
 export const servingProperties: ReadonlyArray<Property> = [...lists, ...watches]

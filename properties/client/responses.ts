@@ -31,19 +31,22 @@ const responsesWereSent = always("client.response-matches-server",
       }
       return undefined
     }
-  }, ["request.sent", "request.answered", "write.done"])
+  }, ["request.sent", "request.answered", "write.done"], { trust: "stated" })
 
 const ends = ["request.answered", "request.outcomeUnknown", "request.unreached"] as const
 
 /** Request numbers are sequential and never reused, so an ended request has no further events. */
 const numbersAreUsedOnce = always({ id: "client.no-events-after-request-end",
   says: "a client emits no event for a request that has ended",
+  trust: "stated",
   each: ["request.sent", "request.postponed", ...ends], recalls: ends,
   check: ({ type }, { entity, last }) =>
     ends.every((end) => last(end) === undefined) || `emitted ${type} for request ${entity}, which had ended` })
 
 export const responses: ReadonlyArray<Property> = [
   inTime({ id: "client.request-ends-by-timeout", says: "every request ends, at the latest at its timeout",
+    trust: { unchecked: "its timeout, and that it was postponed or lost its connection: no other component emits an "
+      + "event for either" },
     within_ms: ({ event }) => clockLeeway * (event.type === "request.sent" ? event.timeout_ms : requestTimeout_ms),
     first: keyed("request.sent"),
     second: { ...keyed("request.answered"), ...keyed("request.postponed"), ...keyed("request.outcomeUnknown") } }),

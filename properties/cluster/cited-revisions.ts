@@ -43,7 +43,9 @@ const citedRevisionsAreCommitted = always("cluster.cited-revision-committed",
     }
   },
   ["object.", "history.", "serverWatch.", "reflector.", "etcdWatch.", "kv.returned", "watchCache.", "read.served",
-    "write.done", "request.answered", "podStatus.posted", "finalizers.", "entry.applied", "raft.recovered"])
+    "write.done", "request.answered", "podStatus.posted", "finalizers.", "entry.applied", "raft.recovered"], {
+      trust: "stated"
+    })
 
 const responsesNameVersions = always({ id: "cluster.response-version-existed",
   says: "a response carries a resourceVersion that the object really had",

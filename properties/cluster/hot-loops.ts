@@ -122,5 +122,9 @@ export const hotLoops: ReadonlyArray<Property> = [
   always("cluster.no-hot-loop",
     `a component writes one object at most ${perMinute} times a minute, unless users act or other objects change`,
     [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "step.began", "object.",
-      "fault.injected", "fault.ended", "process.crashed", "process.stopped", "preemption.ended"])
+      "fault.injected", "fault.ended", "process.crashed", "process.stopped", "preemption.ended"], {
+        renewals: "none",
+        trust: { taken: "that a preemption failed, which allows one more write: one of its own requests must have "
+          + "failed" }
+      })
 ]

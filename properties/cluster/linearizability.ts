@@ -10,7 +10,7 @@ import {
   beginning, search, type Configuration, type Known, type Revisions, type Unknown
 } from "#properties/cluster/linearizability/search.ts"
 import {
-  always, satisfied, type MonitorResult, sometimes, type Always, type GiveUp, type Property
+  always, type Always, type GiveUp, type MonitorResult, type Property, satisfied, sharing, sometimes, type Traits
 } from "#properties/property.ts"
 
 /** The most configurations searched in one window. Beyond that the key is inconclusive and no longer checked. */
@@ -143,7 +143,9 @@ export const linearizable = (configurations_max: number): Always =>
     )
   }, operationEvents)
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { checkedWith: "api-server" }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   linearizable(budget),
   always("cluster.revisions-follow-real-time",
     "no etcd operation observes an older revision than an operation that completed before it began", [2], () => {
@@ -177,4 +179,4 @@ export const properties: ReadonlyArray<Property> = [
     } }),
   sometimes({ id: "cluster.storage-transaction-failed", says: "a conditional etcd write fails",
     each: "kv.returned", while: ({ outcome }) => outcome === "failed" })
-]
+])

@@ -19,6 +19,7 @@ import { changesByItself } from "#properties/cluster/quiescence.ts"
 import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
 import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/pending-pods.ts"
+import { workloadStatus } from "#properties/foreign-writes.ts"
 import type { History, Part } from "#properties/history.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { type Context, leadsTo, type Obligation, type Property } from "#properties/property.ts"
@@ -119,7 +120,7 @@ const replicasRun = (history: History) => {
           { exemption: expectations, until_ms: Number(expectations.when(set, { history, at_ms } as Context)) },
           // The autoscaler ignores very new pods, and to a clock that is behind they always look new.
           ...faultFree.doClocksAgree ? [] : [{ exemption: clockSkew, until_ms: Infinity }]]
-        yield { entity: `ReplicaSet ${keyOf(set)}`, detail, since_ms: began?.at_ms ?? at_ms, exempt,
+        yield { objects: [set], entity: `ReplicaSet ${keyOf(set)}`, detail, since_ms: began?.at_ms ?? at_ms, exempt,
           within_ms: longest_ms + recovery_ms(history, set, "replicaset"), ...began && { seq: began.seq },
           retry: { queue: "replicaset", key: keyOf(set) } }
       }
@@ -131,5 +132,10 @@ export const properties: ReadonlyArray<Property> = [
   leadsTo("cluster.replicas-survive-machine-loss",
     "a ReplicaSet's pods eventually run if they fit or a machine can be added, even after machines fail permanently",
     [68, 76], replicasRun, ["run.started", "phase.began", "machine.vanished", "instance.", "instanceGroup.", "pods.",
-      "nodes.", "replicasets.", "leases."], true)
+      "nodes.", "replicasets.", "leases."], {
+        inCore: true,
+        releasedBy: workloadStatus,
+        trust: { taken: "that the controller awaits its writes or had a stale cache: compared with its informers "
+          + "and its client" }
+      })
 ]

@@ -12,6 +12,7 @@ import type { ApiObject, Resource } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { anyStatus } from "#properties/foreign-writes.ts"
 import { clockLeeway } from "#properties/order/keys.ts"
 import type { History } from "#properties/history.ts"
 import {
@@ -219,10 +220,15 @@ const hears = ["request.sent", "request.answered", "process.crashed", "process.s
 
 export const ownWrites: ReadonlyArray<Property> = [
   always("cluster.condition-ownership-respected",
-    "a component changes no pod or node condition that another component owns", [], keepsOthers, hears),
+    "a component changes no pod or node condition that another component owns", [], keepsOthers, hears, {
+      releasedBy: anyStatus
+    }),
   always("cluster.writes-use-observed-version",
     "a component writes a pod or a status only on top of the version that it observed", [15], isConditional,
-    [...hears, "write.requested", "write.done", "preemption.began"]),
+    [...hears, "write.requested", "write.done", "preemption.began"], {
+      trust: { taken: "that a scheduler chose the pod as a victim, which exempts only that pod: another property "
+        + "checks the choice" }
+    }),
   sometimes({ id: "cluster.conditions-shared",
     says: "a kubelet posts the status of a pod that has DisruptionTarget or a condition that the kubelet does not own",
     each: "podStatus.posted", while: (_, { entity, now }) => (now.pods.get(entity)?.status.conditions ?? [])

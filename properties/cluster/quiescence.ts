@@ -18,10 +18,12 @@ import { kindOf } from "#model/observed.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { objectsAt } from "#properties/event-objects.ts"
+import { workloadStatus } from "#properties/foreign-writes.ts"
 import { committed, type Committed, type History, isChange } from "#properties/history.ts"
 import { mayStillTerminate } from "#properties/history/deadlines.ts"
 import { failsItsHook, isPredictable } from "#properties/kubelet/programs.ts"
-import { eventually, satisfied, needing, sometimes, type Property } from "#properties/property.ts"
+import { about, eventually, needing, type Property, satisfied, sometimes } from "#properties/property.ts"
 import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { memoryOf, portsOf, type Program } from "#model/objects/programs.ts"
 import { slow } from "#properties/history/bounds.ts"
@@ -151,7 +153,7 @@ const followsAnyPod = (line: Line): boolean => {
 const becomesQuiescent = (history: History) => {
   const { programs } = history
   let exemptUntil_ms = -1
-  let last: { readonly at_ms: number; readonly what: string } | undefined
+  let last: Line | undefined
   const selfChanging = new Set<string>()
   const memoryUsers = new MemoryUsers()
   const scheduledJobs = new Set<string>()
@@ -199,11 +201,12 @@ const becomesQuiescent = (history: History) => {
   return {
     line: (line: Line) => {
       if (line.event.type === "run.started") hasGroups = line.event.cloud !== undefined
-      if (!isExempt(line)) last = { at_ms: line.at_ms, what: whatOf(line) }
+      if (!isExempt(line)) last = line
     },
     holds: () => last === undefined || history.at_ms - last.at_ms >= quiet_ms ? satisfied
-      : `${last.what} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(history.at_ms - last.at_ms)} ms ` +
-        "before the end"
+      : about(objectsAt(history.now, last),
+        `${whatOf(last)} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(history.at_ms - last.at_ms)} ms ` +
+        "before the end")
   }
 }
 
@@ -229,18 +232,22 @@ const desiredIsActual = (history: History) => {
       for (const pod of now.pods.all()) {
         const { deletionTimestamp, finalizers = [], name } = pod.metadata
         if (deletionTimestamp === undefined || finalizers.length > 0) continue
-        if (!isHeld(pod.spec.nodeName) && !mayStillTerminate(history, pod)) return `pod ${name} is still terminating`
+        if (!isHeld(pod.spec.nodeName) && !mayStillTerminate(history, pod)) return about([pod],
+          `pod ${name} is still terminating`)
       }
       let count = 0
-      for (const { metadata, spec, status } of now.replicasets.all()) {
+      for (const set of now.replicasets.all()) {
+        const { metadata, spec, status } = set
         if (metadata.deletionTimestamp !== undefined) continue
         count++
         const actual = now.pods.by("owner", metadata.uid)
           .filter((pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod)).length
         const name = `replica set ${metadata.name}`
         const isShort = actual < spec.replicas && mayBeRejected(history, { metadata, status })
-        if (actual !== spec.replicas && !isShort) return `${name} has ${actual} pods, expected ${spec.replicas}`
-        if (status.replicas !== actual) return `${name} has status.replicas ${status.replicas}, expected ${actual}`
+        if (actual !== spec.replicas && !isShort) return about([set],
+          `${name} has ${actual} pods, expected ${spec.replicas}`)
+        if (status.replicas !== actual) return about([set],
+          `${name} has status.replicas ${status.replicas}, expected ${actual}`)
       }
       return count
     }
@@ -256,7 +263,10 @@ export const properties: ReadonlyArray<Property> = [
     eventually("cluster.workloads-converge",
       "at quiescence every ReplicaSet has and reports its pods, and no pod that can be removed is still terminating",
       [112, 76], desiredIsActual,
-      ["object."])),
+      ["object."], {
+        releasedBy: workloadStatus,
+        alsoAbout: ["replicaset-controller"]
+      })),
   sometimes({ id: "cluster.replica-set-running", says: "a ReplicaSet has running pods",
     each: "replicasets.updated", while: ({ status }) => (status.readyReplicas ?? 0) > 0 })
 ]

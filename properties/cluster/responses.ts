@@ -12,7 +12,7 @@ import { isOver } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Ending, failureOf, reportMatches, type Sent } from "#properties/cluster/write-reports.ts"
 import type { History } from "#properties/history.ts"
-import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
+import { about, always, eventually, needing, type Property, satisfied } from "#properties/property.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 
 const component = (actor: string): string => actor.slice(0, actor.indexOf("/"))
@@ -195,7 +195,10 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
     }
   },
   ["request.", ...reports, "podWorker.started", "podWorker.terminating", "podWorker.forgotten", "process.crashed",
-    "process.stopped", "process.paused", "process.resumed", "operation.invoked"]
+    "process.stopped", "process.paused", "process.resumed", "operation.invoked"], {
+      trust: { taken: "that a kubelet has removed a static pod: at quiescence every manifest must be running and "
+        + "have its mirror pod" }
+    }
 ))
 
 /** The events that each component must emit before a request, and the key that matches them. */
@@ -294,7 +297,11 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
     }
   },
   ["request.sent", "request.postponed", "podBinding.began", "sync.batchStarted", "sync.planned", "sync.failed",
-    "key.taken", "key.done", "kubelet.registered", "podWorker.", "process.crashed", "process.stopped"])
+    "key.taken", "key.done", "kubelet.registered", "podWorker.", "process.crashed", "process.stopped"], {
+      trust: { witnessed: "that a controller has custom actions, or a kubelet works on a pod: either allows any "
+        + "number of requests; only hot loops are bounded",
+        by: ["cluster.deletion-justified", "cluster.user-fields-preserved"] }
+    })
 
 const begins: ReadonlySet<string> = new Set(["kv.invoked", "write.requested", "read.requested", "request.sent"])
 const nothingIsLeftOpen = eventually("cluster.no-pending-requests",
@@ -314,7 +321,7 @@ const nothingIsLeftOpen = eventually("cluster.no-pending-requests",
       holds: () => {
         for (const [, , { actor, at_ms, entity, event, seq }] of open) {
           if (history.at_ms - at_ms <= sync_ms) continue
-          return `line ${seq}, ${event.type} of ${actor} ${entity}, has had no response since ${at_ms} ms`
+          return about([], `line ${seq}, ${event.type} of ${actor} ${entity}, has had no response since ${at_ms} ms`)
         }
         return satisfied
       }

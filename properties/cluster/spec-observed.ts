@@ -8,6 +8,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
 import { isCounted } from "#properties/controllers/resource-quota.ts"
 import { recentFault } from "#properties/exemptions.ts"
+import { anyStatus } from "#properties/foreign-writes.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { settled_ms } from "#properties/history/bounds.ts"
 import { always, type MonitorResult, needing, type Property, satisfied, simulatorOnly } from "#properties/property.ts"
@@ -52,4 +53,7 @@ const isPrompt = ({ faultFree, requests }: History) => {
 export const specObservedPromptly: Property = simulatorOnly(needing(["objects", "clients", "faults"], always(
   "cluster.spec-observed-promptly",
   "while no fault is active and no request fails, the status of an object reflects a change of its spec within 10 s",
-  [], isPrompt, ["request.answered", ...resources.map((resource) => `${resource}.`)])))
+  [], isPrompt, ["request.answered", ...resources.map((resource) => `${resource}.`)], {
+    releasedBy: anyStatus,
+    alsoAbout: ["deployment-controller", "statefulset-controller", "disruption-controller", "resourcequota-controller"]
+  })))

@@ -10,7 +10,7 @@ import { clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { isRunning, machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { type Exited, type Run, Runs, type StartedRun } from "#properties/kubelet/runs.ts"
-import { always, satisfied, type Property } from "#properties/property.ts"
+import { about, always, type Property, satisfied, type Violation } from "#properties/property.ts"
 
 type End = Pick<Exited, "exitCode" | "finished_ms" | "signal">
 
@@ -75,7 +75,7 @@ const reportedAtOnce = always("container-runtime.exit-reported-promptly",
       due.set(id, due_ms)
       earliest_ms = Math.min(earliest_ms, due_ms)
     }
-    const overdue = (at_ms: number, entity: string): string | undefined => {
+    const overdue = (at_ms: number, entity: string): Violation | undefined => {
       let next_ms = Infinity
       for (const [id, due_ms] of due) {
         next_ms = Math.min(next_ms, due_ms)
@@ -87,7 +87,8 @@ const reportedAtOnce = always("container-runtime.exit-reported-promptly",
           processes.periods(actor, state).some(({ from_ms }) => from_ms === due_ms))
         if (mayRun || (id !== entity && !containers.ofUid(podUid).some((one) => one.id === id))) due.delete(id)
         else if (runtime?.state === "running" && at_ms > runtime.since_ms + request_ms) {
-          return `container ${id} exited at ${due_ms} ms, but its runtime had not reported that by ${at_ms} ms`
+          return about([history.now.pods.known(podUid)],
+            `container ${id} exited at ${due_ms} ms, but its runtime had not reported that by ${at_ms} ms`)
         }
       }
       earliest_ms = next_ms
@@ -106,7 +107,9 @@ const reportedAtOnce = always("container-runtime.exit-reported-promptly",
       }
       return undefined
     }
-  }, ["container.started", "container.stopping", "container.exited", "fault.injected", "leases."])
+  }, ["container.started", "container.stopping", "container.exited", "fault.injected", "leases."], {
+    renewals: "ticks"
+  })
 
 /** The events that end or pause a process, after which it may not complete its writes. */
 const interruptions: ReadonlyArray<string> =

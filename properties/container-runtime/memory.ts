@@ -11,7 +11,9 @@ import { clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { memoryCapacity, clockTolerance_ms } from "#properties/kubelet/facts.ts"
 import { Runs, type StartedRun, usedBytes } from "#properties/kubelet/runs.ts"
-import { always, satisfied, type LineOf, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
+import {
+  about, always, type LineOf, type MonitorResult, type Property, satisfied, sometimes
+} from "#properties/property.ts"
 
 const killsForMemory = always({
   id: "container-runtime.oom-kill-justified", uses: [Runs], needs: ["nodes", "machines"],
@@ -39,6 +41,7 @@ const killsForMemory = always({
 const killsPromptly = always({
   id: "container-runtime.node-oom-kill-prompt", uses: [Runs], needs: ["nodes", "machines", "processes", "times"],
   says: "a container is OOM-killed as soon as a machine's containers use more memory than it has",
+  renewals: "ticks",
   each: ["container.started", "container.exited", "leases"],
   while: (_, { history }) => history.part(Runs).memoryUsers().length > 0,
   unless: [clockSkew],
@@ -90,8 +93,9 @@ const killsHighestScore = always("container-runtime.oom-victim-has-highest-score
       const worse = runs.memoryUsers(victim.machine).find((run) => /^(server|stubborn)$/.test(run.program.kind)
         && run.started.clock_ms < at_ms && (run.exits.at(-1)?.event.finished_ms ?? Infinity) > at_ms
         && usedBytes([run], at_ms) > 0 && scoreOf(run) > scoreOf(victim) + scoreTolerance)
-      return worse === undefined ? satisfied : `${victim.name} of pod ${victim.podUid} was OOM-killed with score ${
-        scoreOf(victim)}, but ${worse.name} of pod ${worse.podUid} has ${scoreOf(worse)}`
+      return worse === undefined ? satisfied : about([now.pods.known(victim.podUid), now.pods.known(worse.podUid)],
+        `${victim.name} of pod ${victim.podUid} was OOM-killed with score ${
+        scoreOf(victim)}, but ${worse.name} of pod ${worse.podUid} has ${scoreOf(worse)}`)
     }
     return (line) => {
       const { at_ms, event } = line
@@ -100,7 +104,7 @@ const killsHighestScore = always("container-runtime.oom-victim-has-highest-score
       const victim = kill && runs.executed(kill.entity)
       return victim && check(victim, kill!.event.finished_ms)
     }
-  }, ["container.", "leases."])
+  }, ["container.", "leases."], { renewals: "ticks" })
 
 export const memory: ReadonlyArray<Property> = [
   killsForMemory, killsPromptly, killsHighestScore,

@@ -92,7 +92,10 @@ const attemptsRise = always("container-runtime.attempts-increase",
       }
     }
   }, ["sandbox.created", "container.created", "container.started", "container.removed", "shortage.observed",
-    "shortage.over", "podWorker.started", "machine.diskChanged", "machine.diskReplaced", ...memoryLost])
+    "shortage.over", "podWorker.started", "machine.diskChanged", "machine.diskReplaced", ...memoryLost], {
+      trust: { taken: "that it starts a static pod, whose attempt count restarts: its chart allows that once until "
+        + "the pod ends; that it is under resource pressure: it may begin to report that only while its machine is" }
+    })
 
 const sandboxIsEmpty = always("container-runtime.sandbox-removed-after-containers",
   "a sandbox is removed only after its containers", [], () => {
@@ -191,6 +194,7 @@ export const order: ReadonlyArray<Property> = [
   attemptsRise, sandboxIsEmpty, imagesArePulled,
   after({ id: "container-runtime.sandbox-needs-admission",
     says: "a sandbox is created only for a pod that the node's kubelet has admitted", home: nodeOf, stays: true,
+    trust: { taken: "that it admitted the pod: the pod must be bound to its node and fit there" },
     first: keyed("podWorker.started"), second: keyed("sandbox.created", ({ podUid }) => podUid) }),
   after({ id: "container-runtime.sandbox-pod-unchanged",
     says: "a sandbox is stopped and removed for the same pod for which it was created", stays: true,

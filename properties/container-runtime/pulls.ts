@@ -152,4 +152,7 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
       }
     }
   }, ["podWorker.started", "podWorker.forgotten", "image.", "machine.diskChanged", "machine.diskReplaced", "process.",
-    "shortage.observed", "shortage.over", ...memoryLost])
+    "shortage.observed", "shortage.over", ...memoryLost], {
+      trust: { taken: "which pods it works on: at quiescence only those bound to its node and its static pods; that "
+        + "it is under resource pressure: it may begin to report that only while its machine is" }
+    })

@@ -16,6 +16,8 @@ type Claimed = "pods" | "replicasets"
 export const adoptsObservedObject = always({
   id: "controller.adoption-targets-observed-object",
   says: "an adoption or release affects only the object whose UID the controller observed",
+  trust: { taken: "that it made the patch: its client must have received that response, and every response must be "
+    + "reported" },
   invariants: [81], each: "sync.wrote", recalls: ["sync.began"], needs: ["informers"],
   while: ({ resource, revision, subresource, uid, verb }, { entity, history, now }) => {
     if (verb !== "patch" || subresource !== undefined || revision === undefined || isCollectors(entity)) return false

@@ -8,9 +8,10 @@
 import type { Line } from "#model/events.ts"
 import { controllerBurst, controllerRate_per_s } from "#model/limits/client.ts"
 import { ByActor } from "#properties/by-actor.ts"
+import { objectOfInstance } from "#properties/event-objects.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
+import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 
 interface Batch {
   readonly entity: string
@@ -28,7 +29,7 @@ interface Spent {
 }
 
 /** Counts a batch's requests until the instant ends or the first response arrives. */
-export const batchIsConcurrent = ({ faultFree }: Pick<History, "faultFree">): (line: Line) => MonitorResult => {
+export const batchIsConcurrent = ({ faultFree, now }: History): (line: Line) => MonitorResult => {
   const batches = new Map<string, Batch>()
   let burst = controllerBurst
   /** The time that the client's rate limiter takes to refill a full burst. */
@@ -81,7 +82,8 @@ export const batchIsConcurrent = ({ faultFree }: Pick<History, "faultFree">): (l
     // No request in that instant means that the client has no connection.
     if (!isOver || batch.sent === 0) return undefined
     return batch.sent + batch.refused >= batch.size ? satisfied : !faultFree.doClocksAgree ? clockSkew
-      : `${actor} sent ${batch.sent} concurrent requests for ${batch.entity}, expected the batch of ${batch.size}`
+      : about([objectOfInstance(now, { chart: "controller.sync", entity: batch.entity })],
+        `${actor} sent ${batch.sent} concurrent requests for ${batch.entity}, expected the batch of ${batch.size}`)
   }
 }
 

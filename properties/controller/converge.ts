@@ -21,7 +21,7 @@ import { type History, isChange } from "#properties/history.ts"
 import { caughtUp_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import {
-  always, eventually, satisfied, leadsTo, needing, type Property, type MonitorResult, type Unless
+  about, always, eventually, leadsTo, type MonitorResult, needing, type Property, satisfied, type Unless
 } from "#properties/property.ts"
 
 /** The controller's client is rate limited. */
@@ -46,6 +46,8 @@ export const orphanAdopted = (controller: Controller): Property => {
   return leadsTo({
     id: `${component}.orphan-adopted`,
     says: `a ${kinds[owns].kind} without a controller is eventually adopted if ${name} selects it`,
+    trust: { taken: "that it had a stale cache or got a conflict, which allows a backoff: compared with its "
+      + "informers and its client" },
     invariants: [81], each: owns, uses: [Restrictions],
     while: (orphan, { history }) => adopterOf(controller, history, orphan) !== undefined,
     restarts: (orphan, previous) => !equal(orphan.metadata.labels, previous.metadata.labels),
@@ -89,6 +91,8 @@ const desiredCountReached = (controller: Controller, Counted: CountsPart): Prope
     { name: "pods-evicted", when: (owner, { history }) => history.part(Counted).of(owner).evicted_ms + retried_ms }
   return leadsTo({
     id: `${component}.desired-count-reached`, says: `${name} eventually has its desired number of ${kinds[owns].kind}s`,
+    trust: { taken: "that it awaits its writes, had a stale cache or got a conflict: compared with its informers and "
+      + "its client" },
     invariants: [79], each: of, uses: [Counted, Restrictions, PendingExpectations],
     optional: restrictingKinds.filter((kind) => kind !== of && kind !== owns),
     while: (owner, { history }) => !hasDeletionTimestamp(owner) && lacking(owner, history) !== 0,
@@ -129,6 +133,13 @@ const mismatch = (
   return field && `has status.${field} ${status[field] ?? 0}, expected ${counts.status[i]}`
 }
 
+interface Mismatch {
+  readonly objects: readonly [subject: ApiObject, adopter?: ApiObject | undefined]
+  readonly since_ms: number
+  readonly within_ms: number
+  readonly find: () => string | undefined
+}
+
 /** In a fault-free cluster an owner converges within one sync. Consecutive mismatches share one deadline. */
 const convergesPromptly = (controller: Controller, Counted: CountsPart) => (history: History) => {
   const { of, owns, queue, wants } = controller
@@ -137,19 +148,19 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
   /** After a rejected creation the controller may still be in backoff. */
   const mayLack = (owner: ApiObject): boolean => mayBeRejected(history, owner) || recovery_ms(history, owner, queue) > 0
   /** By the uid of an owner or orphan, oldest first. `find` describes the mismatch as it was at the last change. */
-  const mismatches = new Map<string, { readonly since_ms: number; within_ms: number; find: () => string | undefined }>()
-  const track = (object: ApiObject, at_ms: number, within_ms: number, find: () => string | undefined): void => {
-    const { uid } = object.metadata
+  const mismatches = new Map<string, Mismatch>()
+  const track = (objects: Mismatch["objects"], at_ms: number, within_ms: number, find: Mismatch["find"]): void => {
+    const { uid } = objects[0].metadata
     if (find() === undefined) mismatches.delete(uid)
-    else mismatches.set(uid, { since_ms: mismatches.get(uid)?.since_ms ?? at_ms, within_ms, find })
+    else mismatches.set(uid, { since_ms: mismatches.get(uid)?.since_ms ?? at_ms, within_ms, objects, find })
   }
   return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
-    for (const [uid, { find, since_ms, within_ms }] of mismatches) {
+    for (const [uid, { find, objects, since_ms, within_ms }] of mismatches) {
       if (at_ms - since_ms <= sync_ms) break
       if (at_ms - since_ms <= within_ms || !history.faultFree.hadLasted(caughtUp_ms, since_ms)) continue
       const found = find()
-      if (found !== undefined) return `${found}, for ${Math.round(at_ms - since_ms)} ms`
+      if (found !== undefined) return about(objects, `${found}, for ${Math.round(at_ms - since_ms)} ms`)
       mismatches.delete(uid)
     }
     if (!isChange(event) || (event.resource !== of && event.resource !== owns)) return undefined
@@ -157,7 +168,7 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
     const before = mismatches.size
     for (const owner of ownersAffected(controller, history, line)) {
       const counts = counted.of(owner)
-      track(owner, at_ms, sync_ms + perDependent_ms * Math.abs(counts.active - wants(owner)), () => {
+      track([owner], at_ms, sync_ms + perDependent_ms * Math.abs(counts.active - wants(owner)), () => {
         const found = hasDeletionTimestamp(owner) ? undefined
           : mismatch(controller, owner, counts, false, () => mayLack(owner))
         return found && `${owner.kind} ${keyOf(owner)} ${found}`
@@ -167,7 +178,8 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
       : event.type === "object.deleted" ? [] : [event.object as ApiObject]
     for (const orphan of orphans) {
       const adopter = adopterOf(controller, history, orphan)
-      track(orphan, at_ms, sync_ms, () => adopter && `${keyOf(orphan)} has no controller, expected ${keyOf(adopter)}`)
+      track([orphan, adopter], at_ms, sync_ms,
+        () => adopter && `${keyOf(orphan)} has no controller, expected ${keyOf(adopter)}`)
     }
     return mismatches.size < before ? satisfied : undefined
   }
@@ -198,7 +210,7 @@ export const convergence = (controller: Controller): ReadonlyArray<Property> => 
     }),
     needing([of, owns, "faults", "times"], always(`${component}.converges-promptly`,
       `while no fault is active, ${name} ${desired} within 10 s`, [79], convergesPromptly(controller, Counted),
-      ["object."])),
+      ["object."], { renewals: "ticks" })),
     noExcessCreations(controller, Counted)
   ]
 }

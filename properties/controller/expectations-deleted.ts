@@ -48,7 +48,8 @@ const eventuallyDeleted = ({ of, queue }: Controller): LeadsTo["make"] => (histo
       const entity = `${queue}:${keyOf(event.object as ApiObject)}`
       const since = waits.since(by, entity)
       if (since === undefined) return 0
-      open.set(entity, { entity, since_ms: at_ms, within_ms: retried_ms, seq, by, reads: [of],
+      open.set(entity, { objects: [event.object as ApiObject],
+        entity, since_ms: at_ms, within_ms: retried_ms, seq, by, reads: [of],
         detail: `${by} still has the expectations that it set at ${Math.round(since.at_ms)} ms`,
         isOpen: () => waits.since(by, entity) === since })
       return 1
@@ -62,9 +63,15 @@ export const expectationsDeleted = (controller: Controller): ReadonlyArray<Prope
   return [
     always(`${component}.expectations-kept-until-deletion`,
       `the expectations of ${name} are deleted only after it is deleted`, [], keptUntilDeletion(controller),
-      ["sync.began", "expectations.set", "expectations.forgotten", ...processEnds]),
+      ["sync.began", "expectations.set", "expectations.forgotten", ...processEnds], {
+        trust: { taken: "which ReplicaSet it was syncing when it set expectations: that must be the one in its "
+          + "informer cache" }
+      }),
     needing([of, "controllers", "processes"], leadsTo(`${component}.expectations-deleted`,
       `the expectations of ${name} that was deleted are eventually deleted`, [], eventuallyDeleted(controller),
-      [`${of}.deleted`]))
+      [`${of}.deleted`], {
+        trust: { unchecked: "that it deleted its expectations: no other event shows its memory; it must report "
+          + "setting them before it writes" }
+      }))
   ]
 }

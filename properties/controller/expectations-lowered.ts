@@ -15,9 +15,10 @@ import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type Controller, keyIn, objectsOf } from "#properties/controller/description.ts"
+import { objectOfInstance } from "#properties/event-objects.ts"
 import type { History } from "#properties/history.ts"
 import type { View } from "#properties/history/versioned.ts"
-import { always, type Always, satisfied, type MonitorResult } from "#properties/property.ts"
+import { about, always, type Always, type MonitorResult, satisfied, type Violation } from "#properties/property.ts"
 
 interface Expected {
   uid: string
@@ -126,10 +127,11 @@ class Lowered {
       && (version.object === undefined || hasDeletionTimestamp(version.object)))
   }
 
-  #late(at_ms: number): string | undefined {
+  #late(at_ms: number): Violation | undefined {
     for (const [actor, entity, { due_ms }] of this.#open) {
       if (due_ms < at_ms) {
-        return `${actor} still waits for ${entity}, although every write was observed or had failed at ${due_ms} ms`
+        return about([objectOfInstance(this.#history.now, { chart: "controller.expectations", entity })],
+          `${actor} still waits for ${entity}, although every write was observed or had failed at ${due_ms} ms`)
       }
     }
     return undefined
@@ -145,4 +147,7 @@ export const expectationsLowered = (
       const lowered = new Lowered(controller, history)
       return (line) => lowered.line(line)
     }, ["sync.began", "sync.wrote", "sync.failed", "sync.ended", "expectations.", "reflector.listed",
-      "reflector.reported", "process.crashed", "process.stopped", "process.paused"])
+      "reflector.reported", "process.crashed", "process.stopped", "process.paused"], {
+        trust: { taken: "its expectations, writes and failures: it must set expectations before it writes, and its "
+          + "client reports the rest" }
+      })

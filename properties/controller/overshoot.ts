@@ -123,5 +123,8 @@ export const noExcessCreations = (controller: Controller, Counted: ReturnType<ty
     `the controller never creates more ${kinds[owns].kind}s for ${name} than desired`, [80],
     monitor(controller, Counted),
     [`${owns}.created`, "controllerManager.led", "sync.began", "sync.batchStarted", "sync.failed", "sync.wrote",
-      "expectations.expired", "process.resumed", "process.crashed", "process.stopped"]))
+      "expectations.expired", "process.resumed", "process.crashed", "process.stopped"], {
+      trust: { taken: "an unknown outcome, an adoption, a batch in flight, expired expectations: compared with its "
+        + "client and its charts" }
+    }))
 }

@@ -65,7 +65,8 @@ const changeIsReported = ({ of, owns, queue }: Controller): LeadsTo["make"] => (
         if (event.resource !== owns || before?.uid === after?.uid || (after ?? before)!.kind !== kinds[of].kind) return
         const mayBeAbandoned = history.origins.requestedAt_ms(line) - abandoned_ms
           <= retried_ms + longestPause_ms(history, abandoned_ms, at_ms)
-        open.set(`${entity} ${event.revision}`, { entity: event.key, since_ms: at_ms, seq, within_ms: retried_ms,
+        open.set(`${entity} ${event.revision}`, { objects: [event.object],
+          entity: event.key, since_ms: at_ms, seq, within_ms: retried_ms,
           detail: `its controller changed at revision ${event.revision}, and no sync reported that patch`,
           ...mayBeAbandoned ? abandoned : {} })
         return 1
@@ -123,6 +124,8 @@ export const ownership = (controller: Controller): ReadonlyArray<Property> => {
     leadsTo(`${component}.ownership-changed-by-controller`,
       `every adoption or release of a ${owned} by ${name} is a write that its controller reports`, [81],
       changeIsReported(controller),
-      [`${owns}.updated`, "sync.wrote", "request.outcomeUnknown", "process.crashed", "process.stopped"])
+      [`${owns}.updated`, "sync.wrote", "request.outcomeUnknown", "process.crashed", "process.stopped"], {
+        trust: { taken: "that it made the patch: its client must have received a response with that uid and revision" }
+      })
   ]
 }

@@ -20,13 +20,15 @@ import { mayBePredecessorsStatus, reusedName } from "#properties/controller/reus
 import { recentRevisions } from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
 import { isExternallyManaged } from "#properties/controllers/job/fields.ts"
+import { workloadStatus } from "#properties/foreign-writes.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
-  alsoReading, always, eventually, satisfied, needing, type Property, type MonitorResult
+  about, alsoReading, always, eventually, isViolation, type MonitorResult, needing, type Property, satisfied,
+  type Violation
 } from "#properties/property.ts"
 
 interface Selecting {
-  readonly kind?: string
+  readonly kind: string
   readonly metadata: ApiObject["metadata"]
   readonly spec: { readonly selector?: ReplicaSet["spec"]["selector"] }
 }
@@ -42,7 +44,7 @@ const mayAdopt = (owner: Selecting, { metadata: { name } }: ApiObject): boolean 
 const ownershipMatches = (history: History) => {
   const wrong = (
     objects: ReadonlyArray<ApiObject>, owners: ReadonlyArray<Selecting>, canBeAdopted: (object: ApiObject) => boolean
-  ): string | number => {
+  ): Violation | number => {
     let held = 0
     const byUid = new Map(owners.map((owner) => [owner.metadata.uid, owner]))
     for (const object of objects) {
@@ -52,13 +54,14 @@ const ownershipMatches = (history: History) => {
       const owner = byUid.get(reference?.uid ?? "")
       if (owner !== undefined) {
         if (!isSelected(owner.spec.selector ?? {}, object) && isSynced(owner)) {
-          return `${name} is controlled by ${reference!.name}, whose selector does not match it`
+          return about([object, owner], `${name} is controlled by ${reference!.name}, whose selector does not match it`)
         }
         held++
       } else if (reference === undefined) {
         const [one] = owners.filter((other) => other.metadata.namespace === namespace
           && isSelected(other.spec.selector ?? {}, object) && mayAdopt(other, object))
-        if (one !== undefined) return `${name} has no controller, although ${one.metadata.name} selects it`
+        if (one !== undefined) return about([object, one],
+          `${name} has no controller, although ${one.metadata.name} selects it`)
       }
     }
     return held
@@ -70,10 +73,10 @@ const ownershipMatches = (history: History) => {
       const { now } = history
       const sets = live(adopters.flatMap((resource) => now[resource].all() as unknown as ReadonlyArray<Selecting>))
       const pods = wrong(now.pods.all(), sets, (pod) => isActive(pod as Pod))
-      if (typeof pods === "string") return pods
+      if (isViolation(pods)) return pods
       const ofDeployments = wrong(now.replicasets.all(), live(now.deployments.all() as ReadonlyArray<Selecting>),
         ({ metadata }) => metadata.deletionTimestamp === undefined)
-      return typeof ofDeployments === "string" ? ofDeployments : pods + ofDeployments
+      return isViolation(ofDeployments) ? ofDeployments : pods + ofDeployments
     }
   }
 }
@@ -124,11 +127,16 @@ export const ownershipMatchesSelector: Property =
   needing(["pods", "replicasets"], alsoReading(["deployments", ...adopters], eventually(
     "controller.ownership-matches-selector",
     "at quiescence every selected object has a controller, and every controlled object matches its controller's "
-    + "selector", [81], ownershipMatches, ["object."])))
+    + "selector", [81], ownershipMatches, ["object."], {
+      releasedBy: workloadStatus,
+      alsoAbout: ["replicaset-controller"]
+    })))
 
 /** In simulated runs `replica-set.writes-match-cache` covers it. */
 export const claimProperties: ReadonlyArray<Property> = [
   needing(["pods", "replicasets", "leases", "times"], always("replica-set.status-matches-recent-pods",
     "a ReplicaSet's status matches its pods at some recent revision",
-    [], statusMatchesRecentPods, ["replicasets.updated", "replicasets.deleted"]))
+    [], statusMatchesRecentPods, ["replicasets.updated", "replicasets.deleted"], {
+      releasedBy: ["replicasets/status"]
+    }))
 ]

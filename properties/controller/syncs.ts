@@ -83,6 +83,8 @@ const observed_ms = 2 * request_ms
 export const syncFailureJustified = always({
   id: "controller.sync-failure-justified",
   says: "before any fault, a sync fails only if one of its writes failed or its object was deleted",
+  trust: { unchecked: "that its plan has custom actions, whose reads may fail: clients emit events for failed "
+    + "writes but not for reads" },
   invariants: [107], each: "sync.ended", recalls: ["sync.began", "sync.planned", "sync.failed"],
   needs: ["objects", "faults"],
   while: ({ outcome }, { history }) => outcome === "failed" && history.faultFree.isSinceStart,
@@ -163,5 +165,7 @@ export const noSpuriousSync = (controller: Controller): Always => {
     [107],
     hasTrigger(controller),
     [`${of}.`, `${owns}.`, "key.added", "retry.postponed", "sync.ended", "controllerManager.controllerStarted",
-      "reflector.listed"]))
+      "reflector.listed"], {
+      trust: { taken: "that it set expectations, or failed: both are compared with the informers and its chart" }
+    }))
 }

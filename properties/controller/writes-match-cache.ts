@@ -184,4 +184,7 @@ export const writesMatchCache = (controller: Controller): Always => needing(["co
     (history) => {
       const syncs = new Syncs(controller, history)
       return (line) => syncs.line(line)
-    }, ["sync.", "expectations.expired", "expectations.forgotten", "process.crashed", "process.stopped"]))
+    }, ["sync.", "expectations.expired", "expectations.forgotten", "process.crashed", "process.stopped"], {
+      trust: { taken: "its writes, and that its expectations ended: compared with its client; its chart checks the "
+        + "timeout, or the owner must be deleted" }
+    }))

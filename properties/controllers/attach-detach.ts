@@ -6,12 +6,14 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { uniqueNameOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
-import { eventually, type Property } from "#properties/property.ts"
+import { eventually, type Property, sharing, type Traits } from "#properties/property.ts"
 
 const attachedTo = ({ now }: History, node: string) =>
   now.volumeattachments.all().filter(({ spec, status }) => spec.nodeName === node && status.attached)
 
-export const properties: ReadonlyArray<Property> = [eventually({
+const traits: Traits = { releasedBy: ["volumeattachments/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
   id: "attach-detach.volumes-attached-converges",
   says: "at quiescence a Node's status.volumesAttached lists the volumes that are attached to it",
   each: "nodes", needs: ["volumeattachments", "persistentvolumes", "times"],
@@ -28,4 +30,4 @@ export const properties: ReadonlyArray<Property> = [eventually({
       .map(uniqueNameOf).find((name) => name !== undefined && volumesAttached.every((one) => one.name !== name))
     return missing === undefined || `does not list the attached volume ${missing} in volumesAttached`
   }
-})]
+})])

@@ -18,7 +18,7 @@ import { ControlPlane } from "#properties/history/control-plane.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { outside_ms } from "#properties/history/periods.ts"
 import {
-  always, eventually, satisfied, leadsTo, type Property, type MonitorResult, sometimes
+  always, eventually, leadsTo, type MonitorResult, type Property, satisfied, sharing, sometimes, type Traits
 } from "#properties/property.ts"
 
 const prefix = "/registry/nodes/"
@@ -54,7 +54,9 @@ const taintsOnlyIfOff = (history: History) => {
   }
 }
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["nodes/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   always({
     id: "cloud-node-lifecycle.node-deletion-justified", invariants: [78],
     says: "the cloud controller deletes a Node only if it is not ready and its machine no longer exists",
@@ -94,4 +96,4 @@ export const properties: ReadonlyArray<Property> = [
     says: "a Node gets the shutdown taint because its machine is powered off", each: "cloudNode.shutDown" }),
   sometimes({ id: "cloud-node-lifecycle.node-deleted", says: "a Node is deleted because its machine no longer exists",
     each: "cloudNode.deleted" })
-]
+])

@@ -19,7 +19,7 @@ import { keyIn } from "#properties/controller/description.ts"
 import { unansweredEvents, unexpired, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
-  always, type Context, satisfied, leadsTo, needing, type Property, type MonitorResult, sometimes
+  always, type Context, leadsTo, type MonitorResult, needing, type Property, satisfied, sharing, sometimes, type Traits
 } from "#properties/property.ts"
 import type { Line } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -93,7 +93,9 @@ const triesAfterConflicts = () => {
   }
 }
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["nodes/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   always({
     id: "cloud-node.initialized-with-instance-data", invariants: [77],
     says: "a Node loses the uninitialized taint only together with the cloud's data about its machine",
@@ -121,12 +123,18 @@ export const properties: ReadonlyArray<Property> = [
   }),
   always("cloud-node.queries-only-uninitialized-nodes", "the cloud node controller works only on uninitialized Nodes",
     [], noNeedlessWork("cloud_node", "nodes",
-    (node) => isUninitialised(node) ? undefined : "is already initialized"), needlessWorkEvents),
+    (node) => isUninitialised(node) ? undefined : "is already initialized"), needlessWorkEvents, {
+      trust: { unchecked: "that it works on the Node: a write must be planned and reported, but a cloud query emits "
+        + "no event" }
+    }),
   always("cloud-node.conflict-retries-bounded",
     "the cloud node controller retries a Node update only after a conflict, at most 20 times", [],
-    triesAfterConflicts, ["sync.began", "sync.wrote", "sync.failed", "sync.ended"]),
+    triesAfterConflicts, ["sync.began", "sync.wrote", "sync.failed", "sync.ended"], {
+      trust: { unchecked: "its attempts: an unreported rejected write is not counted, because its client's event "
+        + "does not name the sync" }
+    }),
   sometimes({ id: "cloud-node.new-node-initialized", says: "a Node that was added during the run is initialized",
     each: "nodes.updated", needs: ["cloud"], uses: [CloudMachines],
     while: (node, context) => isInitialization(node, context)
       && (context.history.part(CloudMachines).get(node.metadata.name)?.since_ms ?? 0) > 0 })
-]
+])

@@ -12,7 +12,7 @@ import { keyIn } from "#properties/controller/description.ts"
 import { outcomes } from "#properties/controllers/cron-job/outcomes.ts"
 import { dueJobStarted, queue } from "#properties/controllers/cron-job/schedule.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
-import { always, type Context, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { always, type Context, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 
 const each = "cronjobs.updated"
 /** A status is written on the version that the sync read, so it comes with the spec that the Job was started for. */
@@ -39,6 +39,8 @@ const leftOver = ({ metadata, spec, status: { active = [] } }: CronJob, { now }:
 const existingJobRecorded = always({
   id: "cron-job.existing-job-recorded",
   says: "a sync that finds the Job of a scheduled time already created records it in the CronJob's status",
+  trust: { taken: "that a name was taken, and that it wrote the status: its client must have received those "
+    + "responses" },
   each: "sync.ended", recalls: ["sync.began", "sync.failed", "sync.wrote"], needs: ["cronjobs", "jobs"],
   while: ({ outcome }, { entity, last }) => outcome === "done" && keyIn(queue, entity) !== undefined
     && last("sync.failed")?.event.reason === "AlreadyExists" && last("sync.failed")!.seq > last("sync.began")!.seq,
@@ -54,7 +56,9 @@ const existingJobRecorded = always({
   }
 })
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["cronjobs/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   always({
     id: "cron-job.policy-respected",
     says: "a CronJob records a new Job only while it is not suspended, and beside another only with the policy Allow",
@@ -87,4 +91,4 @@ export const properties: ReadonlyArray<Property> = [
     each, needs: ["jobs"], while: (cronJob, { now, previous }) => cronJob.spec.concurrencyPolicy === "Replace"
       && startsJob(cronJob, { previous })
       && (previous.status.active ?? []).some(({ uid = "" }) => now.jobs.get(uid) === undefined) })
-]
+])

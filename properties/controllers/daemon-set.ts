@@ -35,7 +35,9 @@ import { retried_ms, slow } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
 import { taintNotSynced } from "#properties/known-defects.ts"
-import { always, eventually, leadsTo, type Property, sometimes, type Unless } from "#properties/property.ts"
+import {
+  always, eventually, leadsTo, type Property, sharing, sometimes, type Traits, type Unless
+} from "#properties/property.ts"
 
 const podsFor = ({ now }: History, set: string, node: string): ReadonlyArray<Pod> =>
   now.pods.by("owner", set).filter((pod) => isActive(pod) && targetOf(pod) === node)
@@ -225,6 +227,9 @@ const failedPodDeleted = leadsTo({
 const maxUnavailableRespected = always({
   id: "daemon-set.max-unavailable-respected",
   says: "a DaemonSet deletes an eligible node's only Ready pod only within maxUnavailable",
+  trust: { witnessed: "which pods it plans to delete: its plans report custom actions, so its chart allows other "
+    + "deletions too",
+    by: ["daemon-set.availability-kept"] },
   each: "sync.planned", recalls: ["sync.began", "sync.wrote"], needs: ["informers", "daemonsets", "pods", "nodes"],
   while: ({ deletes }, { entity }) => deletes.length > 0 && keyIn("daemonset", entity) !== undefined,
   check: ({ deletes }, { actor, history, last }) => {
@@ -260,7 +265,9 @@ const rolloutFinishes = eventually({
   check: (set) => checkStatusCounts(set, { updatedNumberScheduled: set.status.desiredNumberScheduled })
 })
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["daemonsets/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   dependentHasOwner({
     id: "daemon-set.pod-has-owner-and-node",
     says: "a DaemonSet's pod is created for an existing DaemonSet and for one node",
@@ -278,7 +285,7 @@ export const properties: ReadonlyArray<Property> = [
   ...outcomes,
   expectationsLowered(
     { component: "daemon-set", name: "a DaemonSet", of: "daemonsets", owns: "pods", queue: "daemonset" })
-]
+])
 
 export const situations: ReadonlyArray<Property> = [
   sometimes({

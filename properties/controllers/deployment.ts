@@ -11,10 +11,12 @@ import { deploymentOf, prefix, revisionOf, setName } from "#properties/controlle
 import { scalesProportionally } from "#properties/controllers/deployment/shares.ts"
 import { status } from "#properties/controllers/deployment/status.ts"
 import { writesMatchCache } from "#properties/controllers/deployment/sync.ts"
-import { always, needing, type Property, sometimes } from "#properties/property.ts"
+import { always, needing, type Property, sharing, sometimes, type Traits, withTraits } from "#properties/property.ts"
 
-export const properties: ReadonlyArray<Property> = [
-  dependentHasOwner({
+const traits: Traits = { releasedBy: ["deployments/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
+  withTraits(dependentHasOwner({
     id: "deployment.replica-set-has-owner",
     says: "a Deployment's ReplicaSet is created for an existing Deployment and is named after it",
     of: "deployments", owns: "replicasets",
@@ -23,11 +25,17 @@ export const properties: ReadonlyArray<Property> = [
       const name = setName(metadata.name, set.metadata.labels?.["pod-template-hash"] ?? "")
       return set.metadata.name === name || `should have been named ${name}`
     }
+  }), {
+    trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its "
+      + "client's requests or another client's must explain the delay" }
   }),
   ...rollout, rolloutAdvances, ...status, ...progress,
   needing(["deployments", "replicasets", "leases", "times"], always("deployment.proportional-scaling",
     "scaling a Deployment during a rollout distributes the replicas proportionally among its ReplicaSets", [82],
-    scalesProportionally, ["replicasets.updated"])),
+    scalesProportionally, ["replicasets.updated"], {
+      trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its "
+        + "client's requests or another client's must explain the delay" }
+    })),
   writesMatchCache,
   always({
     id: "deployment.revision-increases",
@@ -43,8 +51,12 @@ export const properties: ReadonlyArray<Property> = [
         || `has revision ${after}, but its revision-history does not end with ${before}`
     }
   }),
-  generationObserved("deployment", "deployments", "deployment")
-]
+  withTraits(generationObserved("deployment", "deployments", "deployment"), {
+    trust: { witnessed: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and "
+      + "no event shows it",
+      by: ["cluster.spec-observed-promptly"] }
+  })
+])
 
 export const situations: ReadonlyArray<Property> = [
   sometimes({

@@ -28,7 +28,8 @@ import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import {
-  always, type Checked, eventually, satisfied, needing, type Property, type MonitorResult, sometimes
+  about, always, type Checked, eventually, type MonitorResult, needing, type Property, satisfied, sharing, sometimes,
+  type Traits, withTraits
 } from "#properties/property.ts"
 
 const isEvicted = ({ status }: Pod): boolean => {
@@ -80,13 +81,16 @@ const evictionIsRecorded = (history: History) => {
     // A controller whose clock is far ahead expires the permit at once, before the pod is written.
     const versions = [...recentStates(poddisruptionbudgets, budget.metadata.uid, line.at_ms, Math.max(lag_ms, long_ms))]
     return versions.some((one) => ownValue(one?.status.disruptedPods, name) !== undefined) ? satisfied
-      : `${name} was evicted without an entry in the disruptedPods of ${budget.metadata.name}`
+      : about([history.now.pods.known(line.entity), budget],
+        `${name} was evicted without an entry in the disruptedPods of ${budget.metadata.name}`)
   }
 }
 
 const statusMatchesRecentPods = always({
   id: "disruption.status-matches-recent-pods",
   says: "a PodDisruptionBudget's currentHealthy and expectedPods match its pods at some recent revision",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   invariants: [103], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"],
   while: ({ metadata, status }, { previous }) => status.observedGeneration === metadata.generation
     && (status.currentHealthy !== previous.status.currentHealthy
@@ -136,6 +140,8 @@ const evictionsAreBounded = always({
 const keepsEntries = always({
   id: "disruption.disrupted-pod-entry-kept",
   says: "a disruptedPods entry is removed only when its pod is terminating or removed, or the entry has timed out",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   invariants: [104], each: "poddisruptionbudgets.updated", needs: ["pods", "leases", "times"],
   while: (budget, { previous }) => onlyIn(previous, budget).length > 0, unless: [clockSkew],
   check: (object, { at_ms, entity, history, line, previous }) => {
@@ -237,14 +243,20 @@ const converges = eventually({
     cannotBeCounted(history, budget) ? "synced successfully, but Jobs have no scale" : checkStatus(history, budget)
 })
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["poddisruptionbudgets/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   needing(["poddisruptionbudgets", "pods", "leases", "times"], always("disruption.eviction-consumes-budget",
     "evicting a Ready pod that a PodDisruptionBudget covers records the pod in disruptedPods first",
     [103, 104], evictionIsRecorded, ["pods.updated", "request.sent", "request.answered"])),
   statusMatchesRecentPods, evictionsAreBounded, keepsEntries, failsForAReason, conditionIsNotClearedEarly,
   conditionIsCleared, entryIsRemoved,
-  generationObserved("disruption", "poddisruptionbudgets", "disruption", (budget) => !hasFailed(budget)), converges
-]
+  withTraits(generationObserved("disruption", "poddisruptionbudgets", "disruption", (budget) => !hasFailed(budget)), {
+    trust: { witnessed: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and "
+      + "no event shows it",
+      by: ["cluster.spec-observed-promptly"] }
+  }), converges
+])
 
 export const situations: ReadonlyArray<Property> = [
   sometimes({

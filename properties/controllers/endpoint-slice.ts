@@ -32,7 +32,7 @@ import {
   type KnownDefect, relabelledSlice, sliceDeletionIgnored, staleHeadlessLabel
 } from "#properties/known-defects.ts"
 import {
-  always, type CountExemption, eventually, needing, type Property, type MonitorResult, sometimes
+  about, always, type CountExemption, eventually, type MonitorResult, needing, type Property, sometimes
 } from "#properties/property.ts"
 
 const ownerOf = (slice: EndpointSlice): string => controllerOf(slice)?.uid ?? ""
@@ -43,6 +43,8 @@ const changedIn = (slice: EndpointSlice, previous: EndpointSlice | undefined): R
 const endpointsMatchRecentPods = always({
   id: "endpoint-slice.endpoint-matches-recent-pod",
   says: "an endpoint's conditions, address and zone match a recent state of its pod",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   invariants: [98], each: "endpointslices", needs: ["services", "pods", "nodes", "leases", "times"],
   while: (slice, { at_ms, now, previous }) => isManaged(slice) && changedIn(slice, previous).length > 0
     && wasRecently(now.services, ownerOf(slice), at_ms, () => true),
@@ -192,7 +194,8 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
       const exemption = !faultFree.hadLasted(caughtUp_ms, since_ms) ? recentFault
         : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
         : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : defectOf(history, service)
-      if (exemption === undefined) return `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`
+      if (exemption === undefined) return about([service],
+        `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`)
       exempted?.(exemption)
     }
     return undefined
@@ -260,11 +263,18 @@ const changes = ["services.", "endpointslices.", "pods.", "nodes."]
 export const properties: ReadonlyArray<Property> = [
   always("endpoint-slice.slices-match-cache",
     "the EndpointSlices that a sync writes match its informer caches, list each pod once and need few writes",
-    [98, 99, 100], slicesMatchCache, syncEvents),
+    [98, 99, 100], slicesMatchCache, syncEvents, {
+      trust: { witnessed: "that the sync failed: it reports no cause, which may be a stale cache or an unknown "
+        + "node; the slices must be correct at quiescence",
+        by: ["endpoint-slice.endpoint-matches-recent-pod"] }
+    }),
   converges, visibleToProxies,
   needing(["services", "endpointslices", "pods", "nodes", "faults", "times"], always(
     "endpoint-slice.converges-promptly", "while no fault is active, a Service's EndpointSlices are correct within 10 s",
-    [98, 99], convergesPromptly, [...changes, "retry.postponed"])),
+    [98, 99], convergesPromptly, [...changes, "retry.postponed"], {
+      trust: { unchecked: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, "
+        + "and no event shows it" }
+    })),
   isSmall, endpointsMatchRecentPods, ...situations
 ]
 

@@ -76,7 +76,7 @@ const eventuallyActsOn = (isDue: (graph: OwnerGraph, one: Dependent) => boolean)
           .reduce((last, line) => line.seq > last.seq ? line : last)
         const owners = ownersOf(one.object).map((owner) => `${owner.name} (${graph.stateOf(owner, one.object)})`)
         yield { ...obligation(graph, `${one.resource} ${name}`, since, [one], `its owners are ${owners.join(", ")}`),
-          retry: slowestRetry(history, uid, [one]) }
+          objects: [one.object], retry: slowestRetry(history, uid, [one]) }
       }
     }
   }
@@ -136,7 +136,7 @@ const ownerFinalized = (history: History) => {
         if (releasedOnce.has(uid) || isBlocked(uid, owner)) continue
         yield { ...obligation(graph, owner.metadata.name, graph.changed(uid)!, graph.of(uid),
           `it has the finalizers ${owner.metadata.finalizers?.join(", ")}, and no terminating dependent blocks it`),
-        retry: slowestRetry(history, uid, graph.of(uid)) }
+        objects: [owner], retry: slowestRetry(history, uid, graph.of(uid)) }
       }
     }
   }
@@ -151,16 +151,32 @@ const withCaches = ["faults", "objects", "controllers", "informers", "processes"
 export const properties: ReadonlyArray<Property> = [
   always("garbage-collector.live-owner-respected",
     "the garbage collector neither deletes an object that has a live owner nor removes a reference to one", [94],
-    respectsLiveOwners, collectionEvents),
+    respectsLiveOwners, collectionEvents, {
+      renewals: "none",
+      trust: { witnessed: "that it wrote: no request names its controller, so a Node patch or the deletion of a "
+        + "finished pod may be another controller's",
+        by: ["cluster.deletion-justified"] }
+    }),
   needing(withCaches, always("garbage-collector.foreground-waits-for-dependents",
     "an owner in foreground deletion is finalized only after its observed blocking dependents are removed", [95],
-    releasesLast("foreground"), releaseEvents)),
+    releasesLast("foreground"), releaseEvents, {
+      renewals: "none",
+      trust: { taken: "that it synced and patched: its chart requires the sync, and every response must be "
+        + "reported, except for Nodes" }
+    })),
   needing(withCaches, always("garbage-collector.orphans-before-finalizing",
     "an owner deleted with the Orphan policy is finalized only after no observed dependent refers to it",
-    [96], releasesLast("orphan"), releaseEvents)),
+    [96], releasesLast("orphan"), releaseEvents, {
+      renewals: "none",
+      trust: { taken: "that it synced and patched: its chart requires the sync, and every response must be "
+        + "reported, except for Nodes" }
+    })),
   always("garbage-collector.finalizer-removal-retried",
     "the garbage collector retries the removal of an owner's finalizer at least three times on conflict",
-    [95], retriesOnConflict, retryEvents),
+    [95], retriesOnConflict, retryEvents, {
+      trust: { unchecked: "that a finalizer removal began, or that a read failed between attempts: reads emit no "
+        + "events; the owner must eventually be finalized" }
+    }),
   needing(["objects", "times"], leadsTo("garbage-collector.ownerless-object-collected",
     "an object whose owners are all gone is eventually deleted", [94], eventuallyActsOn(isOwnerless),
     ["run.started", "object."])),
@@ -170,10 +186,12 @@ export const properties: ReadonlyArray<Property> = [
     ["run.started", "object."])),
   needing(["objects", "times"], leadsTo("garbage-collector.owner-finalized",
     "the garbage collector eventually removes its finalizer from a terminating owner", [95, 96], ownerFinalized,
-    ["run.started", "object."])),
+    ["run.started", "object."], { renewals: "none" })),
   leadsTo({
     id: "garbage-collector.finalizer-removal-reported",
     says: "the garbage collector eventually reports the outcome of every finalizer removal that it begins",
+    trust: { unchecked: "that it began: its chart allows no end without a start, but no other event shows an "
+      + "unreported removal" },
     each: ["garbageRelease.began", "garbageOrphaning.began"],
     while: ({ dependents, type }) => type === "garbageOrphaning.began" || dependents === 0,
     until: ["garbageRelease.ended", "garbageRelease.failed", "garbageOrphaning.ended", "garbageOrphaning.failed"],

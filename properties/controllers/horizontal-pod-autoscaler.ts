@@ -6,14 +6,16 @@
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 import { followsMetrics } from "#properties/controllers/horizontal-pod-autoscaler/decisions.ts"
 import { followsLoad } from "#properties/controllers/horizontal-pod-autoscaler/convergence.ts"
-import { always, type Property, sometimes } from "#properties/property.ts"
+import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 
 const each = "horizontalpodautoscalers.updated"
 /** The change of replicas that this update reports; 0 if it reports none. */
 const changeOf = ({ status }: Autoscaler, { previous }: { readonly previous: Autoscaler }): number =>
   status.lastScaleTime === previous.status.lastScaleTime ? 0 : status.desiredReplicas - (status.currentReplicas ?? 0)
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["horizontalpodautoscalers/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   always({
     id: "horizontal-pod-autoscaler.scales-within-bounds",
     says: "a HorizontalPodAutoscaler scales its target only to between minReplicas and maxReplicas",
@@ -37,4 +39,4 @@ export const properties: ReadonlyArray<Property> = [
     each, while: (autoscaler, context) => changeOf(autoscaler, context) > 0 }),
   sometimes({ id: "horizontal-pod-autoscaler.scaled-down", says: "a HorizontalPodAutoscaler scales its target down",
     each, while: (autoscaler, context) => changeOf(autoscaler, context) < 0 })
-]
+])

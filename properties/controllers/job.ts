@@ -15,13 +15,15 @@ import { outcome } from "#properties/controllers/job/outcome.ts"
 import { scaleDown } from "#properties/controllers/job/scale-down.ts"
 import { status } from "#properties/controllers/job/status.ts"
 import { syncs } from "#properties/controllers/job/sync.ts"
-import { type Property, sometimes } from "#properties/property.ts"
+import { type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["jobs/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...creation, ...counting, ...status, ...indexes, ...outcome, backOffRespected, ...syncs,
   expectationsLowered({ component: "job", name: "a Job", of: "jobs", owns: "pods", queue: "job" }),
   ...scaleDown, ...finalizers
-]
+])
 
 export const situations: ReadonlyArray<Property> = [
   sometimes({ id: "job.completed", says: "a Job completes", each: "jobs.updated",

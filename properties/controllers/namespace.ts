@@ -14,7 +14,9 @@ import { recentFault } from "#properties/exemptions.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { resourcesIn } from "#properties/history/store.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
-import { always, leadsTo, type LeadsTo, needing, type Property, sometimes } from "#properties/property.ts"
+import {
+  always, leadsTo, type LeadsTo, needing, type Property, sharing, sometimes, type Traits
+} from "#properties/property.ts"
 
 /** The objects in the namespace that were created before the event `seq`. */
 const contentOf = ({ now }: History, namespace: string, seq = Infinity): ReadonlyArray<ApiObject> =>
@@ -48,7 +50,8 @@ const deletionCompletes: LeadsTo["make"] = (history) => {
       const pods = content.filter((one) => isKind(one, "Pod"))
       if (content.length > 0 && (pods.length > 0 ? pods : content).every(hasDeletionTimestamp)) return []
       const { at_ms: since_ms, seq } = changed.get(name)!
-      return { entity: `Namespace ${name}`, since_ms, seq, by: "controller-manager", reads: ["namespaces"],
+      return { objects: [namespace],
+        entity: `Namespace ${name}`, since_ms, seq, by: "controller-manager", reads: ["namespaces"],
         within_ms: slow(nextSync_ms(history, name)) + caughtUp_ms,
         detail: `it has ${content.length} objects, and waits for no finalizer or grace period` }
     })
@@ -57,13 +60,17 @@ const deletionCompletes: LeadsTo["make"] = (history) => {
 
 const isFinalize = ({ subresource }: { readonly subresource?: string }): boolean => subresource === "finalize"
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["namespaces/status", "namespaces/finalizers"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   needing(["namespaces", "pods", "times"], leadsTo("namespace.deletion-completes",
     "a terminating namespace is eventually finalized, unless it waits for terminating content", [97], deletionCompletes,
-    ["object."])),
+    ["object."], { renewals: "ticks" })),
   always({
     id: "namespace.content-deleted-in-order",
     says: "a namespace's content is removed before the namespace, and its pods before its other content",
+    trust: { taken: "that it synced and wrote: its chart requires the sync; verb, resource and subresource must "
+      + "match its client's" },
     invariants: [97], each: "sync.wrote", recalls: ["sync.began"],
     while: (write, { entity }) => keyIn("namespace", entity) !== undefined
       && (isFinalize(write) || (write.verb === "deletecollection" && write.resource !== "pods")),
@@ -94,4 +101,4 @@ export const properties: ReadonlyArray<Property> = [
     id: "namespace.create-rejected-while-terminating", says: "a create in a terminating namespace is rejected",
     each: "sync.failed", while: ({ reason }) => reason === "NamespaceTerminating"
   })
-]
+])

@@ -13,7 +13,9 @@ import { overlap, parseRange, type Range, sizeOf } from "#model/objects/ip.ts"
 import type { Node } from "#model/objects/node.ts"
 import { unansweredEvents, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, satisfied, leadsTo, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
+import {
+  about, always, leadsTo, type MonitorResult, type Property, satisfied, sometimes
+} from "#properties/property.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 
 const clusterRange = parseRange(clusterCidr)!
@@ -96,7 +98,8 @@ const isDisjoint = (history: History) => {
     const other = now.nodes.all().find((one) => one.metadata.uid !== uid && !doubtful.has(one.metadata.uid)
       && cidrsOf(one).some((otherCidr) => cidrs.some((own) => overlap(own, otherCidr))))
     return other === undefined ? satisfied : doubtful.has(uid) ? { name: "deposed-leader" }
-      : `${name} gets ${rangesOf(node).join()}, while ${other.metadata.name} has ${rangesOf(other).join()}`
+      : about([node, other],
+        `${name} gets ${rangesOf(node).join()}, while ${other.metadata.name} has ${rangesOf(other).join()}`)
   }
 }
 
@@ -106,7 +109,10 @@ const isAssignment = (_: Node, { line }: { readonly line: Line }): boolean =>
 
 export const properties: ReadonlyArray<Property> = [
   always("node-ipam.pod-cidrs-disjoint", "no two Nodes have overlapping podCIDRs", [], isDisjoint,
-    ["nodes.", ...unansweredEvents, "controllerManager.led"]),
+    ["nodes.", ...unansweredEvents, "controllerManager.led"], {
+      trust: { taken: "that the leader changed: it may report that only in the instant in which its elector "
+        + "acquires the committed Lease" }
+    }),
   // Only the simulated cluster's CIDR is known.
   always({
     id: "node-ipam.pod-cidr-in-cluster-cidr",

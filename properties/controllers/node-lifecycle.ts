@@ -6,9 +6,11 @@ import { liveness } from "#properties/controllers/node-lifecycle/liveness.ts"
 import { reports } from "#properties/controllers/node-lifecycle/reports.ts"
 import { stableLeader } from "#properties/controllers/node-lifecycle/stable-leader.ts"
 import { writes } from "#properties/controllers/node-lifecycle/writes.ts"
-import { type Property, sometimes } from "#properties/property.ts"
+import { type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["nodes/status", "nodes/taints", "leases/spec"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...gracePeriod, ...evictionRate, ...evictions, ...liveness, ...stableLeader, ...writes, ...reports,
   sometimes({ id: "node-lifecycle.node-marked-unknown", says: "a node is marked Unknown",
     each: "nodeHealth.markedUnknown" }),
@@ -20,4 +22,4 @@ export const properties: ReadonlyArray<Property> = [
     each: "taintEviction.started", while: ({ why }) => why === "time over" }),
   sometimes({ id: "node-lifecycle.node-recovered-before-eviction", says: "a pod's pending taint eviction is cancelled",
     each: "taintEviction.cancelled" })
-]
+])

@@ -8,10 +8,13 @@ import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import { equal } from "#model/objects/equality.ts"
 import { annotationOf, bindCompleted, boundByController, claimsOf } from "#model/objects/volume-constants.ts"
+import { volumeFinalizers } from "#properties/foreign-writes.ts"
 import { settled_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
-import { always, eventually, satisfied, leadsTo, type Property, type Unless } from "#properties/property.ts"
+import {
+  always, eventually, leadsTo, type Property, satisfied, sharing, type Traits, type Unless
+} from "#properties/property.ts"
 import { meetsRequest, namesUnusableVolume } from "#properties/storage/attachments.ts"
 
 const immediateIsBound = leadsTo({
@@ -78,7 +81,7 @@ const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod
       return claimed.has(claim.metadata.uid) ? satisfied
         : `${claim.metadata.name} was bound to ${entity} before any pod used it`
     }
-  }, ["persistentvolumes.", "persistentvolumeclaims.", "pods.", "podBinding.began"])
+  }, ["persistentvolumes.", "persistentvolumeclaims.", "pods.", "podBinding.began"], { alsoAbout: ["scheduler"] })
 const isClaimedNow = ({ now }: History, key: string): boolean =>
   now.pods.all().some((pod) => claimsOf(pod).includes(key))
 
@@ -139,5 +142,10 @@ const choiceMeetsRequest = always({
     || `was bound to ${keyOf(claimOf(history, volume)!)}, but lacks the size, class or modes that the claim requests`
 })
 
-export const properties: ReadonlyArray<Property> = [immediateIsBound, bindingIsBidirectional, waitsForConsumer,
-  statusMatchesVolume, choiceIsAnnotated, choiceMeetsRequest, phaseConverges]
+const traits: Traits = {
+  releasedBy: [...volumeFinalizers, "persistentvolumeclaims/status", "persistentvolumes/status"]
+}
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
+  immediateIsBound, bindingIsBidirectional, waitsForConsumer,
+  statusMatchesVolume, choiceIsAnnotated, choiceMeetsRequest, phaseConverges])

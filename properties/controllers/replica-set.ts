@@ -20,7 +20,9 @@ import { PendingExpectations } from "#properties/controller/waiting.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, satisfied, needing, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
+import {
+  about, always, type MonitorResult, needing, type Property, satisfied, sharing, sometimes, type Traits, withTraits
+} from "#properties/property.ts"
 
 type Strings = Readonly<Record<string, string>>
 const includes = (strings: Strings = {}, required: Strings = {}): boolean =>
@@ -70,7 +72,8 @@ const becomesAvailable = (history: History) => {
       const due = now.pods.by("owner", uid).filter((pod) => isOverdue(pod, set, line.at_ms)).length
       const { availableReplicas = 0 } = set.status
       if (availableReplicas < due) {
-        return `${keyOf(set)} has ${availableReplicas} available pods; ${due} have been ready for long enough`
+        return about([set],
+          `${keyOf(set)} has ${availableReplicas} available pods; ${due} have been ready for long enough`)
       }
     }
     return timed.has(line.entity) ? satisfied : undefined
@@ -81,6 +84,8 @@ const becomesAvailable = (history: History) => {
 const prefersCrowdedNodes = always({
   id: "replica-set.scale-down-prefers-crowded-nodes",
   says: "a Deployment's ReplicaSet deletes pods in Kubernetes' order, which counts the Deployment's pods on each node",
+  trust: { unchecked: "which pods it plans to delete: its chart allows no other deletion unless it reports custom "
+    + "actions, which no other event shows" },
   each: "sync.planned", recalls: ["sync.began", "sync.wrote", "sync.failed"], needs: ["informers"],
   while: ({ deletes }, { actor, entity, history }) => {
     const set = deletes.length > 0 ? history.view(actor, "replicasets").named(keyIn("replicaset", entity) ?? "")
@@ -119,13 +124,15 @@ const missingFromTemplate = ({ metadata, spec }: Pod, { spec: { template } }: Re
 const hasFailure = (set: ReplicaSet): boolean =>
   set.status.conditions?.some(({ type }) => type === "ReplicaFailure") === true
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["replicasets/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...controllerProperties(replicaSet),
   needing(["objects", "faults"], always("replica-set.ready-pod-becomes-available",
     "before any fault, a pod that has been Ready for minReadySeconds is soon counted as available", [79],
-    becomesAvailable, ["object."])),
+    becomesAvailable, ["object."], { renewals: "ticks" })),
   prefersCrowdedNodes,
-  dependentHasOwner({
+  withTraits(dependentHasOwner({
     id: "replica-set.pod-matches-template",
     says: "a ReplicaSet's pod is created for an existing ReplicaSet and matches its template",
     invariants: [81], of: "replicasets", owns: "pods",
@@ -135,6 +142,9 @@ export const properties: ReadonlyArray<Property> = [
         .some((one) => missingFromTemplate(pod, one) === undefined)
         || unlessStale(context, set, `lacks ${missingPart} of its ReplicaSet's template`)
     }
+  }), {
+    trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its "
+      + "client's requests or another client's must explain the delay" }
   }),
   sometimes({
     id: "replica-set.terminating-status-updated", says: "the status of a terminating ReplicaSet is updated",
@@ -152,4 +162,4 @@ export const properties: ReadonlyArray<Property> = [
     while: (_, { actor, entity, history }) =>
       keyIn("replicaset", entity) !== undefined && history.part(PendingExpectations).since(actor, entity) !== undefined
   })
-]
+])

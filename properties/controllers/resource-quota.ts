@@ -24,7 +24,9 @@ import { reported_ms, retried_ms } from "#properties/history/bounds.ts"
 import { changedBeforeEnd } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
 import { definitionOf } from "#properties/history/definitions.ts"
-import { always, eventually, leadsTo, needing, simulatorOnly, type Property, sometimes } from "#properties/property.ts"
+import {
+  always, eventually, leadsTo, needing, type Property, sharing, simulatorOnly, sometimes, type Traits
+} from "#properties/property.ts"
 
 const queue = "resourcequota_primary"
 
@@ -53,6 +55,7 @@ const isServed = ({ now }: History, name: string): boolean =>
 const statusMatchesCache = always({
   id: "resource-quota.status-matches-cache",
   says: "the quota controller writes the usage in its informer caches, on the version that it observed",
+  trust: { taken: "that it synced and wrote: its chart requires the sync, and every response must be reported" },
   invariants: [33], each: "sync.wrote", recalls: ["sync.began"], needs: ["informers", "resourcequotas", "pods"],
   while: ({ revision = 0, uid }, { entity, last, now }) => keyIn(queue, entity) !== undefined
     && last("sync.began") !== undefined && now.resourcequotas.written(uid, revision)?.object !== undefined,
@@ -140,7 +143,9 @@ const limitRangeEnforced = always({
 const isExhausted = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(hard).some(([name, bound]) => used[name] !== undefined && quantity(used[name]) >= quantity(bound))
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["resourcequotas/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   simulatorOnly(needing(["servers", "raft", "requests", "resourcequotas", "pods", "processes"], always(
     "resource-quota.admission-charges-quota",
     "an API server admits a pod only after charging the ResourceQuotas that it knows, within their hard limits", [33],
@@ -148,12 +153,15 @@ export const properties: ReadonlyArray<Property> = [
   statusMatchesCache,
   leadsTo({
     id: "resource-quota.hard-limits-published", says: "a ResourceQuota's status.hard eventually matches its spec.hard",
+    trust: { witnessed: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and "
+      + "no event shows it",
+      by: ["cluster.spec-observed-promptly"] },
     each: "resourcequotas", optional: ["pods"], while: (quota) => !hasDeletionTimestamp(quota) && !isCounted(quota),
     by: "controller-manager", queue, within_ms: retried_ms, unless: [namespaceTerminating],
     detail: ({ spec, status }) => `it has the status ${JSON.stringify(status)} for ${JSON.stringify(spec.hard)}`
   }),
   usageConverges, limitRangeEnforced
-]
+])
 
 export const situations: ReadonlyArray<Property> = [
   sometimes({

@@ -9,7 +9,10 @@ import type { Line } from "#model/events.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { pastOfCloudCall } from "#properties/controller/past.ts"
 import type { History } from "#properties/history.ts"
-import { always, type CountExemption, eventually, type Property, sometimes } from "#properties/property.ts"
+import { refOfKey } from "#properties/object-ref.ts"
+import {
+  about, always, type CountExemption, eventually, type Property, sometimes, type Violation
+} from "#properties/property.ts"
 import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 
@@ -33,7 +36,7 @@ const nodesAreRouted = (history: History, _?: unknown, exempted?: CountExemption
       else if (event.type === "route.created") routes.set(entity, event)
       else if (event.type === "route.deleted") routes.delete(entity)
     },
-    holds: (): string | number => {
+    holds: (): Violation | number => {
       if (!hasCloud) return 0
       const unmatchedRoutes = new Set(routes.keys())
       let count = 0
@@ -46,14 +49,16 @@ const nodesAreRouted = (history: History, _?: unknown, exempted?: CountExemption
           exempted?.({ name: "new-node", atMost_ms: routes_ms })
           continue
         }
-        if (route === undefined) return `${name} has no route for its podCIDR ${podCIDR}`
+        if (route === undefined) return about([nodes.get(uid)], `${name} has no route for its podCIDR ${podCIDR}`)
         const reported = status.conditions?.find(({ type }) => type === condition)
-        if (reported?.status !== "False") return `${name} has a route, but its ${condition} condition is not False`
+        if (reported?.status !== "False") return about([nodes.get(uid)],
+          `${name} has a route, but its ${condition} condition is not False`)
         count++
       }
       const leaked = [...unmatchedRoutes].find((uid) => !isRecent(uid))
       return leaked === undefined ? count
-        : `the stale route from ${routes.get(leaked)!.range} to ${routes.get(leaked)!.node} remains`
+        : about([refOfKey("Node", routes.get(leaked)!.node)],
+          `the stale route from ${routes.get(leaked)!.range} to ${routes.get(leaked)!.node} remains`)
     }
   }
 }

@@ -5,6 +5,7 @@ import { properties } from "#properties/controllers/stateful-set.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
 import { History } from "#properties/history.ts"
 import type { Eventually } from "#properties/property.ts"
+import { messageIn } from "#properties/property/violation.ts"
 
 const labels = { app: "db" }
 const ownerReferences = [{ kind: "StatefulSet", name: "db", uid: "s", controller: true }]
@@ -21,7 +22,7 @@ const atQuiescence = (id: string, spec: object, status: object, pods: ReadonlyAr
   for (const line of lined([commits.put(0, "statefulsets", set), ...pods.map((one) => commits.put(0, "pods", one))])) {
     history.onEvent(line)
   }
-  return holds()
+  return messageIn(holds()) ?? holds()
 }
 
 it("a partition counts from the first ordinal", () => {

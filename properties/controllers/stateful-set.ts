@@ -26,7 +26,9 @@ import {
 } from "#properties/controllers/stateful-set/pods.ts"
 import { updateProperties } from "#properties/controllers/stateful-set/updates.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
-import { always, type Context, eventually, needing, type Property, sometimes } from "#properties/property.ts"
+import {
+  always, type Context, eventually, needing, type Property, sharing, sometimes, type Traits
+} from "#properties/property.ts"
 
 const podHasOwner = dependentHasOwner({
   id: "stateful-set.pod-has-owner-and-ordinal",
@@ -159,7 +161,9 @@ const converges = eventually({
   }
 })
 
-export const properties: ReadonlyArray<Property> = [
+const traits: Traits = { releasedBy: ["statefulsets/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
   podHasOwner, orderedCreation,
   needing(["statefulsets", "pods", "leases", "times"], always("stateful-set.min-ready-seconds-respected",
     "a StatefulSet treats a pod as available only after it has been Ready for minReadySeconds", [84],
@@ -168,7 +172,7 @@ export const properties: ReadonlyArray<Property> = [
   generationObserved("stateful-set", "statefulsets", "statefulset"), converges, ...updateProperties,
   historyLimited("stateful-set", "statefulsets"), revisionMatchesTemplate("stateful-set", "statefulsets"), ...outcomes,
   ...claimProperties, ...needlessWrites
-]
+])
 
 export const situations: ReadonlyArray<Property> = [
   sometimes({ id: "stateful-set.waited-for-predecessor",

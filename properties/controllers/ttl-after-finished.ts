@@ -15,6 +15,7 @@ export const properties: ReadonlyArray<Property> = [
   needing(["jobs", "times"], always({
     id: "ttl-after-finished.no-early-deletion",
     says: "the TTL controller deletes a finished Job no earlier than ttlSecondsAfterFinished allows",
+    trust: { taken: "that it deleted: it must report every Job deletion for which its client receives a response" },
     each: "sync.wrote", while: isDeletion, unless: [clockSkew],
     check: ({ uid }, { at_ms, entity, history, now }) => {
       const job = now.jobs.versions(uid).findLast(({ object }) =>

@@ -5,9 +5,12 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
 import { claimProtection } from "#model/objects/volume-constants.ts"
-import { eventually, type Property } from "#properties/property.ts"
+import { volumeFinalizers } from "#properties/foreign-writes.ts"
+import { eventually, type Property, sharing, type Traits } from "#properties/property.ts"
 
-export const properties: ReadonlyArray<Property> = [eventually({
+const traits: Traits = { releasedBy: volumeFinalizers }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
   id: "volume-protection.unused-claim-removed",
   says: "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it",
   invariants: [63], each: "persistentvolumeclaims", needs: ["pods"],
@@ -15,4 +18,4 @@ export const properties: ReadonlyArray<Property> = [eventually({
   check: ({ metadata: { name, namespace } }, { now }) =>
     now.pods.by("namespace", namespace).some((pod) => isUsedBy(namespace, name, pod))
     || `is terminating and unused, but still has the finalizer ${claimProtection}`
-})]
+})])

@@ -151,12 +151,16 @@ export const durable: ReadonlyArray<Property> = [
         return disks.isDurable(applied.index, applied.term) ? satisfied
           : `${line.actor} applied entry ${applied.index} of term ${applied.term}, which is not on a majority of disks`
       }
-    }, hears),
+    }, hears, {
+      trust: { taken: "the contents of its disk: a crash reveals them, and it must then have kept what it applied" }
+    }),
   always("etcd.committed-entry-stays-on-majority",
     "a committed entry stays on the disks of a majority when an etcd member overwrites its log", [11], () => {
       const overwrites = new Overwrites()
       return (line) => overwrites.onEvent(line)
-    }, hears),
+    }, hears, {
+      trust: { taken: "the contents of its disk: a crash reveals them, and it must then have kept what it applied" }
+    }),
   always("etcd.applied-entry-matches-wal", "an entry that an etcd member applies matches the entry on its own disk",
     [11], () => {
       const disks = new Disks()
@@ -167,7 +171,9 @@ export const durable: ReadonlyArray<Property> = [
         return disks.isOn(actor, event.index, event.term) ? satisfied
           : `${actor} applied entry ${event.index} of term ${event.term}, which is not on its own disk`
       }
-    }, hears),
+    }, hears, {
+      trust: { taken: "the contents of its disk: a crash reveals them, and it must then have kept what it applied" }
+    }),
   always("etcd.commit-needs-current-term",
     "an entry from an earlier term is committed only together with an entry of the leader's term", [11], () => {
       const disks = new Disks()
@@ -178,7 +184,9 @@ export const durable: ReadonlyArray<Property> = [
           : `${line.actor} applied entry ${applied.index} of term ${applied.term}, which reached a majority only in ` +
             "later terms, before any entry of those terms did"
       }
-    }, hears),
+    }, hears, {
+      trust: { unchecked: "the term in which it accepted an entry: messages between members emit no events" }
+    }),
   sometimes({ id: "etcd.earlier-term-entries-replicated",
     says: "an etcd member receives entries of an earlier term from a later leader",
     each: "entry.persisted", while: ({ from, inTerm }) => inTerm !== undefined && from > 1 })

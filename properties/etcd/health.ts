@@ -9,6 +9,8 @@ export const healthEvents = ["run.started", "phase.began", "fault.injected", "pr
 export const healthy: ReadonlyArray<Property> = [
   // PreVote and CheckQuorum (etcd-io/raft raft.go) keep a rejoining member from deposing a healthy leader.
   always({ id: "etcd.healthy-leader-stable", invariants: [12], says: "etcd keeps its leader while no fault is active",
+    trust: { taken: "that a member lost its data, after which the cluster never counts as healthy: that requires a "
+      + "replaced disk" },
     each: ["raft.electionTimedOut", "raft.quorumLost", "etcdWatch.canceled", "entry.applied"],
     while: (_, { at_ms, history }) => history.faultFree.hadLasted(leads_ms, at_ms),
     check: (event) => event.type === "entry.applied" || (event.type === "etcdWatch.canceled"
@@ -24,7 +26,7 @@ export const healthy: ReadonlyArray<Property> = [
         return candidacies.has(`${event.term} ${event.vote}`) ? satisfied
           : `${actor} recovered a vote for ${event.vote} in term ${event.term}, in which that member was no candidate`
       }
-    }, ["raft."]),
+    }, ["raft."], { trust: "stated" }),
 
   // Invariant 113: synced data survives. Only a replaced disk is empty, and only a lost page cache tears the log.
   always("etcd.data-loss-needs-fault",
@@ -71,7 +73,7 @@ export const healthy: ReadonlyArray<Property> = [
             return undefined
         }
       }
-    }, ["process.started", "machine.", "member.", "wal.truncated"]),
+    }, ["process.started", "machine.", "member.", "wal.truncated"], { trust: "stated" }),
 
   // Source: etcd's WithRequireLeader, which API servers use: a leaderless member must cancel its watches.
   always("etcd.leaderless-watch-cancelled", "an etcd member without a leader cancels its watches within a bounded time",
@@ -114,5 +116,8 @@ export const healthy: ReadonlyArray<Property> = [
         return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + request_ms ? satisfied
           : `${actor} has had no leader for ${Math.round(lasts_ms)} ms and still serves ${watches} watches`
       }
-    }, ["raft.", "etcdWatch.", "process."])
+    }, ["raft.", "etcdWatch.", "process."], {
+      trust: { unchecked: "that it has no leader: heartbeats emit no events, so a partitioned member that never "
+        + "times out is not checked" }
+    })
 ]

@@ -98,7 +98,9 @@ const prompt: ReadonlyArray<Property> = [
         return batchOf(batches, actor).isLate(call.at_ms, at_ms)
           ? `most of the last ${batchSize} responses at ${actor} waited for a heartbeat` : satisfied
       }
-    }, ["kv.", "snapshot.installed"]),
+    }, ["kv.", "snapshot.installed"], {
+      trust: { taken: "that it installed a snapshot: the snapshot must match the committed state" }
+    }),
 
   // A linearizable read asks etcd for its newest revision, and waits until the watch cache has reached it.
   always({ id: "etcd.consistent-read-prompt", invariants: [25, 114],
@@ -135,7 +137,10 @@ const prompt: ReadonlyArray<Property> = [
         return batchOf(batches, actor).isLate(newest_ms, at_ms)
           ? `${actor} waited for a heartbeat with most of its last ${batchSize} entries` : satisfied
       }
-    }, ["entry.applied"])
+    }, ["entry.applied"], {
+      trust: { taken: "that a member lost its data, after which the cluster never counts as healthy: that requires "
+        + "a replaced disk" }
+    })
 ]
 
 /** Faults that affect neither the network, the disks, the clocks nor the other processes. */
@@ -190,7 +195,9 @@ const bounded: ReadonlyArray<Property> = [
           : `a write of ${call.key} at ${actor} ended only after ${Math.round(took_ms)} ms; ` +
             `the timeout is ${requestTimeout_ms} ms`
       }
-    }, [...healthEvents, "raft.recovered", "kv."]),
+    }, [...healthEvents, "raft.recovered", "kv."], {
+      trust: { taken: "that a member has recovered: every etcd request must get a response or time out in any case" }
+    }),
 
   always("etcd.dead-leader-replaced", "a majority of etcd members elects a new leader soon after its leader dies",
     [12], () => {
@@ -213,7 +220,9 @@ const bounded: ReadonlyArray<Property> = [
         return at_ms - since_ms <= elects_ms ? satisfied
           : `${[...survivors.since_ms.keys()].join(", ")} have had no leader for ${Math.round(at_ms - since_ms)} ms`
       }
-    }, [...healthEvents, "raft."])
+    }, [...healthEvents, "raft."], {
+      trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
+    })
 ]
 
 export const properties: ReadonlyArray<Property> = [...prompt, ...bounded]

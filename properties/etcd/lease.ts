@@ -76,5 +76,7 @@ export const properties: ReadonlyArray<Property> = [
     "an etcd member that is leader, or is in contact with one, grants no pre-vote to another member", [10], () => {
       const terms = new Terms()
       return (line) => terms.onEvent(line) ?? (line.event.type === "raft.campaigned" ? satisfied : undefined)
-    }, ["raft.", "process.", "fault."])
+    }, ["raft.", "process.", "fault."], {
+      trust: { taken: "that the voter timed out: its chart checks the time, and a healthy cluster has no elections" }
+    })
 ]

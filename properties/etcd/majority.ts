@@ -80,5 +80,7 @@ export const majority: ReadonlyArray<Property> = [
           : `${members.join(", ")} have been connected for ${Math.round(settles_ms)} ms, and none of them has kept a ` +
             `leader for ${lasts_ms} ms`
       }
-    }, ["raft.", "process.", "fault."])
+    }, ["raft.", "process.", "fault."], {
+      trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
+    })
 ]

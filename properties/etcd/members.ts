@@ -124,5 +124,5 @@ export const members: ReadonlyArray<Property> = [
       return (line) => etcd.onEvent(line) ?? (line.event.type.startsWith("etcdWatch.") ? satisfied : undefined)
     },
     ["entry.applied", "etcdWatch.", "raft.recovered", "object.", "history.", "process.crashed", "process.stopped",
-      "snapshot.installed"])
+      "snapshot.installed"], { trust: "stated" })
 ]

@@ -28,5 +28,5 @@ export const notifications: ReadonlyArray<Property> = [
         notified.set(actor, entity, revision)
         return before === revision ? `${actor} reported progress to ${revision} twice on watch ${entity}` : satisfied
       }
-    }, ["etcdWatch.sent", "etcdWatch.progressed", "process.crashed", "process.stopped"]))
+    }, ["etcdWatch.sent", "etcdWatch.progressed", "process.crashed", "process.stopped"], { trust: "stated" }))
 ]

@@ -20,11 +20,15 @@ const termsHaveCandidates = always("etcd.term-begun-by-candidate",
       }
       return event.type === "raft.followed" || event.type === "vote.granted" ? satisfied : undefined
     }
-  }, ["raft.campaigned", "raft.recovered", "raft.followed", "vote.granted"])
+  }, ["raft.campaigned", "raft.recovered", "raft.followed", "vote.granted"], {
+    trust: { unchecked: "that it remembers voting for itself: a crash may come between the disk write and the "
+      + "candidacy event" }
+  })
 
 export const order: ReadonlyArray<Property> = [
   atOnce({ id: "etcd.wal-recovered-at-start",
     says: "an etcd member recovers its state as soon as it has read its write-ahead log",
+    trust: "stated",
     first: { ...keyed("member.bootstrapped"), ...keyed("member.recovered") }, second: keyed("raft.recovered") }),
   termsHaveCandidates
 ]

@@ -65,7 +65,7 @@ const safety: ReadonlyArray<Property> = [
         return difference === undefined ? satisfied
           : `${actor} reported ${event.type} at entry ${event.index}, ${difference}`
       }
-    }, [...revisionEvents, "entry.applied", "raft.recovered", "snapshot."]),
+    }, [...revisionEvents, "entry.applied", "raft.recovered", "snapshot."], { trust: "stated" }),
 
   always("etcd.compaction-covered-by-snapshot",
     "an etcd member drops entries from its log or its WAL only up to a snapshot that it has saved", [11], () => {
@@ -78,7 +78,7 @@ const safety: ReadonlyArray<Property> = [
         return event.index <= covered ? satisfied
           : `${actor} reported ${event.type} at entry ${event.index}, but its snapshot ends at entry ${covered}`
       }
-    }, ["snapshot.", "wal.began"]),
+    }, ["snapshot.", "wal.began"], { trust: "stated" }),
 
   always("etcd.snapshot-survives-restart",
     "an etcd member that has released its WAL for a snapshot restarts with at least that state", [11], () => {
@@ -90,7 +90,7 @@ const safety: ReadonlyArray<Property> = [
         return event.applied >= index ? satisfied
           : `${actor} recovered the state at entry ${event.applied}, but had released its WAL up to entry ${index}`
       }
-    }, ["snapshot.walReleased", "raft.recovered"]),
+    }, ["snapshot.walReleased", "raft.recovered"], { trust: "stated" }),
 
   always("etcd.applied-index-monotonic", "a snapshot never takes the applied index of a running etcd member back", [11],
     () => {
@@ -103,7 +103,7 @@ const safety: ReadonlyArray<Property> = [
         return event.index > applied ? satisfied
           : `${actor} installed a snapshot at entry ${event.index} after it had applied entry ${applied}`
       }
-    }, ["raft.recovered", "entry.applied", "snapshot.installed"])
+    }, ["raft.recovered", "entry.applied", "snapshot.installed"], { trust: "stated" })
 ]
 
 /** An election, and a snapshot that is sent again because the first was lost before the faults ended. */
@@ -132,10 +132,12 @@ const catchesUp = leadsTo("etcd.lagging-member-caught-up",
         .filter(([member, { index }]) => members.isFree(member) && members.applied.get(member)! < index)
         .map(([entity, compaction]) => {
           const { at_ms: since_ms, seq } = compaction.at_ms >= members.since.at_ms ? compaction : members.since
-          return { entity, since_ms, seq, within_ms: caughtUp_ms }
+          return { objects: [], entity, since_ms, seq, within_ms: caughtUp_ms }
         })
     }
-  }, [...memberEvents, "snapshot.logCompacted"])
+  }, [...memberEvents, "snapshot.logCompacted"], {
+    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
+  })
 
 /** A member's process ends between the event `begin` and the release of its WAL. */
 const interrupted = (id: string, says: string, begin: "snapshot.taken" | "snapshot.received"): Property =>

@@ -4,7 +4,7 @@
  * container-runtime.container), and that what was synced to a disk stays there (etcd, container-runtime, storage).
  */
 import { machinesOf } from "#properties/faults.ts"
-import { always, eventually, satisfied, type Property, sometimes } from "#properties/property.ts"
+import { about, always, eventually, type Property, satisfied, sometimes } from "#properties/property.ts"
 
 const machineIdFollowsDisk = always("hardware.machine-id-follows-disk",
   "a physical machine's machine ID changes exactly when its disk is replaced, and a virtual machine's never",
@@ -97,8 +97,9 @@ const nodesReportIds = eventually("hardware.node-reports-boot-id",
           const machine = machines.get(name)
           if (machine === undefined || nodeInfo === undefined || nodeInfo.bootID === "") continue
           if (nodeInfo.bootID !== machine.bootId || nodeInfo.machineID !== machine.machineId) {
-            return `${name} reports machine ID ${nodeInfo.machineID}, boot ID ${nodeInfo.bootID}; `
-              + `expected ${machine.machineId} and ${machine.bootId}`
+            return about([now.nodes.named(name)],
+              `${name} reports machine ID ${nodeInfo.machineID}, boot ID ${nodeInfo.bootID}; `
+              + `expected ${machine.machineId} and ${machine.bootId}`)
           }
           count++
         }

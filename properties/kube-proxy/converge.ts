@@ -15,6 +15,7 @@ import type { ServiceRule } from "#model/objects/service-rule.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
 import { memoryLost } from "#properties/kubelet/facts.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { leadsTo, type Obligation } from "#properties/property.ts"
 import { groupBy } from "#properties/group-by.ts"
 
@@ -56,7 +57,8 @@ const converges = ({ now }: History) => {
         if (what === undefined) continue
         const [{ at_ms, seq }] = [changes.get(subject), starts.get(node)]
           .filter((one) => one !== undefined).sort((a, b) => b.seq - a.seq) as [Change]
-        yield { entity: `Service ${subject} on ${node}`, detail: what, since_ms: at_ms, seq, within_ms: converged_ms,
+        yield { objects: [refOfKey("Service", subject), refOfKey("Node", node)],
+          entity: `Service ${subject} on ${node}`, detail: what, since_ms: at_ms, seq, within_ms: converged_ms,
           by: `kube-proxy/${node}`, reads: ["services", "endpointslices"] }
       }
     }
@@ -102,4 +104,8 @@ const converges = ({ now }: History) => {
 
 export const converge = leadsTo("kube-proxy.rules-converge",
   "every kube-proxy's rules eventually match the union of each Service's EndpointSlices", [101], converges,
-  ["proxier.synced", "process.started", ...memoryLost, "machine.vanished", "services.", "endpointslices."])
+  ["proxier.synced", "process.started", ...memoryLost, "machine.vanished", "services.", "endpointslices."], {
+    trust: { witnessed: "what the kernel accepted: the kernel emits no event for that, so only rules that traffic "
+      + "uses are tested",
+      by: ["node-network.verdicts-follow-slices", "node-network.rule-kept"] }
+  })

@@ -7,7 +7,7 @@ import { wrongChecks, wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { minSyncPeriod_ms } from "#model/limits/kube-proxy.ts"
 import { after, keyed } from "#properties/order.ts"
-import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
+import { always, type MonitorResult, type Property, satisfied, withTraits } from "#properties/property.ts"
 
 const isProxy = (actor: string): boolean => actor.startsWith("kube-proxy/")
 const nodeOf = (actor: string): string => actor.slice("kube-proxy/".length)
@@ -15,6 +15,9 @@ const nodeOf = (actor: string): string => actor.slice("kube-proxy/".length)
 const rulesMatchCache = always({
   id: "kube-proxy.rules-match-cache",
   says: "the rules that kube-proxy writes match the Services and EndpointSlices in its informer caches",
+  trust: { witnessed: "which table it wrote: the kernel emits no event for that, so unused rules may differ from "
+    + "its report",
+    by: ["node-network.verdicts-follow-slices", "node-network.rule-kept"] },
   invariants: [101], each: "proxier.synced", recalls: ["proxier.syncBegan"], needs: ["informers"],
   check: ({ checks = [], rules }, { actor, entity, history, last }) => {
     const began = last("proxier.syncBegan") ?? { seq: -1 }
@@ -58,7 +61,18 @@ export const syncs: ReadonlyArray<Property> = [
   rulesMatchCache,
   always("kube-proxy.min-sync-period-respected",
     "kube-proxy writes a node's rules at most once a second, apart from its first sync and forced syncs",
-    [], respectsMinSyncPeriod, ["proxier.syncBegan", "proxier.synced", "process.started"]),
-  listedFirst("kube-proxy.no-rules-before-services-synced", "services"),
-  listedFirst("kube-proxy.no-rules-before-slices-synced", "endpointslices")
+    [], respectsMinSyncPeriod, ["proxier.syncBegan", "proxier.synced", "process.started"], {
+      trust: { unchecked: "that it wrote rules: the kernel emits no event for a write, so an unreported one is "
+        + "invisible" }
+    }),
+  withTraits(listedFirst("kube-proxy.no-rules-before-services-synced", "services"), {
+    trust: { witnessed: "that it began writing rules: the kernel emits no event for a write, so an unreported one "
+      + "is invisible",
+      by: ["node-network.rule-kept"] }
+  }),
+  withTraits(listedFirst("kube-proxy.no-rules-before-slices-synced", "endpointslices"), {
+    trust: { witnessed: "that it began writing rules: the kernel emits no event for a write, so an unreported one "
+      + "is invisible",
+      by: ["node-network.verdicts-follow-slices"] }
+  })
 ]

@@ -20,7 +20,7 @@ import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { mayUseInitialNode, nodeVersionsOf } from "#properties/kubelet/node-versions.ts"
 import { WatchedPods } from "#properties/kubelet/watched-pods.ts"
 import {
-  always, type Checked, type Exemption, satisfied, type Property, type MonitorResult
+  always, type Checked, type Exemption, type MonitorResult, type Property, satisfied, withTraits
 } from "#properties/property.ts"
 import { selectsNode } from "#properties/scheduler/fit.ts"
 
@@ -54,6 +54,8 @@ const admittedBy = (history: History, kubelet: string): ReadonlyArray<string> =>
 const admittedPodsFit = always({
   id: "kubelet.admitted-pods-fit", invariants: [53], ...using(Kubelets),
   says: "the pods that a kubelet has admitted request no more than its node's allocatable resources",
+  trust: { taken: "that a pod has stopped: none of its sandboxes may be running then; the pods that really run must "
+    + "fit too" },
   each: "podWorker.started",
   check: (_, { actor, history }) => checkFit(history, machineOf(actor), admittedBy(history, actor))
 })
@@ -61,6 +63,7 @@ const admittedPodsFit = always({
 const respectsMaxPods = always({
   id: "kubelet.max-pods-respected", invariants: [54], ...using(Kubelets),
   says: "a kubelet admits no more pods than maxPods",
+  trust: { taken: "that a pod has stopped: none of its sandboxes may be running then" },
   each: "podWorker.started",
   check: (_, { actor, history, now }) => {
     const { length } = admittedBy(history, actor).filter((uid) => now.pods.get(uid) !== undefined)
@@ -81,7 +84,10 @@ const runningPodsFit = always("kubelet.running-pods-fit",
       const checked = checkFit(history, node, new Set(running))
       return typeof checked === "string" ? `${node} ${checked}` : typeof checked === "object" ? checked : satisfied
     }
-  }, ["container.started", "podWorker.rejected", "podWorker.started"])
+  }, ["container.started", "podWorker.rejected", "podWorker.started"], {
+    trust: { taken: "that it rejected a pod, which does not count until admitted: the reason must be true, and its "
+      + "chart admits no rejected pod" }
+  })
 
 /** Finds pods that are wrongly admitted or rejected. */
 const checksDecisions = (history: History) => {
@@ -149,7 +155,13 @@ const decidesPromptly = (history: History, deadlines: Deadlines) => {
 
 export const admission: ReadonlyArray<Property> = [
   admittedPodsFit, runningPodsFit, respectsMaxPods,
-  beforeAnyFault("kubelet.admission-prompt",
+  withTraits(beforeAnyFault("kubelet.admission-prompt",
     "before any fault, a kubelet admits or rejects a pod promptly and reports any shortfall correctly", [53],
-    decidesPromptly, ["kubelet.synced", "pods.", "podWorker.", "podStatus.posted"])
+    decidesPromptly, ["kubelet.synced", "pods.", "podWorker.", "podStatus.posted"]), {
+      trust: { unchecked: "that a request or watch failed, which delays all its obligations by a backoff: the "
+        + "failure is compared with the server's events, but nothing shows which requests were needed, so it could "
+        + "provoke two minutes of failures; that it has its pod list: its informer must have listed them, and it "
+        + "must have reported that by quiescence; which pods it works on: no other pod gets a sandbox, and its "
+        + "reason for terminating one must be true" }
+    })
 ]

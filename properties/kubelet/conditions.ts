@@ -10,7 +10,7 @@ import type { History } from "#properties/history.ts"
 import { endOf, haveSucceeded, ofPostedPods, statusesOf, using } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import type { Property } from "#properties/property.ts"
+import { type Property, withTraits } from "#properties/property.ts"
 
 type Verdict = Pick<PodCondition, "status" | "reason" | "message">
 const isTrue: Verdict = { status: "True" }
@@ -134,7 +134,7 @@ const endsByItself = ({ metadata, spec, status }: Pod, isSinceStart: boolean): b
   && status.reason === undefined && metadata.deletionTimestamp === undefined && (initsOf(spec).length === 0
     || (isSinceStart && !status.initContainerStatuses!.some((one) => (endOf(one)?.exitCode ?? 0) !== 0)))
 
-const followsContainers = ofPostedPods({
+const followsContainers = withTraits(ofPostedPods({
   id: "kubelet.pod-status-follows-containers", ...using(Runs, NodeFaults),
   says: "the phase and conditions that a kubelet reports for a pod follow from its container statuses",
   while: ({ status }) => status.containerStatuses !== undefined,
@@ -157,6 +157,9 @@ const followsContainers = ofPostedPods({
         ? "lastTransitionTime" : undefined)
     return wrong === undefined || `with a wrong ${wrong}: ${JSON.stringify(pod.status)}`
   }
+}), {
+  trust: { taken: "that it posted a status: it must report every successful write; that the phase was terminal "
+    + "before its status write: the committed pod must have had that phase" }
 })
 
 export const conditions: ReadonlyArray<Property> = [followsContainers]

@@ -29,6 +29,7 @@ const matchesSpec = always({
 const startsByPolicy = always({
   id: "kubelet.container-restart-policy-used",
   says: "a kubelet starts a container with the restart policy that applies to that container",
+  trust: "stated",
   each: "containerStatus.started", while: (_, { entity, now }) => now.pods.known(podUidOf(entity)) !== undefined,
   check: ({ policy }, { entity, now }) => {
     const expected = policyOf(now.pods.known(podUidOf(entity))!.spec, entity.split("/")[1]!)
@@ -52,11 +53,16 @@ const initializesFirst = always("kubelet.initialized-before-main-containers",
       return initialized.get(machine, event.podUid) ? satisfied
         : `container ${event.pod}/${event.name} started before the kubelet finished initializing the pod`
     }
-  }, ["initialisation.advanced", "container.started", ...memoryLost])
+  }, ["initialisation.advanced", "container.started", ...memoryLost], {
+    trust: { taken: "that the pod is initialized: the runtime's events must show no container starting before the "
+      + "init containers finish" }
+  })
 
 const seesWhatRuns = always({
   id: "kubelet.running-container-not-reported-dead", ...using(Kubelets, Runs),
   says: "a kubelet does not report a container as found dead if it was running when the pod's worker started",
+  trust: { unchecked: "when it started on the pod, and what it found: no runtime event shows what a kubelet was "
+    + "sent, or when" },
   each: "containerStatus.found",
   // An ephemeral container may be missing from the first version of the pod that a restarted kubelet observes.
   while: ({ running }, { entity, now }) =>

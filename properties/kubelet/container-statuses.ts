@@ -11,7 +11,7 @@ import type { History } from "#properties/history.ts"
 import { ofPostedPods, statusesOf, using } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Exited, type Run, Runs } from "#properties/kubelet/runs.ts"
-import type { Property } from "#properties/property.ts"
+import { type Property, withTraits } from "#properties/property.ts"
 
 type Terminated = NonNullable<ContainerState["terminated"]>
 
@@ -103,7 +103,7 @@ const hadImage = ({ now }: History, pod: Pod, { image, name }: ContainerStatus):
 export const allOf = (pod: Pod): ReadonlyArray<ContainerStatus> =>
   [...statusesOf(pod), ...pod.status.ephemeralContainerStatuses ?? []]
 
-const matchesRuntime = ofPostedPods({
+const matchesRuntime = withTraits(ofPostedPods({
   id: "kubelet.container-status-matches-runtime", ...using(Runs, NodeFaults),
   says: "each container status that a kubelet reports matches the runtime's record of that run",
   while: ({ status }) => status.containerStatuses !== undefined,
@@ -124,6 +124,6 @@ const matchesRuntime = ofPostedPods({
     }
     return true
   }
-})
+}), { trust: { taken: "that it posted a status: it must report every successful write" } })
 
 export const containerStatuses: ReadonlyArray<Property> = [matchesRuntime]

@@ -9,7 +9,9 @@ import type { History } from "#properties/history.ts"
 import { isNodeReady, prompt_ms, syncRetry_ms, using } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { always, type Always, type Invariants, needing, type MonitorResult } from "#properties/property.ts"
+import {
+  about, always, type Always, type Invariants, type MonitorResult, needing, type Violation
+} from "#properties/property.ts"
 import { needsOf } from "#properties/required-events.ts"
 
 interface Deadline {
@@ -48,7 +50,7 @@ export class Deadlines {
     if (this.#open.size > 0) for (const kind of kinds) this.#open.delete(`${kind} ${uid}`)
   }
   /** Describes a missed deadline, if any. */
-  missed(): string | undefined {
+  missed(): Violation | undefined {
     const { able, at_ms } = this.#history
     if (at_ms <= this.#earliest_ms) return undefined
     let earliest_ms = Infinity
@@ -59,8 +61,8 @@ export class Deadlines {
       const retry_ms = (this.#kubelets.get(kubelet).failed?.at_ms ?? -Infinity) + syncRetry_ms
       if (able.time_ms(kubelet, ["pods", "nodes"], Math.max(since_ms, retry_ms)) > allowed_ms
         || at_ms - since_ms > allowed_ms + extension_ms_max) {
-        return `pod ${pod.metadata.name} ${what} at ${at_ms} ms (since ${since_ms} ms; ` +
-          `${kubelet} is allowed ${allowed_ms} ms)`
+        return about([pod], `pod ${pod.metadata.name} ${what} at ${at_ms} ms (since ${since_ms} ms; ` +
+          `${kubelet} is allowed ${allowed_ms} ms)`)
       }
     }
     this.#earliest_ms = earliest_ms
@@ -82,6 +84,6 @@ export const beforeAnyFault = (
     const deadlines = new Deadlines(history)
     const onEvent = make(history, deadlines)
     return (line) => faults.areOnly() ? deadlines.missed() ?? onEvent(line) : undefined
-  }, ["leases.", ...hears])
+  }, ["leases.", ...hears], { renewals: "ticks" })
   return needing([...needsOf(property), ...using(Kubelets, NodeFaults).needs!, "clients", "informers"], property)
 }

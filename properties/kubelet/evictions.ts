@@ -22,7 +22,7 @@ import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelet
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs, usedBytes } from "#properties/kubelet/runs.ts"
 import {
-  always, satisfied, leadsTo, type LineOf, needing, type Property, type MonitorResult, sometimes
+  about, always, leadsTo, type LineOf, type MonitorResult, needing, type Property, satisfied, sometimes, withTraits
 } from "#properties/property.ts"
 
 /** The pods that the kubelet may evict. Static pods, which are not in the API, and critical pods never are. */
@@ -87,8 +87,8 @@ const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"sh
   for (const other of evictable(history, actor)) {
     const before = rankOf(history, other, resourceOf(entity))
     if (before === undefined || !isBefore(before, rank)) continue
-    return `${actor} evicted pod ${event.pod} (rank ${rank.join()}) for ${entity} pressure; ` +
-      `expected ${other.metadata.name} (rank ${before.join()}) first`
+    return about([victim, other], `${actor} evicted pod ${event.pod} (rank ${rank.join()}) for ${entity} pressure; ` +
+      `expected ${other.metadata.name} (rank ${before.join()}) first`)
   }
   return satisfied
 }
@@ -124,11 +124,17 @@ const evictsByRank = always("kubelet.eviction-rank-and-grace-period",
       return event.grace_ms === grace_ms ? satisfied
         : `evicted pod ${event.pod} got a grace period of ${event.grace_ms} ms; expected ${grace_ms} ms`
     }
-  }, ["shortage.evicted", "container.stopping"])
+  }, ["shortage.evicted", "container.stopping"], {
+    trust: { taken: "which pods it works on: no other pod gets a sandbox, and its reason for terminating one must "
+      + "be true; that a pod is static: only a manifest on the machine's disk may be started as a static pod; that "
+      + "a pod is evicted for one of its own directories: that directory must exceed its limit" }
+  })
 
 const oneAtATime = always({
   id: "kubelet.one-eviction-at-a-time", invariants: [57], ...using(Kubelets),
   says: "a kubelet under resource pressure evicts one pod at a time",
+  trust: { taken: "that a pod has stopped: none of its sandboxes may be running then; that a pod is evicted for one "
+    + "of its own directories: that directory must exceed its limit" },
   each: "shortage.evicted", while: ({ volume }) => volume === undefined,
   check: ({ pod }, { actor, history, line }) => {
     const other = history.part(Kubelets).workers(actor).find(({ evictions, state }) => state !== "finished"
@@ -138,18 +144,23 @@ const oneAtATime = always({
   }
 })
 
-const evictedPodFails = ofPostedPods({
+const evictedPodFails = withTraits(ofPostedPods({
   id: "kubelet.evicted-pod-failed", ...using(Kubelets),
   says: "an evicted pod that ends has a failure reason, unless all of its containers exit with 0",
   while: (pod, { actor, entity, event, history }) => isOver(pod) && event.shown === undefined
     && history.part(Kubelets).worker(actor, entity)?.evictions[0]?.event.type === "shortage.evicted",
   check: (pod) => (pod.status.phase === "Succeeded" ? haveSucceeded(pod) : pod.status.reason !== undefined)
     || `with phase ${pod.status.phase} and no reason after its eviction; expected Failed with a reason`
+}), {
+  trust: { taken: "that it evicted the pod: otherwise it has no true reason to terminate it; that it posted a "
+    + "status: it must report every successful write; that the phase was terminal before its status write: the "
+    + "committed pod must have had that phase" }
 })
 
 const onlyOverLimit = always({
   id: "kubelet.storage-eviction-justified", invariants: [57], ...using(Directories),
   says: "a pod is evicted for an emptyDir volume only if the volume exceeds its sizeLimit",
+  trust: "stated",
   each: "shortage.evicted", while: ({ volume }) => volume !== undefined,
   check: ({ pod: name, podUid, volume }, { history, now }) => {
     const pod = now.pods.known(podUid)
@@ -172,10 +183,17 @@ const overLimitIsEvicted = leadsTo({
 })
 
 export const evictions: ReadonlyArray<Property> = [
-  evictsInOrder("kubelet.memory-eviction-order",
-    "memory eviction takes pods that exceed their requests first, then pods with the lowest priority", "memory"),
-  evictsInOrder("kubelet.disk-eviction-order",
-    "disk eviction takes pods that exceed their storage requests first, then pods with the lowest priority", "disk"),
+  withTraits(evictsInOrder("kubelet.memory-eviction-order",
+    "memory eviction takes pods that exceed their requests first, then pods with the lowest priority", "memory"), {
+      trust: { taken: "which pods it works on: no other pod gets a sandbox, and its reason for terminating one must "
+        + "be true; that a pod is static: only a manifest on the machine's disk may be started as a static pod" }
+    }),
+  withTraits(evictsInOrder("kubelet.disk-eviction-order",
+    "disk eviction takes pods that exceed their storage requests first, then pods with the lowest priority", "disk"), {
+      trust: { taken: "which pods it works on: no other pod gets a sandbox, and its reason for terminating one must "
+        + "be true; that a pod is static: only a manifest on the machine's disk may be started as a static pod; "
+        + "that a pod is evicted for one of its own directories: that directory must exceed its limit" }
+    }),
   needing(using(Kubelets, Runs, Directories, NodeFaults).needs!, evictsByRank),
   oneAtATime, evictedPodFails, onlyOverLimit, overLimitIsEvicted,
   ...["memory", "disk", "pid"].map((resource) => sometimes({

@@ -6,6 +6,7 @@ import { History } from "#properties/history.ts"
 import { properties } from "#properties/kubelet.ts"
 import { kubeletStarts, manifestOf, ofKubelet, ofMachine, ofRuntime } from "#properties/testing/kubelet-history.ts"
 import type { Eventually } from "#properties/property.ts"
+import { messageIn } from "#properties/property/violation.ts"
 
 const starts = (id: string, podUid: string, name = "c", at_ms = 0): Given =>
   ofRuntime("container.started", id, { podUid, name, namespace: "default", pod: podUid }, at_ms)
@@ -39,7 +40,7 @@ describe("a rejection", () => {
       const history = new History()
       const { holds } = (properties.find((one) => one.id === name) as Eventually).make(history)
       for (const one of lined([new Commits().put(0, "nodes", nodeOf("n")), ...given])) history.onEvent(one)
-      return holds()
+      return messageIn(holds()) ?? holds()
     }
     const { refused, written } = manifestOf()
     const lines = [...written, refused("OutOfcpu")]

@@ -18,7 +18,7 @@ import type { History } from "#properties/history.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, needing, type Property, simulatorOnly } from "#properties/property.ts"
+import { about, always, needing, type Property, simulatorOnly, type Violation } from "#properties/property.ts"
 
 /** A failed call is retried, and a call to a slow runtime is not abandoned before its timeout. */
 const recoveryTime_ms = 2 * syncErrorBackOff_ms + runtimeRequestTimeout_ms
@@ -40,7 +40,7 @@ const occupied_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms
 
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */
 const checkGracePeriods =
-  (history: History, uid: string, machine: string, cancelsStops: boolean): string | undefined => {
+  (history: History, uid: string, machine: string, cancelsStops: boolean): Violation | undefined => {
   const { at_ms, faultFree, informers, now } = history
   for (const { object, revision } of now.pods.versions(uid)) {
     if (object?.metadata.deletionTimestamp === undefined) continue
@@ -53,8 +53,9 @@ const checkGracePeriods =
     const within_ms = faultFree.doClocksAgree ? allowed_ms : slow(allowed_ms)
     if (at_ms - observed_ms > within_ms
       && at_ms - faultyUntil_ms(history, machine) > within_ms + slow(recoveryTime_ms)) {
-      return `pod ${uid} still runs on ${machine} at ${at_ms} ms; its grace period of ${grace_ms} ms began at ` +
-        `${Math.round(observed_ms)} ms`
+      return about([now.pods.known(uid)],
+        `pod ${uid} still runs on ${machine} at ${at_ms} ms; its grace period of ${grace_ms} ms began at ` +
+        `${Math.round(observed_ms)} ms`)
     }
     if (!cancelsStops) break
   }
@@ -85,7 +86,11 @@ const enforced = (id: string, says: string, cancelsStops: boolean): Property =>
         }
         return stopped || undefined
       }
-    }, ["pods.updated", "container.", "leases."]))
+    }, ["pods.updated", "container.", "leases."], {
+      renewals: "ticks",
+      trust: { taken: "its informer's revision: the cache must match the committed state at that revision, and must "
+        + "catch up" }
+    }))
 
 export const graces: ReadonlyArray<Property> = [
   enforced("kubelet.grace-period-enforced",

@@ -53,6 +53,9 @@ const startsAfterHook = always({
 const waitsForPostStart = always({
   id: "kubelet.no-status-before-post-start", ...using(Kubelets, Runs, NodeFaults),
   says: "before any fault, a container is neither probed nor reported as running during its postStart sleep",
+  trust: { taken: "that it posted a status: it must report every successful write; that it began probing: its chart "
+    + "allows no result before that; that the pod must be terminated for others: the pressure, shutdown or "
+    + "preemptor must be real" },
   each: ["podStatus.posted", "probe.began"],
   // A termination cancels the hook.
   while: (_, { actor, entity, history, now }) => {
@@ -88,7 +91,11 @@ const pausesFirst = always("kubelet.pre-stop-before-sigterm",
         : `a container of pod ${event.pod} got SIGTERM after ${Math.round(paused_ms)} ms; ` +
           `expected a preStop sleep of ${sleep_s} s first`
     }
-  }, ["container.stopping"])
+  }, ["container.stopping"], {
+    trust: { taken: "that a container failed a probe, which gives one exemption: its program must be able to fail "
+      + "that probe, unless the container is ending or its runtime has a fault; that it terminates the whole pod: "
+      + "its reason must match the committed pod, the disk and the runtime" }
+  })
 
 export const hooks: ReadonlyArray<Property> = [
   startsAfterHook, waitsForPostStart, needing(["pods", "runtimes", "kubelets"], pausesFirst),

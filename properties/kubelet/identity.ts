@@ -8,11 +8,12 @@ import { kubeletOf, machineOf, podKey, removalExemption, runtimePaused, wasPause
 import { Forced } from "#properties/kubelet/forced.ts"
 import { Kubelets, type Termination } from "#properties/kubelet/kubelets.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, satisfied, needing, type Property } from "#properties/property.ts"
+import { about, always, needing, type Property, satisfied } from "#properties/property.ts"
 
 const runsWhereBound = always({
   id: "kubelet.runs-only-bound-pods", invariants: [38], uses: [Kubelets],
   says: "a pod's containers run only on the node to which the pod is bound",
+  trust: { taken: "that a pod is static: only a manifest on the machine's disk may be started as a static pod" },
   each: "container.started",
   while: ({ podUid }, { history }) => !history.part(Kubelets).isStatic(podUid),
   check: ({ pod, podUid }, { actor, now }) => {
@@ -34,7 +35,8 @@ const oneRunsByName = always({
     const others = history.containers.ofPod(key).filter(({ uid }) => uid !== present.metadata.uid)
     const other = others.find(({ uid }) => removalExemption(history, uid) === undefined)
     return other === undefined ? others[0] && removalExemption(history, others[0].uid)
-      : `finds two pods named ${key}: ${other.uid} runs on ${other.node} while ${present.metadata.uid} exists`
+      : about([present, now.pods.known(other.uid)],
+        `finds two pods named ${key}: ${other.uid} runs on ${other.node} while ${present.metadata.uid} exists`)
   }
 })
 
@@ -77,7 +79,10 @@ const noStartAfterTermination = always("kubelet.no-start-after-termination",
         : `${actor} started ${event.name} of pod ${event.pod} (${event.podUid}), which its kubelet began to ` +
           `terminate at ${last.at_ms} ms`
     }
-  }, ["podWorker.terminating", "podWorker.started", "container.started"])
+  }, ["podWorker.terminating", "podWorker.started", "container.started"], {
+    trust: { taken: "that it began, or that a static pod restarts: a pod that it observed as finished starts no "
+      + "container either, and at quiescence no static pod runs without a manifest" }
+  })
 
 /**
  * Applies even if an exemption covers the running containers. A runtime call may have been in flight when the kubelet
@@ -86,6 +91,8 @@ const noStartAfterTermination = always("kubelet.no-start-after-termination",
 const noStartOnceObserved = always({
   id: "kubelet.no-start-in-terminal-pod", invariants: [43, 44], uses: [Runs], needs: ["pods", "informers", "processes"],
   says: "no container is created and started once its kubelet has observed the pod terminal, terminating or removed",
+  trust: { taken: "its informer's revision: the cache must match the committed state at that revision, and must "
+    + "catch up" },
   each: "container.started",
   check: ({ name, pod, podUid }, { actor, at_ms, entity, history, now }) => {
     const end = now.pods.versions(podUid).find(({ object }) => object === undefined || !isActive(object))

@@ -18,7 +18,7 @@ import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { WatchedPods } from "#properties/kubelet/watched-pods.ts"
-import { satisfied, simulatorOnly, type Property, type MonitorResult } from "#properties/property.ts"
+import { type MonitorResult, type Property, satisfied, simulatorOnly, withTraits } from "#properties/property.ts"
 
 /** Keeps the deadlines of the bound pods for which no container has been created yet. */
 const waitsForImages = (history: History, deadlines: Deadlines, images: Images) => {
@@ -170,8 +170,14 @@ const pullsInTurn = (history: History, deadlines: Deadlines) => {
 }
 
 export const imageWaits: ReadonlyArray<Property> = [
-  simulatorOnly(beforeAnyFault("kubelet.image-pulled-promptly",
+  simulatorOnly(withTraits(beforeAnyFault("kubelet.image-pulled-promptly",
     "before any fault, a kubelet pulls the images that a pod needs promptly, one at a time and with backoff",
     [56], pullsInTurn, ["kubelet.synced", "podWorker.rejected", "container.created", "containerStatus.pullFailed",
-      ...Demands.hears, ...Images.hears]))
+      ...Demands.hears, ...Images.hears]), {
+        trust: { unchecked: "that a request or watch failed, which delays all its obligations by a backoff: the "
+          + "failure is compared with the server's events, but nothing shows which requests were needed, so it "
+          + "could provoke two minutes of failures; that it has its pod list: its informer must have listed them, "
+          + "and it must have reported that by quiescence; that it rejected the pod: the reason must be true; that "
+          + "a pull failed: its runtime must have reported that, and its chart bounds the wait" }
+      }))
 ]

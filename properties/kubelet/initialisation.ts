@@ -70,7 +70,12 @@ const stopsInOrder = always("kubelet.sidecars-stopped-last",
       return lateStops.take(line) ? lateStop
         : `sidecar ${event.pod}/${name} got SIGTERM while ${blocker.name} was still running`
     }
-  }, ["container.stopping"])
+  }, ["container.stopping"], {
+    trust: { taken: "that a container failed a probe, which gives one exemption: its program must be able to fail "
+      + "that probe, unless the container is ending or its runtime has a fault; that it terminates the whole pod: "
+      + "its reason must match the committed pod, the disk and the runtime; the grace period: for a deleted pod "
+      + "the runtime must get the committed one" }
+  })
 
 /** A late status may describe an earlier sandbox, so the check accepts init containers that ran in any sandbox. */
 const initializedIsJustified = always({

@@ -1,6 +1,6 @@
 /**
  * A part of the history: what each kubelet has reported of itself and of its pod workers since it last started.
- * trust-assumptions/kubelet.ts lists the checks that cover these reports.
+ * Each property's `trust` names the checks that cover these reports.
  */
 import type { Line } from "#model/events.ts"
 import type { Moment } from "#properties/history/versioned.ts"

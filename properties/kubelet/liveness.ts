@@ -11,7 +11,7 @@ import { hookBlocks } from "#properties/kubelet/blocking-hooks.ts"
 import { isEphemeral, isNodeReady, isRunning, machineOf, stops_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { eventually, leadsTo, needing, type Property, sometimes, type Unless } from "#properties/property.ts"
+import { about, eventually, leadsTo, needing, type Property, sometimes, type Unless } from "#properties/property.ts"
 
 /**
  * No kubelet is left to act; pod GC removes the pod once its Node is gone. A run heals every machine that is not
@@ -63,11 +63,15 @@ const nothingElseRuns = needing(["pods", "runtimes", "kubelets"], eventually("ku
       for (const { node, pod, uid } of running) {
         const bound = history.now.pods.get(uid)?.spec.nodeName
         if (bound === node) continue
-        return `pod ${pod} (${uid}) runs on ${node} but ${bound ? `is bound to ${bound}` : "does not exist in the API"}`
+        return about([history.now.pods.known(uid)],
+          `pod ${pod} (${uid}) runs on ${node} but ${bound ? `is bound to ${bound}` : "does not exist in the API"}`)
       }
       return running.length
     } }
-  }, []))
+  }, [], {
+    trust: { taken: "that a pod is static: only a manifest on the machine's disk may be started as a static pod; at "
+      + "quiescence none runs without a manifest" }
+  }))
 
 /** Counts the workers of the current kubelet process, including those for rejected and finished pods. */
 const knowsItsPods = needing(["pods", ...Kubelets.needs], eventually("kubelet.pod-workers-converge",
@@ -80,13 +84,18 @@ const knowsItsPods = needing(["pods", ...Kubelets.needs], eventually("kubelet.po
         const bound = history.now.pods.by("node", machineOf(kubelet)).flatMap((pod) =>
           isMirror(pod) ? [] : pod.metadata.uid)
         const unknown = bound.find((uid) => !uids.includes(uid))
-        if (unknown !== undefined) return `${kubelet} has no worker for pod ${unknown}, which is bound to its node`
+        if (unknown !== undefined) return about([history.now.pods.known(unknown)],
+          `${kubelet} has no worker for pod ${unknown}, which is bound to its node`)
         const unbound = uids.find((uid) => !bound.includes(uid) && !kubelets.isStatic(uid))
-        if (unbound !== undefined) return `${kubelet} has a worker for ${unbound}, which is not bound to its node`
+        if (unbound !== undefined) return about([history.now.pods.known(unbound)],
+          `${kubelet} has a worker for ${unbound}, which is not bound to its node`)
       }
       return running.length
     } }
-  }, []))
+  }, [], {
+    trust: { taken: "that it works on a pod: at quiescence the API must have every container's state; that a pod is "
+      + "static: only a manifest on the machine's disk may be started as a static pod" }
+  }))
 
 export const liveness: ReadonlyArray<Property> = [
   terminatingPodIsRemoved, deadlineIsEnforced, nothingElseRuns, knowsItsPods,

@@ -12,7 +12,7 @@ import { sync_ms } from "#properties/history/bounds.ts"
 import { podKey, using, wasInformed } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
-import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
+import { about, always, type Property, satisfied, sometimes } from "#properties/property.ts"
 
 /** Omits volumeMounts, because the API server adds one for the service account token. */
 const plain = ({ containers, restartPolicy, terminationGracePeriodSeconds }: Pod["spec"]): object =>
@@ -59,12 +59,17 @@ const mirroredWithin = (
         const mirror = history.now.pods.named(podKey(staticNamespace, pod.metadata.name))
         const found = wrong(history, pod, mirror?.metadata.annotations?.[mirrorKey] === uid ? mirror : undefined)
         if (found === undefined || !wasInformed(history, since_ms)) idle_ms.set(uid, at_ms)
-        else if (at_ms - since_ms > within_ms) return `static pod ${pod.metadata.name} ${found} since ${since_ms} ms`
+        else if (at_ms - since_ms > within_ms) return about([mirror ?? pod],
+          `static pod ${pod.metadata.name} ${found} since ${since_ms} ms`)
       }
     }
     return isStarted ? satisfied : undefined
   }
-}, ["podWorker.started", "container.started", "pods.", "nodes.", "leases."])
+}, ["podWorker.started", "container.started", "pods.", "nodes.", "leases."], {
+  renewals: "ticks",
+  trust: { taken: "that it started a static pod and is not terminating it: it must start every manifest, and its "
+    + "reason for terminating one must be true" }
+})
 
 /**
  * The mirror pod is created as soon as a Node exists to own it (fastStaticPodsRegistration). Until then the scheduler

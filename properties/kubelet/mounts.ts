@@ -11,7 +11,9 @@ import { isTokenVolume } from "#model/objects/pod/references.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import { claimProtection } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
-import { always, type Context, satisfied, type LineOf, type Property } from "#properties/property.ts"
+import {
+  about, always, type Context, type LineOf, type MonitorResult, type Property, satisfied
+} from "#properties/property.ts"
 import { isDirectory } from "#properties/storage/attachments.ts"
 
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
@@ -26,7 +28,7 @@ const readEventOf = (history: History, pod: Pod, volume: Volume): string => {
 /** A container's start time and the volumes that it has not read yet. */
 interface PendingReads {
   readonly at_ms: number
-  readonly pod: string
+  readonly pod: Pod
   /** By volume name: the expected event type. */
   readonly volumes: Map<string, string>
 }
@@ -51,16 +53,17 @@ const mountsAreComplete = (history: History) => {
     const volumes = new Map((pod.spec.volumes ?? [])
       .filter((one) => !isTokenVolume(one) && mounted.includes(one.name))
       .map((one) => [one.name, readEventOf(history, pod, one)]))
-    if (lasting.has(entity) && volumes.size > 0) pendingReads.set(entity, { at_ms, pod: pod.metadata.name, volumes })
+    if (lasting.has(entity) && volumes.size > 0) pendingReads.set(entity, { at_ms, pod, volumes })
     return satisfied
   }
-  return (line: Line): string | number | undefined => {
+  return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
     if (!faultFree.isSinceStart) return undefined
     for (const [id, pending] of pendingReads) {
       if (pending.volumes.size === 0) pendingReads.delete(id)
       else if (at_ms > pending.at_ms) {
-        return `pod ${pending.pod} runs without its volumes ${[...pending.volumes.keys()].join(", ")}`
+        return about([pending.pod],
+          `pod ${pending.pod.metadata.name} runs without its volumes ${[...pending.volumes.keys()].join(", ")}`)
       }
     }
     if (event.type === "container.created") {
@@ -105,6 +108,6 @@ const mountsBoundClaim = always({
 export const mounts: ReadonlyArray<Property> = [
   always("kubelet.container-mounts-complete",
     "before any fault, a container has each of its volume mounts and its own emptyDir", [],
-    mountsAreComplete, ["container.", "directory.", "files.read", "volume.read", "leases."]),
+    mountsAreComplete, ["container.", "directory.", "files.read", "volume.read", "leases."], { renewals: "ticks" }),
   mountsBoundClaim
 ]

@@ -53,5 +53,7 @@ const listsItsImages = ({ faultFree, now }: History) => {
 
 export const nodeImages: ReadonlyArray<Property> = [
   always("kubelet.node-images-correct", "a Node's status.images lists the images on its machine, largest first",
-    [], listsItsImages, ["nodes.", "image.pullBegan", "image.pulled", "image.removed"])
+    [], listsItsImages, ["nodes.", "image.pullBegan", "image.pulled", "image.removed"], {
+      releasedBy: ["nodes/status"]
+    })
 ]

@@ -84,6 +84,7 @@ const isTooOften = (before: Node, after: Node, first: Node | undefined): boolean
 const reportsItsNode = always({
   id: "kubelet.node-status-correct", isOurs: true,
   says: "a Node's status has valid system info, addresses and timestamps, and Kubernetes' reasons and messages",
+  releasedBy: ["nodes/status"],
   each: "nodes",
   check: (node, { at_ms, entity, history: { epoch_ms, faultFree }, now, previous }) => {
     if (!isDescribed(node)) return `has wrong system info, resources or addresses: ${JSON.stringify(node.status)}`
@@ -101,6 +102,7 @@ const reportsItsNode = always({
 const becomesReady = eventually({
   id: "kubelet.healthy-node-ready", needs: ["processes"],
   says: "at quiescence a Node is Ready if its kubelet and container runtime are running",
+  releasedBy: ["nodes/status"],
   each: "nodes",
   while: ({ metadata: { deletionTimestamp, name } }, { history }) => deletionTimestamp === undefined
     && isRunning(history, `kubelet/${name}`) && isRunning(history, `container-runtime/${name}`),
@@ -111,6 +113,7 @@ const becomesReady = eventually({
 const renewsItsLease = always({
   id: "kubelet.lease-renewed", isOurs: true,
   says: "a kubelet holds its node Lease and, before any fault, renews it on time and keeps its status fresh",
+  releasedBy: ["leases/spec"],
   each: "leases", while: ({ metadata }) => metadata.namespace === "kube-node-lease",
   check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, now, previous }) => {
     const { nodeLeaseDuration_s, nodeLeaseRenewInterval_ms } = history.heartbeats

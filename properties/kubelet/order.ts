@@ -17,6 +17,7 @@ import { always, satisfied, type Property } from "#properties/property.ts"
 const statusesAgree = always({
   id: "kubelet.posted-status-committed", needs: ["pods"],
   says: "a pod status that a kubelet reports as posted is committed at the reported revision",
+  trust: "stated",
   each: "podStatus.posted",
   check: ({ mirror, phase, ready, revision, shown }, { entity, now }) => {
     const written = now.pods.written(mirror ?? entity, revision)
@@ -48,6 +49,8 @@ const isBeingCreated = (history: History, { created: { actor, at_ms, event }, id
 const terminatedIsDown = always({
   id: "kubelet.terminated-pod-has-no-sandbox", ...using(Kubelets, Runs, NodeFaults),
   says: "a kubelet reports a pod as terminated only when none of its sandboxes is ready",
+  trust: { taken: "that it was terminating the pod when a sandbox was created: no container starts then, and "
+    + "without failures nothing is left at quiescence" },
   each: "podWorker.terminated",
   check: (_, { actor, entity, history }) => {
     const since = history.part(Kubelets).terminations(actor, entity)[0]?.seq ?? Infinity
@@ -78,6 +81,8 @@ const usedStaysMounted = always("kubelet.unmount-after-containers-stop",
 const listsFirst = always({
   id: "kubelet.no-work-before-pod-list", uses: [Kubelets], needs: ["informers", "processes"],
   says: "a kubelet starts no worker for an API pod before it has listed the pods of its node",
+  trust: { taken: "that it has its pod list: its informer must have listed them, and it must have reported that by "
+    + "quiescence; that a pod is static: only a manifest on the machine's disk may be started as a static pod" },
   each: ["kubelet.synced", "podWorker.started", "podWorker.rejected", "podWorker.terminating", "containerStatus.found"],
   while: (_, { entity, history }) => !history.part(Kubelets).isStatic(podUidOf(entity)),
   check: ({ type }, { actor, entity, history }) => type === "kubelet.synced"
@@ -96,6 +101,8 @@ export const order: ReadonlyArray<Property> = [
   listsFirst,
   after({ id: "kubelet.works-only-on-bound-pods",
     says: "a kubelet admits, rejects or preempts for a pod only if the pod is bound to its node", home: anywhere,
+    renewals: "none",
+    trust: "stated",
     stays: true,
     first: { ...boundAsCommitted, ...boundByDisk },
     second: { ...keyed("podWorker.started", asBound), ...keyed("podWorker.rejected", asBound),
@@ -103,6 +110,7 @@ export const order: ReadonlyArray<Property> = [
   statusesAgree, terminatedIsDown, usedStaysMounted,
   after({ id: "kubelet.container-start-reported-once",
     says: "a kubelet reports each container start once, with the runtime's attempt number", home: nodeOf,
+    trust: "stated",
     spends: true, stays: true,
     first: keyed("container.started", ({ attempt, name, podUid }, { entity }) =>
       `${podUid}/${name} ${entity} ${attempt}`),
@@ -110,6 +118,7 @@ export const order: ReadonlyArray<Property> = [
       `${entity} ${id} ${restartCount}`) }),
   after({ id: "kubelet.container-exit-reported-once",
     says: "a kubelet reports each container exit once, as the runtime recorded it",
+    trust: "stated",
     home: nodeOf, spends: true, stays: true,
     first: keyed("container.exited", ({ exitCode, finished_ms }, { entity }) => `${entity} ${exitCode} ${finished_ms}`),
     second: keyed("containerStatus.exited", ({ exitCode, finished_ms, id }) => `${id} ${exitCode} ${finished_ms}`) })

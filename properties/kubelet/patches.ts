@@ -8,7 +8,9 @@ import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { afterFault } from "#properties/exemptions.ts"
 import { ofPostedPods } from "#properties/kubelet/facts.ts"
-import { always, type Context, satisfied, type LineOf, simulatorOnly, type Property } from "#properties/property.ts"
+import {
+  always, type Context, type LineOf, type Property, satisfied, simulatorOnly, withTraits
+} from "#properties/property.ts"
 
 const ownTypes = ["PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready"]
 const disruption = "DisruptionTarget"
@@ -26,7 +28,7 @@ const ownStatusOf = ({ status: { conditions = none, ...status } }: Pod): object 
 const versionBefore = ({ metadata: { resourceVersion, uid } }: Pod, { now }: Context): Pod | undefined =>
   now.pods.versions(uid).findLast(({ revision }) => revision < Number(resourceVersion))?.object
 
-const leavesOthers = ofPostedPods({
+const leavesOthers = withTraits(ofPostedPods({
   id: "kubelet.other-status-fields-preserved",
   says: "a kubelet's status patch preserves the conditions that other components own",
   // A no-op patch is not written, and its response is the last write of another component.
@@ -37,7 +39,7 @@ const leavesOthers = ofPostedPods({
     return equal(expected, othersOf(pod))
       || `with other components' conditions ${JSON.stringify(othersOf(pod))}; expected ${JSON.stringify(expected)}`
   }
-})
+}), { trust: { taken: "that it posted a status: it must report every successful write" } })
 
 const isByKubelet = (verb: string) => (event: LineOf<"write.requested">["event"]): boolean =>
   event.agent === "kubelet" && event.resource === "pods" && event.verb === verb
@@ -76,7 +78,9 @@ const buildsOnOwnWrite = simulatorOnly(always("kubelet.status-patch-targets-same
       return expected >= least ? satisfied : !faultFree.isSinceStart ? afterFault
         : `a kubelet patched ${key} on top of revision ${expected}; expected revision ${least} or later`
     }
-  }, ["podStatus.posted", "write.requested"]))
+  }, ["podStatus.posted", "write.requested"], {
+    trust: { taken: "that it posted a status: it must report every successful write" }
+  }))
 
 export const patches: ReadonlyArray<Property> =
   [deletesOnlyTerminating, leavesOthers, patchesKnownPods, buildsOnOwnWrite]

@@ -17,6 +17,7 @@ const criticalPriority = 2_000_000_000
 const onlyForCriticalPod = always({
   id: "kubelet.preempts-only-for-critical-pod", ...using(Kubelets),
   says: "a kubelet preempts only for a critical pod, and only lower-priority pods that request resources",
+  trust: { taken: "that a pod is static: only a manifest on the machine's disk may be started as a static pod" },
   each: "podWorker.preempted",
   check: ({ pod, victims }, { entity, history, now }) => {
     const priorityOf = (uid: string): number =>
@@ -68,6 +69,9 @@ const stayingBefore = ({ actor, history, line }: EventContext<"podWorker.preempt
 const choosesClosestVictims = always({
   id: "kubelet.preemption-victims-minimal", ...using(Kubelets, Manifests, NodeFaults),
   says: "before any fault, a kubelet preempts the pods closest to the shortfall, lowest QoS class first",
+  trust: { taken: "which pods it works on: no other pod gets a sandbox, and its reason for terminating one must be "
+    + "true; that a pod has stopped: none of its sandboxes may be running then; which pods are evicted for "
+    + "pressure: the pressure must be real" },
   each: "podWorker.preempted",
   while: (_, { actor, history, now }) =>
     history.faultFree.isSinceStart && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,

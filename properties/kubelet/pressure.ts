@@ -21,11 +21,15 @@ import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelet
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { pressures } from "#properties/kubelet/rejections.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, type Context, satisfied, leadsTo, needing, type Property, sometimes } from "#properties/property.ts"
+import { refOfKey } from "#properties/object-ref.ts"
+import {
+  about, always, type Context, leadsTo, needing, type Property, satisfied, sometimes, type Violation
+} from "#properties/property.ts"
 
 const onlyUnderPressure = always({
   id: "kubelet.eviction-needs-pressure", invariants: [57], ...using(NodeFaults, Runs),
   says: "a kubelet reports resource pressure, and evicts pods for it, only while the resource is low",
+  trust: { taken: "that a pod is evicted for one of its own directories: that directory must exceed its limit" },
   each: ["shortage.evicted", "shortage.observed"], while: (event) => !("volume" in event),
   check: ({ type }, { actor, entity, history, line }) => {
     const [machine, resource] = [machineOf(actor), resourceOf(entity)]
@@ -98,13 +102,14 @@ class Response {
   }
 
   /** Describes an action or report that is overdue, if any. */
-  overdue(): string | undefined {
+  overdue(): Violation | undefined {
     const [history, kubelet] = [this.#history, this.#kubelet]
     const { at_ms } = history
     const { shortages, workers } = history.part(Kubelets).get(kubelet)
     for (const [uid, since_ms] of this.#victims) {
       if (at_ms - since_ms > prompt_ms && workers.get(uid)?.terminations.length === 0) {
-        return `pod ${uid} was evicted at ${since_ms} ms but has not begun terminating`
+        return about([history.now.pods.known(uid)],
+          `pod ${uid} was evicted at ${since_ms} ms but has not begun terminating`)
       }
     }
     if (this.#victims.size > 0) this.#freeSince_ms = Math.min(at_ms, this.#waitsUntil_ms)
@@ -121,9 +126,10 @@ class Response {
     // The kubelet runs another pass as soon as an evicted pod has terminated.
     const within_ms = this.#needSince_ms < this.#freeSince_ms ? prompt_ms : pass_ms
     return at_ms - Math.max(this.#needSince_ms, this.#freeSince_ms) <= within_ms ? undefined
-      : `${kubelet} has needed an eviction since ${this.#needSince_ms} ms; expected one within ${within_ms} ms`
+      : about([refOfKey("Node", machineOf(kubelet))],
+        `${kubelet} has needed an eviction since ${this.#needSince_ms} ms; expected one within ${within_ms} ms`)
   }
-  #undetected(resource: Resource, type: string, state: Line["state"]): string | undefined {
+  #undetected(resource: Resource, type: string, state: Line["state"]): Violation | undefined {
     const { at_ms, now } = this.#history
     const machine = machineOf(this.#kubelet)
     const signal = this.#signals.get(resource)!
@@ -131,11 +137,13 @@ class Response {
     if (level !== signal.level) Object.assign(signal, { level, level_ms: at_ms })
     const seen_ms = at_ms - Math.max(signal.level_ms, this.#freeSince_ms) - pass_ms
     if (level !== undefined && seen_ms > 0 && !fits(state, level, seen_ms)) {
-      return `${machine} has ${resource} pressure level "${level}", but its kubelet is in state "${String(state)}"`
+      return about([refOfKey("Node", machine)],
+        `${machine} has ${resource} pressure level "${level}", but its kubelet is in state "${String(state)}"`)
     }
     const status = now.nodes.named(machine)?.status.conditions?.find((one) => one.type === type)?.status
     return status === undefined || (status === "True") === (state !== "enough") || at_ms - signal.state_ms <= retried_ms
-      ? undefined : `Node ${machine} has ${type}=${status}, but its kubelet is in state "${String(state)}"`
+      ? undefined : about([refOfKey("Node", machine)],
+        `Node ${machine} has ${type}=${status}, but its kubelet is in state "${String(state)}"`)
   }
 }
 
@@ -167,7 +175,11 @@ const relievesPressure = always("kubelet.pressure-relieved",
       }
       return event.type === "shortage.evicted" ? satisfied : undefined
     }
-  }, ["kubelet.synced", "shortage.", "podWorker.", "leases.", "fault.", "container.started", "container.exited"])
+  }, ["kubelet.synced", "shortage.", "podWorker.", "leases.", "fault.", "container.started", "container.exited"], {
+    trust: { taken: "that it has its pod list: its informer must have listed them, and it must have reported that "
+      + "by quiescence; which pods it works on: no other pod gets a sandbox, and its reason for terminating one "
+      + "must be true; that it evicted a pod, which allows 30 s: it must begin terminating that pod at once" }
+  })
 
 /** container-runtime/images.ts checks that no other image is removed. */
 const collectsUnusedImages = always("kubelet.unused-images-collected",
@@ -192,12 +204,17 @@ const collectsUnusedImages = always("kubelet.unused-images-collected",
         const { disk, memory } = kubelets.get(machine).shortages
         if (users.size > 0 || disk?.state !== "short" || memory?.state === "short") continue
         if (at_ms - Math.max(idleSince_ms, disk.at_ms, memory?.at_ms ?? 0) > pass_ms + evictionCleanup_ms_max) {
-          return `${machine} has had disk pressure since ${disk.at_ms} ms but still has unused image ${name}`
+          return about([refOfKey("Node", machine)],
+            `${machine} has had disk pressure since ${disk.at_ms} ms but still has unused image ${name}`)
         }
       }
       return undefined
     }
-  }, ["image.pulled", "image.removed", "container.created", "container.removed", "leases."])
+  }, ["image.pulled", "image.removed", "container.created", "container.removed", "leases."], {
+    renewals: "ticks",
+    trust: { taken: "that it has disk pressure and no memory pressure: in the same runs that is compared with its "
+      + "machine" }
+  })
 
 export const pressure: ReadonlyArray<Property> = [
   onlyUnderPressure, conditionClears,

@@ -58,6 +58,8 @@ const probesAsSpecified = always({
   id: "kubelet.probes-follow-spec", invariants: [51], needs: ["pods", "informers"],
   says:
     "a kubelet probes a container as the pod's spec says, and keeps the probe results that it finds after a restart",
+  trust: { taken: "that it began probing: its chart allows no result before that, and an unresponsive container is "
+    + "stopped or not ready" },
   each: "probe.began", recalls: ["process.started"],
   while: (_, { history, line }) => probeOf(history, line) !== undefined,
   check: (event, context) => {
@@ -81,6 +83,8 @@ const failureReasons = { exec: /^(timedOut|exit code [1-9]\d*)$/, other: /^(refu
 const probesRunningContainers = always({
   id: "kubelet.probe-target-valid", needs: ["pods"],
   says: "a kubelet probes only running containers and existing named ports, and a failure's reason fits the probe",
+  trust: { unchecked: "that it observed the container exit, and when it probed: no simulator event shows a probe, "
+    + "and its chart requires an exit only before the next start" },
   each: ["probe.failed", "probe.succeeded"], recalls: ["containerStatus.exited"],
   check: (event, { entity, history, last, line }) => {
     // The prober uses the pod's status (worker.go doProbe), which lags behind the runtime. The time at which the probe

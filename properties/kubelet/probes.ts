@@ -110,12 +110,16 @@ const stopsForProbes = always("kubelet.probe-kill-justified",
       return mayHaveFailed(history, run, container, clock_ms - run.started.clock_ms) ? satisfied
         : void unexplained.set(entity, clock_ms)
     }
-  }, ["container.stopping", "container.exited"])
+  }, ["container.stopping", "container.exited"], {
+    trust: { taken: "that it terminates the whole pod: its reason must match the committed pod, the disk and the "
+      + "runtime" }
+  })
 
 /** Other properties exempt a container that failed a probe from its restart policy, its backoff and its stop order. */
 const failureIsReal = always({
   id: "kubelet.probe-failure-matches-program", invariants: [51], ...using(Runs, NodeFaults),
   says: "a container counts as having failed a probe only if its program can have failed failureThreshold probes",
+  trust: "stated",
   each: "probe.failed",
   while: ({ id }, { history, line }) =>
     line.state === "condemned" && specOf(history, history.part(Runs).executed(id)) !== undefined,
@@ -241,7 +245,7 @@ const followsProbe = (
         const grace_ms =
           1000 * Math.max(pod.spec.terminationGracePeriodSeconds, spec.terminationGracePeriodSeconds ?? 0)
         yield {
-          entity: `${pod.metadata.name}/${run.name} (${id}) on ${pod.spec.nodeName}`,
+          objects: [pod], entity: `${pod.metadata.name}/${run.name} (${id}) on ${pod.spec.nodeName}`,
           detail: `its ${probe} ${passes ? "passes" : "fails"}, and it runs with ready=${isReadyIn(pod, id)}`,
           // A later change in the program's health has no event to point to.
           ...from_ms === 0 ? { seq: run.started.seq } : {},

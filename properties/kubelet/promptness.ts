@@ -17,7 +17,7 @@ import { Images } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { failingAges, isPredictable } from "#properties/kubelet/programs.ts"
 import { type Run, Runs } from "#properties/kubelet/runs.ts"
-import { satisfied, type Property, type MonitorResult } from "#properties/property.ts"
+import { type MonitorResult, type Property, satisfied, withTraits } from "#properties/property.ts"
 
 const handlesPods = (history: History, deadlines: Deadlines) => {
   const { containers, now } = history
@@ -171,13 +171,27 @@ const stopsSidecars = (history: History, deadlines: Deadlines) => {
 
 const runEvents = ["container.started", "container.stopping", "container.exited"]
 export const promptness: ReadonlyArray<Property> = [
-  beforeAnyFault("kubelet.pod-handled-promptly",
+  withTraits(beforeAnyFault("kubelet.pod-handled-promptly",
     "before any fault, a kubelet promptly starts, stops and reports a pod without init containers, hooks or volumes",
-    [], handlesPods, ["pods.", "podWorker.rejected", ...runEvents, ...Images.hears]),
-  beforeAnyFault("kubelet.container-started-promptly",
+    [], handlesPods, ["pods.", "podWorker.rejected", ...runEvents, ...Images.hears]), {
+      trust: { unchecked: "that a request or watch failed, which delays all its obligations by a backoff: the "
+        + "failure is compared with the server's events, but nothing shows which requests were needed, so it could "
+        + "provoke two minutes of failures; that it has its pod list: its informer must have listed them, and it "
+        + "must have reported that by quiescence; that it rejected the pod: the reason must be true" }
+    }),
+  withTraits(beforeAnyFault("kubelet.container-started-promptly",
     "before any fault, a container starts as soon as it is due, or is reported as waiting", [], startsContainers,
-    ["pods.", "podWorker.terminating", "container.started", "container.exited", ...Images.hears]),
-  beforeAnyFault("kubelet.sidecar-stopped-promptly",
+    ["pods.", "podWorker.terminating", "container.started", "container.exited", ...Images.hears]), {
+      trust: { unchecked: "that a request or watch failed, which delays all its obligations by a backoff: the "
+        + "failure is compared with the server's events, but nothing shows which requests were needed, so it could "
+        + "provoke two minutes of failures; that it terminates the whole pod: its reason must match the committed "
+        + "pod, the disk and the runtime" }
+    }),
+  withTraits(beforeAnyFault("kubelet.sidecar-stopped-promptly",
     "before any fault, a sidecar is stopped as soon as no other container depends on it", [], stopsSidecars,
-    ["pods.", ...runEvents])
+    ["pods.", ...runEvents]), {
+      trust: { unchecked: "that a request or watch failed, which delays all its obligations by a backoff: the "
+        + "failure is compared with the server's events, but nothing shows which requests were needed, so it could "
+        + "provoke two minutes of failures" }
+    })
 ]

@@ -7,7 +7,7 @@
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { ofPostedPods } from "#properties/kubelet/facts.ts"
-import type { Property } from "#properties/property.ts"
+import { type Property, withTraits } from "#properties/property.ts"
 
 const shutdown = "Pod was terminated in response to imminent node shutdown."
 const preempted = "Pod was preempted by Kubelet to accommodate a critical pod."
@@ -44,7 +44,7 @@ const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boo
 const disruptionOf = (reason: string, message: string): string | undefined => reason === "Preempting" ? preempted
   : reason === "Terminated" || message.startsWith("The node was low") ? message : undefined
 
-const explains = ofPostedPods({
+const explains = withTraits(ofPostedPods({
   id: "kubelet.failure-reason-correct", invariants: [53, 57],
   says: "a pod that a kubelet rejects, evicts or preempts has Kubernetes' reason and message for that cause",
   while: ({ status }, { event }) =>
@@ -60,6 +60,9 @@ const explains = ofPostedPods({
     return (found?.message === expected && (found === undefined) === (expected === undefined))
       || `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`
   }
+}), {
+  trust: { taken: "that it posted a status: it must report every successful write; that the phase was terminal "
+    + "before its status write: the committed pod must have had that phase" }
 })
 
 export const reasons: ReadonlyArray<Property> = [explains]

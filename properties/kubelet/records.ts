@@ -8,12 +8,13 @@ import { isActive } from "#model/pod/phase.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
+import { about, always, eventually, needing, type Property, satisfied } from "#properties/property.ts"
 import { machineOf } from "#properties/faults.ts"
 
 const lastIsKept = always({
   id: "kubelet.last-state-preserved", uses: [Kubelets, Runs], needs: ["faults", "pods"],
   says: "before any fault, a container's last termination record is kept unless its pod is evicted or deleted",
+  trust: { taken: "that it evicted the pod: the pressure, shutdown or preemptor must be real" },
   each: "container.removed",
   while: ({ podUid }, { actor, history, now }) => {
     const pod = now.pods.get(podUid)
@@ -57,13 +58,17 @@ const nothingIsLeft = eventually("kubelet.removed-pods-cleaned-up",
         if (!faults.areOnly()) return undefined
         for (const [what, [uid, actor]] of leftovers) {
           if (history.now.pods.get(uid) !== undefined || kubelets.isStatic(uid)) continue
-          return `${what} remains on ${machineOf(actor)} after pod ${uid} was removed`
+          return about([history.now.pods.known(uid)],
+            `${what} remains on ${machineOf(actor)} after pod ${uid} was removed`)
         }
         return satisfied
       }
     }
   }, ["sandbox.created", "sandbox.removed", "container.created", "container.removed", "directory.written",
-    "directory.lost"])
+    "directory.lost"], {
+      trust: { taken: "that a pod is static: only a manifest on the machine's disk may be started as a static pod; "
+        + "what a static pod leaves behind is not checked" }
+    })
 
 export const records: ReadonlyArray<Property> =
   [lastIsKept, othersAreCollected, needing(["pods", "faults", "runtimes", "storage"], nothingIsLeft)]

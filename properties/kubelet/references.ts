@@ -10,7 +10,7 @@ import {
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
 import { ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
-import { always, type Property, sometimes } from "#properties/property.ts"
+import { always, type Property, sometimes, withTraits } from "#properties/property.ts"
 
 type Now = History["now"]
 const needs = ["pods", "configmaps", "secrets"] as const
@@ -46,7 +46,7 @@ const createdWithReferences = always({
 const misconfigured = (pod: Pod): ReadonlyArray<ContainerStatus> =>
   statusesOf(pod).filter(({ state }) => state.waiting?.reason === "CreateContainerConfigError")
 
-const reportsTrueCause = ofPostedPods({
+const reportsTrueCause = withTraits(ofPostedPods({
   id: "kubelet.config-error-names-reference", needs,
   says: "a CreateContainerConfigError names a required object or key that was missing, or an unsynced cache",
   while: (pod) => misconfigured(pod).length > 0,
@@ -59,6 +59,9 @@ const reportsTrueCause = ofPostedPods({
     })
     return wrong === undefined || `with a wrong message for container ${wrong.name}: ${wrong.state.waiting!.message}`
   }
+}), {
+  trust: { unchecked: "that its cache of a ConfigMap or Secret failed to sync: that message is accepted as it is; "
+    + "that it posted a status: it must report every successful write" }
 })
 
 export const references: ReadonlyArray<Property> = [

@@ -9,7 +9,8 @@ import { ownValue } from "#model/objects/own.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { isRunning, machineOf } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { always, eventually, satisfied, needing, type Property } from "#properties/property.ts"
+import { refOfKey } from "#properties/object-ref.ts"
+import { about, always, eventually, needing, type Property, satisfied } from "#properties/property.ts"
 
 /** How long a kubelet may take to register and list, including its own retry delays and those of its informers. */
 const startDeadline_ms = requestTimeout_ms
@@ -22,12 +23,17 @@ const registers = needing(Kubelets.needs, eventually("kubelet.node-registered",
         const { since_ms } = history.processes.get(kubelet)!
         const missing = (["registered", "synced"] as const).find((step) => kubelets.get(kubelet)[step] === undefined)
         if (missing !== undefined && history.at_ms - since_ms >= startDeadline_ms) {
-          return `${kubelet} has run since ${since_ms} ms but has not ${missing}`
+          return about([refOfKey("Node", machineOf(kubelet))],
+            `${kubelet} has run since ${since_ms} ms but has not ${missing}`)
         }
       }
       return running.length
     } }
-  }, []))
+  }, [], {
+    releasedBy: ["nodes/status"],
+    trust: { taken: "that it has done both: its Node must have had its labels then, and its informer must have "
+      + "listed the pods" }
+  }))
 
 const zoneKey = "topology.kubernetes.io/zone"
 const hostnameKey = "kubernetes.io/hostname"
@@ -43,7 +49,11 @@ const registersLabels = always("kubelet.node-labels-registered",
       }
       return `Node ${name} is registered but never had its machine's hostname and zone labels`
     }
-  }, ["run.started", "kubelet.registered"])
+  }, ["run.started", "kubelet.registered"], {
+    releasedBy: ["nodes/status"],
+    trust: { taken: "that it has registered: it posts no Node status before that, and must have registered by "
+      + "quiescence" }
+  })
 
 const watchesItsOwn = always({
   id: "kubelet.watches-own-node-and-pods", says: "a kubelet watches only its own Node and its own pods",
@@ -59,6 +69,8 @@ const watchesItsOwn = always({
 const admitsByAge = always({
   id: "kubelet.readmission-in-creation-order", isOurs: true, uses: [Kubelets],
   says: "a restarted kubelet readmits its running pods in order of creation",
+  trust: { unchecked: "when it admitted each pod: only those that it reports in the instant of its initial sync "
+    + "count, and no simulator event shows an admission" },
   each: "podWorker.started",
   while: (_, { actor, entity, history, line, now }) => now.pods.get(entity) !== undefined
     && history.part(Kubelets).get(actor).synced?.clock_ms === line.clock_ms

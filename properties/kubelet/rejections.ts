@@ -88,6 +88,11 @@ const isSilentRejection = (history: History, kubelet: string, uid: string): bool
 const rejectsWithReason = always({
   id: "kubelet.rejection-justified", invariants: [53], ...using(Kubelets, Manifests),
   says: "a kubelet rejects a pod only for a reason that is true at that time",
+  trust: { unchecked: "that a pod which has finished in the API is still terminating, and that pressure has not "
+    + "ended: no event shows when it observed either, and faults make that delay unbounded; that it is under "
+    + "resource pressure: it may begin to report that only while its machine is; that it is shutting down: it must "
+    + "do so exactly when its machine does; its informer's revision: the cache must match the committed state at "
+    + "that revision, and must catch up" },
   each: ["podWorker.rejected", "podWorker.terminating"],
   while: ({ type }, { actor, entity, history }) =>
     type === "podWorker.rejected" || isSilentRejection(history, actor, entity),
@@ -120,6 +125,8 @@ const mismatchedSince = ({ now }: History, pod: Pod, seq: number): boolean => {
 const rereadsNode = always({
   id: "kubelet.node-affinity-rechecked", invariants: [53], ...using(NodeFaults),
   says: "a kubelet that can reach the API rejects a pod for node affinity only if labels mismatched in its lifetime",
+  releasedBy: ["nodes/status"],
+  trust: "stated",
   each: "podWorker.rejected",
   // A held watch is the only fault that cannot make the read fail.
   while: ({ reason }, { entity, history, now }) =>
@@ -157,7 +164,11 @@ const failsForItsNode = always("kubelet.node-affinity-failure-justified",
         : `pod ${name} failed with reason NodeAffinity, but the labels of ${nodeName} have matched since ${
           hasReread ? "the pod was bound" : "its kubelet started"}`
     }
-  }, ["podWorker.rejected", "podWorker.terminated", "pods.updated"])
+  }, ["podWorker.rejected", "podWorker.terminated", "pods.updated"], {
+    releasedBy: ["nodes/status"],
+    trust: { taken: "which kubelet process rejected or stopped it, from whose start the labels count: a rejection "
+      + "must be true when it is made" }
+  })
 
 const rejectsUnderPressure = always("kubelet.pressure-admission-correct",
   "a kubelet admits no pod that its pressure conditions bar, and its rejection message names the conditions", [57],
@@ -181,7 +192,9 @@ const rejectsUnderPressure = always("kubelet.pressure-admission-correct",
       return pod.status.message?.endsWith(expected) === true ? satisfied
         : `pod ${entity} was rejected with the message "${pod.status.message}"; expected it to end with "${expected}"`
     }
-  }, ["podWorker.started", "podWorker.rejected", "podStatus.posted"])
+  }, ["podWorker.started", "podWorker.rejected", "podStatus.posted"], {
+    trust: { taken: "which resource is under pressure: in fault-free runs that is compared with its machine" }
+  })
 
 export const rejections: ReadonlyArray<Property> = [
   rejectsWithReason, rereadsNode, needing(["pods", "nodes", "faults", ...Kubelets.needs], failsForItsNode),

@@ -19,6 +19,9 @@ const isAwaited = ({ state }: Worker): boolean => state !== "none" && state !== 
 const lowestPriorityFirst = always({
   id: "kubelet.shutdown-priority-order", ...using(Kubelets),
   says: "graceful node shutdown terminates lower-priority pods before higher-priority pods",
+  trust: { taken: "that it is shutting down: it must do so exactly when its machine does; which pods it works on: "
+    + "no other pod gets a sandbox, and its reason for terminating one must be true; that a pod is static: only a "
+    + "manifest on the machine's disk may be started as a static pod" },
   each: "shutdown.advanced",
   check: ({ pods, priority }, { actor, history, now }) => {
     const priorityOf = (uid: string): number => now.pods.known(uid)?.spec.priority ?? 0
@@ -33,6 +36,8 @@ const lowestPriorityFirst = always({
 const waits = always({
   id: "kubelet.shutdown-waits-for-pods", ...using(Kubelets),
   says: "graceful node shutdown waits for its pods for their configured grace period",
+  trust: { taken: "that it is shutting down: it must do so exactly when its machine does; that a pod has stopped: "
+    + "none of its sandboxes may be running then" },
   each: ["shutdown.advanced", "shutdown.allowed"],
   check: (event, { actor, history, line }) => {
     if (event.type === "shutdown.advanced") {
@@ -48,6 +53,9 @@ const waits = always({
 const proceedsPromptly = always({
   id: "kubelet.shutdown-prompt-and-complete", ...using(Kubelets),
   says: "graceful node shutdown terminates every pod and proceeds as soon as they have terminated",
+  trust: { taken: "that it is shutting down: it must do so exactly when its machine does; which pods it works on: "
+    + "no other pod gets a sandbox, and its reason for terminating one must be true; when a pod has finished: its "
+    + "chart bounds the time from its stop" },
   each: ["shutdown.advanced", "shutdown.allowed"],
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.finished"],
   check: ({ type }, { actor, history, last, line }) => {
@@ -101,7 +109,10 @@ const withItsMachine = always("kubelet.shutdown-follows-machine",
       }
     }
   }, ["machine.shutdownBegan", "shutdown.began", "process.started", "process.paused", "process.stopped",
-    "process.terminating", "fault.injected", ...memoryLost])
+    "process.terminating", "fault.injected", ...memoryLost], {
+      trust: { taken: "that it has its pod list: its informer must have listed them, and it must have reported that "
+        + "by quiescence" }
+    })
 
 export const shutdown: ReadonlyArray<Property> = [
   lowestPriorityFirst, waits, proceedsPromptly, withItsMachine,

@@ -14,13 +14,15 @@ import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import {
-  always, eventually, satisfied, needing, type Property, type MonitorResult, sometimes
+  about, always, eventually, type MonitorResult, needing, type Property, satisfied, sometimes
 } from "#properties/property.ts"
 
 const oneByName = always({
   id: "kubelet.static-pod-waits-for-predecessor", uses: [Kubelets],
   says: "a static pod starts only after the previous static pod with its name has terminated",
+  trust: { taken: "that it is static: any other pod must be bound to its node" },
   each: "container.started",
   while: ({ podUid }, { history }) => history.part(Kubelets).isStatic(podUid),
   check: ({ namespace, pod, podUid }, { actor, history }) => {
@@ -51,17 +53,23 @@ const runsItsManifests = needing(["pods", "nodes", ...Kubelets.needs, ...Manifes
           continue
         }
         const key = podKey(staticNamespace, name)
-        if (containers.ofPod(key).length === 0) return `${node} does not run static pod ${name} despite its manifest`
+        if (containers.ofPod(key).length === 0) return about([refOfKey("Pod", key)],
+          `${node} does not run static pod ${name} despite its manifest`)
         const phase = now.pods.named(key)?.status.phase ?? "missing"
-        if (phase !== "Running") return `pod ${name} runs on ${node} but its mirror pod is ${phase}; expected Running`
+        if (phase !== "Running") return about([refOfKey("Pod", key)],
+          `pod ${name} runs on ${node} but its mirror pod is ${phase}; expected Running`)
         count++
       }
       const leftover = containers.all().find(({ pod, uid }) =>
         kubelets.isStatic(uid) && !manifests.current.has(pod.slice(pod.indexOf("/") + 1)))
       return leftover === undefined ? count
-        : `pod ${leftover.pod} is static and runs on ${leftover.node} without a manifest`
+        : about([refOfKey("Pod", leftover.pod)],
+          `pod ${leftover.pod} is static and runs on ${leftover.node} without a manifest`)
     } }
-  }, []))
+  }, [], {
+    trust: { taken: "that this kubelet refused the pod of this manifest, or that it has finished: either must be "
+      + "true" }
+  }))
 
 /** A kubelet connects to the runtime and lists its containers, and tries again if it cannot read the manifests. */
 const startDeadline_ms = slow(manifestsCheck_ms) + sync_ms
@@ -97,7 +105,8 @@ const startsWithoutApi = (history: History) => {
       if (nodeSelector !== undefined || kubelets.worker(nodeName, uid) || mustWait(pod)) idle_ms.set(uid, at_ms)
       const since_ms = Math.max(since.at_ms, idle_ms.get(uid) ?? 0, healthySince_ms(history, nodeName))
       if (at_ms - since_ms > startDeadline_ms) {
-        return `${nodeName} has not started static pod ${name} (${uid}), although it could since ${since_ms} ms`
+        return about([pod],
+          `${nodeName} has not started static pod ${name} (${uid}), although it could since ${since_ms} ms`)
       }
     }
     return event.type === "podWorker.started" && event.isStatic === true ? satisfied : undefined
@@ -123,7 +132,11 @@ export const staticPods: ReadonlyArray<Property> = [
   always("kubelet.static-pods-start-without-api",
     "a healthy kubelet soon admits or rejects its static pods, whether or not the control plane is available", [],
     startsWithoutApi,
-    ["operation.completed", "process.", "fault.", "podWorker.", "leases.", "sandbox."]),
+    ["operation.completed", "process.", "fault.", "podWorker.", "leases.", "sandbox."], {
+      renewals: "ticks",
+      trust: { taken: "that it started or rejected it, or waits for other pods to stop: a rejection must be true, "
+        + "and at quiescence the pod must run" }
+    }),
   sometimes({
     id: "kubelet.static-pod-replaced", says: "a static pod replaces another with the same name",
     each: "container.started", uses: [Manifests, Runs],

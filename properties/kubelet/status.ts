@@ -66,7 +66,10 @@ const readyRuns = always("kubelet.status-not-ahead-of-runtime",
       return mayHaveEnded ? { name: "status-in-flight" }
         : `pod ${entity} was posted as Ready but has no running container`
     }
-  }, ["container.started", "container.exited", "podStatus.posted", "podWorker.terminated", "containerStatus."])
+  }, ["container.started", "container.exited", "podStatus.posted", "podWorker.terminated", "containerStatus."], {
+    trust: { taken: "that it observed an exit and is terminating the pod: at quiescence the API must have every "
+      + "container's state" }
+  })
 
 /**
  * True if the disk failed while a run of the container was created and counted but not yet started. A power loss may
@@ -111,12 +114,17 @@ const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
       }
       return result
     }
-  }, ["pods.updated", ...Renewed.hears]))
+  }, ["pods.updated", ...Renewed.hears], {
+    trust: { taken: "that a static pod ended and restarted, which gives one exemption: its reason for terminating "
+      + "must be true" }
+  }))
 
 /** A restarted kubelet restarts the grace period. */
 const graceShrinks = always({
   id: "kubelet.grace-period-only-shrinks", invariants: [47], uses: [Kubelets], needs: ["processes"],
   says: "the grace period with which a kubelet terminates a pod only shrinks",
+  trust: { taken: "its reported grace period: the one that it gives the runtime for a deleted pod is compared with "
+    + "the committed one" },
   each: "podWorker.terminating",
   check: ({ grace_s }, { actor, entity, history }) => {
     const before_s = history.part(Kubelets).worker(actor, entity)?.terminations.at(-2)?.event.grace_s ?? Infinity

@@ -60,6 +60,9 @@ const applies = (reason: Termination["event"]["reason"], uid: string, kubelet: s
 const terminatesWithReason = always({
   id: "kubelet.termination-reason-correct", ...using(Kubelets, Manifests, Runs),
   says: "the reason that a kubelet gives for terminating a pod is true",
+  trust: { taken: "that it chose to terminate the pod for others: the pressure, shutdown or preemptor must be real; "
+    + "that it had not admitted a pod that it stops as finished: that is a rejection, which needs a true reason; "
+    + "its informer's revision: the cache must match the committed state at that revision, and must catch up" },
   each: "podWorker.terminating",
   check: ({ reason }, { actor, entity, history }) => applies(reason, entity, actor, history)
     || `terminated pod ${entity} with reason "${reason}", which does not apply`

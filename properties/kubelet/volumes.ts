@@ -15,8 +15,9 @@ import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.
 import { committed, type History } from "#properties/history.ts"
 import { beforeAnyFault, type Deadlines } from "#properties/kubelet/deadlines.ts"
 import { isNodeReady, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import {
-  always, type Context, eventually, satisfied, type LineOf, type Property, type MonitorResult
+  about, always, type Context, eventually, type LineOf, type MonitorResult, type Property, satisfied, withTraits
 } from "#properties/property.ts"
 import { volumesOf } from "#properties/storage/attachments.ts"
 
@@ -129,7 +130,8 @@ const publishesVolumeLimit = eventually("kubelet.csi-node-limit-published",
           const count = history.now.csinodes.named(name)?.spec.drivers
             .find((one) => one.name === driver && one.nodeID === name)?.allocatable?.count
           if (count !== volumesPerNode_max) {
-            return `Node ${name} has a CSI volume limit of ${count}; expected ${volumesPerNode_max}`
+            return about([refOfKey("Node", name)],
+              `Node ${name} has a CSI volume limit of ${count}; expected ${volumesPerNode_max}`)
           }
         }
         return names.length
@@ -241,8 +243,12 @@ const mountsAtOnce = (history: History, deadlines: Deadlines) => {
 }
 
 export const volumes: ReadonlyArray<Property> = [
-  beforeAnyFault("kubelet.volumes-mounted-promptly",
+  withTraits(beforeAnyFault("kubelet.volumes-mounted-promptly",
     "before any fault, a volume is mounted promptly once attached, and unmounted promptly once unused", [],
-    mountsAtOnce, ["volume.mounted", "volume.unmounted", "pods.", "nodes.", "container.started", "container.exited"]),
+    mountsAtOnce, ["volume.mounted", "volume.unmounted", "pods.", "nodes.", "container.started", "container.exited"]), {
+      trust: { unchecked: "that a request or watch failed, which delays all its obligations by a backoff: the "
+        + "failure is compared with the server's events, but nothing shows which requests were needed, so it could "
+        + "provoke two minutes of failures" }
+    }),
   filesMatchSources, listsVolumeInUse, usesNoMore, publishesVolumeLimit
 ]

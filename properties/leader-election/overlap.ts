@@ -15,7 +15,7 @@ import { request_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
 import { type Elector, electorEvents, Electors, memory_ms } from "#properties/leader-election/electors.ts"
 import {
-  always, type Exemption, satisfied, type Property, type MonitorResult, sometimes
+  about, always, type Exemption, type MonitorResult, type Property, satisfied, sometimes
 } from "#properties/property.ts"
 
 const paused = { name: "process-paused" }
@@ -69,8 +69,8 @@ const stopsBy_ms = ({ actor, deposed_ms, gaveUp_ms }: Elector, history: History)
 const stopsWhenDeposed = withElectors(({ actor, at_ms, event }, electors, history): MonitorResult => {
   const late = electors.leading().find((one) => stopsBy_ms(one, history) < at_ms)
   if (late !== undefined) {
-    return `${late.actor} still leads at ${at_ms} ms although it has lost its Lease; it had to stop by `
-      + `${Math.round(stopsBy_ms(late, history))} ms`
+    return about([], `${late.actor} still leads at ${at_ms} ms although it has lost its Lease; it had to stop by `
+      + `${Math.round(stopsBy_ms(late, history))} ms`)
   }
   const elector = event.type === "elector.lost" ? electors.get(actor) : undefined
   return (elector?.gaveUp_ms ?? elector?.deposed_ms) === undefined ? undefined : satisfied
@@ -96,13 +96,22 @@ const sendsInTime = withElectors(({ actor, at_ms, event }, electors, history): M
 export const overlap: ReadonlyArray<Property> = [
   always("leader-election.single-leader",
     "two instances act as leader at once only after clock skew, a pause, late responses or a missed renew deadline",
-    [105], leadsAlone, ["elector.", "process.started"]),
+    [105], leadsAlone, ["elector.", "process.started"], {
+      trust: { taken: "that a leader lost the Lease or stopped, and how long its renewals took: a deposed leader "
+        + "must stop in a fixed time" }
+    }),
   always("leader-election.deposed-leader-stops",
     "a leader whose Lease names another holder stops leading within its own deadlines", [105], stopsWhenDeposed,
-    [...electorEvents, "process.started"]),
+    [...electorEvents, "process.started"], {
+      trust: { taken: "that it lost the Lease or stopped: its machine reports a process exit, and its requests are "
+        + "counted" }
+    }),
   always("leader-election.no-request-after-renew-deadline",
     "a leader sends no request after its renew deadline has passed, unless it was paused", [105], sendsInTime,
-    ["request.sent", ...electorEvents, "process.started"]),
+    ["request.sent", ...electorEvents, "process.started"], {
+      trust: { taken: "how long a renewal took, and that it is stopping: these gain at most one request timeout and "
+        + "one deadline" }
+    }),
   sometimes("leader-election.write-while-renewal-fails",
     "a leader sends a request more than two retry periods after it last renewed its Lease",
     withElectors(({ actor, event }, electors, history) => {

@@ -161,7 +161,10 @@ const mayLose = sometimes("node-network.request-lost-without-pre-stop",
 export const deletions = [
   always("node-network.graceful-deletion-loses-no-request",
     "deleting a ready pod that has a preStop sleep and stops gracefully loses no request if another endpoint is ready",
-    [], losesNone, hears),
+    [], losesNone, hears, {
+      trust: { unchecked: "that a rule write failed: the kernel emits no event for that; the rules must still "
+        + "converge to the slices" }
+    }),
   mayLose
 ]
 export const pauses = premiseOf("node-network.answered-during-pre-stop",

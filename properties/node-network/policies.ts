@@ -159,10 +159,17 @@ const affinityEvents = ["connection.routed", "process.started", ...freshnessEven
 
 export const policies = [
   always("node-network.local-traffic-policy-respected",
-    "a connection under traffic policy Local reaches only a pod on the same node", [], local, localEvents),
+    "a connection under traffic policy Local reaches only a pod on the same node", [], local, localEvents, {
+      trust: { witnessed: "for a Service that once had another policy, that a rule write failed: the kernel emits "
+        + "no event for that",
+        by: ["node-network.verdicts-follow-slices"] }
+    }),
   always("node-network.session-affinity-respected",
     "a client with session affinity reaches the same pod while that pod remains an endpoint",
-    [], affinity, affinityEvents),
+    [], affinity, affinityEvents, {
+      trust: { unchecked: "that a table lacked the pod, which its informer caches must justify; for a Service that "
+        + "once had no affinity, that a rule write failed: the kernel emits no event for that" }
+    }),
   premiseOf("node-network.session-affinity-used", "a client with session affinity connects again",
     affinity, affinityEvents),
   sometimes({ id: "node-network.dropped-without-local-endpoint", each: "connection.dropped",

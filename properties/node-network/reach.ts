@@ -62,6 +62,10 @@ const reachesEndpoints = always("node-network.request-reaches-recent-endpoint",
         : `connection ${entity} to ${route.service} reached pod ${event.podUid} at ${event.ip}, ` +
           `which was not an endpoint in the last ${stale_ms} ms`
     }
-  }, ["connection.routed", "connection.arrived", ...freshnessEvents, ...endpointEvents])
+  }, ["connection.routed", "connection.arrived", ...freshnessEvents, ...endpointEvents], {
+    trust: { witnessed: "that a rule write failed: the kernel emits no event for that; the rules must still "
+      + "converge to the slices",
+      by: ["node-network.verdicts-follow-slices"] }
+  })
 
 export const reach = [reachesEndpoints]

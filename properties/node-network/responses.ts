@@ -12,6 +12,7 @@ import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
 import type { History } from "#properties/history.ts"
 import { Endpoints, endpointEvents } from "#properties/node-network/endpoints.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { leadsTo, type Obligation, sometimes } from "#properties/property.ts"
 
 /** How often a generated client sends a request, at the least. */
@@ -140,7 +141,8 @@ const areAnswered = (history: History) => {
         const served_ms = servedSince_ms(one)
         if (served_ms === undefined) continue
         const within_ms = answered_ms + (isBalanced(now, one) ? balanced_ms : 0)
-        yield { entity: `client ${client} of ${one.service}`, since_ms: Math.max(one.since_ms, served_ms), within_ms,
+        yield { objects: [refOfKey("Service", one.service)],
+          entity: `client ${client} of ${one.service}`, since_ms: Math.max(one.since_ms, served_ms), within_ms,
           detail: `its requests to ${one.to}:${one.port} fail, although every endpoint would respond`,
           ...one.since_ms >= served_ms ? { seq: one.seq } : {} }
       }

@@ -1,18 +1,20 @@
 /** Turns declarations of `always`, `eventually` and `sometimes` properties into monitors. */
 import type { ApiObject, Resource } from "#model/kinds.ts"
+import { actorAt, objectsAt } from "#properties/event-objects.ts"
 import { isChange } from "#properties/history.ts"
+import { type ObjectRef, refOf } from "#properties/object-ref.ts"
 import {
   type Context, Contexts, type Declaration, described, type Each, type EventContext, exemptionOf, isResource, listOf,
   matcher, nameOf, type ObjectResource, type Subject, subjectOf, type Unless
 } from "#properties/property/declaration.ts"
 import type { Always, Eventually, Exemption, MonitorResult, Sometimes } from "#properties/property/kinds.ts"
-import { isViolation } from "#properties/property/violation.ts"
+import { isViolation, type Violation } from "#properties/property/violation.ts"
 
 /**
- * True or undefined if the claim holds. A string states what was found and what was expected; the name of the object,
- * or the actor of the event, is put before it. An exemption is counted instead of a result.
+ * True or undefined if the claim holds. A string is short for a violation with only `found`; the name of the object, or
+ * the actor of the event, is put before that text. An exemption is counted instead of a result.
  */
-export type Checked = boolean | string | Exemption | undefined
+export type Checked = boolean | string | Violation | Exemption | undefined
 
 interface Claim<S, C extends Context> {
   /** The premise: subjects for which it is false are ignored. */
@@ -40,12 +42,19 @@ const requireCheck = ({ check, id }: Declaration & { readonly check: unknown }):
   if (typeof check !== "function") throw new TypeError(`the property ${id} needs a function "check"`)
 }
 
-/** A string that it returns does not name the subject yet. */
-const evaluate = <S, C extends Context>(claim: Declaration & Claim<S, C>, subject: S, context: C): MonitorResult => {
+/** A violation that it returns does not name the subject yet. */
+const evaluate = <S, C extends Context>(
+  claim: Declaration & Claim<S, C>, subject: S, context: C
+): Exclude<MonitorResult, string> => {
   if (claim.while !== undefined && !claim.while(subject, context)) return undefined
   const checked = exemptionOf(claim.unless, subject, context) ?? claim.check(subject, context)
-  return checked === true || checked === undefined ? 1 : checked === false ? `violates "${claim.says}"` : checked
+  if (checked === true || checked === undefined) return 1
+  if (checked === false) return { found: `violates "${claim.says}"` }
+  return typeof checked === "string" ? { found: checked } : checked
 }
+
+const withSubject = (violation: Violation, name: string, objects: ReadonlyArray<ObjectRef>): Violation =>
+  ({ ...violation, found: `${name} ${violation.found}`, objects: violation.objects ?? objects })
 
 export const declaredAlways = <E extends Each>(declaration: AlwaysDeclaration<E>): Always => {
   const each = listOf(declaration.each)
@@ -58,7 +67,9 @@ export const declaredAlways = <E extends Each>(declaration: AlwaysDeclaration<E>
       const { actor, event } = line
       const said = matches(event) ? evaluate(declaration, subjectOf<E>(each, event), contexts.at<E>(line)) : undefined
       contexts.recall(line)
-      return typeof said === "string" ? `${isChange(event) ? nameOf(event.object as ApiObject) : actor} ${said}` : said
+      if (!isViolation(said)) return said
+      const name = isChange(event) ? nameOf(event.object as ApiObject) : actor
+      return withSubject({ actor: actorAt(line), ...said }, name, objectsAt(history.now, line))
     }
   } }
 }
@@ -76,9 +87,8 @@ export const declaredEventually = <R extends ObjectResource>(declaration: Eventu
         let count = 0
         for (const object of history.now[declaration.each as Resource].all()) {
           const said = evaluate(declaration, object as Subject<R>, context)
-          if (typeof said === "string") return `${nameOf(object as ApiObject)} ${said}`
+          if (isViolation(said)) return withSubject(said, nameOf(object), [refOf(object)])
           if (typeof said === "number") count += said
-          else if (isViolation(said)) return said
           else if (said !== undefined) exempted?.(said)
         }
         return count

@@ -9,6 +9,7 @@ import { type Need, sourceOf } from "#properties/required-events.ts"
 import { type History, isChange, type Part } from "#properties/history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import type { Exemption, Invariants, Named } from "#properties/property/kinds.ts"
+import { type Traits, traitsOf } from "#properties/property/traits.ts"
 import { releasedName } from "#properties/released-names.ts"
 
 export type EventType = Event["type"]
@@ -62,7 +63,7 @@ export interface Unless<S, C extends Context = Context> extends Exemption {
   readonly when: (subject: S, context: C) => boolean | number
 }
 
-export interface Declaration {
+export interface Declaration extends Traits {
   readonly id: string
   readonly says: string
   readonly invariants?: Invariants
@@ -105,7 +106,7 @@ export const described = (
   if (unknown !== undefined) throw new TypeError(`the property ${id} names "${unknown}", which is no resource or event`)
   const prefixes = [...subscribed, ...recalls].map((each) => isResource(each) ? `${each}.` : each)
   return {
-    id, says, name: releasedName(id) ?? says, invariants,
+    id, says, name: releasedName(id) ?? says, invariants, ...traitsOf(declaration),
     hears: [...new Set([...prefixes, ...also, ...forgetsAt, ...recalls.length === 0 ? [] : processEnds])],
     needs: [...new Set([...prefixes.map(sourceOf), ...needs])],
     ...(aliases === undefined ? {} : { aliases }), ...(optional === undefined ? {} : { optional }),

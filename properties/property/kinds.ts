@@ -4,12 +4,13 @@ import type { InvariantNumber } from "#model/invariants.ts"
 import type { Need } from "#properties/required-events.ts"
 import type { History } from "#properties/history.ts"
 import type { Referent } from "#properties/object-ref.ts"
+import type { Traits } from "#properties/property/traits.ts"
 import type { Violation } from "#properties/property/violation.ts"
 
 /** Numbers from the catalogue in model/invariants.ts; empty for a property that the catalogue does not list. */
 export type Invariants = ReadonlyArray<InvariantNumber>
 
-export interface Named {
+export interface Named extends Traits {
   /** The stable identifier that flags, JSON, JUnit and stored files use: "kubelet.terminating-pod-removed". */
   readonly id: string
   /** The ids of properties that were merged into this one. They still select it. */

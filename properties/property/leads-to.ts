@@ -2,6 +2,8 @@
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { CustomResource } from "#model/kinds/catalogue.ts"
+import { objectsAt } from "#properties/event-objects.ts"
+import type { Referent } from "#properties/object-ref.ts"
 import { sourceOf } from "#properties/required-events.ts"
 import { type History, isChange } from "#properties/history.ts"
 import {
@@ -80,13 +82,13 @@ const exemptUntil_ms = <S>({ unless = [] }: Bound<S>, open: Open<S>, context: Co
 /** Changes nothing, so a deadline does not depend on when it is polled. */
 const obligationOf = <S>(
   bound: Bound<S>, open: Open<S>, context: Context,
-  defaults: { readonly reads: ReadonlyArray<string>; readonly key: () => string }
+  defaults: { readonly reads: ReadonlyArray<string>; readonly key: () => string }, objects: ReadonlyArray<Referent>
 ): Obligation => {
   const { by, detail, from_ms, queue, queueKey, reads = defaults.reads, unless, within_ms } = bound
   const { entity, since, subject } = open
   const exempt = exemptUntil_ms(bound, open, context).map((until_ms, i) => ({ exemption: unless![i]!, until_ms }))
   return {
-    entity, seq: since.seq, since_ms: Math.max(since.at_ms, from_ms?.(subject, context) ?? -Infinity),
+    entity, objects, seq: since.seq, since_ms: Math.max(since.at_ms, from_ms?.(subject, context) ?? -Infinity),
     within_ms: valueOf(within_ms, subject, context),
     get detail() {
       return detail?.(subject, context) ?? ""
@@ -142,7 +144,8 @@ const ofObjects = <R extends ObjectResource>(declaration: LeadsToDeclaration<R>,
     open: function*(): Iterable<Obligation> {
       const context = contexts.current()
       for (const one of open.values()) {
-        yield obligationOf(declaration, one, context, { reads: [each], key: () => keyOf(one.subject as ApiObject) })
+        const object = one.subject as ApiObject
+        yield obligationOf(declaration, one, context, { reads: [each], key: () => keyOf(object) }, [object])
       }
     }
   }
@@ -174,7 +177,8 @@ const ofEvents = <E extends EventType>(declaration: FollowedByDeclaration<E>, hi
         for (const [entity, one] of own) {
           const detail = (): string => `${one.since.event.type} was not followed by ${expected}`
           const defaults = { reads: [], key: () => entity }
-          yield { by: actor, ...obligationOf({ detail, ...declaration }, one, context, defaults) }
+          const objects = objectsAt(history.now, one.since)
+          yield { by: actor, ...obligationOf({ detail, ...declaration }, one, context, defaults, objects) }
         }
       }
     }

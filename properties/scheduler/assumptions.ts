@@ -21,6 +21,7 @@ export const countedOn = ({ last }: Context, uid: string): string | undefined =>
 const assumedOnce = always({
   id: "scheduler.assumed-once",
   says: "a pod is assumed at most once at a time and is counted on one node only",
+  trust: "stated",
   invariants: [64], each: cacheChanges, recalls: cacheChanges,
   while: ({ type }) => type !== "schedulerCache.corrected",
   check: ({ node, type }, context) => {
@@ -36,6 +37,8 @@ const assumedOnce = always({
 const forgottenAfterItsBinding = always({
   id: "scheduler.forgets-only-after-binding",
   says: "the scheduler forgets an assumed pod only after its binding has ended or it is deleted",
+  trust: { taken: "that the binding failed: a later success response must be reported, and its chart then rejects "
+    + "that" },
   invariants: [64], each: "schedulerCache.forgotten", needs: ["pods"],
   recalls: ["podBinding.began", "podBinding.succeeded", "podBinding.failed"],
   check: (_, { entity, last, now }) => {
@@ -70,17 +73,22 @@ const assumptionEnds = leadsTo("scheduler.assumption-resolved",
           const lost = [now.pods.versions(uid).at(-1), ...claims].find((newest) => newest && !newest.object)
           const bound_ms = claims.map((newest) => newest?.object?.status.phase === "Bound" ? newest.at_ms : Infinity)
           const waits_ms = Math.min(at_ms + slow(bindTimeout_ms), lost?.at_ms ?? Math.max(...bound_ms))
-          yield { entity: `${uid} of ${by}`, since_ms: Math.max(at_ms, waits_ms), within_ms: settled_ms, seq, by,
+          yield { objects: [pod],
+            entity: `${uid} of ${by}`, since_ms: Math.max(at_ms, waits_ms), within_ms: settled_ms, seq, by,
             detail: "the pod is still assumed; expected it to be confirmed or forgotten" }
         }
       }
     }
-  }, ["schedulerCache.", ...processEnds])
+  }, ["schedulerCache.", ...processEnds], {
+    trust: { taken: "that it assumed, confirmed or forgot a pod: a placed pod is assumed at once, and its snapshot "
+      + "must be true" }
+  })
 
 /** The handler runs in the task that receives the failure. */
 const failedBindingIsRequeued = leadsTo({
   id: "scheduler.failed-binding-requeued",
   says: "a pod whose binding failed is eventually requeued",
+  trust: { taken: "that the binding failed: without that report the assumption stays open and the pod unbound" },
   invariants: [68], each: "podBinding.failed", recalls: ["schedulingQueue.added", "schedulingQueue.removed"],
   while: (_, { last }) => (last("schedulingQueue.added")?.seq ?? -1) > (last("schedulingQueue.removed")?.seq ?? -1),
   until: ["schedulingQueue.returned", "schedulingQueue.removed"], within_ms: request_ms

@@ -10,15 +10,20 @@
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
+import { replaceable } from "#model/events/replaceable.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { lag_ms, recentStatesByName } from "#properties/controller/recent.ts"
+import { objectsAt } from "#properties/event-objects.ts"
 import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { always, eventually, satisfied, needing, type Property, type MonitorResult } from "#properties/property.ts"
+import { refOfKey } from "#properties/object-ref.ts"
+import {
+  about, always, eventually, type MonitorResult, needing, type Property, satisfied
+} from "#properties/property.ts"
 import {
   add, allocatableOf, hasDefaultScheduler, isAllowedOn, lacks, nodeOf, type Sums
 } from "#properties/scheduler/fit.ts"
@@ -86,6 +91,7 @@ const bindsToFeasibleNode = (history: History) => {
 const attemptsEveryPod = eventually({
   id: "scheduler.pending-pod-reported",
   says: "at quiescence every pod that waits for the scheduler is bound or reports why not",
+  releasedBy: ["pods/status", "pods/binding"],
   invariants: [68], each: "pods", needs: ["leases", "times"],
   while: (pod) => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined && !isOver(pod)
     && hasDefaultScheduler(pod) && (pod.spec.schedulingGates ?? []).length === 0,
@@ -115,7 +121,7 @@ interface Renewal {
  * only as silence, so that time is counted from the first write after the expiry.
  * Source: client-go tools/leaderelection/leaderelection.go (renew; "does not guarantee fencing"), v0.36.
  */
-const actsWhileItLeads = () => {
+const actsWhileItLeads = ({ now }: History) => {
   const leases = new Map<string, Renewal>()
   return (line: Line): MonitorResult => {
     const lease = committed(line, "leases")
@@ -139,16 +145,20 @@ const actsWhileItLeads = () => {
     if (ago_ms <= held.lasts_ms) return satisfied
     const resumed_ms = held.firstExpiredWrite_ms ??= line.at_ms
     return line.at_ms - resumed_ms <= Math.max(held.lasts_ms, late_ms) ? satisfied
-      : `${leader} is still writing ${Math.round(ago_ms / 1_000)} s after its Lease was last renewed`
+      : about([...objectsAt(now, line), refOfKey("Lease", `kube-system/${leader}`)],
+        `${leader} is still writing ${Math.round(ago_ms / 1_000)} s after its Lease was last renewed`)
   }
 }
 
 export const boundProperties: ReadonlyArray<Property> = [
   needing(["pods", "nodes", "leases", "times"], always("scheduler.bound-node-feasible",
     "a pod is bound only to a node that recently existed, matched the pod and had capacity for it",
-    [53, 65], bindsToFeasibleNode, ["pods.", "leases.updated"])),
+    [53, 65], bindsToFeasibleNode, ["pods.", "leases.updated"], { releasedBy: ["pods/status", "pods/binding"] })),
   attemptsEveryPod,
   needing(["pods", "replicasets", "leases", "times"], always("leader-election.writer-holds-lease",
     "the scheduler and the controller manager stop writing soon after their Lease expires",
-    [], actsWhileItLeads, ["pods.", "replicasets.updated", "leases."]))
+    [], actsWhileItLeads, ["pods.", "replicasets.updated", "leases."], {
+      releasedBy: ["leases/spec"],
+      alsoAbout: replaceable
+    }))
 ]

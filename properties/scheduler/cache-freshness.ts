@@ -11,7 +11,8 @@ import { healthEvents } from "#properties/etcd/health.ts"
 import { recentFault } from "#properties/exemptions.ts"
 import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
-import type { MonitorResult } from "#properties/property.ts"
+import { type Referent, refOfKey } from "#properties/object-ref.ts"
+import { about, type MonitorResult } from "#properties/property.ts"
 import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { type CachedNode, differsIn } from "#properties/scheduler/snapshot.ts"
 
@@ -39,6 +40,7 @@ const needsClaim = (volume: NonNullable<Pod["spec"]["volumes"]>[number]): boolea
 
 interface Mismatch {
   readonly actor: string
+  readonly object: Referent | undefined
   readonly since_ms: number
 }
 
@@ -139,7 +141,7 @@ class Schedulers {
     const cached = this.#known.get(actor)!.nodes.get(name)
     const isRight = node === undefined || cached === undefined ? node === cached
       : differsIn(node, cached) === undefined
-    this.#record(actor, `node ${name}`, isRight, at_ms)
+    this.#record(actor, `node ${name}`, node ?? refOfKey("Node", name), isRight, at_ms)
   }
 
   #checkPod(actor: string, uid: string, at_ms: number): void {
@@ -147,19 +149,20 @@ class Schedulers {
     const place = pod === undefined ? undefined : placeOf(pod)
     const { counted, hasLed, nominated, queued } = this.#known.get(actor)!
     const isNominationRight = hasLed || place !== "" || nominated.get(uid) === pod!.status.nominatedNodeName
-    this.#record(actor, `nomination of ${uid}`, isNominationRight, at_ms)
+    const known = pod ?? this.#now.pods.known(uid)
+    this.#record(actor, `nomination of ${uid}`, known, isNominationRight, at_ms)
     const isCounted = (counted.get(uid) ?? "") === (place ?? "")
     // The binding waits up to ten minutes for the pod's volumes to be provisioned and bound.
     const waits = place === "" && counted.has(uid) && pod!.spec.volumes?.some(needsClaim) === true
     // A terminating pod may stay in the queue until it is popped.
     const isQueued = queued.has(uid) === (place === "") || place === undefined && pod !== undefined
-    this.#record(actor, `pod ${uid}`, waits || isCounted && isQueued, at_ms)
+    this.#record(actor, `pod ${uid}`, known, waits || isCounted && isQueued, at_ms)
   }
 
-  #record(actor: string, subject: string, isRight: boolean, since_ms: number): void {
+  #record(actor: string, subject: string, object: Mismatch["object"], isRight: boolean, since_ms: number): void {
     const what = `${actor} ${subject}`
     if (isRight) this.resolved += Number(this.mismatches.delete(what))
-    else if (!this.mismatches.has(what)) this.mismatches.set(what, { actor, since_ms })
+    else if (!this.mismatches.has(what)) this.mismatches.set(what, { actor, object, since_ms })
   }
 
   #forget(actor: string): void {
@@ -172,11 +175,11 @@ export const cacheEvents = ["object.", "schedulerProcess.", "schedulerNode.", "s
   "schedulingQueue.added", "schedulingQueue.removed", ...healthEvents]
 
 /** Describes the mismatch if its scheduler has had time to learn of it. A pause may outlast its fault. */
-const overdue = ({ processes }: History, what: string, { actor, since_ms }: Mismatch, at_ms: number) => {
+const overdue = ({ processes }: History, what: string, { actor, object, since_ms }: Mismatch, at_ms: number) => {
   const process = processes.get(actor)
   return process?.state === "paused" || at_ms - Math.max(since_ms, process?.since_ms ?? 0) <= watchLatency_ms
     ? undefined
-    : `${what} has differed from the API since ${Math.round(since_ms)} ms`
+    : about([object], `${what} has differed from the API since ${Math.round(since_ms)} ms`)
 }
 
 /** Checked at quiescence regardless of earlier faults, so it needs no fault-free period of minutes. */
@@ -199,7 +202,7 @@ export const cacheIsFresh = (history: History): (line: Line) => MonitorResult =>
     schedulers.line(line)
     let result: MonitorResult = schedulers.resolved
     for (const [what, mismatch] of schedulers.mismatches) {
-      const { actor, since_ms } = mismatch
+      const { since_ms } = mismatch
       if (at_ms - since_ms <= watchLatency_ms) break
       const wasFaultFree = faultFree.isSinceStart ? faultFree.wasSettled(since_ms)
         : faultFree.hadLasted(caughtUp_ms, since_ms)
@@ -207,7 +210,7 @@ export const cacheIsFresh = (history: History): (line: Line) => MonitorResult =>
       if (reason !== undefined) return reason
       // The deadline starts again.
       schedulers.mismatches.delete(what)
-      schedulers.mismatches.set(what, { actor, since_ms: at_ms })
+      schedulers.mismatches.set(what, { ...mismatch, since_ms: at_ms })
       result = recentFault
     }
     return result

@@ -10,6 +10,8 @@ const ofAttempts = { uses: [Attempts], needs: ["pods", "nodes", "informers"], wh
 const chosenNodeIsFeasible = always({
   id: "scheduler.chosen-node-feasible",
   says: "the chosen node passes every filter on the scheduler's snapshot",
+  trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that it "
+    + "reports" },
   invariants: [65, 66], aliases: ["scheduler.inter-pod-constraints-respected"],
   each: "scheduling.placed", ...ofAttempts,
   check: ({ node, uid }, context) => {
@@ -25,6 +27,8 @@ const summary = (counts: ReadonlyArray<readonly [string, number]>): string =>
 const filterResultsAreCorrect = always({
   id: "scheduler.filter-results-correct",
   says: "the scheduler filters out no feasible node, and reports the plugins that rejected the others",
+  trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that it "
+    + "reports" },
   invariants: [65], each: ["scheduling.placed", "scheduling.failed"], ...ofAttempts,
   check: (event, context) => {
     const { expected, nodes } = attemptAt(context)!
@@ -57,6 +61,8 @@ const enoughOf = (nodes: number): number => {
 const enoughNodesAreEvaluated = always({
   id: "scheduler.enough-nodes-evaluated",
   says: "the scheduler evaluates nodes until it has found enough feasible ones or has evaluated all",
+  trust: { unchecked: "how many nodes it evaluated and found feasible: below a hundred nodes that follows from its "
+    + "snapshot; above that, no event shows where its search began" },
   invariants: [65], each: ["scheduling.placed", "scheduling.failed"], ...ofAttempts,
   check: (event, context) => {
     const { nodes, pod } = attemptAt(context)!
@@ -75,6 +81,8 @@ const enoughNodesAreEvaluated = always({
 const highestScoreIsChosen = always({
   id: "scheduler.highest-score-chosen",
   says: "the scheduler chooses a feasible node with the highest score",
+  trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that it "
+    + "reports" },
   each: "scheduling.placed", ...ofAttempts,
   check: ({ node }, context) => {
     const { actor, history } = context

@@ -17,7 +17,7 @@ import { afterFault } from "#properties/exemptions.ts"
 import { reported_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { backTo, type Version } from "#properties/history/versioned.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
+import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
 import { meetsRequest } from "#properties/storage/attachments.ts"
 
@@ -43,8 +43,9 @@ export const assignsUsableVolumes = (history: History): (line: Line) => MonitorR
     const isUsable = terms === undefined || nodes.some((node) => [...now.nodes.history(node)].some(({ object }) =>
       object !== undefined && isSelectedBy(terms, object)))
     const fits = meetsRequest(change.object, claim)
-    return isUsable && fits ? satisfied : `claim ${claim.metadata.name} got volume ${name}, which ${
-      fits ? `is not usable on ${nodes.join(" or ")}` : "does not match its size, class or access modes"}`
+    return isUsable && fits ? satisfied : about([change.object, claim],
+      `claim ${claim.metadata.name} got volume ${name}, which ${
+      fits ? `is not usable on ${nodes.join(" or ")}` : "does not match its size, class or access modes"}`)
   }
   return (line) => {
     const { entity, event, seq } = line

@@ -193,7 +193,8 @@ export const fittingPodIsBound: LeadsTo["make"] = (history) => {
       for (const { ahead, pod, since: { at_ms: since_ms, seq }, awaitsFlush, witness } of waiting.pending.values()) {
         if (witness === undefined) continue
         const within_ms = wait_ms(ahead) + (awaitsFlush ? flush_ms : 0)
-        yield { entity: `Pod ${keyOf(pod)}`, since_ms, seq, within_ms, detail: `it fits ${witness}, but has no node` }
+        yield { objects: [pod],
+          entity: `Pod ${keyOf(pod)}`, since_ms, seq, within_ms, detail: `it fits ${witness}, but has no node` }
       }
     }
   }

@@ -7,7 +7,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import type { MonitorResult } from "#properties/property.ts"
+import { about, isViolation, type MonitorResult } from "#properties/property.ts"
 import { interPodFilters, isFirstOfKind, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
 import { podsSince, sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
 import { selectsNode } from "#properties/scheduler/fit.ts"
@@ -71,7 +71,7 @@ class WakeUps {
     this.#seeLabels(actor, at_ms)
     this.#seeVacated(at_ms)
     const result = this.#check(actor, at_ms)
-    if (typeof result !== "string") this.#apply(line)
+    if (!isViolation(result)) this.#apply(line)
     return result
   }
 
@@ -175,8 +175,9 @@ class WakeUps {
         const reason = this.#snapshots.rejection(this.#snapshots.of(actor), uid, requestsOf(pod.spec), node)
         if (reason !== undefined || this.#mayBeBlocked(actor, pod, node)
           || this.#hasNewLabels(actor, pod, at_ms)) continue
-        return `${actor} left pod ${pod.metadata.name} unschedulable although ${node} has been feasible since ` +
-          `${suspect.at_ms} ms`
+        return about([pod],
+          `${actor} left pod ${pod.metadata.name} unschedulable although ${node} has been feasible since ` +
+          `${suspect.at_ms} ms`)
       }
     }
     return suspect.pods.size

@@ -7,6 +7,7 @@ import { differsIn } from "#properties/scheduler/snapshot.ts"
 export const cachedNodeWasCommitted = always({
   id: "scheduler.snapshot-node-committed",
   says: "a node in the scheduler's cache matches the committed Node at the revision that the scheduler reports",
+  trust: "stated",
   invariants: [109], each: "schedulerNode.changed", needs: ["nodes"],
   recalls: ["schedulerNode.changed", "schedulerNode.removed"],
   check: (event, { entity, last, now }) => {

@@ -4,7 +4,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { satisfied, type LeadsTo, type MonitorResult } from "#properties/property.ts"
+import { about, isViolation, type LeadsTo, type MonitorResult, satisfied } from "#properties/property.ts"
 import { type Attempt, Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 import { awaitsVictims } from "#properties/scheduler/preemption.ts"
@@ -24,7 +24,8 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
     const node = nominated.get(actor, uid)
     if (preemptsOn !== undefined) {
       return node === preemptsOn ? satisfied
-        : `${actor} preempted pods on ${preemptsOn} for pod ${key}, but nominated ${node ?? "no node"}`
+        : about([now.pods.known(uid)],
+          `${actor} preempted pods on ${preemptsOn} for pod ${key}, but nominated ${node ?? "no node"}`)
     }
     if (node === undefined) return undefined
     if (!("pod" in attempt.expected)) return attempt.expected
@@ -38,7 +39,7 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
       return current === undefined || current.metadata.deletionTimestamp !== undefined
     }
     return places.get(node)?.pods.some((other) => priorityOf(other) < priorityOf(pod) && isLeaving(other)) ? satisfied
-      : `${actor} keeps pod ${key} nominated to ${node}, where no lower-priority pod is terminating`
+      : about([pod], `${actor} keeps pod ${key} nominated to ${node}, where no lower-priority pod is terminating`)
   }
   /** Reports a nomination that was dropped too early, unless the scheduler has just observed a change of the pod. */
   const droppedEarly = ({ actor, entity }: Line): MonitorResult => {
@@ -55,7 +56,7 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
       if (last.at_ms >= at_ms) continue
       failed.delete(by)
       result = check(by, last.attempt, last.preemptsOn) ?? result
-      if (typeof result === "string") return result
+      if (isViolation(result)) return result
     }
     const attempt = attempts.at(line)
     if (event.type === "scheduling.failed" && attempt !== undefined) failed.set(actor, { at_ms, attempt })
@@ -90,7 +91,8 @@ export const nominationsEnd: LeadsTo["make"] = ({ now }) => {
       for (const [by, uid, { at_ms, seq }] of nominations) {
         const over = now.pods.versions(uid).find(({ object }) => object === undefined || nodeOf(object) !== "")
         if (over === undefined) continue
-        yield { entity: `${uid} of ${by}`, since_ms: Math.max(at_ms, over.at_ms), within_ms: retried_ms, seq, by,
+        yield { objects: [now.pods.known(uid)],
+          entity: `${uid} of ${by}`, since_ms: Math.max(at_ms, over.at_ms), within_ms: retried_ms, seq, by,
           reads: ["pods"], detail: "the pod is bound or deleted, but still nominated" }
       }
     }

@@ -140,6 +140,9 @@ const checkPriorityAndPolicy = ({ now }: History, uid: string, { victims }: Bega
 export const victimsAreMinimal = always({
   id: "scheduler.preemption-victims-minimal",
   says: "preemption selects only lower-priority victims, no more than needed, on the node with the least cost",
+  trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that it "
+    + "reports; that its PodDisruptionBudget cache is stale, which exempts it from budgets: every informer must "
+    + "catch up" },
   invariants: [67], each: "preemption.began", uses: [Attempts],
   needs: ["pods", "nodes", "poddisruptionbudgets", "informers"],
   check: (event, context) => {

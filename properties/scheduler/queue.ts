@@ -4,7 +4,8 @@ import * as limits from "#model/limits/scheduler.ts"
 import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { request_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
-import { always, satisfied, leadsTo, type Property, type MonitorResult } from "#properties/property.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { about, always, leadsTo, type MonitorResult, type Property, satisfied } from "#properties/property.ts"
 import { processEnds } from "#properties/property/declaration.ts"
 import { priorityOf } from "#properties/scheduler/fit.ts"
 
@@ -77,7 +78,7 @@ const scanned_max = 300
 const longQueue = { name: "long-queue" }
 
 /** PrioritySort: the highest priority first, then the oldest. A pod is popped from backoff only if none is active. */
-const popped = ({ active, pods }: Queue, { actor, entity }: Line): MonitorResult => {
+const popped = (now: Stored, { active, pods }: Queue, { actor, entity }: Line): MonitorResult => {
   const pod = pods.get(entity)
   if (pod?.state !== "active" && pod?.state !== "backoff") {
     return `${actor} popped ${entity}, which is ${pod?.state ?? "not in its queue"}; expected active or backoff`
@@ -94,7 +95,8 @@ const popped = ({ active, pods }: Queue, { actor, entity }: Line): MonitorResult
     const isAhead = other.state === pod.state && (pod.state === "backoff"
       ? !other.isError && windowOf(other) < windowOf(pod)
       : other.priority === pod.priority && other.returned_ms < pod.returned_ms)
-    if (isAhead) return `${actor} popped ${entity} before ${uid}, which has waited longer`
+    if (isAhead) return about([now.pods.known(entity), now.pods.known(uid)],
+      `${actor} popped ${entity} before ${uid}, which has waited longer`)
   }
   return satisfied
 }
@@ -105,7 +107,7 @@ const popsByPriority = always("scheduler.queue-priority-order",
     const queues = new Queues()
     const check = (line: Line): MonitorResult => {
       const { actor, entity, event } = line
-      if (event.type === "schedulingQueue.popped") return popped(queues.of(actor), line)
+      if (event.type === "schedulingQueue.popped") return popped(now, queues.of(actor), line)
       if (event.type !== "schedulingQueue.added") return undefined
       if (queues.of(actor).pods.has(entity)) return `${actor} queued ${entity} twice`
       // A pod's priority never changes, so any version will do.
@@ -118,7 +120,10 @@ const popsByPriority = always("scheduler.queue-priority-order",
       queues.line(line)
       return result
     }
-  }, queueEvents)
+  }, queueEvents, {
+    trust: { taken: "which sub-queue each pod is in: every committed pending pod must be queued, and its chart "
+      + "defines the moves" }
+  })
 
 /** The time since the process last started or resumed. */
 const runningFor_ms = ({ processes }: History, { actor, at_ms }: Line): number =>
@@ -139,19 +144,26 @@ const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => n
     queues.line(line)
     if (late === undefined) return own?.state === state ? satisfied : undefined
     return runningFor_ms(history, line) <= slow(stay_ms) ? { name: "recent-pause" }
-      : `${actor} kept pod ${late[0]} in ${state} for ${Math.round(clock_ms - late[1].returned_ms)} ms; expected at `
-        + `most ${Math.round(due_ms(late[1]) - late[1].returned_ms)} ms`
+      : about([history.now.pods.known(late[0])],
+        `${actor} kept pod ${late[0]} in ${state} for ${Math.round(clock_ms - late[1].returned_ms)} ms; expected at `
+        + `most ${Math.round(due_ms(late[1]) - late[1].returned_ms)} ms`)
   }
 }
 
 const backoffEnds = always("scheduler.backoff-ends-on-time",
   "a pod leaves the backoff queue at most 1 s after its backoff ends", [68],
   leavesInTime("backoff", limits.podMaxBackoff_ms + limits.backoffOrderingWindow_ms,
-    ({ backoffUntil_ms }) => backoffUntil_ms + limits.backoffOrderingWindow_ms), queueEvents)
+    ({ backoffUntil_ms }) => backoffUntil_ms + limits.backoffOrderingWindow_ms), queueEvents, {
+      trust: { taken: "which pods are in backoff, checked only when its queue emits an event: a pod that fits must "
+        + "be bound, whatever the scheduler reports" }
+    })
 
 const unschedulableIsFlushed = always("scheduler.unschedulable-pod-flushed",
   "an unschedulable pod is retried within 5 min 30 s", [68],
-  leavesInTime("unschedulable", flush_ms, ({ returned_ms }) => returned_ms + flush_ms), queueEvents)
+  leavesInTime("unschedulable", flush_ms, ({ returned_ms }) => returned_ms + flush_ms), queueEvents, {
+    trust: { taken: "which pods are unschedulable, checked only when its queue emits an event: a pod that fits must "
+      + "be bound, whatever the scheduler reports" }
+  })
 
 /** A scheduler that has lost its Lease, or is stopping, begins no new work. */
 const leads = ({ able }: History, actor: string, { hasLed }: Queue): boolean =>
@@ -168,13 +180,17 @@ const activePodIsPopped = leadsTo("scheduler.active-pod-popped",
       open: function*() {
         for (const [by, queue] of queues.byActor) {
           for (const [uid, { at_ms: since_ms, seq }] of leads(history, by, queue) ? queue.eligible : []) {
-            yield { entity: `${uid} of ${by}`, since_ms, within_ms: retried_ms, seq, by: "scheduler", reads: [],
+            yield { objects: [history.now.pods.known(uid)],
+              entity: `${uid} of ${by}`, since_ms, within_ms: retried_ms, seq, by: "scheduler", reads: [],
               detail: "the pod is eligible, but has not been popped" }
           }
         }
       }
     }
-  }, ["schedulerProcess.led", ...queueEvents])
+  }, ["schedulerProcess.led", ...queueEvents], {
+    trust: { taken: "that it leads, which pods are active, and which had an error: a pod that fits must be bound, "
+      + "whatever the scheduler reports" }
+  })
 
 const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops any pod that is eligible", [68],
   (history) => {
@@ -196,7 +212,10 @@ const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops 
       return idle_ms <= request_ms ? satisfied
         : `${actor} was idle for ${Math.round(idle_ms)} ms with eligible pods in its queue`
     }
-  }, ["scheduling.placed", "scheduling.failed", "scheduling.skipped", "schedulerProcess.led", ...queueEvents])
+  }, ["scheduling.placed", "scheduling.failed", "scheduling.skipped", "schedulerProcess.led", ...queueEvents], {
+    trust: { taken: "that it leads, that it is in a cycle, and which pods are queued: a pod that fits must be "
+      + "bound, whatever the scheduler reports" }
+  })
 
 export const queue: ReadonlyArray<Property> =
   [popsByPriority, backoffEnds, unschedulableIsFlushed, activePodIsPopped, neverIdle]

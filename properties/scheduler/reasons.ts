@@ -11,6 +11,7 @@ import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 const dequeuesWithReason = always({
   id: "scheduler.dequeue-reason-correct",
   says: "the scheduler removes a pod from its queue, or skips it, only for a reason that is true",
+  trust: { taken: "that the pod is already in its cache: only an assumed pod or one committed as bound may be" },
   invariants: [69], each: ["schedulingQueue.removed", "scheduling.skipped"], recalls: cacheChanges, needs: ["pods"],
   check: (event, context) => {
     const uid = event.type === "scheduling.skipped" ? event.uid : context.entity
@@ -28,6 +29,7 @@ const dequeuesWithReason = always({
 const gatedIsNotAttempted = always({
   id: "scheduler.gated-pod-not-attempted",
   says: "the scheduler does not attempt a pod that has scheduling gates or names another scheduler",
+  trust: "stated",
   invariants: [37, 68], each: "schedulingQueue.popped", needs: ["pods"],
   while: (_, { entity, now }) => now.pods.get(entity) !== undefined,
   check: (_, { entity, now }) => {
@@ -41,6 +43,7 @@ const gatedIsNotAttempted = always({
 const terminatingIsSkipped = always({
   id: "scheduler.terminating-pod-skipped",
   says: "the scheduler skips a pod that it has observed to be terminating",
+  trust: { taken: "the revision of its pod cache: the pods that it counts must agree with its informer's events" },
   invariants: [37], each: ["scheduling.placed", "scheduling.failed", "scheduling.skipped"],
   uses: [Attempts], needs: ["pods"],
   while: (_, context) => attemptAt(context)?.pod?.metadata.deletionTimestamp !== undefined,
@@ -51,6 +54,7 @@ const terminatingIsSkipped = always({
 const returnsWithItsPlugins = always({
   id: "scheduler.requeued-with-rejecting-plugins",
   says: "a pod returns to the scheduling queue with the plugins that rejected it",
+  trust: { taken: "a cycle's result: compared with its snapshot, and the snapshot with the committed nodes and pods" },
   invariants: [69], each: "schedulingQueue.returned", uses: [Attempts],
   check: ({ plugins, reason, woken }, context) => {
     const failed = attemptAt(context)?.failed?.event

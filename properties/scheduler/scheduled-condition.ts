@@ -120,7 +120,7 @@ export const reasonIsReported: LeadsTo["make"] = (history) => {
       // The write is rejected if the pod has changed since the cycle's revision, so the deadline starts again.
       const isStale = now.pods.versions(uid).at(-1)!.revision > (attempts.at(line)?.began.event.revision ?? Infinity)
       unreported.set(uid, { ...isStale || before === undefined ? { since_ms: at_ms, seq, by } : before, finding,
-        entity: `Pod ${keyOf(now.pods.get(uid)!)}`, within_ms: reported_ms,
+        objects: [now.pods.get(uid)], entity: `Pod ${keyOf(now.pods.get(uid)!)}`, within_ms: reported_ms,
         detail: `expected PodScheduled=False with "${finding.begin}${finding.reasons.join(", ")}"` })
       return Number(before === undefined)
     },

@@ -10,7 +10,7 @@ import type { EventOf, Line } from "#model/events.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
+import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 
@@ -138,11 +138,13 @@ export const preemptionIsComplete = (history: History): (line: Line) => MonitorR
           return pod !== undefined && !hasDeletionTimestamp(pod) && (nodeOf(pod) !== "" || !hasClaims(pod))
         })
         if (staying !== undefined) {
-          return `${actor} completed the preemption for ${entity} without deleting victim ${staying}`
+          return about([now.pods.known(entity), now.pods.known(staying)],
+            `${actor} completed the preemption for ${entity} without deleting victim ${staying}`)
         }
         const held = preemption.coming.find((uid) => now.pods.versions(uid).at(-1)!.revision <= preemption.revision)
         return held === undefined ? satisfied
-          : `${actor} completed the preemption for ${entity} without clearing the nomination of ${held}`
+          : about([now.pods.known(entity), now.pods.known(held)],
+            `${actor} completed the preemption for ${entity} without clearing the nomination of ${held}`)
       }
       default:
         return undefined

@@ -9,7 +9,7 @@ import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
+import { about, isViolation, type MonitorResult, satisfied } from "#properties/property.ts"
 import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { nodeOf } from "#properties/scheduler/fit.ts"
 import { expectedCycle } from "#properties/scheduler/expected-cycle.ts"
@@ -50,7 +50,8 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Mon
     if (cycle.around.placed.some(({ pod: other }) => hasInterPodConstraints(other))) return 0
     const [node] = cycle.feasible
     return node === undefined ? satisfied
-      : `${actor} left pod ${pod.metadata.name} unschedulable although its claims are usable on ${node.name}`
+      : about([pod],
+        `${actor} left pod ${pod.metadata.name} unschedulable although its claims are usable on ${node.name}`)
   }
   return (line) => {
     const { actor, at_ms, entity, event, state } = line
@@ -58,7 +59,7 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Mon
     for (const [by, uid, { since_ms }] of unschedulable) {
       if (since_ms >= at_ms) continue
       const one = check(by, uid)
-      if (typeof one === "string") return one
+      if (isViolation(one)) return one
       if (one === undefined) continue
       result = one
       // The result stands until something changes.

@@ -18,6 +18,7 @@ import { blockedByHook } from "#properties/known-defects.ts"
 import { isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 import { isHeldUpByContainer } from "#properties/scheduler/eventually-runs.ts"
@@ -143,7 +144,8 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
         for (const [uid, pod] of claimers.pods) if (since.set(uid, claimers.shouldRun(pod), line)) begun++
         return begun
       },
-      open: () => since.open((uid) => ({ entity: nameOf(claimers.pods.get(uid)!), within_ms: run_ms,
+      open: () => since.open((uid) => ({ objects: [claimers.pods.get(uid)],
+        entity: nameOf(claimers.pods.get(uid)!), within_ms: run_ms,
         detail: "it is Pending although its claims are usable and a node can run it",
         ...isBlockedByHook(history, claimers.pods.get(uid)!)
           ? { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] } : {} }))
@@ -172,7 +174,8 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
       open: () => since.open((entity) => {
         const [handle, node] = entity.split(" on ") as [string, string]
         const until_ms = attachments.of(handle).unfenced.includes(node) ? Infinity : -Infinity
-        return { entity, within_ms: detach_ms, exempt: [{ exemption: unfencedAttachment, until_ms }],
+        return { objects: [volumeAt(history, handle), refOfKey("Node", node)],
+          entity, within_ms: detach_ms, exempt: [{ exemption: unfencedAttachment, until_ms }],
           detail: "the volume is still attached although no pod there needs it" }
       })
     }

@@ -5,7 +5,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import { contentOf } from "#model/objects/volume-constants.ts"
 import { committed } from "#properties/history.ts"
-import { always, satisfied, leadsTo, type Obligation, type Property, sometimes } from "#properties/property.ts"
+import { about, always, leadsTo, type Obligation, type Property, satisfied, sometimes } from "#properties/property.ts"
 
 const onlyItsPod = always("storage.empty-dir-isolated", "no pod reads what another pod wrote to its emptyDir volume",
   [], () => {
@@ -30,14 +30,15 @@ const directoriesOf = ({ spec }: Pod, container: string): ReadonlyArray<string> 
 const usesItsOwn = always("storage.local-volumes-present-at-start",
   "before any fault, a program finds its pod's emptyDir volumes when it starts", [], ({ faultFree, now }) => {
     const writers = new Set<string>()
-    const open = new Map<string, { readonly at_ms: number; readonly pending: Set<string> }>()
+    const open = new Map<string, { readonly at_ms: number; readonly podUid: string; readonly pending: Set<string> }>()
     return ({ at_ms, entity, event }) => {
       if (!faultFree.isSinceStart) return undefined
       let checked = 0
       for (const [id, one] of open) {
         if (one.at_ms === at_ms) continue
         open.delete(id)
-        if (one.pending.size > 0) return `container ${id} started but has not ${[...one.pending].join(", ")}`
+        if (one.pending.size > 0) return about([now.pods.known(one.podUid)],
+          `container ${id} started but has not ${[...one.pending].join(", ")}`)
         checked++
       }
       if (event.type === "container.created" && event.program.write_ms !== undefined) writers.add(entity)
@@ -47,12 +48,13 @@ const usesItsOwn = always("storage.local-volumes-present-at-start",
       else if (event.type === "container.started" && event.portTaken === undefined) {
         const pod = now.pods.known(event.podUid)
         const names = pod === undefined ? [] : directoriesOf(pod, event.name)
-        if (names.length > 0) open.set(entity, { at_ms, pending: new Set(names.flatMap((name) =>
+        if (names.length > 0) open.set(entity, { at_ms, podUid: event.podUid,
+          pending: new Set(names.flatMap((name) =>
           writers.has(entity) ? [`read ${name}`, `written ${name}`] : [`read ${name}`])) })
       }
       return checked
     }
-  }, ["container.created", "container.started", "container.exited", "directory.", "leases."])
+  }, ["container.created", "container.started", "container.exited", "directory.", "leases."], { renewals: "ticks" })
 
 const endsWithItsProgram =
   always("storage.no-write-after-exit", "a container that has exited writes to no local volume",
@@ -102,7 +104,8 @@ const filesFollow = leadsTo("storage.config-map-update-propagates",
             && isBehind(reader)
           if (!waits) open.delete(uid)
           else if (!open.has(uid)) {
-            open.set(uid, { entity: `Pod ${keyOf(reader)}`, since_ms: at_ms, seq, within_ms: follow_ms,
+            open.set(uid, { objects: [reader],
+              entity: `Pod ${keyOf(reader)}`, since_ms: at_ms, seq, within_ms: follow_ms,
               detail: "a container still reads the earlier content of a ConfigMap" })
             begun++
           }

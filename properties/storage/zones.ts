@@ -80,7 +80,11 @@ const boundInZone = (history: History): (line: Line) => MonitorResult => {
 export const zones: ReadonlyArray<Property> = [
   always("scheduler.volume-topology-respected",
     "the scheduler binds a pod only to a node in the zones of the pod's volumes", [], boundInZone,
-    ["podBinding.began", "request.sent"]),
+    ["podBinding.began", "request.sent"], {
+      releasedBy: ["pods/status", "pods/binding"],
+      trust: { taken: "the node that it binds to, and what it had observed: the pod is bound to no other node, and "
+        + "the nodes, claims and volumes that it reports must have been committed at the reported revisions" }
+    }),
   sometimes({ id: "scheduler.zonal-volume-pod-bound", says: "a pod with a zonal volume mounts a volume",
     each: "volume.mounted", while: ({ podUid }, context) => {
       const pod = context.now.pods.known(podUid)

@@ -2,6 +2,7 @@
 import type { Event, Line } from "#model/events.ts"
 import { History, isChange } from "#properties/history.ts"
 import type { Always } from "#properties/property.ts"
+import { messageIn } from "#properties/property/violation.ts"
 
 /** One event: simulated time, actor, payload, entity (default: the actor) and resulting state. */
 export type Given = readonly [at_ms: number, actor: string, event: object, entity?: string | undefined, state?: string]
@@ -23,8 +24,8 @@ export const broken = (property: Always, given: ReadonlyArray<Given>): string | 
   for (const line of lined(given)) {
     history.settle()
     history.onEvent(line)
-    const what = isHeard(property, line) ? onEvent(line) : undefined
-    if (typeof what === "string") return `${line.seq}: ${what}`
+    const what = isHeard(property, line) ? messageIn(onEvent(line)) : undefined
+    if (what !== undefined) return `${line.seq}: ${what}`
   }
   return undefined
 }

@@ -58,6 +58,7 @@ const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obli
   if (due_ms > now_ms) return undefined
   const name = exemptionOf(history, cronJob, due_ms)
   return {
+    objects: [cronJob],
     entity: `CronJob ${keyOf(cronJob)}`, since_ms: Math.max(open_ms, due_ms - epoch_ms), within_ms: caughtUp_ms,
     detail: `it has started no Job for ${timeOf(due_ms)} or a later time`,
     by: "controller-manager", reads: ["cronjobs", "jobs"], retry: { queue, key: keyOf(cronJob) },

@@ -18,7 +18,7 @@ import {
 } from "#properties/controllers/daemon-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
-  always, eventually, type MonitorResult, needing, type Property, satisfied, simulatorOnly
+  about, always, eventually, type MonitorResult, needing, type Property, satisfied, simulatorOnly
 } from "#properties/property.ts"
 
 const hasTemplateOf = (past: Past, set: DaemonSet, { metadata: { labels } }: Pod): boolean =>
@@ -97,8 +97,9 @@ const availabilityKept = (history: History) => {
     if (unavailable <= allowed) return satisfied
     const namespaces = past.named("namespaces", set.metadata.namespace)
     if (namespaces.some((one) => one === undefined || hasDeletionTimestamp(one))) return undefined
-    return recentOutage(history, line.at_ms) ?? `deleting ${pod!.metadata.name} leaves ${unavailable} nodes without `
-      + `a Ready pod of DaemonSet ${set.metadata.name}, expected at most ${allowed}`
+    return recentOutage(history, line.at_ms) ?? about([pod, set],
+      `deleting ${pod!.metadata.name} leaves ${unavailable} nodes without `
+      + `a Ready pod of DaemonSet ${set.metadata.name}, expected at most ${allowed}`)
   }
 }
 

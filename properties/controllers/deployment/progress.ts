@@ -72,6 +72,8 @@ const conditionMatchesCounts = always({
 const progressReported = leadsTo({
   id: "deployment.progress-reported",
   says: "a Deployment eventually reports that its rollout is complete or has exceeded its progress deadline",
+  trust: { unchecked: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and no "
+    + "event shows it" },
   each: "deployments", optional: ["resourcequotas"], uses: [ScaledBy],
   while: (deployment) => {
     const { paused, progressDeadlineSeconds = unlimited_s } = deployment.spec

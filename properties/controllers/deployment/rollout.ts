@@ -59,6 +59,8 @@ const common = { needs: ["deployments", "leases", "times"], uses: [ScaledBy] } a
 const maxSurge = always({
   ...common, id: "deployment.max-surge-respected",
   says: "a rolling update scales no ReplicaSet up beyond replicas plus maxSurge in total",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   invariants: [82], each: ["replicasets.created", "replicasets.updated"],
   while: (set, { history, previous }) => grows(set, previous) && annotationOf(set, "max-replicas") !== undefined
     && deploymentOf(history, set)?.spec.strategy?.type === "RollingUpdate",
@@ -107,6 +109,8 @@ const availableOf = ({ at_ms, now }: History, deployment: Deployment, set: Repli
 const maxUnavailable = always({
   ...common, id: "deployment.max-unavailable-respected",
   says: "a rolling update scales no old ReplicaSet down so far that maxUnavailable is exceeded",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   invariants: [82], each: "replicasets.updated",
   while: (set, { history, previous }) => set.spec.replicas < previous.spec.replicas
     && deploymentOf(history, set)?.spec.strategy?.type === "RollingUpdate",
@@ -138,6 +142,8 @@ const maxUnavailable = always({
 const recreateWaits = always({
   ...common, id: "deployment.recreate-waits-for-old-pods",
   says: "a Recreate Deployment scales up its new ReplicaSet only after the old pods are gone",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   invariants: [83], each: ["replicasets.created", "replicasets.updated"], needs: [...common.needs, "pods"],
   while: (set, { history, now, previous }) => {
     const deployment = grows(set, previous) ? deploymentOf(history, set) : undefined

@@ -45,6 +45,8 @@ const gainedSince = (
 const matchesRecentSets = always({
   id: "deployment.status-matches-recent-replica-sets",
   says: "a Deployment's status matches its ReplicaSets at some recent revision",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   each: "deployments.updated", needs: ["replicasets", "leases", "times"],
   while: ({ metadata, status }, { previous }) => status.observedGeneration === metadata.generation
     && !equal({ ...status, conditions: [] }, { ...previous.status, conditions: [] }),

@@ -188,4 +188,8 @@ const monitor = (history: History) => {
 
 export const writesMatchCache = simulatorOnly(always("deployment.writes-match-cache",
   "every write of the Deployment controller is justified by its informer caches", [82], monitor,
-  ["sync.", "process.crashed", "process.stopped"]))
+  ["sync.", "process.crashed", "process.stopped"], {
+    trust: { witnessed: "that the sync failed, which ends the check: a read may have failed, and reads emit no "
+      + "events; the state must be correct at quiescence",
+      by: ["deployment.rollout-advances", "cluster.deletion-justified"] }
+  }))

@@ -75,6 +75,8 @@ const oldest_ms = ({ status }: Budget): number =>
 export const entryIsRemoved = leadsTo({
   id: "disruption.disrupted-pod-entry-removed",
   says: "a disruptedPods entry is eventually removed, at the latest after its timeout of two minutes",
+  trust: { unchecked: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and no "
+    + "event shows it" },
   invariants: [104], each: "poddisruptionbudgets", unless: [clockSkew],
   while: (budget) => !hasFailed(budget) && oldest_ms(budget) < Infinity,
   restarts: (budget, previous) => oldest_ms(budget) !== oldest_ms(previous),

@@ -21,6 +21,7 @@ import type { Version } from "#properties/history/versioned.ts"
 
 /** The fields of an object that ownership depends on. */
 export interface AnyObject {
+  readonly kind: string
   readonly metadata: {
     readonly name: string
     readonly namespace?: string

@@ -128,5 +128,9 @@ export const followsMetrics: Property = { isOurs: true, ...needing(needs, always
   [], (history) => {
     const decisions = new Decisions(history)
     return (line) => decisions.onEvent(line)
-  }, ["sync.readScale", "metrics.served", "sync.wrote", "sync.failed", "key.done", "process.crashed", "process.stopped"]
+  }, ["sync.readScale", "metrics.served", "sync.wrote", "sync.failed", "key.done", "process.crashed",
+    "process.stopped"], {
+    trust: { taken: "its wall clock and which versions it read, whose contents come from the store; and that it "
+      + "wrote the scale: its client must have received that response" }
+  }
 )) }

@@ -89,4 +89,7 @@ const monitor = (history: History) => {
 
 export const backOffRespected = needing(["jobs", "pods", "leases", "times"], always("job.backoff-respected",
   "after a pod failure the Job controller waits for the backoff before it creates more pods", [], monitor,
-  ["pods.created", "jobs.", "sync.wrote"]))
+  ["pods.created", "jobs.", "sync.wrote"], {
+    trust: { taken: "its status write, which its client must confirm; that its sync is over 10 s old, which ends "
+      + "the check: a fault of the control plane, its client's requests or another client's must explain the delay" }
+  }))

@@ -75,6 +75,9 @@ const listedOnlyIfTerminated = always({
 const listedBeforeRelease = always({
   id: "job.finalizer-removed-after-recording",
   says: "a finished or terminating pod loses the job-tracking finalizer only after its Job's status has recorded it",
+  trust: { taken: "its planned deletions, whose number must match its caches; that its sync is over 10 s old, which "
+    + "ends the check: a fault of the control plane, its client's requests or another client's must explain the "
+    + "delay" },
   invariants: [88], each: ["pods.updated", "pods.deleted"], needs: ["jobs", "leases", "times"],
   while: (pod, { history, previous }) => {
     const before = previous ?? pod

@@ -24,9 +24,9 @@ import { checkIndex } from "#properties/controllers/job/indexes.ts"
 import { missingFromTemplate } from "#properties/controllers/job/template.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
-import { always, type Context, leadsTo, type Property } from "#properties/property.ts"
+import { always, type Context, leadsTo, type Property, withTraits } from "#properties/property.ts"
 
-const podHasOwner = dependentHasOwner({
+const podHasOwner = withTraits(dependentHasOwner({
   id: "job.pod-has-owner-and-finalizer",
   says: "a Job's pod is created for an existing Job, matches its template and has the job-tracking finalizer",
   invariants: [81, 88], of: "jobs", owns: "pods",
@@ -44,10 +44,15 @@ const podHasOwner = dependentHasOwner({
       || recentVersions(context.now.jobs, job, context.at_ms).some((one) => missingFromTemplate(pod, one) === undefined)
       || unlessStale(context, job, `lacks ${missingPart} of its Job's template`))
   }
+}), {
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" }
 })
 
 const noExcess = always({
   id: "job.no-excess-active-pods", says: "the Job controller creates no more active pods than the Job requests",
+  trust: { taken: "an unknown outcome, which its client must confirm; that its sync is over 10 s old, which ends "
+    + "the check: a fault of the control plane, its client's requests or another client's must explain the delay" },
   each: "pods.created", needs: ["jobs", "leases", "times"],
   while: (pod, { history }) => jobOf(history, pod) !== undefined,
   check: (pod, context) => {
@@ -83,6 +88,8 @@ const failuresOf = (job: Job, context: Context): number =>
 
 const missingPodsCreated = leadsTo({
   id: "job.missing-pods-created", says: "a Job with too few pods eventually gets them once its backoff has passed",
+  trust: { taken: "that it awaits its writes, had a stale cache or got a conflict: compared with its informers and "
+    + "its client" },
   invariants: [79], each: "jobs", optional: restrictingKinds, uses: [Restrictions, PendingExpectations],
   while: (job, context) => unfinished(job, context) < desiredOf(job),
   restarts: (job, previous) => job.status.failed !== previous.status.failed,

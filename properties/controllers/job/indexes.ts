@@ -112,6 +112,8 @@ const checkIndexBackoff = (
 const indexOutcome = always({
   id: "job.index-outcome-matches-pods",
   says: "an index of an Indexed Job is completed or failed only if its pods ended that way",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   each: "jobs.updated", needs: ["pods", "leases", "times"],
   while: (job, { previous: { status } }) => isIndexed(job) && !isExternallyManaged(job)
     && (job.status.completedIndexes !== status.completedIndexes || job.status.failedIndexes !== status.failedIndexes),
@@ -160,6 +162,8 @@ const checkCreation = (job: Job, pod: Pod, history: History): string | undefined
 const onePodPerIndex = always({
   id: "job.one-pod-per-index",
   says: "an unfinished index of an Indexed Job gets one pod at a time, with the index's failure count and backoff",
+  trust: { taken: "a failed creation, which its client must confirm; that its sync is over 10 s old, which ends the "
+    + "check: a fault of the control plane, its client's requests or another client's must explain the delay" },
   each: "pods.created", needs: ["jobs", "leases", "times"],
   while: (pod, { history }) => jobOf(history, pod)?.spec.completionMode === "Indexed",
   check: (pod, context) => {

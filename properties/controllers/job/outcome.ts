@@ -188,6 +188,8 @@ const missingCondition = (job: Job, previous: Job, { pods }: History["now"]): st
 const writtenWithCounts = always({
   id: "job.outcome-written-with-counts",
   says: "the status write whose counts decide a Job's outcome also sets the outcome's condition",
+  trust: { taken: "that it awaits its own writes: only after a plan, until its informer observes them, and for at "
+    + "most five minutes" },
   invariants: [90], each: "jobs.updated", needs: ["pods"], uses: [PendingExpectations],
   while: (job, { previous }) => !isExternallyManaged(job) && !hasOutcomeCondition(job) && (job.status.active ?? 0) === 0
     && !equal(job.status, previous.status),
@@ -205,6 +207,8 @@ const isDue = (job: Job): boolean => hasFailedTooOften(job) || meetsPolicy(job)
 
 const reported = leadsTo({
   id: "job.outcome-reported", says: "a Job that meets a success or failure criterion eventually reports it",
+  trust: { taken: "that it awaits its writes, had a stale cache or got a conflict: compared with its informers and "
+    + "its client" },
   invariants: [90], each: "jobs", uses: [PendingExpectations],
   while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job) && !hasOutcomeCondition(job)
     && (isDue(job) || deadline_ms(job) < Infinity),

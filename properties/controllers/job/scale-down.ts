@@ -18,6 +18,8 @@ import { always, type Always, satisfied, type Property } from "#properties/prope
 
 const order = always({
   id: "job.scale-down-order", says: "a NonIndexed Job with too many pods deletes the least advanced pods first",
+  trust: { taken: "which pods it plans to delete: their number must match its caches, and it may report no other "
+    + "deletion" },
   each: "sync.planned", recalls: ["sync.began"], needs: ["informers"],
   while: ({ deletes }, { entity }) => deletes.length > 0 && keyIn("job", entity) !== undefined,
   unless: [clockSkew],
@@ -73,5 +75,8 @@ export const scaleDown: ReadonlyArray<Property> = [
   always("job.deleted-pod-not-counted-failed",
     "the controller removes the job-tracking finalizer before it deletes a pod of a running Job", [],
     releasesBeforeDeleting,
-    ["sync.began", "sync.failed", "sync.wrote"])
+    ["sync.began", "sync.failed", "sync.wrote"], {
+      trust: { taken: "that it deleted, failed to, or still waited: its client reports the first two, and its "
+        + "informer ends the wait" }
+    })
 ]

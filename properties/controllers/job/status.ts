@@ -37,6 +37,9 @@ const isInBackOff = ({ at_ms, now: { pods }, origins }: History, job: Job): bool
 const matchesRecentPods = always({
   id: "job.status-matches-recent-pods",
   says: "a Job's active, ready and terminating counts match its pods at some recent revision",
+  trust: { taken: "its planned deletions, whose number must match its caches; that its sync is over 10 s old, which "
+    + "ends the check: a fault of the control plane, its client's requests or another client's must explain the "
+    + "delay" },
   each: "jobs.updated", needs: ["pods", "leases", "times"],
   while: (job, { previous }) => !isExternallyManaged(job)
     && (["active", "ready", "terminating"] as const).some((field) => job.status[field] !== previous.status[field]),
@@ -70,6 +73,8 @@ const matchesRecentPods = always({
 const finishesLast = always({
   id: "job.finished-only-without-pods",
   says: "a Job becomes Complete or Failed only after all its pods have terminated",
+  trust: { taken: "that its sync is over 10 s old, which ends the check: a fault of the control plane, its client's "
+    + "requests or another client's must explain the delay" },
   invariants: [90], each: "jobs.updated", needs: ["pods", "times"],
   while: (job, { previous }) => isFinished(job) && !isFinished(previous) && !isExternallyManaged(job),
   check: (job, context) => {

@@ -265,13 +265,20 @@ const noRedundantWrite = (history: History) => {
 export const syncs: ReadonlyArray<Property> = [
   needing(["controllers", "informers", "processes"], always("job.sync-matches-cache",
     "a Job's sync creates and deletes the pods, and reports the counts, that its informer caches call for", [],
-    matchesCache, ["sync.", "process.crashed", "process.stopped"])),
+    matchesCache, ["sync.", "process.crashed", "process.stopped"], {
+      trust: { taken: "that it waits, wrote, or failed to write: its informer ends the wait, and its client reports "
+        + "the rest" }
+    })),
   always("job.no-redundant-status-write",
     "before any fault, the Job controller writes a status only if it is valid and differs from the current one", [],
     noRedundantWrite,
-    ["sync.wrote", "sync.failed"]),
+    ["sync.wrote", "sync.failed"], {
+      trust: { taken: "that it wrote or was rejected: its client must have received that response, and every "
+        + "response must be reported" }
+    }),
   always({
     id: "job.managed-by-respected", says: "the Job controller ignores a Job whose managedBy names another controller",
+    trust: { taken: "that it syncs: its chart allows no write outside a sync, and every response must be reported" },
     each: "sync.began", while: (_, { entity }) => keyIn("job", entity) !== undefined,
     check: ({ uid }, { entity, now }) => {
       const job = now.jobs.known(uid)

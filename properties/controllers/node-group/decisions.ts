@@ -172,11 +172,15 @@ export const decisions: ReadonlyArray<Property> = [
   always({
     id: "node-group.no-duplicate-scale-up",
     says: "a node group does not scale up for a pod that a pending machine will take",
+    trust: { taken: "that it requests machines, and how many: a group gets only a reported size, which in an "
+      + "unchanged cloud must be its current size plus that number" },
     each: "nodeGroup.asked", needs, uses: [Account], check: (event, context) => checkNoDuplicate(event, context)
   }),
   always({
     id: "node-group.scale-up-size-correct",
     says: "a scale-up requests as many machines as the unschedulable pods need, from the group that helps most",
+    trust: { unchecked: "its request, and that another group failed, which the cloud's events must confirm; after a "
+      + "fault, that the cloud did not respond: cloud calls emit no events" },
     each: ["nodeGroup.asked", "nodeGroup.failed", "nodeGroup.completed"], needs, uses: [Account],
     recalls: ["nodeGroup.failed", "nodeGroup.accepted", "nodeGroup.reopened"],
     check: (event, context) => {
@@ -192,6 +196,8 @@ export const decisions: ReadonlyArray<Property> = [
   always({
     id: "node-group.unneeded-node-justified",
     says: "a Node is considered unneeded only if it is underutilized and its pods fit elsewhere",
+    trust: { taken: "that it considers the Node unneeded: it drains no other Node and, before any fault, removes no "
+      + "other machine" },
     each: ["idleNode.seen", "idleNode.drained"], needs, uses: [Account], recalls: ["nodeGroup.asked"],
     check: (_, context) => {
       const reason = whyNeeded(context)

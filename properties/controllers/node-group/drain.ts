@@ -229,6 +229,8 @@ export const drain: ReadonlyArray<Property> = [
   always({
     id: "node-group.only-taint-changed",
     says: "the autoscaler changes only its own taint on a Node, and keeps the taint while the Node is being removed",
+    trust: { taken: "that the drain has ended, after which it may remove the taint: its reason for keeping a Node "
+      + "is compared with its client's events and the committed pods" },
     each: "nodes.updated", needs: ["cloud"], uses: [Account], recalls: drainEvents,
     while: (node, { previous }) => isToBeDeleted(node) !== isToBeDeleted(previous),
     check: (node, context) => {
@@ -250,13 +252,21 @@ export const drain: ReadonlyArray<Property> = [
   }),
   always("node-group.drain-tainted-and-paced",
     "the autoscaler evicts pods only from a Node that it has tainted, and paces its retries", [], pacesEvictions,
-    [...drainEvents, "request.sent", "request.answered", "process.crashed", "process.stopped"]),
+    [...drainEvents, "request.sent", "request.answered", "process.crashed", "process.stopped"], {
+      trust: { taken: "when the drain began: it evicts no pod before reporting that, and the committed Node must "
+        + "have the taint" }
+    }),
   always("node-group.decisions-justified",
     "the autoscaler backs off a node group, and keeps or removes an unneeded machine, only for a true reason", [],
-    endsForAReason, ["nodeGroup.", "idleNode.", "cloudManager.led", "request.sent", "request.answered"]),
+    endsForAReason, ["nodeGroup.", "idleNode.", "cloudManager.led", "request.sent", "request.answered"], {
+      trust: { unchecked: "after a fault, any reason for keeping a machine except a conflict: reads and cloud calls "
+        + "emit no events" }
+    }),
   always<"instance.stopping">({
     id: "node-group.unregistered-machine-timeout",
     says: "a machine without a Node is removed only after the registration timeout",
+    trust: { taken: "that it is draining that machine's Node: the Node must be unneeded according to its informer "
+      + "caches" },
     each: "instance.stopping", needs: ["nodes"], uses: [Account], recalls: drainEvents,
     while: (_, context) => machineOf(context).hasRun && !isDraining(context, machineOf(context).name),
     unless: [afterFault],

@@ -167,6 +167,7 @@ const getsMachine = (history: History) => {
         if (group === undefined) continue
         const exempt = [...ofClocks, ...hasUnusableClaim(history, pod) ? [unusableClaim] : []]
         yield {
+          objects: [pod],
           entity: `Pod ${keyOf(pod)}`, detail: `is pending, but would fit on ${emptyOf(group).metadata.name}`,
           since_ms: since.at_ms, seq: since.seq, exempt,
           within_ms: scheduled_ms + (places.hasUnregistered(group) ? groups.provision_ms_max : 0)

@@ -22,7 +22,8 @@ import { isDaemon, Places, usedOn } from "#properties/controllers/node-group/pen
 import { blocks, isComplete, isPlain, isWaiting, utilizationOf } from "#properties/controllers/node-group/decisions.ts"
 import { caughtUp_ms, request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, satisfied, type MonitorResult } from "#properties/property.ts"
+import { refOfKey } from "#properties/object-ref.ts"
+import { about, always, type MonitorResult, satisfied, type Violation } from "#properties/property.ts"
 import { add, fits, isReady } from "#properties/scheduler/fit.ts"
 import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { clockSkew, recentFault } from "#properties/exemptions.ts"
@@ -84,7 +85,8 @@ class Rounds {
     const undone = draining !== undefined ? this.#ofDrain(draining[0], draining[1].at_ms, at_ms)
       : groups.flatMap((group) => this.#ofGroup(group, at_ms) ?? this.#ofNodes(group, at_ms) ?? [])[0]
         ?? (groups.every((group) => this.#isComplete(group)) ? this.#ofPods() : undefined)
-    return undone === undefined ? satisfied : `${leader.actor} left work undone after three iterations: ${undone}`
+    return undone === undefined ? satisfied : about(undone.objects ?? [],
+      `${leader.actor} left work undone after three iterations: ${undone.found}`)
   }
 
   #note({ actor, at_ms, entity, event, state }: Line): void {
@@ -115,25 +117,25 @@ class Rounds {
   }
 
   /** Nothing else is checked during a drain. It outlasts the eviction timeout only while pods are terminating. */
-  #ofDrain(name: string, since_ms: number, at_ms: number): string | undefined {
+  #ofDrain(name: string, since_ms: number, at_ms: number): Violation | undefined {
     const { faultFree: { isSinceStart, since_ms: healed_ms = 0 }, now } = this.#history
     const past_ms = at_ms - Math.max(since_ms, isSinceStart ? 0 : healed_ms + caughtUp_ms)
     const mayWait = at_ms - this.#changed_ms < rounds_ms
       || now.pods.by("node", name).some((pod) => !isOver(pod) && pod.metadata.deletionTimestamp !== undefined)
     return past_ms <= drain_ms - (mayWait ? 0 : limits.grace_ms_max) + lastEviction_ms + rounds_ms ? undefined
-      : `${name} has been draining since ${since_ms} ms without finishing`
+      : about([refOfKey("Node", name)], `${name} has been draining since ${since_ms} ms without finishing`)
   }
 
-  #ofGroup(group: Group, at_ms: number): string | undefined {
+  #ofGroup(group: Group, at_ms: number): Violation | undefined {
     const { faultFree, now } = this.#history
     const { at_ms: since_ms, failures, state } = this.#reports.get(group.name) ?? nothing
     const longest_ms = exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, failures - 1)
     if (state === "backedOff" && at_ms - since_ms > longest_ms + rounds_ms) {
-      return `${group.name} has been backed off since ${since_ms} ms, after ${failures} failures`
+      return about([], `${group.name} has been backed off since ${since_ms} ms, after ${failures} failures`)
     }
     if (state === "growing" && (this.#isComplete(group) ||
       at_ms - since_ms > limits.provision_ms_max + rounds_ms)) {
-      return `${group.name} is still considered to be scaling up since ${since_ms} ms`
+      return about([], `${group.name} is still considered to be scaling up since ${since_ms} ms`)
     }
     const lost = !this.#hasSpare(group) ? undefined : this.#machinesOf(group).find((one) => {
       const [last] = now.nodes.history(one.name)
@@ -141,24 +143,25 @@ class Rounds {
         && at_ms - Math.max(one.since_ms, last?.at_ms ?? 0, this.#leader!.since_ms, faultFree.since_ms ?? 0)
           > late_ms
     })
-    return lost === undefined ? undefined : `${lost.name} has had no Node for too long but was not removed`
+    return lost === undefined ? undefined : about([], `${lost.name} has had no Node for too long but was not removed`)
   }
 
-  #ofNodes(group: Group, at_ms: number): string | undefined {
+  #ofNodes(group: Group, at_ms: number): Violation | undefined {
     for (const { name, state: machineState } of this.#machinesOf(group)) {
       const node = machineState === "running" ? this.#history.now.nodes.named(name) : undefined
       if (node === undefined) continue
-      if (isToBeDeleted(node)) return `${name} has the to-be-deleted taint but is not being drained`
+      if (isToBeDeleted(node)) return about([refOfKey("Node", name)],
+        `${name} has the to-be-deleted taint but is not being drained`)
       const { at_ms: since_ms, state } = this.#reports.get(name) ?? nothing
       const own = this.#podsOn(node)
       if (state === "idle" && own.some((pod) => controllerOf(pod) === undefined)) {
-        return `${name} is considered unneeded, but has a pod without a controller`
+        return about([refOfKey("Node", name)], `${name} is considered unneeded, but has a pod without a controller`)
       }
       if (!this.#hasSpare(group) || at_ms - this.#scaledUp_ms < limits.delayAfterAdd_ms + rounds_ms
         || !this.#couldGo(node, own)) continue
       const past_ms = at_ms - Math.min(since_ms, this.#known_ms)
       if (state !== "idle" || past_ms > limits.unneeded_ms + rounds_ms) {
-        return `${name} could be removed, but its state is ${JSON.stringify(state)}`
+        return about([refOfKey("Node", name)], `${name} could be removed, but its state is ${JSON.stringify(state)}`)
       }
     }
     return undefined
@@ -185,7 +188,7 @@ class Rounds {
         && own.every((pod) => controllerOf(pod) !== undefined && !isKept(pod))))
   }
 
-  #ofPods(): string | undefined {
+  #ofPods(): Violation | undefined {
     const pods = this.#history.now.pods.all()
     // A pod with a nominated node needs no new machine.
     if (!pods.every((pod) => needsOnlyResources(pod) && pod.status.nominatedNodeName === undefined)) return undefined
@@ -193,7 +196,8 @@ class Rounds {
       const group = this.#places.isOnNode(pod) ? undefined : this.#places.groupFor(pod)
       return group !== undefined && this.#reports.get(group.name)?.state !== "backedOff"
     })
-    return waiting === undefined ? undefined : `${waiting.metadata.name} is pending, but no machine was requested`
+    return waiting === undefined ? undefined : about([waiting],
+      `${waiting.metadata.name} is pending, but no machine was requested`)
   }
 }
 
@@ -201,4 +205,7 @@ class Rounds {
 export const noPendingWork = always("node-group.no-pending-work",
   "while the cluster is unchanged, the autoscaler leaves no scale-up or scale-down undone", [],
   (history) => new Rounds(history).line, ["instance.", "instanceGroup.", "nodes.", "pods.", "poddisruptionbudgets.",
-    "leases.updated", "nodeGroup.", "idleNode."])
+    "leases.updated", "nodeGroup.", "idleNode."], {
+      trust: { taken: "that a group failed, or that it is draining a Node: both end in bounded time, and a pod that "
+        + "fits a new machine must be bound" }
+    })

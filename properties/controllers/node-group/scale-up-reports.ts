@@ -107,4 +107,7 @@ class Resizes {
 
 export const reportsMatchCloud = always("node-group.reported-size-matches-cloud",
   "the sizes and failures that the autoscaler reports for a node group match the cloud's", [],
-  (history) => new Resizes(history).line, hears)
+  (history) => new Resizes(history).line, hears, {
+    trust: { unchecked: "after a fault, that the cloud was unreachable or did not respond: cloud calls emit no "
+      + "events" }
+  })

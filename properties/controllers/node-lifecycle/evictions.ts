@@ -101,6 +101,7 @@ export const evictions: ReadonlyArray<Property> = [
   always({
     id: "node-lifecycle.eviction-end-justified",
     says: "the controller reports a taint eviction as finished only when the pod is terminating or removed",
+    trust: "stated",
     each: ["taintEviction.done", "taintEviction.failed"], needs: ["pods"],
     check: (event, { entity, now }) => {
       if (event.type === "taintEviction.failed") {

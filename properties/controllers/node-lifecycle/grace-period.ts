@@ -126,5 +126,8 @@ export const gracePeriod: ReadonlyArray<Property> = [
     [71], isMarkedOnTime, ["nodes.", "fault.injected"])),
   always("node-lifecycle.late-heartbeat-reported",
     "a fault-free node controller reports a late heartbeat exactly when the node has been silent long enough", [],
-    isLateWhenSilent, ["nodes.", "fault.injected", "nodeHealth.late", "nodeHealth.fresh"])
+    isLateWhenSilent, ["nodes.", "fault.injected", "nodeHealth.late", "nodeHealth.fresh"], {
+      trust: { taken: "that it reports late heartbeats: its chart requires that before Unknown, and a silent node "
+        + "must be marked Unknown" }
+    })
 ]

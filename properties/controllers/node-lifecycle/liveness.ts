@@ -13,7 +13,7 @@ import { controlPlaneFault } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { expiredRelist_ms, retried_ms, slow, sync_ms } from "#properties/history/bounds.ts"
 import { ControlPlane } from "#properties/history/control-plane.ts"
-import { always, type Invariants, leadsTo, needing, type Property } from "#properties/property.ts"
+import { about, always, type Invariants, leadsTo, needing, type Property } from "#properties/property.ts"
 
 const begun = (all: ReadonlyArray<duties.Duty>, line: Line): number => {
   const change = committed(line, "nodes")
@@ -49,7 +49,8 @@ function* dueNow(all: ReadonlyArray<duties.Duty>, history: History, zones: Zones
   for (const node of history.now.nodes.all()) {
     if (healthy.has(node)) continue
     for (const { detail, since_ms, timers_ms = 0 } of all.flatMap(({ due }) => due(node, history, zones))) {
-      yield { entity: `Node ${node.metadata.name}`, detail, since_ms: Math.max(since_ms, leader.since_ms),
+      yield { objects: [node],
+        entity: `Node ${node.metadata.name}`, detail, since_ms: Math.max(since_ms, leader.since_ms),
         timers_ms: timers_ms + 2 * history.limits.nodeMonitorPeriod_ms }
     }
   }
@@ -101,10 +102,10 @@ const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =
       if (at_ms - checked_ms < history.limits.nodeMonitorPeriod_ms) return cases
       checked_ms = at_ms
       let throttled_ms: number | undefined
-      for (const { detail, entity, since_ms, timers_ms } of dueNow(all, history, zones, healthy)) {
+      for (const { detail, entity, objects, since_ms, timers_ms } of dueNow(all, history, zones, healthy)) {
         const late_ms = at_ms - since_ms - timers_ms - sync_ms
         if (late_ms > 0 && late_ms > (throttled_ms ??= queued_ms(history.now))) {
-          return `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`
+          return about(objects, `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`)
         }
       }
       return cases

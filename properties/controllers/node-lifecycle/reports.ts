@@ -9,9 +9,10 @@ import { sinceStart, unexpired } from "#properties/controller/expiry.ts"
 import { evictingKeys, labelledZone, readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
+import { refOfKey } from "#properties/object-ref.ts"
 import { after, keyed } from "#properties/order.ts"
 import { anywhere, registered } from "#properties/order/keys.ts"
-import { always, eventually, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
+import { about, always, eventually, type MonitorResult, type Property, satisfied } from "#properties/property.ts"
 
 const addsZonesWithNodes = ({ now }: History) => {
   const zones = new ByActor<true>()
@@ -83,6 +84,7 @@ const stateOf = ({ event }: Line): string | null | undefined => {
 const matchesReports = (
   noun: string, actual: (history: History, zones: Zones) => ReadonlyMap<string, string>
 ) => (history: History) => {
+  const objectsOf = (name: string) => noun === "zone" ? [] : [refOfKey("Node", name)]
   const reports = new ByActor<Line>()
   const zones = new Zones(history)
   let hasZoneChanged = false
@@ -105,10 +107,12 @@ const matchesReports = (
       const states = actual(history, zones)
       for (const [name, state] of states) {
         const found = reported.get(name) ?? `no such ${noun}`
-        if (found !== state) return `${noun} ${name} is ${state}, but ${leader} has recorded ${found}`
+        if (found !== state) return about(objectsOf(name),
+          `${noun} ${name} is ${state}, but ${leader} has recorded ${found}`)
       }
       const gone = [...reported.keys()].find((name) => !states.has(name))
-      return gone === undefined ? states.size : `${leader} still tracks ${gone}, which was deleted`
+      return gone === undefined ? states.size : about(objectsOf(gone),
+        `${leader} still tracks ${gone}, which was deleted`)
     }
   }
 }
@@ -118,24 +122,31 @@ const nodeKey = (_event: object, { entity }: Line): string => `node-lifecycle:${
 export const reports: ReadonlyArray<Property> = [
   after({ id: "node-lifecycle.observed-node-exists",
     says: "the node controller observes a node only after the Node was created", home: anywhere, stays: true,
+    trust: "stated",
     first: registered, second: keyed("nodeHealth.seen") }),
   after({ id: "node-lifecycle.writes-only-for-taken-key",
     says: "only the worker that holds a node's key writes its conditions and marks its pods",
+    trust: { unchecked: "that it marked pods: its client's event does not show which controller of the process "
+      + "wrote a pod's status" },
     first: keyed("key.taken"), until: keyed("key.done"),
     second: { ...keyed("nodeHealth.markedUnknown", nodeKey), ...keyed("nodeHealth.podsMarked", nodeKey) } }),
   after({ id: "node-lifecycle.token-taken-for-queued-node",
     says: "the node controller takes a rate limiter token only for a node that is queued for one",
+    trust: { taken: "that the node is queued: its chart requires it to be reported as not ready; another property "
+      + "checks the taint rate" },
     first: keyed("nodeTaint.queued"), until: keyed("nodeTaint.cleared"),
     second: keyed("zone.tokenTaken", ({ node }) => node) }),
   after({ id: "node-lifecycle.first-taint-needs-token",
     says: "a node gets its first NoExecute taint only with a rate limiter token of its zone", spends: true,
+    trust: { taken: "its tokens: another property checks the rate of committed first taints" },
     first: keyed("zone.tokenTaken", ({ node }) => node), second: keyed("nodeTaint.added") }),
   always("node-lifecycle.zone-added-with-first-node",
     "the node controller adds a zone exactly when it observes the zone's first node", [], addsZonesWithNodes,
-    ["zone.", "nodeHealth.", "process.crashed", "process.stopped"]),
+    ["zone.", "nodeHealth.", "process.crashed", "process.stopped"], { trust: "stated" }),
   always({
     id: "node-lifecycle.reported-taint-committed",
     says: "the node controller reports a taint only if a committed version of the Node has it",
+    trust: "stated",
     each: ["nodeTaint.added", "nodeTaint.swapped"],
     // Another client may have added the taint: the controller does not rewrite one that already exists.
     check: ({ key, type }, { actor, at_ms, entity, history, now }) =>
@@ -146,6 +157,7 @@ export const reports: ReadonlyArray<Property> = [
   always({
     id: "node-lifecycle.taint-removal-reported",
     says: "the node controller reports a true reason for removing a node's NoExecute taints",
+    trust: "stated",
     each: "nodeTaint.cleared",
     check: ({ why }, { actor, at_ms, entity, history, now }) => {
       const seen = sinceStart(history, now.nodes.history(entity), actor)
@@ -158,9 +170,11 @@ export const reports: ReadonlyArray<Property> = [
   eventually("node-lifecycle.zone-state-converges",
     "at quiescence the node controller's state for each zone matches the zone's nodes", [74],
     matchesReports("zone", ({ now }, zones) => new Map(now.nodes.all().map((node) =>
-      [zoneOf(now, node), zones.get(zoneOf(now, node))?.state ?? "normal"]))), ["nodes.", "zone."]),
+      [zoneOf(now, node), zones.get(zoneOf(now, node))?.state ?? "normal"]))), ["nodes.", "zone."], {
+        trust: "stated"
+      }),
   eventually("node-lifecycle.node-view-converges",
     "at quiescence the node controller's view of the nodes matches the committed Nodes", [109],
     matchesReports("node", ({ now }) => new Map(now.nodes.all().map((node) =>
-      [node.metadata.name, `Ready=${readyOf(node)}`]))), ["nodeHealth."])
+      [node.metadata.name, `Ready=${readyOf(node)}`]))), ["nodeHealth."], { trust: "stated" })
 ]

@@ -16,7 +16,7 @@ import { type History, isChange } from "#properties/history.ts"
 import { request_ms, sync_ms } from "#properties/history/bounds.ts"
 import type { Leader } from "#properties/history/processes.ts"
 import type { Stored } from "#properties/history/store.ts"
-import { always, type Invariants, type Property } from "#properties/property.ts"
+import { about, always, type Invariants, type Property } from "#properties/property.ts"
 
 /** The initial lists, two monitor passes and a sync. */
 const corrected_ms = sync_ms + 2 * nodeMonitorPeriod_ms + sync_ms
@@ -91,11 +91,16 @@ const underStableLeader = (
     for (const node of found) {
       const what = wrong(node, store)
       if (what === undefined) continue
-      return `Node ${node.metadata.name} ${what}, although ${leader.actor} has led stably since ${leader.since_ms} ms`
+      return about([node],
+        `Node ${node.metadata.name} ${what}, although ${leader.actor} has led stably since ${leader.since_ms} ms`)
     }
     return isFirst ? found.length : undefined
   }
-}, ["object.", "elector.acquired", "request.sent", "request.answered", ...disturbances])
+}, ["object.", "elector.acquired", "request.sent", "request.answered", ...disturbances], {
+  renewals: "ticks",
+  trust: { taken: "that it failed on a node, which ends the check for its term: a write of that Node or of a pod "
+    + "status must have been rejected" }
+})
 
 export const stableLeader: ReadonlyArray<Property> = [
   underStableLeader("node-lifecycle.stable-leader-marks-pods-not-ready",

@@ -108,6 +108,7 @@ export const writes: ReadonlyArray<Property> = [
   }),
   always({
     id: "node-lifecycle.pod-condition-status-valid", says: "the status of a pod condition is True, False or Unknown",
+    alsoAbout: ["scheduler"],
     each: "pods.updated",
     check: (pod, { history }) => {
       const invalid = pod.status.conditions?.find(({ status }) => !statuses.has(status))

@@ -14,7 +14,8 @@ import { quantity } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
+import { refOfKey } from "#properties/object-ref.ts"
+import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 
 const quotas = "/registry/resourcequotas/"
 const pods = "/registry/pods/"
@@ -99,7 +100,8 @@ class Charges {
     for (const [, account] of this.#accounts.of(serverOf(id))) {
       if (account.namespace !== namespace) continue
       account.spent++
-      if (account.spent > account.charged) return `${actor} admitted ${key.slice(pods.length)} without a charge`
+      if (account.spent > account.charged) return about([refOfKey("Pod", key.slice(pods.length))],
+        `${actor} admitted ${key.slice(pods.length)} without a charge`)
       result = satisfied
     }
     return result
@@ -126,7 +128,7 @@ class Charges {
       return undefined
     }
     const wrong = checkCharge(before.status, after.status)
-    if (wrong !== undefined) return `a charge of ${keyOf(quota)}: ${wrong}`
+    if (wrong !== undefined) return about([quota], `a charge of ${keyOf(quota)}: ${wrong}`)
     if (after.status.hard?.["pods"] === undefined || (after.spec.scopes ?? []).length > 0
       || after.spec.scopeSelector !== undefined) return satisfied
     const account = this.#accounts.get(serverOf(id), uid)

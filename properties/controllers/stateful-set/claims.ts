@@ -9,7 +9,9 @@ import { keyIn } from "#properties/controller/description.ts"
 import { recentVersions } from "#properties/controller/recent.ts"
 import { desires, ordinalOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
-import { always, eventually, type MonitorResult, needing, type Property, satisfied } from "#properties/property.ts"
+import {
+  about, always, eventually, type MonitorResult, needing, type Property, satisfied, type Violation
+} from "#properties/property.ts"
 
 const claims = "persistentvolumeclaims"
 
@@ -66,7 +68,8 @@ const keepsNeededClaims = (history: History) => {
     if (byOthers.has(key) || byOthers.has(`${namespace}/`)) return { name: "deleted-by-another-client" }
     const set = userOf(history, key)
     return set === undefined || hadOtherOwner(history, uid, set) ? satisfied
-      : `a controller deleted the claim ${key}, which the StatefulSet ${set.metadata.name} needs`
+      : about([change.object, set],
+        `a controller deleted the claim ${key}, which the StatefulSet ${set.metadata.name} needs`)
   }
 }
 
@@ -90,13 +93,14 @@ const releasesClaims = (history: History) => {
         if (uid !== undefined) owed.set(uid, set)
       }
     },
-    holds: (): string | number => {
+    holds: (): Violation | number => {
       const { now } = history
       for (const [uid, set] of owed) {
         const claim = now[claims].get(uid)
         if (claim === undefined || hasDeletionTimestamp(claim) || hadOtherOwner(history, uid, set)
           || now.statefulsets.get(set.metadata.uid)?.metadata.generation !== set.metadata.generation) continue
-        return `${set.metadata.name} has scaled down with whenScaled: Delete, but keeps ${claim.metadata.name}`
+        return about([set, claim],
+          `${set.metadata.name} has scaled down with whenScaled: Delete, but keeps ${claim.metadata.name}`)
       }
       return owed.size
     }
@@ -110,5 +114,8 @@ export const claimProperties: ReadonlyArray<Property> = [
     keepsNeededClaims, ["request.sent", `${claims}.updated`])),
   needing(["statefulsets", "pods", claims, "informers"], eventually("stateful-set.scaled-down-claim-deleted",
     "with whenScaled: Delete, the claims of a pod that a scale-down removed are gone at quiescence", [],
-    releasesClaims, ["sync.wrote"]))
+    releasesClaims, ["sync.wrote"], {
+      trust: { unchecked: "when its sync began, which selects the cached StatefulSet that is held to have wanted "
+        + "the scale-down" }
+    }))
 ]

@@ -16,6 +16,7 @@ const ofSyncs = {
 const noCreationWhileTerminating = always({
   id: "stateful-set.no-creation-while-terminating",
   says: "a StatefulSet that its controller has observed to be terminating gets no new pod or claim", ...ofSyncs,
+  trust: { unchecked: "when its sync began, which selects the cached StatefulSet that must not be terminating" },
   while: ({ resource, verb }, { entity }) =>
     verb === "create" && resource !== "controllerrevisions" && keyIn("statefulset", entity) !== undefined,
   check: ({ resource }, { actor, history, last }) => {
@@ -29,6 +30,7 @@ const noCreationWhileTerminating = always({
 const currentPodKept = always({
   id: "stateful-set.current-pod-not-deleted",
   says: "a StatefulSet's controller deletes no pod that has been desired and up to date since its process started",
+  trust: { unchecked: "which StatefulSet a sync was for: a request does not name the object that it serves" },
   ...ofSyncs,
   while: ({ resource, verb }, { entity }) =>
     verb === "delete" && resource === "pods" && keyIn("statefulset", entity) !== undefined,

@@ -21,6 +21,8 @@ const isHealthy = (pod: Pod | undefined): boolean => pod !== undefined && isUp(p
 const orderedDeletion = always({
   id: "stateful-set.ordered-deletion",
   says: "an OrderedReady StatefulSet deletes an active pod only when all desired pods are Ready, from the highest down",
+  trust: { taken: "that it deleted the pod: its client must have received that response, and every response must be "
+    + "reported" },
   invariants: [85], each: "sync.wrote", recalls: ["sync.began"], needs: ["informers", "pods", "statefulsets"],
   while: ({ resource, verb }, { entity }) =>
     verb === "delete" && resource === "pods" && keyIn("statefulset", entity) !== undefined,

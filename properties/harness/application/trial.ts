@@ -12,6 +12,7 @@ import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { type Broken, Run } from "#properties/harness/run.ts"
+import { refText } from "#properties/object-ref.ts"
 
 export interface Violation {
   readonly broken: Broken
@@ -49,7 +50,10 @@ export interface TrialOptions {
   readonly record?: ((line: Line) => void) | undefined
 }
 
-const subjectIn = (message: string): string | undefined => /^([A-Z]\w* \S+?):? /.exec(message)?.[1]
+const violationOf = (broken: Broken): Violation => {
+  const [subject] = broken.objects
+  return { broken, subject: subject && refText(subject), field: broken.field }
+}
 
 /** Every node has a pod of a DaemonSet, so no place is worse for one than another. */
 const placementIn = (state: ApplicationState): Outcome["placement"] => [
@@ -86,12 +90,6 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
   while (run.step()) { /* The run does the work. */ }
   const { all, counts: { faults, virtual_ms }, undecided } = run.result()
   const problems = [...problemsOf({ state, at_ms: virtual_ms, uncheckedServices: script.uncheckedServices ?? [] })]
-  const violationOf = (broken: Broken): Violation => {
-    const subject = subjectIn(broken.message)
-    const problem = problems.find((one) => broken.message === `${one.subject}: ${one.message}`)
-      ?? problems.find((one) => one.subject === subject && one.id === broken.id)
-    return { broken, subject, field: problem?.field }
-  }
   return {
     violations: (panic === undefined ? all : [run.withStack(panic)]).map(violationOf),
     problems, rejections, warnings, began_ms, workarounds, undecided, virtual_ms, faults, cases: run.cases(),

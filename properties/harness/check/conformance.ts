@@ -106,7 +106,7 @@ export class Conformance {
     if (missed !== undefined) return missed
     this.#released.onEvent(line)
     const found = this.#step(line)
-    return found === undefined || this.#released.covers(found.chart, found.entity) ? undefined : found
+    return found === undefined || this.#released.coversInstance(found) ? undefined : found
   }
 
   #step(line: Line): Disagreement | undefined {
@@ -205,7 +205,7 @@ export class Conformance {
   #overdue(line: Line): Disagreement | undefined {
     const missed = this.#obligations.overdue(line.at_ms)
     if (missed === undefined) return undefined
-    if (this.#released.covers(missed.chart, missed.entity)) return this.#overdue(line)
+    if (this.#released.coversInstance(missed)) return this.#overdue(line)
     const checker = this.#checkers.get(missed.chart)
     const instance = this.#actors.get(missed.actor)?.get(missed.chart)?.get(missed.entity)
     const configuration = instance?.configuration

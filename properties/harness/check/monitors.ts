@@ -6,17 +6,19 @@
  * work. Monitors share only the history, which answers as of each event, so batches change no result.
  */
 import type { Line } from "#model/events.ts"
+import { isBuiltIn } from "#properties/harness/check/built-in.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
-import { actorAt, objectsAt } from "#properties/harness/check/event-objects.ts"
+import { actorAt, objectsAt } from "#properties/event-objects.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { leftOutBy } from "#properties/harness/check/left-out.ts"
 import { foreignWrite, ReleasedObjects } from "#properties/harness/check/released-objects.ts"
-import { renewalsFor } from "#properties/harness/check/renewals.ts"
+import { subjectInText } from "#properties/harness/check/message-subject.ts"
 import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
 import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/violation.ts"
 import { scheduledWork } from "#properties/history/scheduled-work.ts"
 import { History } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
+import { type ObjectRef, refsOf, refText } from "#properties/object-ref.ts"
 import type { Exemption, Obligation, Property, MonitorResult } from "#properties/property.ts"
 import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
 import { isViolation, messageOf, type Violation } from "#properties/property/violation.ts"
@@ -44,6 +46,18 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 const countExemption = ({ exempted }: Monitor, { name }: Exemption): void =>
   void exempted.set(name, (exempted.get(name) ?? 0) + 1)
 
+/** A user's monitor need not count the obligations that it opens. The first that is seen shows that it had a case. */
+const firstObligation = ({ cases, open }: Monitor): number => {
+  if (cases > 0) return 0
+  try {
+    const [first] = open()
+    return first === undefined ? 0 : 1
+  } catch {
+    // It may rely on a cluster that has started. `overdue` reports an exception that persists.
+    return 0
+  }
+}
+
 const brokenOf = (kind: Broken["kind"], property: Property, violation: Violation, at_ms: number): Broken => {
   const { id, invariants, name, says } = property
   const { actor, expected = says, field, found, objects = [] } = violation
@@ -52,14 +66,15 @@ const brokenOf = (kind: Broken["kind"], property: Property, violation: Violation
 }
 
 const exceptionFailure = ({ property: { id } }: Monitor, error: unknown, at_ms: number): Broken => ({
-  ...internalFailure("plimsoll.monitor-threw", `${id}: ${textOf(error)}`, at_ms), found: textOf(error), thrownBy: id
+  ...internalFailure("plimsoll.monitor-threw", `${id}: ${textOf(error)}`, at_ms), found: textOf(error), thrownBy: id,
+  ...(error instanceof Error ? { exception: { name: error.name, message: error.message } } : {})
 })
 
 export class Monitors {
   /** The ids of the `sometimes` properties that this run reached. */
   readonly reached = new Set<string>()
-  /** What monitors could not decide, as "id: cause". */
-  readonly undecided: Array<string> = []
+  /** What monitors could not decide. */
+  readonly givenUp: Array<{ readonly id: string; readonly cause: string }> = []
   readonly released = new ReleasedObjects()
   readonly #history: History
   readonly #all: ReadonlyArray<Monitor>
@@ -88,12 +103,16 @@ export class Monitors {
   #make(property: Property, index: number): Monitor {
     const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
       isDone: false, cases: 0, exempted: new Map(), counted: new Set() }
-    const instance = property.make(this.#history, (what) => this.undecided.push(`${property.id}: ${what}`),
+    const instance = property.make(this.#history, (cause) => this.givenUp.push({ id: property.id, cause }),
       (exemption) => countExemption(monitor, exemption))
     const onEvent = typeof instance === "function" ? instance : instance.line?.bind(instance)
-    if (onEvent !== undefined) {
+    if (property.kind === "leadsTo" && !isBuiltIn(property)) {
+      monitor.onEvent = (line) => onEvent?.(line) ?? firstObligation(monitor)
+      const hears = onEvent === undefined ? [...property.hears ?? [], "object."] : property.hears
+      this.#subscriptions.add(monitor, hears, property.renewals)
+    } else if (onEvent !== undefined) {
       monitor.onEvent = onEvent
-      this.#subscriptions.add(monitor, property.hears, renewalsFor(property.id))
+      this.#subscriptions.add(monitor, property.hears, property.renewals)
     }
     if ("open" in instance) monitor.open = () => instance.open()
     if ("holds" in instance) monitor.holds = () => instance.holds()
@@ -140,20 +159,19 @@ export class Monitors {
         const result = monitor.onEvent(line)
         if (result === undefined || result === false) continue
         if (typeof result === "number") monitor.cases += result
-        else if (isViolation(result)) {
+        else if (typeof result === "string" || isViolation(result)) {
+          const broken = brokenOf("safety", property, this.#completed(property, result, line), line.at_ms)
+          if (this.released.covers(property, broken.objects, this.store, line.seq)) {
+            countExemption(monitor, foreignWrite)
+            continue
+          }
           monitor.isDone = !this.#keepsGoing
-          into.push([index, { ...brokenOf("safety", property, result, line.at_ms), line }])
+          into.push([index, { ...broken, line }])
         } else if (typeof result === "object" && property.kind === "always") countExemption(monitor, result)
         else if (result === true && property.kind === "sometimes") {
           monitor.isDone = true
+          monitor.cases = 1
           this.reached.add(property.id)
-        } else if (typeof result === "string"
-          && this.released.covers(property.id, `${line.entity} ${result}`, line.seq)) {
-          countExemption(monitor, foreignWrite)
-        } else if (typeof result === "string") {
-          monitor.isDone = !this.#keepsGoing
-          const violation = { found: result, objects: objectsAt(line), actor: actorAt(line) }
-          into.push([index, { ...brokenOf("safety", property, violation, line.at_ms), line }])
         }
       } catch (error) {
         monitor.isDone = !this.#keepsGoing
@@ -162,13 +180,29 @@ export class Monitors {
     }
   }
 
+  /** Fills in the objects and the actor that a monitor has left to their defaults. */
+  #completed(property: Property, result: Violation | string, line?: Line): Violation {
+    const violation: Violation = typeof result === "string" ? { found: result } : result
+    const ofEvent = line === undefined ? [] : objectsAt(this.store, line)
+    if (violation.objects !== undefined) {
+      const objects = refsOf(violation.objects)
+      // A monitor may notice a missed deadline at any event, whose actor is then not responsible.
+      const isOfEvent = objects.some((object) => ofEvent.some((other) => refText(other) === refText(object)))
+      return { ...violation, objects, actor: violation.actor ?? (isOfEvent ? actorAt(line!) : undefined) }
+    }
+    const actor = violation.actor ?? (line && actorAt(line))
+    const subject = typeof result === "string" ? subjectInText(this.store, property, result) : undefined
+    const isOther = ({ uid }: ObjectRef): boolean => subject === undefined || uid !== subject.uid
+    return { ...violation, actor, objects: refsOf([subject, ...ofEvent.filter(isOther)]) }
+  }
+
   /** The `leadsTo` monitors of the phase. In the core phase only those for a part of the cluster are checked. */
   #leadsToMonitorsOf(phase: Phase): ReadonlyArray<Monitor> {
     return phase === "healed" ? this.#leadsTo : this.#leadsTo.filter(({ property }) => "inCore" in property)
   }
 
   #stateOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline["state"] {
-    const { exemptions, state } = this.released.covers(monitor.property.id, obligation.entity)
+    const { exemptions, state } = this.released.covers(monitor.property, obligation.objects ?? [], this.store)
       ? { exemptions: [foreignWrite], state: "exempt" as const }
       : deadlineOf(this.#history, obligation, healed_ms, now_ms)
     // An obligation counts once, under the first exemption that applies to it.
@@ -198,7 +232,8 @@ export class Monitors {
         const message = `${entity}: ${detail ? `${detail}; ` : ""}pending since ${seconds(since_ms)}; ` +
           `the deadline was ${seconds(within_ms)} ${from}`
         const actor = by === undefined ? undefined : this.#history.able.actor(by) ?? by
-        yield { ...brokenOf("liveness", monitor.property, { found: message, actor }, now_ms), obligation: {
+        const objects = refsOf(obligation.objects ?? [subjectInText(this.store, monitor.property, entity)])
+        yield { ...brokenOf("liveness", monitor.property, { found: message, actor, objects }, now_ms), obligation: {
           entity, since_ms, ...(actor === undefined ? {} : { actor }), ...(seq === undefined ? {} : { seq }) } }
         if (!this.#keepsGoing) return
       }
@@ -219,25 +254,32 @@ export class Monitors {
     }
   }
 
-  /** The first violation was about a released object, so the property is evaluated for the other objects. */
-  #withoutReleased(monitor: Monitor): MonitorResult {
-    const { id } = monitor.property
-    const result = this.#history.without(new Set(this.released.uidsFor(id)), () => monitor.holds())
-    countExemption(monitor, foreignWrite)
-    return typeof result === "string" && this.released.covers(id, result) ? undefined : result
+  /** A monitor returns only its first violation, so it is asked again without the objects of a released one. */
+  #holdsUnlessReleased(monitor: Monitor): Exclude<MonitorResult, string> {
+    const hidden = new Set<string>()
+    let result = monitor.holds()
+    while (typeof result === "string" || isViolation(result)) {
+      const violation = this.#completed(monitor.property, result)
+      const { objects = [] } = violation
+      if (!this.released.covers(monitor.property, objects, this.store)) return violation
+      const uid = objects[0]?.uid
+      if (uid === undefined) return foreignWrite
+      if (hidden.has(uid)) return undefined
+      countExemption(monitor, foreignWrite)
+      result = this.#history.without(hidden.add(uid), () => monitor.holds())
+    }
+    return result
   }
 
   /** Counts only the latest evaluation, because the same objects are evaluated again and again. */
   #evaluate(monitor: Monitor, now_ms: number): Broken | undefined {
     monitor.exempted.clear()
     try {
-      const found = monitor.holds()
-      const result = typeof found === "string" && this.released.covers(monitor.property.id, found)
-        ? this.#withoutReleased(monitor) : found
+      const result = this.#holdsUnlessReleased(monitor)
       monitor.cases = typeof result === "number" ? result : 0
       if (isViolation(result)) return brokenOf("liveness", monitor.property, result, now_ms)
       if (typeof result === "object") countExemption(monitor, result)
-      return typeof result === "string" ? brokenOf("liveness", monitor.property, { found: result }, now_ms) : undefined
+      return undefined
     } catch (error) {
       return exceptionFailure(monitor, error, now_ms)
     }
@@ -274,6 +316,11 @@ export class Monitors {
   /** See `History.forget`. A check that runs for days needs it. */
   forget(before_ms: number): void {
     this.#history.forget(before_ms)
+  }
+
+  /** What monitors could not decide, as "id: cause". */
+  get undecided(): ReadonlyArray<string> {
+    return this.givenUp.map(({ cause, id }) => `${id}: ${cause}`)
   }
 
   /** The committed objects as of the last event. */

@@ -1,80 +1,111 @@
 /**
  * The objects that external clients have released from properties and charts; see properties/foreign-writes.ts.
  *
- * A monitor reports a violation as text, so a violation is about an object if its event's entity or its message has the
- * object's uid or key as a whole word.
- *
  * If a component is replaced, any client but kubectl may be its replacement, so only kubectl releases objects.
  */
-import { balancerOf } from "#model/controllers/service.ts"
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import { type ApiObject, keyOf } from "#model/kinds.ts"
-import { equal } from "#model/objects/equality.ts"
-import { ownedParts } from "#properties/foreign-writes.ts"
-import type { Exemption } from "#properties/property.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { builtInKind } from "#model/kinds/catalogue.ts"
+import { addressOf, type Instance, objectWithUid } from "#properties/event-objects.ts"
+import { type OwnedPart, ownedParts, type PartName, partNames } from "#properties/foreign-writes.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { type ObjectRef, type Referent, refOf, refOfKey, refsOf, refText } from "#properties/object-ref.ts"
+import type { Exemption, Property } from "#properties/property.ts"
 
 export const foreignWrite: Exemption = { name: "foreign-write" }
 
-interface Release {
-  readonly prefixes: ReadonlyArray<string>
-  readonly since: number
+/** For each overwritten part, the seq of the first such write. */
+type Releases = Map<PartName, number>
+type Commit = Extract<Line["event"], { readonly type: "object.created" | "object.updated" | "object.deleted" }>
+
+const overwrites = (event: Commit, part: OwnedPart): boolean => {
+  if (part.resource !== event.resource) return false
+  if (event.type === "object.created") return part.isOwnedAtCreation === true
+  const object = event.object as ApiObject
+  if (event.type === "object.updated") return part.isOverwritten(event.previous as ApiObject, object)
+  // The write that removes the last finalizer is not committed, but deletes the object.
+  return part.isOverwritten(object, { ...object, metadata: { ...object.metadata, finalizers: [] } } as ApiObject)
 }
 
-/** A Lease also stands for its node or election, a claim for its volume, and a Service for its load balancer. */
-const wordsOf = (object: ApiObject): ReadonlyArray<string> => [object.metadata.uid, keyOf(object),
-  ...object.kind === "Lease" ? [object.metadata.name] : [],
-  ...object.kind === "Service" ? [balancerOf(object)] : [],
-  ...object.kind === "PersistentVolumeClaim" && object.spec.volumeName ? [object.spec.volumeName] : []]
+/** A node's Lease stands for its Node, an election's for any Lease of that name, and a claim for its volume. */
+const representedBy = (object: ApiObject): ObjectRef | undefined => {
+  const { name, namespace } = object.metadata
+  if (object.kind === "Lease") return namespace === "kube-node-lease" ? { kind: "Node", name } : refOf(object)
+  if (object.kind !== "PersistentVolumeClaim" || !object.spec.volumeName) return undefined
+  return { kind: "PersistentVolume", name: object.spec.volumeName }
+}
 
-/** "pods/default/web:" has the words "pods", "default", "web", "pods/default" and "default/web". */
-const wordsIn = (text: string): ReadonlyArray<string> => (text.match(/[\w./-]*\w/g) ?? []).flatMap((path) => {
-  const segments = path.split("/")
-  return [...segments, ...segments.slice(1).map((segment, i) => `${segments[i]}/${segment}`)]
-})
+/** A component acts on an object according to the state of its controller, a pod's node, or a claim's volume. */
+const governorsOf = (object: ApiObject | undefined): ReadonlyArray<ObjectRef> => {
+  if (object === undefined) return []
+  const owners = refsOf(object.metadata.ownerReferences?.filter(({ controller }) => controller === true) ?? [])
+  if (object.kind === "Pod" && object.spec.nodeName) return [...owners, { kind: "Node", name: object.spec.nodeName }]
+  if (object.kind === "PersistentVolumeClaim") return refsOf([...owners, representedBy(object)])
+  return owners
+}
+
+const record = (index: Map<string, Releases>, key: string, parts: ReadonlyArray<PartName>, seq: number): void => {
+  const releases: Releases = index.get(key) ?? new Map()
+  for (const part of parts) if (!releases.has(part)) releases.set(part, seq)
+  index.set(key, releases)
+}
 
 export class ReleasedObjects {
-  readonly #byWord = new Map<string, Array<Release>>()
-  readonly #uids = new Map<string, Set<Release["prefixes"]>>()
+  readonly #byUid = new Map<string, Releases>()
+  /** By `refText`, for references without a uid. */
+  readonly #byName = new Map<string, Releases>()
+  /** By `refText` of what a released object stands for. */
+  readonly #represented = new Map<string, Releases>()
   #releasingWriter = externalWriter
   /** The number of commits that changed a part which a component owns. */
   writes = 0
 
   /** The number of released objects. */
   get size(): number {
-    return this.#uids.size
+    return this.#byUid.size
   }
 
   onEvent({ event, seq }: Line): void {
     if (event.type === "run.started" && event.replaced !== undefined) this.#releasingWriter = `${externalWriter}kubectl`
     if (!("writer" in event) || !event.writer.startsWith(this.#releasingWriter)) return
-    const object = event.object as ApiObject
-    // The write that removes the last finalizer is not committed, but deletes the object.
-    const [before, after] = event.type === "object.updated" ? [event.previous as ApiObject, object]
-      : [object, { ...object, metadata: { ...object.metadata, finalizers: [] } } as ApiObject]
-    const changed = (ownedParts.get(event.resource) ?? []).filter(({ isOwnedAtCreation = false, of }) =>
-      event.type === "object.created" ? isOwnedAtCreation : !equal(of(before), of(after)))
-    if (changed.length === 0) return
+    const parts = partNames.filter((name) => overwrites(event, ownedParts[name]))
+    if (parts.length === 0) return
     this.writes++
-    const known = this.#uids.get(object.metadata.uid) ?? new Set()
-    this.#uids.set(object.metadata.uid, known)
-    for (const { releases } of changed.filter((part) => !known.has(part.releases))) {
-      known.add(releases)
-      for (const word of wordsOf(object)) {
-        this.#byWord.set(word, [...this.#byWord.get(word) ?? [], { prefixes: releases, since: seq }])
-      }
-    }
+    const object = event.object as ApiObject
+    record(this.#byUid, object.metadata.uid, parts, seq)
+    record(this.#byName, refText(refOf(object)), parts, seq)
+    const represented = representedBy(object)
+    if (represented !== undefined) record(this.#represented, refText(represented), parts, seq)
   }
 
-  /** Whether a violation of the property or chart, described by this text, is about an object released from it. */
-  covers(id: string, text: string, seq = Infinity): boolean {
-    return this.#uids.size > 0 && wordsIn(text).some((word) => this.#byWord.get(word)?.some(({ prefixes, since }) =>
-      since <= seq && prefixes.some((prefix) => id.startsWith(prefix))))
+  #partsOf(ref: ObjectRef, seq: number): ReadonlyArray<PartName> {
+    const own = ref.uid === undefined ? this.#byName.get(refText(ref)) : this.#byUid.get(ref.uid)
+    const releases = [...(own ?? []), ...(this.#represented.get(refText(ref)) ?? [])]
+    return releases.filter(([, since]) => since <= seq).map(([part]) => part)
   }
 
-  /** The uids of the objects that are released from this property. */
-  uidsFor(id: string): ReadonlyArray<string> {
-    return [...this.#uids].flatMap(([uid, parts]) =>
-      [...parts].flat().some((prefix) => id.startsWith(prefix)) ? [uid] : [])
+  /** Whether one of the objects was released from the property by the event `seq`. */
+  covers(
+    { releasedBy }: Property,
+    objects: ReadonlyArray<Referent | undefined>,
+    store: Stored,
+    seq = Infinity
+  ): boolean {
+    if (this.size === 0 || releasedBy === undefined) return false
+    const refs = refsOf(objects)
+    const governors = refs.flatMap(({ uid }) => (uid === undefined ? [] : governorsOf(objectWithUid(store, uid))))
+    return [...refs, ...governors].some((ref) => this.#partsOf(ref, seq).some((part) => releasedBy.includes(part)))
+  }
+
+  /** Whether the object of this instance is released from its chart. */
+  coversInstance(instance: Instance): boolean {
+    if (this.size === 0) return false
+    const address = addressOf(instance)
+    const parts =
+      "uid" in address
+        ? [...(this.#byUid.get(address.uid)?.keys() ?? [])]
+        : this.#partsOf(refOfKey(builtInKind(address.resource)!.kind, address.key), Infinity)
+    return parts.some((part) => ownedParts[part].charts.some((prefix) => instance.chart.startsWith(prefix)))
   }
 }

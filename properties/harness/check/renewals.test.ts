@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { properties } from "#properties/all.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
-import { isRenewal, withoutRenewals, withTicks } from "#properties/harness/check/renewals.ts"
+import { isRenewal } from "#properties/harness/check/renewals.ts"
 import { always } from "#properties/property.ts"
 
 const lease = (version, spec = {}, metadata = {}) => ({
@@ -26,19 +25,15 @@ describe("a renewal", () => {
     ].filter(isRenewal)).toEqual([])
   })
 
-  it("reaches an unlisted property always, one that needs the time once a second, and the others never", () => {
-    const received = { "user.leases": [], [withTicks[0]]: [], [withoutRenewals[0]]: [] }
+  it("reaches a property by default, one that needs the time once a second, and the others never", () => {
+    const received = { all: [], ticks: [], none: [] }
     const monitors = new Monitors(Object.keys(received).map((id) =>
-      always(id, "receives events", [], () => ({ at_ms }) => void received[id].push(at_ms), ["object."])))
+      always(id, "receives events", [], () => ({ at_ms }) => void received[id].push(at_ms), ["object."],
+        id === "all" ? {} : { renewals: id })))
     monitors.onEvent([0, 400, 900, 1000, 1100, 1200].map((at_ms, seq) => ({
       seq, at_ms, clock_ms: at_ms, actor: "etcd", chart: "etcd.object", entity: "u", state: "live",
       event: at_ms === 1100 ? update(seq + 2, lease(seq + 2, { holderIdentity: "b" })) : update(seq + 2)
     })))
     expect(Object.values(received)).toEqual([[0, 400, 900, 1000, 1100, 1200], [0, 1000, 1100], [1100]])
-  })
-
-  it("is withheld only from properties that exist", () => {
-    const ids = new Set(properties.map(({ id }) => id))
-    expect([...withoutRenewals, ...withTicks].filter((id) => !ids.has(id))).toEqual([])
   })
 })

@@ -1,6 +1,8 @@
 /** A violation of a property or a chart, as the checks report it. */
 import type { Line } from "#model/events.ts"
-import type { ObjectRef } from "#properties/object-ref.ts"
+import { actorAt, objectOfInstance, objectsAt } from "#properties/event-objects.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { type ObjectRef, refsOf } from "#properties/object-ref.ts"
 
 /** An obligation that was not met in time. */
 export interface Owed {
@@ -30,6 +32,8 @@ export interface Broken {
   readonly found: string
   /** For "plimsoll.monitor-threw": the id of the property. `found` is the exception with its stack. */
   readonly thrownBy?: string
+  /** What that property threw, if it is an Error. */
+  readonly exception?: { readonly name: string; readonly message: string }
   /** The text for a reader. Nothing may depend on its wording. */
   readonly message: string
   /** The simulated time of the violation. */
@@ -48,6 +52,22 @@ export const keyOf = ({ kind, id, line }: Broken): string =>
 
 /** The sentence of a chart, read as a property. */
 export const conformsTo = (chart: string): string => `every event conforms to the chart ${chart}`
+
+/** A chart rejected the event, or its obligation was overdue by then. */
+export const chartViolation = (
+  { chart, message, obligation }: Pick<Broken, "message" | "obligation"> & { readonly chart: string },
+  line: Line, store: Stored
+): BrokenAt => {
+  const says = conformsTo(chart)
+  const actor = obligation === undefined ? actorAt(line) : obligation.actor
+  const objects = obligation === undefined ? objectsAt(store, line)
+    : refsOf([objectOfInstance(store, { chart, entity: obligation.entity })])
+  return {
+    kind: "conformance", id: chart, says, property: chart, invariants: [], objects, expected: says, found: message,
+    message, at_ms: line.at_ms, line, ...(actor === undefined ? {} : { actor }),
+    ...(obligation === undefined ? {} : { obligation })
+  }
+}
 
 /** An exception with its stack. */
 export const textOf = (error: unknown): string => error instanceof Error ? error.stack ?? error.message : String(error)

@@ -1,4 +1,5 @@
 /** The event types that each kind of process records, from the event schemas. They serve as triggers for faults. */
+import type { Event } from "#model/events.ts"
 import { ApiServerEvent } from "#model/events/api-server.ts"
 import { ClientEvent } from "#model/events/client.ts"
 import { CloudControllerManagerEvent } from "#model/events/cloud-controller-manager.ts"
@@ -11,6 +12,7 @@ import { KubeletEvent } from "#model/events/kubelet.ts"
 import { NodeGroupEvent } from "#model/events/controllers/node-group.ts"
 import { SchedulerEvent } from "#model/events/scheduler.ts"
 
+type ByComponent = Readonly<Record<string, ReadonlyArray<Event["type"]>>>
 type Group = ReadonlyArray<{ readonly fields: { readonly type: { readonly schema: { readonly literal: unknown } } } }>
 const typesOf = (...groups: ReadonlyArray<unknown>): ReadonlyArray<string> =>
   groups.flatMap((group) => (group as Group).map(({ fields }) => String(fields.type.schema.literal)))
@@ -34,7 +36,7 @@ const events: Readonly<Record<string, ReadonlyArray<string>>> = {
   "csi-driver": typesOf(ClientEvent)
 }
 /** Events around a process's external effects. A crash between two of them leaves work half done. */
-const writes: Readonly<Record<string, ReadonlyArray<string>>> = {
+const writes: ByComponent = {
   etcd: ["entry.applied", "entry.applied", "vote.granted", "raft.campaigned", "raft.elected"],
   "api-server": ["kv.invoked", "kv.returned", "write.requested", "write.done"],
   scheduler: ["request.sent", "request.answered", "elector.acquired", "schedulerCache.assumed", "podBinding.began"],
@@ -47,7 +49,7 @@ const writes: Readonly<Record<string, ReadonlyArray<string>>> = {
   "csi-driver": ["request.sent", "request.answered", "sync.planned"]
 }
 /** Decisions that take several writes to carry out. They are rare, so the first few occurrences are the triggers. */
-const decisions: Readonly<Record<string, ReadonlyArray<string>>> = {
+const decisions: ByComponent = {
   etcd: ["raft.campaigned", "raft.elected", "vote.granted"],
   "api-server": ["kv.invoked", "write.requested", "finalizers.emptied"],
   scheduler: ["elector.acquired", "schedulerCache.assumed", "podBinding.began", "podBinding.failed",
@@ -65,7 +67,7 @@ const decisions: Readonly<Record<string, ReadonlyArray<string>>> = {
   "csi-driver": ["elector.acquired", "sync.planned", "sync.wrote"]
 }
 /** Events that fewer than half of 250 generated runs recorded, and after which work remains to be done. */
-const rare: Readonly<Record<string, ReadonlyArray<string>>> = {
+const rare: ByComponent = {
   etcd: ["wal.truncated", "raft.outvoted", "raft.quorumLost", "history.marked"],
   "api-server": ["finalizers.emptied", "watchCache.reset", "apiServer.draining", "apiServer.becameUnready",
     "write.outcomeUnknown"],
@@ -85,7 +87,7 @@ const rare: Readonly<Record<string, ReadonlyArray<string>>> = {
   "csi-driver": ["sync.failed", "retry.postponed"]
 }
 /** Events during a process's start-up. */
-const beginnings: Readonly<Record<string, ReadonlyArray<string>>> = {
+const beginnings: ByComponent = {
   etcd: ["wal.truncated", "wal.truncated", "member.bootstrapped", "member.recovered", "raft.recovered",
     "raft.followed"],
   "api-server": ["apiServer.started", "watchCache.initialised", "apiServer.becameReady"],

@@ -1,5 +1,6 @@
 /** Loads the module of `--properties`, and reports its mistakes as the user's. */
 import type { Choice, Filter } from "#properties/harness/check/selection.ts"
+import type { Broken } from "#properties/harness/check/violation.ts"
 import { BadInput } from "#properties/harness/report/outcome.ts"
 import { History } from "#properties/history.ts"
 import { identified, type Property, type UserProperty } from "#properties/property.ts"
@@ -53,12 +54,12 @@ export const loadChoice = async ({ only, properties: file, skip }: ChoiceFlags):
 
 /** An exception in a user's property is bad input, and no failure of Plimsoll. Throws BadInput for the first. */
 export const blameUser = (
-  failures: ReadonlyArray<{ readonly kind: string; readonly message: string }>, { properties = [] }: Choice
+  failures: ReadonlyArray<Pick<Broken, "found" | "thrownBy">>, { properties = [] }: Choice
 ): void => {
-  for (const { kind, message } of failures) {
-    const id = properties.map((one) => identified(one).id).find((one) => message.startsWith(`${one}: `))
-    if (kind !== "crash" || id === undefined) continue
-    const [what, where = ""] = message.slice(id.length + 2).split("\n")
-    throw new BadInput({ message: `your property ${id} threw ${what} ${where.trim()}`.trimEnd() })
+  const ids = new Set(properties.map((property) => identified(property).id))
+  for (const { found, thrownBy } of failures) {
+    if (thrownBy === undefined || !ids.has(thrownBy)) continue
+    const [what, where = ""] = found.split("\n")
+    throw new BadInput({ message: `your property ${thrownBy} threw ${what} ${where.trim()}`.trimEnd() })
   }
 }

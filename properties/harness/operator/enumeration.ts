@@ -1,6 +1,7 @@
 /** The faults that are worth a trial, from what the controller did in the reference trials. */
 import { groupBy } from "#properties/group-by.ts"
 import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
+import { namedRequest } from "#properties/harness/operator/request-name.ts"
 import { recreation, type Workload } from "#properties/harness/operator/workload.ts"
 import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 
@@ -18,7 +19,7 @@ const ofWrites =
     const codes = conditional.includes(request) ? [500, 409, 429] as const : [500, 429] as const
     return [{ type: "crash", ...aim }, { type: "lose-answer", ...aim }, { type: "stale-write", ...aim },
       ...codes.map((code) => ({ type: "refuse" as const, ...aim, code })),
-      ...request.startsWith("delete ") && nth === 1 ? [{ type: "namesake" as const, ...aim }] : []]
+      ...namedRequest(request).verb === "delete" && nth === 1 ? [{ type: "namesake" as const, ...aim }] : []]
   })
 
 const ofStep =
@@ -47,8 +48,19 @@ const interleaved = <A>(items: ReadonlyArray<A>, groupOf: (item: A) => string): 
     .sort((a, b) => a.turn - b.turn).map(({ item }) => item)
 
 /** A fault at a creation or a deletion does more harm than one at an update, which the controller simply repeats. */
-const verbRank = (one: ControllerFault): number => !("request" in one) ? 0
-  : [/^create .*\*$/, /^delete/, /^create /, /^\w+ [^ /]+ /, /^/].findIndex((verb) => verb.test(one.request))
+const verbRank = (fault: ControllerFault): number => {
+  if (!("request" in fault)) return 0
+  const { key, subresource, verb } = namedRequest(fault.request)
+  if (verb === "create") return key.endsWith("*") ? 0 : 2
+  if (verb === "delete" || verb === "deletecollection") return 1
+  return subresource === undefined ? 3 : 4
+}
+
+const sortOf = (fault: ControllerFault): string => {
+  if (!("request" in fault)) return ""
+  const { resource, subresource, verb } = namedRequest(fault.request)
+  return [verb, resource, subresource].join()
+}
 
 /** A short campaign tries every type of fault, and each type on every sort of request, before it repeats one. */
 export const enumerated =
@@ -57,7 +69,6 @@ export const enumerated =
     ...first.flatMap((record, i) => [...ofWrites(i + 1, record, second[i]!), ...ofStep(workload, first, i + 1)]),
     ...recreation(workload.application).length > 0 ? [{ type: "recreate" as const, step: 1 }] : []
   ]
-  const sortOf = (one: ControllerFault): string => "request" in one ? one.request.split(" ", 2).join(" ") : ""
   const byType = groupBy(all.toSorted((a, b) => verbRank(a) - verbRank(b)), ({ type }) => type)
   return interleaved([...byType.values()].flatMap((own) => interleaved(own, sortOf)), ({ type }) => type)
 }

@@ -5,6 +5,7 @@ import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { StepRecord, Violation } from "#properties/harness/operator/reference.ts"
+import { namedRequest, requestName } from "#properties/harness/operator/request-name.ts"
 import { isHeartbeat, StateTracker } from "#properties/harness/operator/state.ts"
 import { canConflict } from "#properties/harness/serve/interceptor.ts"
 import { isChange } from "#properties/history.ts"
@@ -105,8 +106,9 @@ export class Observer {
   onWrite(write: Mutation): { readonly request: string; readonly nth: number } {
     const { generateName, name: given } = "object" in write ? write.object.metadata as ApiObject["metadata"] : {}
     const name = "name" in write ? write.name : given || `${generateName ?? ""}*`
-    const resource = [write.resource, "subresource" in write && write.subresource].filter(Boolean).join("/")
-    const request = `${write.verb} ${this.tracker.keyFor(resource, write.namespace, name)}`
+    const subresource = "subresource" in write ? write.subresource : undefined
+    const key = this.tracker.pathFor(write.namespace, name)
+    const request = requestName({ verb: write.verb, resource: write.resource, subresource, key })
     this.lastWrite_ms = performance.now()
     this.#writes.push(request)
     if (canConflict(write)) this.#conditional.push(request)
@@ -118,7 +120,9 @@ export class Observer {
     const [last, { version }, at_ms] = [this.#repeated.get(request), this.tracker, performance.now()]
     const times = last?.version === version && at_ms - last.at_ms < periodic_ms ? last.times + 1 : 1
     this.#repeated.set(request, { times, version, at_ms })
-    return times < hotLoop_writes ? undefined : { id: "operator.no-hot-loop",
+    if (times < hotLoop_writes) return undefined
+    const { key, resource } = namedRequest(request)
+    return { id: "operator.no-hot-loop", objects: [this.tracker.refFor(resource, key)],
       message: `the controller sent "${request}" ${times} times in a row, and nothing but timestamps changed` }
   }
 
@@ -134,6 +138,7 @@ export class Observer {
       // Nothing is lost with an object that the controller created and deleted again before it was done.
       if (!this.#recent.has(uid)) this.#deleted.set(key, (this.#deleted.get(key) ?? new Set<string>()).add(uid))
       return seen.length === 0 || seen.includes(uid) ? undefined : { id: "operator.deletes-observed-uid",
+        objects: [this.tracker.refFor(resource, this.tracker.pathFor(namespace, name))],
         message: `the controller deleted ${key} with the uid ${uid}, but it had seen only the uid ${seen.at(-1)}; ` +
           "a uid precondition prevents that" }
     }

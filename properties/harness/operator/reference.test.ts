@@ -30,6 +30,13 @@ it.each([
   expect(referenceOf([widget("a", { size: 1 }), generated("xxxxx")]).differenceAt(0, stateOf(...objects))?.id).toBe(id)
 })
 
+it("gives the object and the field of a difference, and no value of a Secret", () => {
+  const secret = (password) => widget("db", { kind: "Secret", data: { password } })
+  const found = referenceOf([secret("canary-1")]).differenceAt(0, stateOf(secret("canary-2")))
+  expect(found).toMatchObject({ objects: [{ kind: "Secret", name: "db" }], field: "data.password" })
+  expect(found.message).not.toContain("canary")
+})
+
 it("ignores times, nodes, addresses and the order of lists", () => {
   const status = (at, node, ip, list) => [widget("a", { status: { at, node, ip, list } })]
   expect(referenceOf(status("2026-01-01T00:00:00Z", "node-a1", "10.0.0.1", [1, 2]))

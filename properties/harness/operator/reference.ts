@@ -1,11 +1,23 @@
 /** What two trials without faults agree on, and how another trial differs from that. */
 import { groupBy } from "#properties/group-by.ts"
 import type { Entry, State } from "#properties/harness/operator/state.ts"
+import type { ObjectRef } from "#properties/object-ref.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
 
 export interface Violation {
   readonly id: OperatorProperty
   readonly message: string
+  /** Without uids and generated names, so that two trials can agree on them. */
+  readonly objects?: ReadonlyArray<ObjectRef>
+  readonly field?: string
+}
+
+/** One object or field that violates a property. */
+interface Difference {
+  readonly id: OperatorProperty
+  readonly ref: ObjectRef
+  readonly text: string
+  readonly field?: string
 }
 
 /** What a trial saw in one step. */
@@ -37,11 +49,41 @@ const fieldsOf = (entries: ReadonlyArray<Entry> = []): ReadonlyMap<string, strin
 const differingPaths = (a: ReadonlyMap<string, string>, b: ReadonlyMap<string, string>): ReadonlyArray<string> =>
   [...new Set([...a.keys(), ...b.keys()])].filter((path) => a.get(path) !== b.get(path))
 
-export const blockedIn = (state: State): Violation | undefined => {
-  const blocked = state.filter(({ blockedBy }) => blockedBy.length > 0)
-  return blocked.length === 0 ? undefined : { id: "operator.finalizer-removed", message: joined(blocked
-    .map(({ blockedBy, key }) => `${key} is still terminating, with the finalizer ${blockedBy.join(", ")}`)) }
+/** The first difference decides the property and the field. */
+const violationOf = (differences: ReadonlyArray<Difference>): Violation | undefined => {
+  const [first] = differences
+  if (first === undefined) return undefined
+  const objects = [...new Set(differences.map(({ ref }) => ref))]
+  const message = joined(differences.map(({ text }) => text))
+  return { id: first.id, message, objects, ...(first.field === undefined ? {} : { field: first.field }) }
 }
+
+export const blockedIn = (state: State): Violation | undefined =>
+  violationOf(state.filter(({ blockedBy }) => blockedBy.length > 0).map(({ blockedBy, key, ref }) => ({
+    id: "operator.finalizer-removed", ref, field: "metadata.finalizers",
+    text: `${key} is still terminating, with the finalizer ${blockedBy.join(", ")}`
+  })))
+
+const countDifference = ({ key, ref }: Entry, should: number, does: number): Difference => {
+  if (does < should) {
+    const text = does === 0 ? `${key} is missing` : `${should - does} of ${key} are missing`
+    return { id: "operator.end-state-matches", ref, text }
+  }
+  if (should === 0) return { id: "operator.nothing-leaked", ref, text: `${key} exists, and does not without faults` }
+  return { id: "operator.nothing-created-twice", ref, text: `there are ${does} ${key}, and ${should} without faults` }
+}
+
+/** The values of a Secret are never shown. */
+const valuesText = ({ kind }: ObjectRef, actual: string | undefined, wanted: string | undefined): string => {
+  if (kind !== "Secret") return `is ${clipped(actual)}, and ${clipped(wanted)} without faults`
+  if (actual === undefined) return "is absent, and set without faults"
+  return wanted === undefined ? "is set, and absent without faults" : "has another value than without faults"
+}
+
+const precedence: ReadonlyArray<OperatorProperty> =
+  ["operator.nothing-created-twice", "operator.nothing-leaked", "operator.end-state-matches"]
+
+const timesText = (times: number): string => ["never", "once"][times] ?? `${times} times`
 
 export class Reference {
   /** The keys, and "KEY PATH" of the fields, that differ without a fault. They are not compared. */
@@ -49,13 +91,13 @@ export class Reference {
   readonly trials: readonly [ReadonlyArray<StepRecord>, ReadonlyArray<StepRecord>]
   /** The families in which names differ. Their objects are only counted, unless both trials have the name. */
   readonly #unnamed = new Set<string>()
-  readonly #named: ReadonlySet<string>
+  readonly #named: ReadonlyMap<string, ObjectRef>
 
   constructor(first: ReadonlyArray<StepRecord>, second: ReadonlyArray<StepRecord>) {
     this.trials = [first, second]
     const [a = [], b = []] = this.trials.map((steps) => steps.flatMap(({ state }) => state))
     const keys = new Set(b.map(({ key }) => key))
-    this.#named = new Set(a.map(({ key }) => key).filter((key) => keys.has(key)))
+    this.#named = new Map(a.filter(({ key }) => keys.has(key)).map(({ key, ref }) => [key, ref]))
     for (const { family, key } of [...a, ...b]) if (!this.#named.has(key)) this.#unnamed.add(family)
     for (const [step, { state }] of first.entries()) {
       const [ours, theirs] = [this.#grouped(state), this.#grouped(second[step]!.state)]
@@ -71,43 +113,47 @@ export class Reference {
 
   #grouped(state: State): ReadonlyMap<string, ReadonlyArray<Entry>> {
     return groupBy(state.map((entry) => this.#named.has(entry.key) || !this.#unnamed.has(entry.family) ? entry
-      : { ...entry, key: entry.family, fields: new Map() }), ({ key }) => key)
+      : { ...entry, key: entry.family, ref: { ...entry.ref, name: "*" }, fields: new Map() }), ({ key }) => key)
   }
 
   /** Compares a state with that after the step, which counts from 0. */
   differenceAt(step: number, state: State): Violation | undefined {
     const [expected, found] = [this.#grouped(this.trials[0][step]!.state), this.#grouped(state)]
-    const [twice, leaked, others] = [new Array<string>(), new Array<string>(), new Array<string>()]
-    for (const key of new Set([...expected.keys(), ...found.keys()])) {
-      const [should, does] = [expected.get(key)?.length ?? 0, found.get(key)?.length ?? 0]
-      if (this.unstable.has(key)) continue
-      if (does > should && should > 0) twice.push(`there are ${does} ${key}, and ${should} without faults`)
-      else if (does > should) leaked.push(`${key} exists, and does not without faults`)
-      else if (does < should) others.push(does === 0 ? `${key} is missing` : `${should - does} of ${key} are missing`)
-      else {
-        const [wanted, actual] = [fieldsOf(expected.get(key)), fieldsOf(found.get(key))]
-        const isFalse = (path: string): boolean => wanted.get(path) === "False"
-        // A controller may add a condition only once it has been true, or after an error.
-        others.push(...differingPaths(wanted, actual).filter((path) => !this.unstable.has(`${key} ${path}`)
-          && !(path.startsWith("status.conditions.") && (!wanted.has(path) || (!actual.has(path) && isFalse(path)))))
-          .map((path) =>
-          `${key} ${path} is ${clipped(actual.get(path))}, and ${clipped(wanted.get(path))} without faults`))
-      }
-    }
-    const message = joined([...twice, ...leaked, ...others])
-    return message === "" ? undefined : blockedIn(state) ?? { message, id: twice.length > 0
-      ? "operator.nothing-created-twice" : leaked.length > 0 ? "operator.nothing-leaked"
-        : "operator.end-state-matches" }
+    const differences = [...new Set([...expected.keys(), ...found.keys()])]
+      .filter((key) => !this.unstable.has(key))
+      .flatMap((key) => this.#differences(expected.get(key) ?? [], found.get(key) ?? []))
+      .sort((a, b) => precedence.indexOf(a.id) - precedence.indexOf(b.id))
+    return differences.length === 0 ? undefined : blockedIn(state) ?? violationOf(differences)
+  }
+
+  /** Compares the objects of one key. */
+  #differences(expected: ReadonlyArray<Entry>, found: ReadonlyArray<Entry>): ReadonlyArray<Difference> {
+    const entry = expected[0] ?? found[0]!
+    if (expected.length !== found.length) return [countDifference(entry, expected.length, found.length)]
+    const { key, ref } = entry
+    const wanted = fieldsOf(expected)
+    const actual = fieldsOf(found)
+    // A controller may add a condition only once it has been true, or after an error.
+    const isOptional = (path: string): boolean => path.startsWith("status.conditions.")
+      && (!wanted.has(path) || (!actual.has(path) && wanted.get(path) === "False"))
+    return differingPaths(wanted, actual)
+      .filter((field) => !this.unstable.has(`${key} ${field}`) && !isOptional(field))
+      .map((field) => ({
+        id: "operator.end-state-matches", ref, field,
+        text: `${key} ${field} ${valuesText(ref, actual.get(field), wanted.get(field))}`
+      }))
   }
 
   /** Pods and Jobs are replaced in the normal course of things, and so are duplicates with generated names. */
   extraDeletionAt(step: number, deletions: StepRecord["deletions"]): Violation | undefined {
-    const extra = [...deletions].flatMap(([key, times]) => {
+    const extra = [...deletions].flatMap(([key, times]): ReadonlyArray<Difference> => {
       const usual = Math.max(...this.trials.map((steps) => steps[step]!.deletions.get(key) ?? 0))
-      return times <= usual || !this.#named.has(key) || /^(pods|jobs) |\*$/.test(key) ? []
-        : [`the controller deleted ${key} ${times === 1 ? "once" : `${times} times`}, and ${
-          usual === 0 ? "never" : usual === 1 ? "once" : `${usual} times`} without faults`]
+      const ref = this.#named.get(key)
+      if (times <= usual || ref === undefined) return []
+      if (ref.kind === "Pod" || ref.kind === "Job" || ref.name.endsWith("*")) return []
+      const text = `the controller deleted ${key} ${timesText(times)}, and ${timesText(usual)} without faults`
+      return [{ id: "operator.no-extra-deletion", ref, text }]
     })
-    return extra.length === 0 ? undefined : { id: "operator.no-extra-deletion", message: joined(extra) }
+    return violationOf(extra)
   }
 }

@@ -1,14 +1,17 @@
 /** The objects of a trial in a form that two trials can share: without uids, times, addresses and generated names. */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { isCustom } from "#model/kinds/catalogue.ts"
+import { builtInKind, isCustom } from "#model/kinds/catalogue.ts"
 import { generateName_max } from "#model/limits/api-server.ts"
 import { leaderAnnotation } from "#properties/harness/serve/owned-controller.ts"
 import { isChange } from "#properties/history.ts"
+import { type ObjectRef, refOfKey } from "#properties/object-ref.ts"
 
 export interface Entry {
   /** "secrets default/db". Objects with generated names share one key, which ends with "*". */
   readonly key: string
+  /** With the name as in `key`. */
+  readonly ref: ObjectRef
   /** The objects of one resource and namespace. */
   readonly family: string
   /** By path without list indexes: the values there, sorted. */
@@ -59,6 +62,8 @@ export class StateTracker {
   readonly #entries = new Map<string, Entry>()
   /** The generated names, and what stands for each. */
   readonly #generated = new Map<string, string>()
+  /** By resource. */
+  readonly #kinds = new Map<string, string>()
   readonly #nodes: ReadonlySet<string>
 
   constructor(nodes: ReadonlyArray<string>) {
@@ -71,13 +76,23 @@ export class StateTracker {
 
   /** "secrets default/db", with "*" in place of a generated suffix. */
   keyFor(resource: string, namespace: string | undefined, name: string): string {
-    return `${resource} ${namespace ? `${namespace}/` : ""}${this.#plain(name)}`
+    return `${resource} ${this.pathFor(namespace, name)}`
+  }
+
+  pathFor(namespace: string | undefined, name: string): string {
+    return `${namespace ? `${namespace}/` : ""}${this.#plain(name)}`
+  }
+
+  /** The resource stands for the kind of a custom resource that never had an object. */
+  refFor(resource: string, path: string): ObjectRef {
+    return refOfKey(this.#kinds.get(resource) ?? builtInKind(resource)?.kind ?? resource, path)
   }
 
   onEvent({ event }: Line): void {
     if (!isChange(event)) return
     const [object, { resource }] = [event.object as ApiObject, event]
     const { generateName, name, uid } = object.metadata
+    this.#kinds.set(resource, object.kind)
     const prefix = generateName?.slice(0, generateName_max)
     if (prefix !== undefined && name.length === prefix.length + suffixLength) this.#generated.set(name, `${prefix}*`)
     const before = this.#entries.get(uid)
@@ -113,6 +128,7 @@ export class StateTracker {
     const { deletionTimestamp, finalizers = [], name, namespace } = object.metadata
     return {
       key: this.keyFor(resource, namespace, name), family: this.keyFor(resource, namespace, "*"),
+      ref: this.refFor(resource, this.pathFor(namespace, name)),
       fields: new Map([...values].map(([path, all]) => [path, all.sort().join(", ")])),
       blockedBy: deletionTimestamp === undefined ? []
         : finalizers.filter((one) => !ofKubernetes.test(one) && one !== "orphan" && one !== "foregroundDeletion")

@@ -5,6 +5,7 @@
  */
 import type { Change, Observation } from "#properties/harness/read/observations.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
+import { type ObjectRef, refOf } from "#properties/object-ref.ts"
 
 export const watchOrder = {
   id: "watch.events-in-order",
@@ -16,6 +17,7 @@ export interface StreamBreach {
   readonly at_ms: number
   readonly where: string
   readonly object: string
+  readonly objects: ReadonlyArray<ObjectRef>
   readonly revision: number
   readonly message: string
 }
@@ -47,7 +49,7 @@ export class Streams {
     else if (observation.what === "change") this.#change(observation, stream)
   }
 
-  #change({ at_ms, object: { metadata }, resource, revision, type, where }: Change, stream: Stream): void {
+  #change({ at_ms, object: { kind, metadata }, resource, revision, type, where }: Change, stream: Stream): void {
     this.times++
     const { name, namespace, uid } = metadata
     const message = revision <= stream.revision ? `the watch sent revision ${revision} after ${stream.revision}`
@@ -59,6 +61,7 @@ export class Streams {
     else stream.present?.add(uid)
     if (message === undefined) return
     const object = `${displayName(resource)} ${namespace === undefined ? "" : `${namespace}/`}${name}`
-    if (!this.breaches.has(object)) this.breaches.set(object, { at_ms, where, revision, message, object })
+    const objects = [refOf({ kind: kind ?? resource, metadata })]
+    if (!this.breaches.has(object)) this.breaches.set(object, { at_ms, where, revision, message, object, objects })
   }
 }

@@ -7,7 +7,7 @@ const sentenceOf = (number: number): string => invariantOf(number)?.says ?? "not
 /** One line per invariant. */
 export const cited = (numbers: ReadonlyArray<number>): ReadonlyArray<string> => {
   const width = Math.max(...numbers.map((number) => String(number).length))
-  return numbers.map((number) => `       ${String(number).padStart(width)}  ${sentenceOf(number)}`)
+  return numbers.map((number) => `${String(number).padStart(width)}  ${sentenceOf(number)}`)
 }
 
 /** In one piece, for a cell of a table; "" when there are none. */

@@ -27,6 +27,6 @@ export const violationText = (
   coloured(kind, `${violationHeadings[kind]}: ${id}`),
   ...labelled("Property", [says]),
   ...labelled("Found", [message]),
-  ...labelled(invariants.length === 1 ? "Invariant" : "Invariants", cited(invariants).map((line) => line.slice(7))),
+  ...labelled(invariants.length === 1 ? "Invariant" : "Invariants", cited(invariants)),
   ...details.flatMap(([label, text]) => labelled(label, [text]))
 ]

@@ -1,11 +1,10 @@
 /** Passes the events of a run to the monitors and the charts in batches, and collects the violations. */
 import type { Line } from "#model/events.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
-import { objectsAt } from "#properties/harness/check/event-objects.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { Replacement } from "#properties/harness/check/replacement.ts"
-import { type Broken, conformsTo, textOf } from "#properties/harness/check/violation.ts"
+import { type Broken, chartViolation, textOf } from "#properties/harness/check/violation.ts"
 import type { Judge, Options } from "#properties/harness/run/options.ts"
 
 /** The most events in a batch. It affects only how far a run goes on after a violation. */
@@ -82,11 +81,7 @@ export class Checker {
   #conforms(line: Line): void {
     try {
       const disagreement = this.#judge?.line(line)
-      if (disagreement === undefined) return
-      const { chart, message, obligation } = disagreement
-      this.add({ kind: "conformance", id: chart, says: conformsTo(chart), property: chart, invariants: [], message,
-        objects: objectsAt(line), expected: conformsTo(chart), found: message,
-        at_ms: line.at_ms, line, ...(obligation === undefined ? {} : { obligation }) })
+      if (disagreement !== undefined) this.add(chartViolation(disagreement, line, this.monitors.store))
     } catch (error) {
       this.add(internalFailure("plimsoll.chart-check-threw", textOf(error), line.at_ms))
     }

@@ -2,7 +2,6 @@ import { expect, it, onTestFinished } from "vitest"
 import { ownCharts } from "#model/cluster.ts"
 import { properties } from "#properties/all.ts"
 import { ownedParts } from "#properties/foreign-writes.ts"
-import { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { served } from "#properties/testing/served.ts"
 
 const headers = { "content-type": "application/merge-patch+json" }
@@ -34,25 +33,40 @@ it("releases the objects whose owned parts a client writes, and reports nothing"
     .toEqual(["external/unknown", "kube-controller-manager"])
 })
 
-it("releases only that object, only from its components, and only from then on", () => {
-  const released = new ReleasedObjects()
-  const previous = { kind: "Job", metadata: { namespace: "default", name: "work", uid: "u-1" }, status: {} }
-  const write = (seq, writer) => released.onEvent({ seq, event: { type: "object.updated", resource: "jobs", writer,
-    previous, object: { ...previous, status: { failed: 1 } } } })
-  write(1, "job-controller")
-  expect(released.size).toBe(0)
-  write(5, "external/kubectl")
-  expect(["Job default/work: wrong", "job/default/work", "u-1"].map((text) => released.covers("job.any", text, 5)))
-    .toEqual([true, true, true])
-  expect([released.covers("job.any", "Job default/work-2"), released.covers("job.any", "Job other/work"),
-    released.covers("api-server.any", "u-1"), released.covers("job.any", "u-1", 4)]).not.toContain(true)
+it("releases nothing for ordinary requests, although the API server changes a status for them", async () => {
+  const { finish, remove, send } = await served()
+  onTestFinished(remove)
+  const core = "/api/v1/namespaces/shop"
+  const metadata = { name: "web", labels: { app: "web" } }
+  const gate = "example.com/open"
+  for (const [method, path, body] of [
+    ["POST", "/api/v1/namespaces", { metadata: { name: "shop" } }],
+    ["POST", `${core}/resourcequotas`, { metadata, spec: { hard: { pods: "5", services: "5" } } }],
+    ["POST", `${core}/pods`, { metadata, spec: { ...spec, readinessGates: [{ conditionType: gate }] } }],
+    ["PATCH", `${core}/pods/web/status`, { status: { conditions: [{ type: gate, status: "True" }] } }],
+    ["POST", "/apis/policy/v1/namespaces/shop/poddisruptionbudgets",
+      { metadata, spec: { minAvailable: 0, selector: { matchLabels: metadata.labels } } }],
+    ["POST", `${core}/pods/web/eviction`, { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: "web" } }],
+    ["PATCH", "/api/v1/nodes/node-a1",
+      { spec: { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }] } }],
+    ["DELETE", core, ""]
+  ]) {
+    const type = method === "PATCH" ? "application/strategic-merge-patch+json" : "application/json"
+    expect((await send(method, path, { body, headers: { "content-type": type } })).code, path).toBeLessThan(300)
+    await send("POST", "/plimsoll/advance?seconds=15")
+  }
+  const { released, result, trace } = await finish()
+  expect(trace).toContain('"disruptedPods":{"web"')
+  expect(result).toMatchObject({ all: [], verdict: "held" })
+  expect(released.writes).toBe(0)
 })
 
-it("names only properties and charts that exist, and none of etcd or the API server", () => {
-  const ids = [...properties.map(({ id }) => id), ...Object.keys(ownCharts)]
-  for (const prefix of [...ownedParts.values()].flat().flatMap(({ releases }) => releases)) {
-    const matched = ids.filter((id) => id.startsWith(prefix))
+it("names only charts that exist, and releases nothing of etcd or the API server", () => {
+  const released = properties.filter(({ releasedBy }) => releasedBy !== undefined).map(({ id }) => id)
+  for (const prefix of Object.values(ownedParts).flatMap(({ charts }) => charts)) {
+    const matched = Object.keys(ownCharts).filter((name) => name.startsWith(prefix))
     expect(matched, prefix).not.toEqual([])
-    expect(matched.filter((id) => /^(etcd|api-server)\./.test(id))).toEqual([])
+    released.push(...matched)
   }
+  expect(released.filter((id) => /^(etcd|api-server)\./.test(id))).toEqual([])
 })

@@ -18,18 +18,18 @@ import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts
 import { isSource, type Need, needsOf, sourceOf } from "#properties/required-events.ts"
 import { isChange } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
+import { isBuiltIn } from "#properties/harness/check/built-in.ts"
 import type { Allowance } from "#properties/harness/check/external/allow.ts"
 import { Findings } from "#properties/harness/check/external/findings.ts"
 import {
   endsEarly, endsInGap, notForSessions, simulatorOnly, skipFor, skipForIncomplete, type Restriction, type Skip
 } from "#properties/harness/check/external/needs.ts"
-import { Subjects } from "#properties/harness/check/external/violation-object.ts"
 import { type Breach, breachOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
 import { Conformance, type Disagreement } from "#properties/harness/check/conformance.ts"
 import type { Sink } from "#properties/harness/read/segments.ts"
 import { chartLimits } from "#properties/harness/read/flags.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
-import { type Broken, conformsTo } from "#properties/harness/check/violation.ts"
+import { type Broken, chartViolation, conformsTo } from "#properties/harness/check/violation.ts"
 import type { Property } from "#properties/property.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
@@ -56,8 +56,11 @@ export interface Options {
   readonly onBatch?: () => void
 }
 
+/** A built-in `sometimes` property measures the generator of runs, and claims nothing of a cluster. */
+const isCoverage = (property: Property): boolean => property.kind === "sometimes" && isBuiltIn(property)
+
 const shouldRun = (property: Property, { isOwn, restriction, possibleSources }: Options): boolean =>
-  property.kind !== "sometimes" && restriction?.ids.has(property.id) !== false
+  !isCoverage(property) && restriction?.ids.has(property.id) !== false
   && (isOwn === true || property.isOurs !== true)
   && (possibleSources === undefined || needsOf(property).every((need) => !isSource(need) || possibleSources.has(need)))
 
@@ -171,12 +174,12 @@ export class ExternalChecker implements Sink {
   #addFirstLiveness(broken: Broken): void {
     const checked = this.#active(broken)
     if (checked?.findings.isEmpty !== true) return
-    this.#addLiveness(checked, broken, new Subjects(this.#monitors.store))
+    this.#addLiveness(checked, broken)
     this.#hasAllowedLiveness ||= checked.findings.result.verdict === "allowed"
   }
 
-  #breachOf(broken: Parameters<typeof breachOf>[0], where: string | undefined): Breach {
-    return breachOf({ ...broken, at_ms: broken.at_ms + this.#clockOffset_ms }, where)
+  #breachOf(broken: Broken, where: string | undefined): Breach {
+    return breachOf({ ...broken, at_ms: broken.at_ms + this.#clockOffset_ms }, this.#monitors.store, where)
   }
 
   disturbed(at_ms: number): void {
@@ -232,14 +235,18 @@ export class ExternalChecker implements Sink {
       // An external object may lack any field. With a simulated one the fault is Plimsoll's.
       if (this.#options.isOwn === true) throw error
       this.#hasMalformed = true
-      const breach = this.#breachOf({ kind: "conformance", at_ms: line.at_ms, line,
-        message: `the object does not have the shape that an API server stores: ${String(error)}` }, where)
+      const message = `the object does not have the shape that an API server stores: ${String(error)}`
+      const { store } = this.#monitors
+      const breach = this.#breachOf(chartViolation({ chart: line.chart, message }, line, store), where)
       this.#charts.get(line.chart)?.add(breach, subjectOf(breach, line))
     }
   }
   #recordDisagreement(disagreement: Disagreement, where: string): void {
     const { chart, line } = disagreement
-    const breach = this.#breachOf({ ...disagreement, kind: "conformance", at_ms: line.at_ms }, where)
+    // The store must have the objects that the event refers to.
+    if (!isChange(line.event)) this.#flushBatch()
+    const { store } = this.#monitors
+    const breach = this.#breachOf(chartViolation(disagreement, line, store), where)
     const findings = this.#charts.get(chart)
     if (findings !== undefined) findings.add(breach, subjectOf(breach, disagreement))
     else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, { ...breach, chart })
@@ -262,7 +269,7 @@ export class ExternalChecker implements Sink {
       this.#abandonSegment()
     }
     this.#options.onBatch?.()
-    for (const text of this.#monitors.undecided.splice(0)) this.#markInconclusive(this.#activeNamedIn(text), text)
+    this.#takeGivenUp()
     const now_ms = lines.at(-1)?.at_ms ?? 0
     if (this.#options.isOwn !== true && now_ms - this.#lastPruneAt_ms > historyRetention_ms / 4) {
       this.#lastPruneAt_ms = now_ms
@@ -279,18 +286,24 @@ export class ExternalChecker implements Sink {
   }
 
   /** The property that the violation counts for, if any. */
-  #active({ id, kind, message }: Broken): PropertyCheck | undefined {
-    if (kind !== "crash") return this.#checked.find(({ isActive, property }) => isActive && property.id === id)
-    const checked = this.#activeNamedIn(message)
+  #active({ exception, id, thrownBy }: Broken): PropertyCheck | undefined {
+    const checked = this.#activeWithId(thrownBy ?? id)
+    if (thrownBy === undefined) return checked
     // An exception over a malformed object or timestamp is no fault of Plimsoll.
-    const badTimestamp = this.#options.isOwn === true ? undefined : /TypeError: (.*RFC 3339.*)/.exec(message)?.[1]
+    const isBadTimestamp = this.#options.isOwn !== true && exception?.name === "InvalidTimestamp"
+    const badTimestamp = isBadTimestamp ? exception.message : undefined
     if (!this.#hasMalformed && badTimestamp === undefined) return checked
     if (checked?.isUndecided === false) this.#markInconclusive(checked,
       `${checked.property.id}: ${badTimestamp ?? malformedMessage}`)
     return undefined
   }
-  #activeNamedIn(text: string): PropertyCheck | undefined {
-    return this.#checked.find(({ isActive, property }) => isActive && text.startsWith(`${property.id}:`))
+  #activeWithId(id: string): PropertyCheck | undefined {
+    return this.#checked.find(({ isActive, property }) => isActive && property.id === id)
+  }
+  #takeGivenUp(): void {
+    for (const { cause, id } of this.#monitors.givenUp.splice(0)) {
+      this.#markInconclusive(this.#activeWithId(id), `${id}: ${cause}`)
+    }
   }
   #markInconclusive(checked: PropertyCheck | undefined, text: string): void {
     if (checked === undefined) return
@@ -325,27 +338,25 @@ export class ExternalChecker implements Sink {
   #checkLiveness(at_ms: number): void {
     const isAtRest =
       at_ms - Math.max(this.#quiescentSince_ms, this.#faultFreeSince_ms) >= (this.#options.rest_ms ?? rest_ms)
-    let subjects: Subjects | undefined
     for (const broken of this.#monitors.atEnd(at_ms, { faultFreeSince_ms: this.#faultFreeSince_ms, isAtRest })) {
       const checked = this.#active(broken)
-      if (checked !== undefined) this.#addLiveness(checked, broken, subjects ??= new Subjects(this.#monitors.store))
+      if (checked !== undefined) this.#addLiveness(checked, broken)
     }
-    for (const text of this.#monitors.undecided.splice(0)) this.#markInconclusive(this.#activeNamedIn(text), text)
+    this.#takeGivenUp()
   }
   /** An `eventually` property names only its first violation. Behind an allowed one there may be others. */
-  #addLiveness(checked: PropertyCheck, first: Broken, subjects: Subjects): void {
-    const { findings, needs, property } = checked
+  #addLiveness(checked: PropertyCheck, first: Broken): void {
+    const { findings, property } = checked
     const allowed = new Set<string>()
     for (let broken: Broken | undefined = first; broken !== undefined;) {
-      if (broken.kind === "crash") return void findings.add(this.#breachOf(broken, undefined))
-      const subject = subjects.of(broken.obligation?.entity ?? broken.message, needs)
-      const breach = { ...this.#breachOf(broken, undefined), ...subject && { object: subject.object } }
+      const breach = this.#breachOf(broken, undefined)
+      const uid: string | undefined = broken.objects[0]?.uid
       if (!findings.add(breach) || property.kind !== "eventually") return
       if (this.#options.allowances!.some((one) => one.property === property.id && one.object === "*")) return
-      if (subject === undefined || allowed.has(subject.uid)) {
+      if (uid === undefined || allowed.has(uid)) {
         return this.#markInconclusive(checked, `${property.id}: an allowed violation hides the other objects`)
       }
-      broken = this.#monitors.violationWithout(property.id, allowed.add(subject.uid), broken.at_ms)
+      broken = this.#monitors.violationWithout(property.id, allowed.add(uid), broken.at_ms)
     }
   }
 
@@ -377,7 +388,7 @@ export class ExternalChecker implements Sink {
   }
   #verdictOf(property: Property, unmet: ReadonlyArray<Need>): ReadonlyArray<Verdict> {
     const { id, invariants, kind, name, says } = property
-    if (kind === "sometimes") return []
+    if (isCoverage(property)) return []
     const skipped = { id, says, name, kind, invariants, times: 0, verdict: "not judged" } as const
     const checked = this.#checked.find((one) => one.property === property)
     if (unmet.length > 0) return [{ ...skipped, ...skipFor(unmet) }]
@@ -386,9 +397,16 @@ export class ExternalChecker implements Sink {
     if (findings.isEmpty && isUndecided) {
       return [{ ...skipped, lacks: "a decision", reason: "the check was inconclusive" }]
     }
+    if (kind === "sometimes" && findings.isEmpty) {
+      if (findings.times > 0) return [{ ...skipped, ...findings.result }]
+      const reason = "no event reached its condition"
+      return [{ ...skipped, lacks: "a case", reason, whyUnexercised: reason }]
+    }
     const isChecked = !findings.isEmpty || wasActiveAtEnd || (kind === "always" && findings.times > 0)
     if (!isChecked && lacked !== undefined) return [{ ...skipped, ...skipForIncomplete(lacked) }]
     if (!isChecked && kind !== "always") return [{ ...skipped, ...endsInGap }]
-    return [{ ...skipped, ...findings.result }]
+    const isExplained = findings.times === 0 && property.whyUnexercised !== undefined
+    const whyUnexercised = isExplained ? this.#monitors.cases[id]?.whyUnexercised : undefined
+    return [{ ...skipped, ...findings.result, ...(whyUnexercised === undefined ? {} : { whyUnexercised }) }]
   }
 }

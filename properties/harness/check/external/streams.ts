@@ -12,7 +12,8 @@ export const ofStreams = (
   for (const { breaches, times } of streams) {
     findings.times += times
     for (const { at_ms, ...breach } of breaches.values()) {
-      findings.add({ kind: "safety", at: timestampOf(at_ms), ...breach })
+      const texts = { expected: watchOrder.says, found: breach.message }
+      findings.add({ kind: "safety", at: timestampOf(at_ms), ...breach, ...texts })
     }
   }
   return streams.length === 0 ? [] : [{ ...watchOrder, kind: "always", invariants: [3, 4, 27], ...findings.result }]

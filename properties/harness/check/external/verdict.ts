@@ -1,11 +1,15 @@
 /** The result for each property and chart after `judge` has read its input. These types are its JSON output. */
 import type { Line } from "#model/events.ts"
+import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { displayName } from "#properties/harness/read/resource.ts"
 import type { Broken, Owed } from "#properties/harness/check/violation.ts"
+import { isChange } from "#properties/history.ts"
+import { resourcesIn, type Stored } from "#properties/history/store.ts"
+import { keyOfRef, type ObjectRef } from "#properties/object-ref.ts"
 
 /** One violation. */
-export interface Breach {
+export interface Breach extends Pick<Broken, "objects" | "actor" | "field" | "expected" | "found" | "thrownBy"> {
   readonly kind: "safety" | "liveness" | "conformance" | "crash"
   /** RFC 3339. */
   readonly at: string
@@ -35,7 +39,7 @@ export interface Identity {
 }
 
 export interface Verdict extends Identity {
-  readonly kind: "chart" | "always" | "leadsTo" | "eventually"
+  readonly kind: "chart" | "always" | "leadsTo" | "eventually" | "sometimes"
   readonly invariants: ReadonlyArray<number>
   /** How often the premise held; for a chart, the number of events that it checked. */
   readonly times: number
@@ -48,6 +52,8 @@ export interface Verdict extends Identity {
   readonly allowed?: ReadonlyArray<AllowedBreach>
   /** Why it was skipped, in the wording of release 0.1.0. */
   readonly lacks?: string
+  /** Why its premise never held, if the property can say. */
+  readonly whyUnexercised?: string
   /** Why it was skipped. */
   readonly reason?: string
 }
@@ -64,11 +70,23 @@ export const objectOf = ({ event }: Line): Pick<Breach, "object" | "revision"> =
   }
 }
 
-export const breachOf = (
-  { at_ms, kind, line, message, obligation }: Pick<Broken, "kind" | "message" | "at_ms" | "line" | "obligation">,
-  where: string | undefined
-): Breach => ({
-  kind, at: timestampOf(at_ms), ...(line === undefined ? {} : objectOf(line)),
-  ...(where === undefined || where === "" ? {} : { where }), ...(line === undefined ? {} : { seq: line.seq }), message,
-  ...(obligation === undefined ? {} : { obligation })
-})
+const resourceOfRef = ({ kind, uid = "" }: ObjectRef, store: Stored): string =>
+  resourcesIn(store).find((resource) => store[resource].known(uid) !== undefined)
+  ?? builtInResources.find((resource) => builtInKind(resource)?.kind === kind) ?? kind
+
+/** The first object of the violation, in the form that --allow matches. */
+const subjectOf = ({ line, objects: [subject] }: Broken, store: Stored): Pick<Breach, "object" | "revision"> => {
+  if (subject === undefined) return {}
+  const isCommitted = line !== undefined && isChange(line.event) && subject.uid === line.event.object.metadata?.uid
+  if (isCommitted) return objectOf(line)
+  return { object: `${displayName(resourceOfRef(subject, store))} ${keyOfRef(subject)}` }
+}
+
+export const breachOf = (broken: Broken, store: Stored, where = ""): Breach => {
+  const { actor, at_ms, expected, field, found, kind, line, message, objects, obligation, thrownBy } = broken
+  return {
+    kind, at: timestampOf(at_ms), ...(line && objectOf(line)), ...subjectOf(broken, store),
+    ...(where === "" ? {} : { where }), ...(line && { seq: line.seq }), message, ...(obligation && { obligation }),
+    objects, ...(actor && { actor }), ...(field && { field }), expected, found, ...(thrownBy && { thrownBy })
+  }
+}

@@ -1,6 +1,7 @@
 /** Finds what the timeline draws as bars: phases, operations, faults, and the periods in which a process was down. */
 import { lasting } from "#model/events/faults.ts"
 import type { Line } from "#model/events.ts"
+import type { Step } from "#model/events/steps.ts"
 import { stepText } from "#properties/harness/application/narration.ts"
 import type { Span } from "#traces/page-data/trace.ts"
 import { stepDetails } from "#traces/timeline.ts"
@@ -11,6 +12,9 @@ interface Boundary {
   readonly begins?: Omit<Span, "from" | "to">
   readonly isInstant?: boolean
 }
+
+const faultSteps: ReadonlySet<Step["type"]> =
+  new Set(["loseNode", "loseZone", "partition", "killContainers", "loseControlPlane", "loseRegistry", "inject"])
 
 const boundaryOf = ({ actor, chart, entity, event }: Line): Boundary | undefined => {
   const id = `${chart} ${entity}`
@@ -24,7 +28,7 @@ const boundaryOf = ({ actor, chart, entity, event }: Line): Boundary | undefined
       return { id: "fault", isInstant: true, begins: { kind: "fault", text: event.fault, isStep: true } }
     case "step.began": {
       const text = stepText(event.step, "-f …")
-      const kind = text.startsWith("fault: ") ? "fault" : "operation"
+      const kind = faultSteps.has(event.step.type) ? "fault" : "operation"
       return { id, begins: { kind, text: text.replace(/^fault: /, ""), isStep: true } }
     }
     case "operation.completed":
