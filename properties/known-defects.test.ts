@@ -1,6 +1,6 @@
 /** Each known defect is counted when it has its cause, and its symptom with another cause is a violation. */
 import { describe, expect, it } from "vitest"
-import { knownDefectsIn } from "#properties/harness/modes/campaign/cases-report.ts"
+import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
 import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const templateOf = (image: string) => ({ metadata: { labels: {} }, spec: { containers: [{ name: "main", image }] } })

@@ -2,7 +2,7 @@
 import { completeTrace } from "#properties/harness/modes/judge/complete-trace.ts"
 import { properties as all } from "#properties/all.ts"
 import type { Given, Judged } from "#properties/harness/check/external.ts"
-import type { Conclusion } from "#properties/harness/check/external/conclusion.ts"
+import type { Conclusion } from "#properties/harness/modes/judge/evidence.ts"
 import type { ScenarioOptions, ScenarioResult } from "#properties/harness/library/scenario-test.ts"
 import type { ClusterOptions, TestCluster } from "#properties/harness/library/test-cluster.ts"
 import type { ScenarioObject } from "#properties/harness/scenario/schema.ts"
@@ -39,9 +39,9 @@ export const judge = async (
   files: string | ReadonlyArray<string>, options: JudgeOptions = {}
 ): Promise<JudgeResult> => {
   const [{ judgeFiles }, { conclusionOf }] = await Promise.all([
-    import("#properties/harness/check/external.ts"), import("#properties/harness/check/external/conclusion.ts")])
+    import("#properties/harness/check/external.ts"), import("#properties/harness/modes/judge/evidence.ts")])
   const judged = await judgeFiles([files].flat(), { ...options, completeTrace })
-  return { ...conclusionOf(judged), ...judged }
+  return { ...conclusionOf(judged, options), ...judged }
 }
 
 export type { ScenarioObject, ScenarioOptions, ScenarioResult }

@@ -103,8 +103,8 @@ describe("the harness", () => {
   const shipped = importsOf("properties").filter(({ file }) => !isTestHelper(file))
   /** The stages of the harness. A stage imports only those in its own row and in later rows. */
   const layers =
-    [["docs"], ["cli"], ["library", "commands"], ["modes"], ["report"],
-    ["bench", "strength", "fidelity"], ["operator"], ["serve"], ["spec"], ["pages"],
+    [["docs"], ["cli"], ["library", "commands", "bench"], ["modes"], ["report"],
+    ["strength", "fidelity"], ["operator"], ["serve"], ["spec"], ["pages"],
     ["scenario"], ["application", "campaign", "search"],
     ["shrink"], ["run"], ["check", "generators"], ["processes"], ["read"], ["package-files", "counts", "shell-word"]]
   const layer = (path: string): number => {

@@ -37,12 +37,12 @@ export interface Plan {
   /** The runs at one time. */
   readonly width: number
   readonly run: (task: Task) => Promise<Outcome>
-  readonly traceFile: (name: string) => string
+  readonly traceFile: (name: string, folder?: "resilience") => string
   readonly isStopped: () => boolean
   readonly progress: (done: number, text: string) => void
 }
 
-export interface Finding extends Violation {
+export interface Counterexample extends Violation {
   readonly steps: ReadonlyArray<Step>
   readonly seed: number
   readonly requires: ReadonlyArray<RequirementName>
@@ -51,14 +51,14 @@ export interface Finding extends Violation {
   readonly isMinimal: boolean
   readonly outcome: Outcome
   readonly trace: string
-  /** The path of the trace's page, once that is written. */
-  readonly page?: string | undefined
 }
 export interface Result {
-  readonly findings: ReadonlyArray<Finding>
+  readonly findings: ReadonlyArray<Counterexample>
   readonly resilience: ReadonlyArray<Row>
   /** Of every run except those for shrinking; the first is the deployment alone. */
   readonly outcomes: ReadonlyArray<Outcome>
+  /** The single disruptions and the generated runs. */
+  readonly disturbed: ReadonlyArray<Ran & { readonly condition: Condition }>
   readonly generated: number
   /** The number of violations beyond the findings. */
   readonly omitted: number
@@ -68,7 +68,9 @@ interface Ran extends Pick<Trial, "steps" | "seed"> {
   readonly requires: ReadonlyArray<RequirementName>
   readonly outcome: Outcome
 }
-const keyOf = ({ broken, subject }: Violation): string => `${broken.id} ${broken.id.startsWith("app.") ? subject : ""}`
+/** Violations with the same key are one finding. */
+export const keyOf = ({ broken, subject }: Violation): string =>
+  `${broken.id} ${broken.id.startsWith("app.") ? subject : ""}`
 /** More findings than this are left to the next campaign, after these have been fixed. */
 const findings_max = 5
 
@@ -90,7 +92,7 @@ const inParallel = async <A>(
   return results
 }
 
-const shrunk = async (ran: Ran, violation: Violation, plan: Plan, name: string, end_ms: number): Promise<Finding> => {
+const shrunk = async (ran: Ran, violation: Violation, plan: Plan, end_ms: number): Promise<Counterexample> => {
   const { broken: { id, kind }, subject } = violation
   const requires = ran.requires.filter((one) => `app.${one}` === id)
   const task = (steps: ReadonlyArray<Step>): Task => ({ steps, seed: ran.seed, requires })
@@ -107,27 +109,24 @@ const shrunk = async (ran: Ran, violation: Violation, plan: Plan, name: string, 
       return isValid ? matching(await plan.run(task(candidate))) : undefined
     }
   })
-  const trace = plan.traceFile(name)
+  const trace = plan.traceFile(id)
   const why = `plimsoll check -f found it with --seed ${plan.seed}`
   const outcome = await plan.run({ ...task(steps), trace: { file: trace, why }, ...kind === "safety" && { only: id } })
   return { ...matching(outcome) ?? violation, steps, seed: ran.seed, requires, before: ran.steps.length, isMinimal,
     outcome, trace }
 }
 
-const findingsOf = async (all: ReadonlyArray<Ran>, plan: Plan): Promise<ReadonlyArray<Finding>> => {
+const findingsOf = async (all: ReadonlyArray<Ran>, plan: Plan): Promise<ReadonlyArray<Counterexample>> => {
   const firsts = new Map<string, readonly [Ran, Violation]>()
   for (const ran of all) {
     for (const one of ran.outcome.violations) if (!firsts.has(keyOf(one))) firsts.set(keyOf(one), [ran, one])
   }
   const end_ms = performance.now() + plan.shrink_ms
   const chosen = [...firsts.values()].slice(0, plan.failFast === true ? 1 : findings_max)
-  const findings: Array<Finding> = []
+  const findings: Array<Counterexample> = []
   for (const [index, [ran, violation]] of chosen.entries()) {
-    const { id } = violation.broken
-    const earlier = findings.filter(({ broken }) => broken.id === id).length
     const share_ms = (end_ms - performance.now()) / (chosen.length - index)
-    findings.push(await shrunk(ran, violation, plan, earlier === 0 ? id : `${id}-${earlier + 1}`,
-      performance.now() + share_ms))
+    findings.push(await shrunk(ran, violation, plan, performance.now() + share_ms))
   }
   return findings
 }
@@ -140,14 +139,14 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
   const { placement, rejections, violations } = deployed.outcome
   if (violations.length + rejections.length > 0) {
     const findings = rejections.length > 0 ? [] : await findingsOf([deployed], plan)
-    return { findings, resilience: [], outcomes: [deployed.outcome], generated: 0, omitted: 0 }
+    return { findings, resilience: [], outcomes: [deployed.outcome], disturbed: [], generated: 0, omitted: 0 }
   }
   const trials = disruptions(application, placement, budget, seed)
   const total = trials.length + plan.runs
   let lastTrial = trials.length - 1
   const tried = await inParallel(width, (index) => index <= lastTrial && !isStopped(), async (index) => {
     const { condition, name, steps } = trials[index]!
-    const [requires, trace] = [requiredUnder(plan, condition), plan.traceFile(`resilience/${name}`)]
+    const [requires, trace] = [requiredUnder(plan, condition), plan.traceFile(name, "resilience")]
     progress(index / total, `disruption ${index + 1} of ${trials.length}: ${name}`)
     const why = `plimsoll check -f measured the disruption ${name} with --seed ${seed}`
     const outcome = await run({ steps, seed, measuring: requires, trace: { file: trace, why } })
@@ -173,6 +172,7 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
   const keys = new Set([...measured, ...generated].flatMap(({ outcome }) => outcome.violations.map(keyOf)))
   return {
     findings, omitted: keys.size - findings.length, resilience: resilienceOf(measured),
+    disturbed: [...measured, ...generated.map((ran) => ({ ...ran, condition: "mixed" as const }))],
     outcomes: [deployed, ...measured, ...generated].map(({ outcome }) => outcome), generated: generated.length
   }
 }

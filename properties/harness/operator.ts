@@ -7,6 +7,7 @@ import { runTrial, type TrialPlan, type TrialResult } from "#properties/harness/
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import type { ControllerFault, FaultType } from "#properties/harness/scenario/controller-faults.ts"
+import { refText } from "#properties/object-ref.ts"
 
 export interface CampaignOptions {
   readonly workload: Workload
@@ -26,7 +27,7 @@ export interface CampaignOptions {
 }
 
 type Failed = TrialResult & { readonly broken: Broken }
-export interface Finding {
+export interface Counterexample {
   readonly trial: Failed
   /** When the first trial with this violation ended, and how many had it. */
   readonly found_ms: number
@@ -39,7 +40,7 @@ export interface Finding {
 }
 
 export interface Campaign {
-  readonly findings: ReadonlyArray<Finding>
+  readonly findings: ReadonlyArray<Counterexample>
   /** The first reference trial. */
   readonly first: TrialResult
   readonly reference: Reference | undefined
@@ -50,13 +51,15 @@ export interface Campaign {
   readonly missed: number
   readonly enumerated: number
   readonly enumeratedTried: number
+  /** Of each trial that ran to its end, with or without faults. */
+  readonly exercised: ReadonlyArray<TrialResult["exercised"]>
 }
 
 const tries = 3
 const hasFailed = (result: TrialResult): result is Failed => result.broken !== undefined
 /** Two trials have the same finding if they violate a property with the same first object, whatever the values. */
-const causeOf = ({ broken: { id, message } }: Failed): string =>
-  `${id} ${message.split("; ")[0]!.replace(/"[^"]*"|uid \S+|\d+|\bonce\b| times/g, "")}`
+const causeOf = ({ broken: { field, id, objects } }: Failed): string =>
+  [id, objects[0] && refText(objects[0]), field].join(" ")
 
 /** Runs `width` tasks at a time, until `next` has none. */
 const inParallel = async (width: number, next: () => (() => Promise<unknown>) | undefined): Promise<void> => {
@@ -110,9 +113,9 @@ const shrunk = async (given: Failed, width: number, signal: AbortSignal): Promis
 }
 
 const concluded = async (
-  first: Pick<Finding, "count" | "found_ms" | "trial">, { progress, signal, width }: CampaignOptions,
+  first: Pick<Counterexample, "count" | "found_ms" | "trial">, { progress, signal, width }: CampaignOptions,
   shrinking: AbortSignal
-): Promise<Finding> => {
+): Promise<Counterexample> => {
   const { broken: { id }, plan: { faults, workload } } = first.trial
   progress(1, `shrinking ${id}`)
   const trial = await shrunk(first.trial, width, shrinking)
@@ -138,8 +141,10 @@ function* plansOf({ faults, limit_ms, seed, trials_max }: CampaignOptions, liste
 export const checkOperator = async (options: CampaignOptions): Promise<Campaign> => {
   const { failFast, limit_ms, progress, seed, signal, trials_max, types, width, workload } = options
   const began_ms = performance.now()
-  const found = new Map<string, Pick<Finding, "count" | "found_ms" | "trial">>()
+  const found = new Map<string, Pick<Counterexample, "count" | "found_ms" | "trial">>()
+  const exercised: Array<TrialResult["exercised"]> = []
   const note = (trial: TrialResult): void => {
+    if (!trial.isCut) exercised.push(trial.exercised)
     if (!hasFailed(trial)) return
     const known = found.get(causeOf(trial)) ?? { trial, count: 0, found_ms: performance.now() - began_ms }
     found.set(causeOf(trial), { ...known, count: known.count + 1 })
@@ -176,8 +181,8 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
   })
   const shrinking =
     AbortSignal.any([signal, options.shrink_ms > 0 ? AbortSignal.timeout(options.shrink_ms) : AbortSignal.abort()])
-  const findings: Array<Finding> = []
+  const findings: Array<Counterexample> = []
   for (const one of found.values()) findings.push(await concluded(one, options, shrinking))
   return { findings, first: references[0]!, reference, trials, injected, missed, enumerated: listed.length,
-    enumeratedTried }
+    enumeratedTried, exercised }
 }

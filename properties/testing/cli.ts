@@ -4,7 +4,7 @@ import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { format } from "node:util"
-import { escapeControls } from "#properties/harness/cli/output.ts"
+import { escapeControls } from "#properties/harness/report/terminal.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 
 /** The launcher uses the bundle if it is current, which starts much faster than the source. */

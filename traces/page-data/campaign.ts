@@ -8,8 +8,8 @@ export type Counts = Readonly<Record<string, number>>
 export interface TraceLink {
   /** The URL of the trace's page, relative to the index. Absent if no page was written. */
   readonly page?: string | undefined
-  /** The command that writes the page. */
-  readonly showCommand: string
+  /** The command that writes the page. Absent if there is no trace. */
+  readonly showCommand?: string | undefined
 }
 
 export interface Failure {
@@ -24,7 +24,7 @@ export interface Failure {
   /** The steps that are left after shrinking. */
   readonly steps: ReadonlyArray<string>
   readonly trace: TraceLink
-  readonly replayCommand: string
+  readonly replayCommand?: string | undefined
 }
 
 export interface CoveredChart {
@@ -35,7 +35,7 @@ export interface CoveredChart {
 
 /** A `sometimes` property is "missed" if a campaign of this length must reach it, and else "not reached". */
 export type PropertyStatus =
-  "violated" | "missed" | "not reached" | "premise never true" | "skipped" | "no violation" | "reached"
+  "violated" | "missed" | "not reached" | "not exercised" | "skipped" | "no violation" | "reached"
 
 export interface CountedProperty {
   readonly id: string
@@ -50,15 +50,21 @@ export interface CountedProperty {
 
 export interface ResilienceCell {
   readonly text: string
-  /** "outage": no replica was ready, replicas stayed missing, or requests failed. */
-  readonly harm: "none" | "fewer replicas" | "outage"
+  /** "outage": replicas were gone or stuck, requests failed, or a violation. "unknown": the run did not hold. */
+  readonly harm: "none" | "fewer replicas" | "outage" | "unknown"
+  readonly trace: string
   /** The command that writes the page of the cell's run. Writing all those pages would slow the campaign down. */
   readonly showCommand: string
 }
 export interface Resilience {
   readonly columns: ReadonlyArray<string>
-  /** A cell is null if that disruption was not measured. */
-  readonly rows: ReadonlyArray<{ readonly subject: string; readonly cells: ReadonlyArray<ResilienceCell | null> }>
+  readonly rows: ReadonlyArray<{
+    readonly subject: string
+    /** The subject, without its namespace if all rows share that. */
+    readonly label: string
+    /** A cell is null if that disruption was not measured. */
+    readonly cells: ReadonlyArray<ResilienceCell | null>
+  }>
   readonly notes: ReadonlyArray<string>
 }
 

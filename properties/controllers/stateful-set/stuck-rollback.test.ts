@@ -1,6 +1,6 @@
 /** A rollback from a bad image, in a simulated cluster with all properties. */
 import { expect, it } from "vitest"
-import { knownDefectsIn } from "#properties/harness/modes/campaign/cases-report.ts"
+import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { Run } from "#properties/harness/run.ts"

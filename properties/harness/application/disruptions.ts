@@ -63,8 +63,8 @@ export const disruptions = (
     trial("rollout", "", ...restarts, ...triggers),
     trial("reapply", "", ...loads, ...loads.length > 0 ? [settle] : [], { type: "apply" }),
     ...nodes.map((node) => trial("drain", node, { type: "drain", node })),
-    ...classes.includes("node") ? nodes.map((node) => trial("node", node, { type: "loseNode", node })) : [],
-    ...classes.includes("zone") && new Set(zoneOf.values()).size > 1
+    ...classes.includes("lose-node") ? nodes.map((node) => trial("node", node, { type: "loseNode", node })) : [],
+    ...classes.includes("lose-zone") && new Set(zoneOf.values()).size > 1
       ? zones.map((zone) => trial("zone", zone, { type: "loseZone", zone })) : []
   ]
 }

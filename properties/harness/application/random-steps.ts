@@ -47,14 +47,14 @@ const faultSteps = ({ topology: { workers } }: Application, { classes }: FaultBu
   // The longest outlast the eviction of pods from a lost node.
   const [long, short] = [seconds(10, 600), seconds(5, 120)]
   const byClass: Readonly<Record<FaultClass, Weighted>> = {
-    node: { weight: 3,
+    "lose-node": { weight: 3,
       arbitrary: fc.tuple(node, long).map(([one, for_ms]) => ({ type: "loseNode", node: one, for_ms })) },
-    zone: { weight: zones.length > 1 ? 1 : 0,
+    "lose-zone": { weight: zones.length > 1 ? 1 : 0,
       arbitrary: fc.tuple(fc.constantFrom(...zones), long).map(([zone, for_ms]) =>
         ({ type: "loseZone", zone, for_ms })) },
     partition: { weight: 1,
       arbitrary: fc.tuple(node, long).map(([one, for_ms]) => ({ type: "partition", node: one, for_ms })) },
-    containers: { weight: 1, arbitrary: node.map((one) => ({ type: "killContainers", node: one })) },
+    "kill-containers": { weight: 1, arbitrary: node.map((one) => ({ type: "killContainers", node: one })) },
     "control-plane": { weight: 1, arbitrary: short.map((for_ms) => ({ type: "loseControlPlane", for_ms })) },
     registry: { weight: 1, arbitrary: short.map((for_ms) => ({ type: "loseRegistry", for_ms })) }
   }

@@ -3,37 +3,62 @@ import type { Replicas, Requests } from "#properties/application/availability.ts
 import type { Condition } from "#properties/harness/application/flags.ts"
 import type { Outcome } from "#properties/harness/application/trial.ts"
 
+/** From the least to the worst. "violated" is for the object of the violation, and "run failed" for the others. */
+const failures = [undefined, "inconclusive", "run failed", "violated"] as const
+
 export type Cell = ({ readonly replicas: Replicas } | { readonly requests: Requests }) & {
   /** The trace of the run in which it was measured. */
   readonly trace: string
+  /** Present if any run with this kind of disruption did not hold. */
+  readonly failure?: (typeof failures)[number]
 }
+
 export interface Row {
   /** "Deployment shop/web". */
   readonly subject: string
   readonly under: Readonly<Partial<Record<Condition, Cell>>>
 }
 
-/** Compared from left to right. */
-const badness = (cell: Cell): ReadonlyArray<number> => "replicas" in cell
-  ? [Number(cell.replicas.isStuck), -cell.replicas.fewest, cell.replicas.outage_ms]
-  : [cell.requests.outage_ms, cell.requests.failed]
-const isWorse = (cell: Cell, other: Cell | undefined): boolean => other === undefined
-  || (badness(cell).map((value, i) => value - badness(other)[i]!).find((difference) => difference !== 0) ?? 0) > 0
+interface MeasuredRun {
+  readonly condition: Condition
+  readonly outcome: Outcome
+  readonly trace: string
+}
 
-export const resilienceOf = (
-  runs: ReadonlyArray<{ readonly condition: Condition; readonly outcome: Outcome; readonly trace: string }>
-): ReadonlyArray<Row> => {
-  const rows = new Map<string, Partial<Record<Condition, Cell>>>()
+/** Compared from left to right. */
+const badness = (cell: Cell): ReadonlyArray<number> => {
+  const failure = failures.indexOf(cell.failure)
+  if ("requests" in cell) return [cell.requests.outage_ms, cell.requests.failed, failure]
+  return [Number(cell.replicas.isStuck), -cell.replicas.fewest, cell.replicas.outage_ms, failure]
+}
+
+const worstOf = (cell: Cell, other: Cell = cell): Cell => {
+  const difference =
+    badness(cell)
+      .map((value, index) => value - badness(other)[index]!)
+      .find((value) => value !== 0) ?? 0
+  const failure = failures[Math.max(failures.indexOf(cell.failure), failures.indexOf(other.failure))]
+  return { ...(difference > 0 ? cell : other), failure }
+}
+
+const failureOf = (subject: string, { problems, undecided, violations }: Outcome): Cell["failure"] => {
+  if (violations.length === 0) return undecided.length === 0 ? undefined : "inconclusive"
+  const alike = problems.filter(({ id }) => violations.some(({ broken }) => broken.id === id))
+  return [...violations, ...alike].some((found) => found.subject === subject) ? "violated" : "run failed"
+}
+
+export const resilienceOf = (runs: ReadonlyArray<MeasuredRun>): ReadonlyArray<Row> => {
+  const rows = new Map<string, Row["under"]>()
   for (const { condition, outcome, trace } of runs) {
-    const cells = [...outcome.replicas.map(([subject, replicas]) => [subject, { replicas, trace }] as const),
-      ...outcome.requests.map(([subject, requests]) => [subject, { requests, trace }] as const)]
-    for (const [subject, cell] of cells) {
+    const add = (subject: string, measured: Cell): void => {
       const under = rows.get(subject) ?? {}
-      rows.set(subject, isWorse(cell, under[condition]) ? { ...under, [condition]: cell } : under)
+      const cell = { ...measured, failure: failureOf(subject, outcome) }
+      rows.set(subject, { ...under, [condition]: worstOf(cell, under[condition]) })
     }
+    for (const [subject, replicas] of outcome.replicas) add(subject, { replicas, trace })
+    for (const [subject, requests] of outcome.requests) add(subject, { requests, trace })
   }
   // A Service follows the workload of its name.
-  const order = (subject: string): string => `${subject.split(" ")[1]} ${Number(subject.startsWith("Service "))}`
-  return [...rows].map(([subject, under]) => ({ subject, under }))
-    .sort((a, b) => order(a.subject) < order(b.subject) ? -1 : 1)
+  const order = ({ subject }: Row): string => `${subject.split(" ")[1]} ${Number(subject.startsWith("Service "))}`
+  return [...rows].map(([subject, under]) => ({ subject, under })).sort((a, b) => (order(a) < order(b) ? -1 : 1))
 }

@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
 import { asAuditLog, asRecording, churn, updates, writeLines } from "#properties/harness/bench/judge-inputs.ts"
 import { costOfWaiting_ms, type Measured } from "#properties/harness/bench/measured.ts"
-import { conclusionOf } from "#properties/harness/check/external/conclusion.ts"
+import { conclusionOf } from "#properties/harness/modes/judge/evidence.ts"
 import { type Given, judgeFiles } from "#properties/harness/check/external.ts"
 import { realFile, recordings } from "#traces/fixtures/real.ts"
 

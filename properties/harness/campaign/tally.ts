@@ -5,7 +5,6 @@
 import { keyOf, type Broken } from "#properties/harness/check/violation.ts"
 import { requiredAfter } from "#properties/harness/campaign/rates.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
-import type { Verdict } from "#properties/harness/run.ts"
 
 type Numbers = Readonly<Record<string, number>>
 
@@ -44,7 +43,6 @@ export interface Failed {
 }
 
 export interface Summary {
-  readonly verdict: Verdict
   /** Ordered by first run; empty if all runs held. */
   readonly failures: ReadonlyArray<Failed>
   readonly seed: number
@@ -108,7 +106,6 @@ export class Tally {
   #wall_ms = 0
   #lines = 0
   #isAborted = false
-  #hasWorkerFailed = false
 
   constructor(options: TallyOptions) {
     this.#options = options
@@ -147,10 +144,6 @@ export class Tally {
   unfinished(what: string): void {
     this.#unfinished.push(what)
   }
-  workerFailed(): void {
-    this.#hasWorkerFailed = true
-    this.unfinished("a worker process failed")
-  }
   aborted(): void {
     this.#isAborted = true
   }
@@ -162,10 +155,7 @@ export class Tally {
     const missed = isGiven === true || bug !== undefined ? [] : never.filter((id) => requiredAfter(id) <= this.runs)
     const unfinished = bug === undefined || failures.length > 0 ? this.#unfinished
       : [...this.#unfinished, `no run exposed the planted bug ${bug}; try more --runs or --minutes`]
-    const isConclusive = this.runs > 0 && this.#lines > 0 && missed.length === 0 && this.#undecidedRuns === 0 &&
-      unfinished.length === 0
     return {
-      verdict: failures[0]?.broken.kind ?? (this.#hasWorkerFailed ? "crash" : isConclusive ? "held" : "unknown"),
       failures, seed, runs: this.runs, examples: this.#examples, variations: this.#variations, rested: this.#rested,
       virtual_ms: this.virtual_ms, wall_ms: this.#wall_ms, lines: this.#lines, faults: this.#faults,
       operations: this.#operations, sometimes: this.#sometimes, never, missed,

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url"
 import { gzipSync } from "node:zlib"
 import { afterAll, describe, expect, it } from "vitest"
 import { type Judged, judgeFiles } from "#properties/harness/check/external.ts"
-import { conclusionOf } from "#properties/harness/check/external/conclusion.ts"
+import { conclusionOf } from "#properties/harness/modes/judge/evidence.ts"
 import { linesIn, Scratch } from "#properties/testing/judge-inputs.ts"
 import { auditLogs, fullAuditLogs, realFile, recordings } from "#traces/fixtures/real.ts"
 

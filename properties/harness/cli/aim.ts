@@ -1,7 +1,7 @@
 /** plimsoll aim: its flags. aim-input.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
 import type { AimFlags } from "#properties/harness/commands/aim-input.ts"
-import { defaulted, handler, json } from "#properties/harness/modes/flags.ts"
+import { defaulted, handler, json } from "#properties/harness/commands/flags.ts"
 
 export const aim = Command.make("aim", {
   file: Argument.String("file").pipe(Argument.withDescription("The trace of a violation, or a saved input")),

@@ -1,11 +1,15 @@
 /** Runs one command line, and turns its outcome into an exit code. */
+import { parseArgs } from "node:util"
 // Not from the package's index, which loads 850 modules more at every start.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Cause, Console, Effect, Exit } from "effect"
 import { CliError, CliOutput, Command } from "effect/cli"
 import { helpText, plimsoll } from "#properties/harness/cli/command-tree.ts"
 import { BadInput, ExitWith, version } from "#properties/harness/report/outcome.ts"
-import { withRepeatedFlags } from "#properties/harness/modes/selection-flags.ts"
+import { withRepeatedFlags } from "#properties/harness/cli/repeated-flags.ts"
+import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
+import { reportFlags } from "#properties/harness/modes/shared-flags.ts"
+import { removeEarlierVerdicts } from "#properties/harness/report/destinations.ts"
 
 /** Requested help goes to stdout. A usage error goes to stderr, with a pointer to the help. */
 const presenter: CliOutput.Presenter = {
@@ -46,10 +50,24 @@ const requireSeparator = ([name = "", ...rest]: ReadonlyArray<string>): Effect.E
     { message: `unexpected argument "${first}": a command goes after --, as in plimsoll ${name} -- ${first} …` }))
 }
 
-export const runCommandLine = async (args: ReadonlyArray<string>): Promise<number> =>
-  exitCode(await Effect.runPromiseExit(
-    Effect.andThen(requireSeparator(withRepeatedFlags(args)),
-      Command.runWith(plimsoll, { version, renderErrors: true })(withRepeatedFlags(args))).pipe(
+/** The parser gives no values for a command line that it refuses, so this finds the report's files by itself. */
+const removeVerdictsNamedIn = ([name, ...args]: ReadonlyArray<string>): void => {
+  if (!verdictCommands.some((command) => command.name === name)) return
+  const file = { type: "string" } as const
+  const options = { out: file, junit: file, sarif: file, markdown: file }
+  const { values } = parseArgs({ args, options, strict: false })
+  const named = Object.entries(values).filter(([, value]) => typeof value === "string")
+  removeEarlierVerdicts({ out: reportFlags.out.default, ...Object.fromEntries(named) })
+}
+
+export const runCommandLine = async (args: ReadonlyArray<string>): Promise<number> => {
+  const words = withRepeatedFlags(args)
+  const exit = await Effect.runPromiseExit(
+    Effect.andThen(requireSeparator(words), Command.runWith(plimsoll, { version, renderErrors: true })(words)).pipe(
       Effect.provideService(CliOutput.Presenter, presenter),
       Effect.provide(NodeServices.layer)
-    )))
+    ))
+  const code = exitCode(exit)
+  if (code !== 0 && Exit.isFailure(exit) && !(Cause.squash(exit.cause) instanceof ExitWith)) removeVerdictsNamedIn(args)
+  return code
+}

@@ -3,26 +3,23 @@ import { Option } from "effect"
 import { CliOutput, Command, type HelpDoc } from "effect/cli"
 import { aim } from "#properties/harness/cli/aim.ts"
 import { bugs } from "#properties/harness/cli/bugs.ts"
-import { check } from "#properties/harness/cli/check-command.ts"
 import { digest } from "#properties/harness/cli/digest.ts"
 import { draw } from "#properties/harness/cli/draw.ts"
-import { judge } from "#properties/harness/cli/judge-command.ts"
-import { merge } from "#properties/harness/cli/merge.ts"
-import { modelCheck } from "#properties/harness/cli/model-check.ts"
 import { rates } from "#properties/harness/cli/rates.ts"
 import { record } from "#properties/harness/cli/record.ts"
 import { replay } from "#properties/harness/cli/replay.ts"
-import { run } from "#properties/harness/cli/run.ts"
-import { envtest, serve } from "#properties/harness/cli/serve.ts"
 import { show } from "#properties/harness/cli/show.ts"
 import { spec } from "#properties/harness/cli/spec.ts"
 import { teeth } from "#properties/harness/cli/teeth-command.ts"
+import { commandOf } from "#properties/harness/cli/dispatch.ts"
+import { flagGroupsText } from "#properties/harness/cli/mode-help.ts"
+import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 
 export const plimsoll = Command.make("plimsoll").pipe(
   Command.withDescription(
     "An executable specification of a Kubernetes cluster, and a harness that checks implementations against it."),
   Command.withSubcommands([
-    check, run, serve, envtest, replay, show, modelCheck, record, judge, merge, spec, digest,
+    ...verdictCommands.map(commandOf), replay, show, record, spec, digest,
     { group: "For contributors", commands: [bugs, aim, teeth, draw, rates] }
   ]),
   Command.withExamples([
@@ -43,7 +40,13 @@ export const withDefault = (flag: HelpDoc.FlagDoc): HelpDoc.FlagDoc => flag.type
 }
 
 export const helpText = (doc: HelpDoc.HelpDoc, colors: boolean): string => {
-  const text = CliOutput.defaultFormatter({ colors }).formatHelpDoc({
+  const formatter = CliOutput.defaultFormatter({ colors })
+  const command = verdictCommands.find(({ name }) => name === doc.commandPath?.[1])
+  if (command !== undefined) {
+    const head = formatter.formatHelpDoc({ ...doc, flags: [], args: [], globalFlags: [] })
+    return [head, flagGroupsText(command), exitCodes].join("\n\n")
+  }
+  const text = formatter.formatHelpDoc({
     ...doc, flags: doc.flags.map(withDefault),
     globalFlags: doc.globalFlags?.filter(({ name }) => listedGlobalFlags.includes(name)) ?? []
   })

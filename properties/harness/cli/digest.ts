@@ -1,6 +1,6 @@
 /** plimsoll digest, unlisted: prints the digest of each run input on standard input, for `check --self-check`. */
 import { Command } from "effect/cli"
-import { handler } from "#properties/harness/modes/flags.ts"
+import { handler } from "#properties/harness/commands/flags.ts"
 import { readText } from "#properties/harness/report/outcome.ts"
 
 export const digest = Command.make("digest", {}, handler(async () => {

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { pathToFileURL } from "node:url"
 import { Command } from "effect/cli"
-import { handler, json, toggle, type Values } from "#properties/harness/modes/flags.ts"
+import { handler, json, toggle, type Values } from "#properties/harness/commands/flags.ts"
 import { requireCheckout, writeText } from "#properties/harness/report/outcome.ts"
 import type { AnyStateMachine } from "xstate"
 import { globSync } from "tinyglobby"

@@ -4,15 +4,8 @@
  */
 import { writeSync } from "node:fs"
 import { format } from "node:util"
-import { splitColoured } from "#properties/harness/report/terminal.ts"
+import { escapeControls } from "#properties/harness/report/terminal.ts"
 import { describeFileError, errorCode } from "#properties/harness/read/files/bad-input.ts"
-
-/** All control characters but newline and tab, and the characters that reorder or break a line. */
-const unsafe = /(?![\n\t])[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu
-
-/** The escapes are those of JSON, so a JSON document keeps its value. Colours from `coloured` stay. */
-export const escapeControls = (text: string): string => splitColoured(text).map(({ isColour, part }) => isColour ? part
-  : part.replace(unsafe, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)).join("")
 
 /** A reader that closes the pipe, as `head` does, is no error: the command still ends with its verdict. */
 const onWriteError = (error: unknown): void => {

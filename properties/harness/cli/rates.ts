@@ -1,6 +1,6 @@
 /** plimsoll rates: measures how often runs reach each `sometimes` property, and writes campaign/rates.json. */
 import { Command, Flag } from "effect/cli"
-import { atLeast, defaulted, handler, json, type Values } from "#properties/harness/modes/flags.ts"
+import { atLeast, defaulted, handler, json, type Values } from "#properties/harness/commands/flags.ts"
 import { requireCheckout, writeText } from "#properties/harness/report/outcome.ts"
 import { Progress } from "#properties/harness/report/progress.ts"
 

@@ -1,13 +1,13 @@
 /** plimsoll replay: its flags. replay-trace.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import { handler, json, optional } from "#properties/harness/modes/flags.ts"
+import { handler, json, optional } from "#properties/harness/commands/flags.ts"
 import type { ReplayFlags } from "#properties/harness/commands/replay-trace.ts"
-import { propertiesFlag } from "#properties/harness/modes/selection-flags.ts"
+import { properties } from "#properties/harness/modes/shared-flags.ts"
 
 export const replay = Command.make("replay", {
   file: Argument.String("file").pipe(Argument.withDescription("A trace or a saved input; - reads standard input")),
   to: optional(Flag.String("to"), "Write the new trace to this file instead of comparing; required for a saved input"),
-  properties: propertiesFlag,
+  properties: optional(Flag.String("properties"), properties.description),
   json
 }, handler(async ({ properties, ...given }: ReplayFlags & { readonly properties: string | undefined }) => {
   const [{ replay }, { loadChoice }] = await Promise.all([

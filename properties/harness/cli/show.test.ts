@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { judging, record } from "#properties/harness/modes/checks.ts"
 import { readSavedInput } from "#properties/harness/modes/stored.ts"
-import { foundText } from "#properties/harness/modes/campaign/summary.ts"
+import { foundText } from "#properties/harness/modes/campaign/finding.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"

@@ -1,6 +1,6 @@
 /** plimsoll show: its flags. show-trace.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import { handler, json, optional, toggle } from "#properties/harness/modes/flags.ts"
+import { handler, json, optional, toggle } from "#properties/harness/commands/flags.ts"
 import type { ShowFlags } from "#properties/harness/commands/show/trace.ts"
 
 export const show = Command.make("show", {

@@ -1,7 +1,7 @@
 /** plimsoll spec: exports the specification for implementations in other languages. */
 import { join } from "node:path"
 import { Command, Flag } from "effect/cli"
-import { handler, json, type Values } from "#properties/harness/modes/flags.ts"
+import { handler, json, type Values } from "#properties/harness/commands/flags.ts"
 import { BadInput, version } from "#properties/harness/report/outcome.ts"
 
 const flags = {

@@ -1,6 +1,6 @@
 /** plimsoll teeth, trace mutation testing: the command. teeth-traces.ts and teeth-recorded.ts run it. */
 import { Argument, Command } from "effect/cli"
-import { atLeast, handler } from "#properties/harness/modes/flags.ts"
+import { atLeast, handler } from "#properties/harness/commands/flags.ts"
 import { flags, type TeethFlags } from "#properties/harness/commands/teeth/flags.ts"
 
 const run = async ({ files: given, ...options }: TeethFlags & { readonly files: ReadonlyArray<string> }) => {

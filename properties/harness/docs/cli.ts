@@ -9,6 +9,8 @@ import { runLimits } from "#properties/harness/read/files/run-limits.ts"
 import { scenarioTime_max_h } from "#properties/harness/scenario/limits.ts"
 import { celCost_max } from "#properties/expectations/cost.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
+import { type FlagGroup, flagGroupsOf } from "#properties/harness/cli/mode-help.ts"
+import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 
 export const helpOf = async (...command: ReadonlyArray<string>): Promise<HelpDoc.HelpDoc> => {
   const docs: Array<HelpDoc.HelpDoc> = []
@@ -21,10 +23,22 @@ export const helpOf = async (...command: ReadonlyArray<string>): Promise<HelpDoc
 
 const cell = (text: Option.Option<string>): string => Option.getOrElse(text, () => "").replace(/[|*<]/g, "\\$&")
 
+const groupSection = ({ repeated, rows, title, usage }: FlagGroup): ReadonlyArray<string> => [
+  `**${title}**${usage === undefined ? "" : `: \`${usage}\``}`, "", "| Argument | Meaning |", "|---|---|",
+  ...rows.map(({ meaning, syntax }) => `| \`${syntax}\` | ${cell(Option.some(meaning))} |`),
+  ...repeated.length === 0 ? [] : [`| ${repeated.map((flag) => `\`${flag}\``).join(", ")} | As above |`], ""
+]
+
 const section = async (name: string): Promise<string> => {
   const { args = [], description, flags, usage } = await helpOf(name)
+  const head = [`### ${name}`, "", `${description}.`, "", "```text", usage, "```", ""]
+  const command = verdictCommands.find((candidate) => candidate.name === name)
+  if (command !== undefined) {
+    const ofModes = flagGroupsOf(command).slice(0, -1).flatMap(groupSection)
+    return [...head, ...ofModes, "It also takes [the flags of the report](#flags-of-the-report).", ""].join("\n")
+  }
   return [
-    `### ${name}`, "", `${description}.`, "", "```text", usage, "```", "", "| Argument | Meaning |", "|---|---|",
+    ...head, "| Argument | Meaning |", "|---|---|",
     ...args.map((argument) => `| \`${argument.name}\` | ${cell(argument.description)} |`),
     ...flags.map(withDefault).map((flag) => `| \`${[`--${flag.name}`, ...flag.aliases].join(", ")}${
       flag.type === "boolean" ? "" : ` ${flag.type}`}\` | ${cell(flag.description)} |`), ""
@@ -92,7 +106,8 @@ Input beyond a limit is refused with exit code 64.
 `
 
 export const cliPage = async (): Promise<string> => {
-  const parts = [introduction]
+  const ofReport = groupSection(flagGroupsOf(verdictCommands[0]!).at(-1)!).slice(1)
+  const parts = [introduction, "## Flags of the report\n", "[Reports](reports.md) describes each format.", ...ofReport]
   for (const { commands, group = "Commands" } of (await helpOf()).subcommands ?? []) {
     parts.push(`## ${group}\n`)
     for (const { name } of commands) parts.push(await section(name))

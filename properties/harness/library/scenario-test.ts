@@ -1,11 +1,15 @@
 /** The library's `scenario()`: plays a scenario inside a user's test, and throws unless it holds. */
 import { fileURLToPath } from "node:url"
 import { playScenario } from "#properties/harness/modes/scenario/play.ts"
-import { splitColoured } from "#properties/harness/report/terminal.ts"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { readScenario, scenarioAt } from "#properties/harness/scenario.ts"
 import type { ScenarioObject } from "#properties/harness/scenario/schema.ts"
 import type { UserProperty } from "#properties/property.ts"
+import { scenarioReport } from "#properties/harness/modes/scenario/report.ts"
+import { statusOf, unexercisedIds } from "#properties/harness/report/claims.ts"
+import { conclude, reasonsOf } from "#properties/harness/report/conclude.ts"
+import { OutputDirectory } from "#properties/harness/report/output-directory.ts"
+import { plainFindingText } from "#properties/harness/report/text.ts"
 
 export interface ScenarioOptions {
   /** The seed of the first run (default: the scenario's, or 1). */
@@ -23,7 +27,7 @@ export interface ScenarioResult {
   readonly runs: number
   /** The ids of the properties that held. */
   readonly checked: ReadonlyArray<string>
-  /** The ids of the user's properties that selected nothing. */
+  /** The ids of the user's optional claims that were not exercised. */
   readonly unchecked: ReadonlyArray<string>
 }
 
@@ -43,12 +47,17 @@ export const testScenario = async (
   const scenario = typeof given === "string" || given instanceof URL
     ? readScenario(given instanceof URL ? fileURLToPath(given) : given, { allProperties })
     : fromObject(given, { allProperties })
-  const { finding, outcomes, properties, unchecked, undecided } =
-    await playScenario(scenario, { seed, seeds, out, properties: own })
-  if (finding !== undefined) {
-    throw new Error(splitColoured(finding.text).map(({ isColour, part }) => isColour ? "" : part).join(""))
+  const directory = new OutputDirectory(out, "scenario()")
+  const played = await playScenario(scenario, { seed, seeds, out: directory, properties: own })
+  directory.close()
+  const report = scenarioReport(played, scenario)
+  const { claims, findings } = report
+  if (findings.length > 0) throw new Error(plainFindingText(findings[0]!))
+  const conclusion = conclude(report)
+  if (conclusion.verdict !== "held") throw new Error(`Inconclusive: ${reasonsOf(conclusion).join("\n")}`)
+  return {
+    runs: played.outcomes.length,
+    checked: claims.filter((claim) => statusOf(claim, findings) === "held").map(({ id }) => id),
+    unchecked: unexercisedIds(claims, findings, played.requested)
   }
-  if (undecided.length > 0) throw new Error(`Inconclusive: ${undecided.join("\n")}`)
-  return { runs: outcomes.length, unchecked,
-    checked: properties.map(({ id }) => id).filter((id) => !unchecked.includes(id)) }
 }

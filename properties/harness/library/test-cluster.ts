@@ -16,7 +16,8 @@ import { childEnvironment } from "#properties/harness/processes/environment.ts"
 import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import { type Credentials, credentialsIn } from "#properties/harness/serve/kubeconfig.ts"
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
-import { sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import { type SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import type { CommonReport } from "#properties/harness/report/json.ts"
 
 /** As the flags of `plimsoll serve`. */
 export interface ClusterOptions {
@@ -71,9 +72,9 @@ export const startCluster = async ({ manifests = [], ...options }: ClusterOption
     child.kill("SIGTERM")
     const [output] = await ended
     if (output === "") throw new Error(`the cluster ended without a verdict\n${messages}`.trim())
-    const session = JSON.parse(output) as SessionVerdict
+    const { report, ...session } = JSON.parse(output) as SessionVerdict & { report: typeof CommonReport.Type }
     if (session.verdict === "held") return session
-    throw new Error(`${sentenceOf(session)}\n\n${messages.trim()}\n\nThe trace is ${session.trace}`, { cause: session })
+    throw new Error(`${report.sentence}\n\n${messages.trim()}\n\nThe trace is ${session.trace}`, { cause: session })
   }
   let stopped: Promise<SessionVerdict> | undefined
   return { ...credentials, kubeconfig, stop: () => stopped ??= stop(), advance: (seconds) => stopped === undefined

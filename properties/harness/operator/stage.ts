@@ -15,6 +15,7 @@ import { LiveCluster, startingNow } from "#properties/harness/serve/live-cluster
 import { OwnedController } from "#properties/harness/serve/owned-controller.ts"
 import { type PrivateServer, privateServer } from "#properties/harness/serve/private-server.ts"
 import { sessionInput } from "#properties/harness/serve/session-input.ts"
+import type { Warning } from "#model/events/steps.ts"
 
 export interface StageOptions {
   /** With the steps of the script. */
@@ -52,6 +53,7 @@ export class Stage {
   /** The last lines of the controller's output. */
   readonly log: ReadonlyArray<string>
   /** The API server's refusals of the manifests. */
+  readonly warnings: Array<Warning> = []
   readonly rejections: Array<{ readonly subject: string; readonly message: string }> = []
   /** Aborted at the first violation, and by Ctrl-C. */
   readonly signal: AbortSignal
@@ -186,6 +188,7 @@ export class Stage {
     const { entity, event } = line
     this.observer.onEvent(line)
     if (event.type === "step.rejected" && entity === "0") this.rejections.push(event)
+    if (event.type === "step.ended") this.warnings.push(...event.warnings ?? [])
     if (event.type === "step.ended") this.#steps.returned = Math.max(this.#steps.returned, Number(entity) + 1)
   }
 }

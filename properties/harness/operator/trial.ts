@@ -6,11 +6,16 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { isHeartbeatRequest } from "#properties/harness/operator/observer.ts"
 import { blockedIn, type Reference, type StepRecord } from "#properties/harness/operator/reference.ts"
 import { Stage } from "#properties/harness/operator/stage.ts"
-import { recreation, scriptSteps, stepsBefore, type Workload } from "#properties/harness/operator/workload.ts"
+import {
+  conditionsIn, recreation, stepsBefore, trialWorkload, type Workload
+} from "#properties/harness/operator/workload.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import { type ControllerFault, faultText, type RequestFault } from "#properties/harness/scenario/controller-faults.ts"
 import { type Ending, lostAnswer, refusal, type Selects } from "#properties/harness/serve/interceptor.ts"
 import { replaceByNamesake } from "#properties/harness/serve/namesake.ts"
+import type { Condition } from "#properties/harness/application/flags.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { operatorCases } from "#properties/harness/operator/exercise.ts"
 
 export interface TrialPlan {
   readonly workload: Workload
@@ -34,6 +39,12 @@ export interface TrialResult {
   readonly input: RunInput
   readonly log: Stage["log"]
   readonly rejections: Stage["rejections"]
+  readonly warnings: Stage["warnings"]
+  readonly exercised: {
+    readonly cases: CaseCounts
+    readonly conditions: ReadonlyArray<Condition>
+    readonly undecided: ReadonlyArray<string>
+  }
 }
 
 /** How long a state that is as expected must last before the next step. */
@@ -235,13 +246,17 @@ class Trial {
 export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<TrialResult> => {
   const { faults, seed, workload } = plan
   const trial = new Trial(plan)
-  const stage = trial.stage = await Stage.open({ workload: { ...workload, steps: scriptSteps(workload, faults) }, seed,
+  const stage = trial.stage = await Stage.open({ workload: trialWorkload(workload, faults), seed,
     signal, onWrite: (write, forward) => trial.onWrite(write, forward), onExit: (how) => trial.onExit(how) })
   await trial.play().catch((error: unknown) => stage.fail(error))
   const isCut = signal.aborted
-  const { input, result: { all } } = await stage.close()
+  const { cases, input, result: { all, undecided } } = await stage.close()
   const { injected, records, step } = trial
   // An interrupted trial has had no chance to meet its liveness properties.
   const broken = all.find(({ kind }) => !isCut || kind !== "liveness")
-  return { plan, broken, step, isCut, injected, records, input, log: stage.log, rejections: stage.rejections }
+  const exercised = {
+    cases: { ...cases, ...operatorCases(records, injected) }, conditions: conditionsIn(input.script!.steps), undecided
+  }
+  const { log, rejections, warnings } = stage
+  return { plan, broken, step, isCut, injected, records, input, log, rejections, warnings, exercised }
 }

@@ -4,12 +4,15 @@ import { isCustom, isDefinition, locate } from "#model/kinds/catalogue.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
+import type { Condition, Requirements } from "#properties/harness/application/flags.ts"
 
 export interface Workload {
   readonly application: Application
   /** Those after the creation of the manifests. */
   readonly steps: ReadonlyArray<Step>
   readonly checks: Pick<Script, "requires" | "expectations" | "checksCluster">
+  /** Those of --expect. One with a named condition applies only to the trials that have the condition. */
+  readonly requirements?: Requirements
   readonly choice: Choice
   readonly command: ReadonlyArray<string>
   /** The controller is done when it has changed nothing for this long. */
@@ -49,3 +52,21 @@ export const scriptSteps = (
   return [...step === undefined ? [] : [...own.flatMap(stepsBefore), step],
     ...own.some(({ type }) => type === "recreate") ? recreation(application) : []]
 })
+
+const conditionOfStep: Readonly<Partial<Record<Step["type"], Condition>>> = {
+  restart: "rollout", setImage: "rollout", patch: "rollout", apply: "reapply", drain: "drain", upgrade: "drain",
+  loseNode: "node", loseZone: "zone"
+}
+
+/** Every trial counts as "mixed". */
+export const conditionsIn = (steps: ReadonlyArray<Step>): ReadonlyArray<Condition> =>
+  ["mixed", ...steps.flatMap(({ type }) => conditionOfStep[type] ?? [])]
+
+/** The workload of one trial: with the steps of its faults, and with the requirements that apply to it. */
+export const trialWorkload = (workload: Workload, faults: ReadonlyArray<ControllerFault>): Workload => {
+  const { checks, requirements = [] } = workload
+  const steps = scriptSteps(workload, faults)
+  const applicable = requirements.filter(({ isNamed, under }) => !isNamed || conditionsIn(steps).includes(under))
+  const requires = [...new Set([...checks.requires ?? [], ...applicable.map(({ name }) => name)])]
+  return { ...workload, steps, checks: { ...checks, requires } }
+}

@@ -9,7 +9,3 @@ export const cited = (numbers: ReadonlyArray<number>): ReadonlyArray<string> => 
   const width = Math.max(...numbers.map((number) => String(number).length))
   return numbers.map((number) => `${String(number).padStart(width)}  ${sentenceOf(number)}`)
 }
-
-/** In one piece, for a cell of a table; "" when there are none. */
-export const citedInLine = (numbers: ReadonlyArray<number>): string =>
-  numbers.length === 0 ? "" : ` (${numbers.map((number) => `${number}: ${sentenceOf(number)}`).join("; ")})`

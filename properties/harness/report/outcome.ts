@@ -1,5 +1,7 @@
 /** Exit codes, and writing files with errors that name their cause. */
-import { chmodSync, closeSync, existsSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from "node:fs"
+import {
+  chmodSync, closeSync, existsSync, lstatSync, mkdirSync, openSync, rmSync, statSync, writeFileSync
+} from "node:fs"
 import { dirname } from "node:path"
 import { Schema } from "effect"
 import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
@@ -12,6 +14,7 @@ export { BadInput, readText, version }
 export class ExitWith extends Schema.TaggedError<ExitWith>()("ExitWith", { code: Schema.Number }) {}
 
 export const exitCodes = { held: 0, safety: 1, liveness: 2, conformance: 3, crash: 4, unknown: 5 } as const
+export const usageExitCode = 64
 export type Verdict = keyof typeof exitCodes
 
 /** An id or a name from a file must not be able to name a path. */
@@ -24,6 +27,8 @@ export const writeText = (file: string, text: string, isPrivate = false): void =
     if (isPrivate && existsSync(file)) chmodSync(file, 0o600)
     writeFileSync(file, text, isPrivate ? { mode: 0o600 } : {})
   } catch (error) {
+    // A file that a full disk cut short could pass for a whole one.
+    if ((error as NodeJS.ErrnoException).syscall === "write" && lstatSync(file).isFile()) rmSync(file)
     throw new BadInput({ message: `cannot write ${file}: ${describeFileError(error)}` })
   }
 }

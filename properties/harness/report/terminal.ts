@@ -20,6 +20,16 @@ const labelWidth = 13
 export const row = (label: string, ...lines: ReadonlyArray<string>): string =>
   label.padEnd(labelWidth) + lines.flatMap((line) => line.split("\n")).join(`\n${" ".repeat(labelWidth)}`)
 
+/** Pads each column to its widest cell. */
+export const alignedTable = (rows: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<string> => {
+  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((cells) => cells[column]!.length)))
+  return rows.map((cells) => cells.map((cell, column) => cell.padEnd(widths[column]!)).join("  ").trimEnd())
+}
+
+/** "crash 3, refuse 1". */
+export const countsText = (counts: Readonly<Record<string, number>>): string =>
+  Object.entries(counts).map(([name, times]) => `${name} ${count(times)}`).join(", ") || "none"
+
 /** Encloses Plimsoll's own escape sequences until output.ts prints them. No input file can contain it. */
 const mark = randomUUID()
 
@@ -32,8 +42,18 @@ export const coloured = (verdict: Verdict, text: string): string => {
 }
 
 /** Separates the escape sequences that `coloured` wrote from all other text. */
-export const splitColoured = (text: string): ReadonlyArray<{ readonly part: string; readonly isColour: boolean }> =>
+const splitColoured = (text: string): ReadonlyArray<{ readonly part: string; readonly isColour: boolean }> =>
   text.split(mark).map((part, i) => ({ part, isColour: i % 2 === 1 }))
+
+export const uncoloured = (text: string): string =>
+  splitColoured(text).map(({ isColour, part }) => isColour ? "" : part).join("")
+
+/** All control characters but newline and tab, and the characters that reorder or break a line. */
+const unsafe = /(?![\n\t])[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu
+
+/** The escapes are those of JSON, so a JSON document keeps its value. Colours from `coloured` stay. */
+export const escapeControls = (text: string): string => splitColoured(text).map(({ isColour, part }) => isColour ? part
+  : part.replace(unsafe, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)).join("")
 
 export const verdictWords: Readonly<Record<Verdict, string>> = {
   held: "held", safety: "violated", liveness: "violated", conformance: "violated", crash: "internal error",

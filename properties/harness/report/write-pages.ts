@@ -2,17 +2,15 @@
  * Writes the pages that commands leave in their output directory. A page that cannot be written costs a warning and
  * nothing else, and a file that Plimsoll did not write is never replaced.
  */
-import { closeSync, lstatSync, openSync, readFileSync, readSync, statSync } from "node:fs"
+import { lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, dirname, join, relative, sep } from "node:path"
 import type { Line } from "#model/events.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
-import { version, type Verdict, writeText } from "#properties/harness/report/outcome.ts"
 import { writeTracePage } from "#properties/harness/report/pages.ts"
-import { verdictWords } from "#properties/harness/report/terminal.ts"
-import { campaignPage } from "#properties/harness/pages/campaign-page.ts"
 import { generatorTag } from "#properties/harness/pages/html.ts"
 import type { Header } from "#traces/format.ts"
-import type { CampaignData, TraceLink } from "#traces/page-data/campaign.ts"
+import type { TraceLink } from "#traces/page-data/campaign.ts"
+import { headOf } from "#properties/harness/report/destinations.ts"
 
 const indexName = "index.html"
 
@@ -20,13 +18,7 @@ const indexName = "index.html"
 const mayWrite = (file: string): boolean => {
   const stats = lstatSync(file, { throwIfNoEntry: false })
   if (stats?.isFile() !== true) return stats === undefined
-  const [descriptor, head] = [openSync(file, "r"), Buffer.alloc(256)]
-  try {
-    readSync(descriptor, head)
-    return head.includes(generatorTag)
-  } finally {
-    closeSync(descriptor)
-  }
+  return headOf(file).includes(generatorTag)
 }
 
 export const warnOfPage = (page: string, error: unknown): void =>
@@ -54,23 +46,10 @@ const pageFileOf = (trace: string): string => {
 export const showCommand = (trace: string): string => commandText(["show", trace], { html: pageFileOf(trace) })
 
 /** `out` is the directory of the index. */
-export const traceLink = (out: string, trace: string, page: string | undefined): TraceLink =>
-  ({ page: page && relative(out, page).split(sep).map(encodeURIComponent).join("/"), showCommand: showCommand(trace) })
-
-export interface Index extends Omit<CampaignData, "verdict" | "version"> {
-  readonly verdict: Verdict
-  /** What follows "held:" or "violated:" in the command's last line. */
-  readonly sentence: string
-}
-
-/** Writes the campaign's page into `out`, and returns its path. Never throws. */
-export const writeIndex = (out: string, index: () => Index, isPrivate = false): string | undefined =>
-  writePage(join(out, indexName), (path) => {
-    const { sentence, verdict, ...data } = index()
-    const tone = verdict === "held" ? "good" : verdict === "unknown" ? "warn" : "bad"
-    const page = campaignPage({ ...data, version, verdict: { word: verdictWords[verdict], sentence, tone } })
-    writeText(path, page, isPrivate)
-  })
+export const traceLink = (out: string, trace: string | undefined, page: string | undefined): TraceLink => ({
+  page: page && relative(out, page).split(sep).map(encodeURIComponent).join("/"),
+  showCommand: trace && showCommand(trace)
+})
 
 /** Parsing a larger trace could exhaust the heap before the command has printed its verdict. */
 const trace_bytes_max = 128 << 20

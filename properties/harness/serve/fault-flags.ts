@@ -1,6 +1,6 @@
 /** Reads --faults of `serve` and `envtest`. */
-import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { FaultType } from "#properties/harness/scenario/controller-faults.ts"
+import { badFaults, parseFaultList } from "#properties/harness/read/fault-list.ts"
 
 const ofRequests =
   ["refuse", "lose-answer", "stale-write", "namesake", "hold-watch", "expire-watch", "merge-steps"] as const
@@ -24,25 +24,17 @@ export interface FaultSettings {
 export const parseServedFaults = (
   text: string | undefined, { hasCommand, hasNodes }: { readonly hasCommand: boolean; readonly hasNodes: boolean }
 ): FaultSettings | undefined => {
-  if (text === undefined || text === "none") return undefined
-  const words = text.split(",").map((word) => word.trim())
-  const refuse = (word: string, problem: string): never => {
-    throw new BadInput({ message: `--faults ${word}: ${problem}` })
+  const obstacleTo = (type: ServedFaultType): string | undefined => {
+    const isAmong = (faults: ReadonlyArray<ServedFaultType>): boolean => faults.includes(type)
+    if (!hasCommand && isAmong(ofProcess)) return "it needs a process, as in plimsoll serve -- COMMAND"
+    return !hasNodes && isAmong(ofNodes) ? "it needs --profile cluster" : undefined
   }
-  const valuesOf = (key: string): ReadonlyArray<string> =>
-    words.flatMap((word) => word.startsWith(`${key}=`) ? word.slice(key.length + 1) : [])
-  const lackOf = (type: string): string | undefined =>
-    !hasCommand && ofProcess.some((one) => one === type) ? "it needs a process, as in plimsoll serve -- COMMAND"
-      : !hasNodes && ofNodes.some((one) => one === type) ? "it needs --profile cluster" : undefined
-  const named = words.filter((word) => !["rate", ...filters].some((key) => word.startsWith(`${key}=`)))
-  const chosen = (named.length === 0 ? ["all"] : named).flatMap((word): ReadonlyArray<ServedFaultType> => {
-    if (word === "all") return types.filter((type) => lackOf(type) === undefined)
-    const type = types.find((one) => one === word)
-      ?? refuse(word, `expected all, rate=N, ${filters.join("=NAME, ")}=NAME, or a list of ${types.join(", ")}`)
-    return lackOf(type) === undefined ? [type] : refuse(word, lackOf(type)!)
-  })
-  const rate = Number(valuesOf("rate").at(-1) ?? defaultRate)
-  if (!(rate > 0 && rate <= 1)) refuse(`rate=${valuesOf("rate").at(-1)}`, "expected a number above 0, and at most 1")
-  return { types: chosen, rate,
+  const vocabulary = { faults: types, settings: ["rate", ...filters], obstacleTo }
+  const { faults, valuesOf } = parseFaultList(text ?? "none", vocabulary)
+  if (faults.length === 0) return undefined
+  const given = valuesOf("rate").at(-1)
+  const rate = Number(given ?? defaultRate)
+  if (!(rate > 0 && rate <= 1)) throw badFaults(`rate=${given}`, "expected a number above 0, and at most 1")
+  return { types: faults, rate,
     filters: Object.fromEntries(filters.map((key) => [key, valuesOf(key)])) as FaultSettings["filters"] }
 }

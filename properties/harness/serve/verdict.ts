@@ -39,7 +39,3 @@ export interface Report {
   readonly session?: SessionVerdict
   readonly error?: string
 }
-
-export const sentenceOf = ({ undecided, violations: [first, ...others] }: SessionVerdict): string =>
-  first === undefined ? undecided[0] ?? "no property was violated in this session"
-    : `${first.id} does not hold${others.length === 0 ? "" : `, nor do ${others.length} more`}`

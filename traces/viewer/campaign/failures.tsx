@@ -17,8 +17,9 @@ const Card = ({ failure, runs }: { failure: Failure; runs: number }): JSX.Elemen
       <Facts facts={[["Property", says], ...facts]} />
       <dl>
         {steps.length > 0 && <><dt>Steps</dt><dd><ol>{steps.map((step) => <li>{step}</li>)}</ol></dd></>}
-        <dt>Replay</dt><dd><Command text={replayCommand} label={`the command that replays ${id}`} /></dd>
-        {trace.page === undefined &&
+        {replayCommand !== undefined &&
+          <><dt>Replay</dt><dd><Command text={replayCommand} label={`the command that replays ${id}`} /></dd></>}
+        {trace.page === undefined && trace.showCommand !== undefined &&
           <><dt>Page</dt><dd><Command text={trace.showCommand} label={`the command that shows ${id}`} /></dd></>}
       </dl>
     </article>

@@ -28,7 +28,8 @@ const sectionsOf = (data: CampaignData): ReadonlyArray<Section> => {
   const { charts, facts, failures, faults, knownDefects, operations, properties, resilience, runs } = data
   const sometimes = properties.filter(({ kind, status }) => kind === "sometimes" && status !== "skipped")
   const reached = sometimes.filter(({ status }) => status === "reached")
-  const others = properties.filter(({ kind, status }) => kind !== "sometimes" && status !== "skipped")
+  const others = properties.filter(({ kind, status }) =>
+    kind !== "sometimes" && status !== "skipped" && status !== "not exercised")
   const covered = coverageOf(charts?.flatMap(({ counts }) => counts) ?? [])
   const sections: ReadonlyArray<Section | false> = [
     failures.length > 0 && { id: "failures", title: "Failures", body: <Failures failures={failures} runs={runs} />,

@@ -8,7 +8,7 @@ import {
 
 /** In the order of the attention that they need. */
 const tones: Readonly<Record<PropertyStatus, string>> = {
-  "violated": "bad", "missed": "bad", "not reached": "warn", "premise never true": "warn", "no violation": "good",
+  "violated": "bad", "missed": "bad", "not reached": "warn", "not exercised": "warn", "no violation": "good",
   "reached": "good", "skipped": ""
 }
 const statuses = Object.keys(tones) as ReadonlyArray<PropertyStatus>

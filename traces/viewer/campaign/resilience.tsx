@@ -5,7 +5,7 @@ import type { Resilience, ResilienceCell } from "#traces/page-data/campaign.ts"
 import { Command } from "#traces/viewer/campaign/parts.tsx"
 
 const tones: Readonly<Record<ResilienceCell["harm"], string>> =
-  { "none": "good", "fewer replicas": "warn", "outage": "bad" }
+  { "none": "good", "fewer replicas": "warn", "outage": "bad", "unknown": "warn" }
 
 export const ResilienceTable = ({ columns, notes, rows }: Resilience): JSX.Element => {
   const [chosen, setChosen] = useState<{ readonly cell: ResilienceCell; readonly title: string }>()

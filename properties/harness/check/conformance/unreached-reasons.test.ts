@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { Tally } from "#properties/harness/campaign/tally.ts"
 import { reasons } from "#properties/harness/check/conformance/unreached-reasons.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
-import { summaryText } from "#properties/harness/modes/campaign/summary.ts"
+import { summaryText } from "#properties/harness/modes/campaign/finding.ts"
 import { withSection } from "#properties/harness/strength/branch-coverage/report.ts"
 import { transitionsSection } from "#properties/harness/strength/branch-coverage/transitions.ts"
 

@@ -4,7 +4,7 @@ import {
   type Catch, searchEach, type BugSearchOptions, searchCombined
 } from "#properties/harness/commands/bugs/search-workers.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
-import type { Size } from "#properties/harness/modes/campaign/summary.ts"
+import type { Size } from "#properties/harness/modes/campaign/finding.ts"
 import { coloured, plural } from "#properties/harness/report/terminal.ts"
 import type { Row } from "#properties/harness/commands/bugs/track-record.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"

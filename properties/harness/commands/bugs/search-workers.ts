@@ -16,7 +16,7 @@ import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import type { CampaignOptions } from "#properties/harness/campaign.ts"
 import { writeText } from "#properties/harness/report/outcome.ts"
 import { encodeRegression, regressionFormat } from "#traces/regression.ts"
-import { sizeOf, type Size } from "#properties/harness/modes/campaign/summary.ts"
+import { sizeOf, type Size } from "#properties/harness/modes/campaign/finding.ts"
 import type { Broken } from "#properties/harness/run.ts"
 
 export interface BugSearchOptions {

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { followInstances } from "#properties/harness/check/live-instances.ts"
-import { escapeControls } from "#properties/harness/cli/output.ts"
+import { escapeControls } from "#properties/harness/report/terminal.ts"
 import { showAs } from "#properties/harness/commands/show/export.ts"
 import { show } from "#properties/harness/commands/show/trace.ts"
 import { readTrace } from "#properties/harness/modes/stored.ts"

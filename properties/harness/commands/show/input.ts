@@ -36,7 +36,7 @@ export const readShown = async (file: string): Promise<StoredTrace> => {
   const judgement = await judgeInput([file], { keepsPipes: true, completeTrace })
   const { header, judged } = judgement
   if (judged.lines === 0 && header === undefined) {
-    const { conclusionOf } = await import("#properties/harness/check/external/conclusion.ts")
+    const { conclusionOf } = await import("#properties/harness/modes/judge/evidence.ts")
     throw new BadInput({ message: `${nameOf(file)} has no event to show: ${conclusionOf(judged).sentence}` })
   }
   let shown: StoredTrace | undefined

@@ -1,7 +1,7 @@
 /** Prints a trace as a timeline: all of it, or the events that led to its violation. */
 import type { Line } from "#model/events.ts"
 import { explanationText, namesIn } from "#properties/harness/report/explanation.ts"
-import { atLeast } from "#properties/harness/modes/flags.ts"
+import { atLeast } from "#properties/harness/commands/flags.ts"
 import { BadInput } from "#properties/harness/report/outcome.ts"
 import { checkFormat, type ExportFlags, showAs } from "#properties/harness/commands/show/export.ts"
 import { showPage } from "#properties/harness/commands/show/page.ts"

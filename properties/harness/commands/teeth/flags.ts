@@ -1,6 +1,6 @@
 /** The flags of `plimsoll teeth`. */
 import { Flag } from "effect/cli"
-import { defaulted, json, type Values } from "#properties/harness/modes/flags.ts"
+import { defaulted, json, type Values } from "#properties/harness/commands/flags.ts"
 
 export const flags = {
   seed: defaulted(Flag.Int("seed"), 1, "Seed for generating runs and choosing mutants"),

@@ -23,7 +23,7 @@ export class CampaignProgress {
     this.#total = total
   }
 
-  add(report: Report, worker: Worker): void {
+  add(report: Exclude<Report, { type: "unwritten" }>, worker: Worker): void {
     if (report.type === "progress") this.#virtual_ms.set(worker, report.virtual_ms)
     else {
       this.#finished++

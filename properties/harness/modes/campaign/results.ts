@@ -3,7 +3,7 @@
  * per run, coverage and premise counts from time to time, and an end. A line is written as soon as its run is over,
  * so a killed worker loses no finished run. Each worker writes one file; read together, the files are the campaign.
  */
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs"
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { BadInput, readText, version } from "#properties/harness/report/outcome.ts"
 import type { Plan, Worker } from "#properties/harness/modes/campaign/workers.ts"
@@ -36,6 +36,9 @@ export const clear = (directory: string, [worker]: ReadonlyArray<Worker>): void 
   }
 }
 
+/** Receives each line from the first that could not be written, so that a full disk does not cost the verdict. */
+type OnUnwritten = (line: string, problem: string) => void
+
 /** Writes the results file of one worker. */
 export class Writer {
   readonly #path: string
@@ -44,11 +47,15 @@ export class Writer {
   readonly #features: ReadonlyArray<string>
   readonly #coverage: () => CoverageCounts
   readonly #cases = new Cases()
+  readonly #onUnwritten: OnUnwritten
+  #problem: string | undefined
   #totalsWrittenAt_ms = performance.now()
 
   constructor(
-    directory: string, header: Omit<Header, "plimsoll" | "format" | "version">, coverage: () => CoverageCounts
+    directory: string, header: Omit<Header, "plimsoll" | "format" | "version">, coverage: () => CoverageCounts,
+    onUnwritten: OnUnwritten
   ) {
+    this.#onUnwritten = onUnwritten
     mkdirSync(directory, { recursive: true })
     this.#path = join(directory, nameOf(header))
     this.#file = openSync(this.#path, "w")
@@ -82,16 +89,17 @@ export class Writer {
   }
 
   #line(line: Header | ResultLine): void {
+    const text = `${JSON.stringify(line)}\n`
     try {
-      writeSync(this.#file, `${JSON.stringify(line)}\n`)
+      if (this.#problem === undefined) return writeFileSync(this.#file, text)
     } catch (error) {
-      throw new BadInput({ message: `cannot write ${this.#path}: ${describeFileError(error)}` })
+      this.#problem = `cannot write ${this.#path}: ${describeFileError(error)}`
     }
+    this.#onUnwritten(text, this.#problem!)
   }
 }
 
-const readResults = (file: string): Results => {
-  const text = readText(file)
+const readResults = (file: string, text = readText(file)): Results => {
   const fileKind = fileKindOf(text)
   if (fileKind !== "results" && fileKind !== "json") throw wrongFileKindError(file, fileKind,
     "the results of a campaign")
@@ -110,6 +118,7 @@ export interface Campaign {
   readonly bug?: string | undefined
   /** True if the runs may be those of another simulator version, so that their failures may not reproduce. */
   readonly isOfOtherSimulator?: boolean
+  readonly hasWorkerFailed?: boolean
 }
 
 const identityOf = ({ bug, seed, selected, shards, simulator, version: of }: Header): string =>
@@ -141,12 +150,18 @@ export const read = (paths: ReadonlyArray<string>): Campaign => {
 interface Ended {
   readonly failedWorkers: number
   readonly isStopped: boolean
+  /** The lines that each worker could not write. */
+  readonly unwritten: ReadonlyMap<Worker, string>
 }
 
 /** The results of one `check`. A worker that wrote no header counts as missing. */
 export const readShares = (plan: Plan, workers: ReadonlyArray<Worker>, ended: Ended): Campaign => {
-  const all = workers.map((worker) => join(plan.out, nameOf(worker)))
-    .filter((file) => existsSync(file) && statSync(file).size > 0).map(readResults)
+  const all = workers.flatMap((worker) => {
+    const file = join(plan.out, nameOf(worker))
+    const written = existsSync(file) && statSync(file).size > 0 ? readText(file) : ""
+    const text = written.slice(0, written.lastIndexOf("\n") + 1) + (ended.unwritten.get(worker) ?? "")
+    return text === "" ? [] : [readResults(file, text)]
+  })
   return joinResults({ ...plan, isGiven: all[0]?.header.isGiven ?? false, simulator: simulatorVersion }, all, workers,
     ended)
 }
@@ -163,7 +178,7 @@ const joinResults = (
   const sometimes = [...new Set(all.flatMap(({ header }) => header.sometimes))]
   const tally = new Tally({ seed, isGiven, sometimes, ...(bug === undefined ? {} : { bug }) })
   if (ended?.isStopped === true) tally.aborted()
-  if (ended !== undefined && ended.failedWorkers > 0) tally.workerFailed()
+  if (ended !== undefined && ended.failedWorkers > 0) tally.unfinished("a worker process failed")
   const present = new Set(all.map(({ header }) => header.first))
   for (const worker of workers) if (!present.has(worker.first)) tally.unfinished(`${workerName(worker)} is missing`)
   // A search for a planted bug ends at its first violation. How far other workers got by then is a matter of timing.
@@ -173,7 +188,7 @@ const joinResults = (
   const cases = new Cases()
   for (const { lines } of all) cases.add(lines.findLast((line) => "cases" in line)?.cases ?? {})
   return { bug, coverage, cases: cases.counts(), selected: all[0]?.header.selected, summary: tally.summary(),
-    isOfOtherSimulator: simulator !== simulatorVersion }
+    isOfOtherSimulator: simulator !== simulatorVersion, hasWorkerFailed: (ended?.failedWorkers ?? 0) > 0 }
 }
 
 const addToTally = ({ header, lines }: Results, tally: Tally, lastRun: number): ReadonlyArray<CoverageCounts> => {

@@ -2,7 +2,7 @@
 import { judging } from "#properties/harness/modes/checks.ts"
 import { loadCorpus, saveEntry } from "#properties/harness/modes/campaign/corpus-directory.ts"
 import { Writer } from "#properties/harness/modes/campaign/results.ts"
-import type { Controls, Plan, Worker } from "#properties/harness/modes/campaign/workers.ts"
+import { asWorker, type Controls, type Plan, type Worker } from "#properties/harness/modes/campaign/workers.ts"
 import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
@@ -28,7 +28,7 @@ export const work = async (
     seed, ...worker, isGiven: input !== undefined, features: [...features.keys()],
     ...(bug === undefined ? {} : { bug }), ...(selected === undefined ? {} : { selected }),
     sometimes: generated.options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
-  }, coverageOfBoth)
+  }, coverageOfBoth, (line, problem) => report({ type: "unwritten", line, problem }))
   writer.end(await campaign({
     ...generated.options, ...worker, seed, signal, selfCheck, lastRun,
     // Without coverage feedback a run depends on its index alone, so any number of workers finds a bug in the same run.
@@ -48,4 +48,10 @@ export const work = async (
       report({ type: "finished", run: ran.run, name: nameOf(ran), violated: ran.broken?.id })
     }
   }))
+}
+
+/** `task` is the value of --worker. */
+export const actAsWorker = (task: string): Promise<void> => {
+  const { plan, worker } = JSON.parse(task) as { readonly plan: Plan; readonly worker: Worker }
+  return asWorker((controls) => work(plan, worker, controls))
 }

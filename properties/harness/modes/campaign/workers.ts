@@ -36,6 +36,8 @@ export interface Plan {
 /** A worker's message to its parent. */
 export type Report =
   | { readonly type: "progress"; readonly virtual_ms: number }
+  /** A line of its results that the worker could not write. */
+  | { readonly type: "unwritten"; readonly line: string; readonly problem: string }
   | { readonly type: "finished"; readonly run: number; readonly name: string; readonly violated: string | undefined }
 
 export interface Controls {
@@ -70,10 +72,10 @@ export const runWorkers = async (
 }
 
 /** The worker's side of `runWorkers`. The worker also stops when its parent is gone. */
-export const asWorker = (stop: AbortController, run: (controls: Controls) => Promise<void>): Promise<void> =>
+export const asWorker = (run: (controls: Controls) => Promise<void>): Promise<void> =>
   Effect.gen(function* () {
     let lastRun = Infinity
     const parentIsGone = yield* listenToParent((index: number) => lastRun = index)
-    const signal = AbortSignal.any([stop.signal, yield* stopSignal, parentIsGone])
+    const signal = AbortSignal.any([yield* stopSignal, parentIsGone])
     yield* Effect.promise(() => run({ signal, lastRun: () => lastRun, report: sendToParent }))
   }).pipe(Effect.scoped, Effect.runPromise)

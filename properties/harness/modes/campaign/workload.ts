@@ -1,6 +1,5 @@
 /** plimsoll check --nodes --pods: a recorded workload as the only input of a campaign. */
-import type { CheckFlags } from "#properties/harness/modes/check-flags.ts"
-import { atLeast } from "#properties/harness/modes/flags.ts"
+import type { WorkloadFlags } from "#properties/harness/modes/campaign/flags.ts"
 import { BadInput, readText } from "#properties/harness/report/outcome.ts"
 import { count, plural } from "#properties/harness/report/terminal.ts"
 import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
@@ -18,7 +17,7 @@ export interface Workload {
 }
 
 /** A planted bug or a chosen property may concern a part that the reduced cluster lacks. */
-const needsWholeCluster = ({ bug, only = [], properties, wholeCluster }: CheckFlags): boolean =>
+const needsWholeCluster = ({ bug, only = [], properties, wholeCluster }: WorkloadFlags): boolean =>
   wholeCluster || bug !== undefined || properties !== undefined || only.length > 0
 
 const reductionsOf = ({ disabled = [], nodeHeartbeat_s, store }: Topology): Reductions | undefined =>
@@ -30,19 +29,10 @@ const reductionsText = ({ disabled = [], nodeHeartbeat_s }: Reductions): Readonl
   `  ${disabled.map((name) => name.replace(/-controller$/, "")).join(", ")}`
 ]
 
-/** Undefined if the flags name no workload. */
-export const workloadOf = async (given: CheckFlags, seed: number): Promise<Workload | undefined> => {
-  const { asJobs, machines, nodes, pods, podsMax, speedup, wholeCluster } = given
-  if (nodes === undefined && pods === undefined) {
-    const stray = Object.entries({ machines, "pods-max": podsMax, speedup, "as-jobs": asJobs ? true : undefined,
-      "whole-cluster": wholeCluster ? true : undefined }).find(([, value]) => value !== undefined)
-    if (stray === undefined) return undefined
-    throw new BadInput({ message: `--${stray[0]} needs --nodes FILE.csv and --pods FILE.csv` })
-  }
+/** Rejects with BadInput. */
+export const workloadOf = async (given: WorkloadFlags, seed: number): Promise<Workload> => {
+  const { asJobs, machines, nodes, pods, podsMax, speedup } = given
   if (nodes === undefined || pods === undefined) throw new BadInput({ message: "--nodes and --pods go together" })
-  atLeast("machines", machines, 1)
-  atLeast("pods-max", podsMax, 1)
-  atLeast("speedup", speedup, 1e-6)
   const { openb, BadRow } = await import("#properties/harness/generators/openb.ts")
   try {
     const tableOf = (file: string) => ({ file: nameOf(file), text: readText(file) })

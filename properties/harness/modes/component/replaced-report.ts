@@ -1,13 +1,14 @@
 /** Says which properties of a replaced component were checked, and why the others were not. */
 import type { Replaceable } from "#model/events/replaceable.ts"
-import { type CaseCounts, exemptedOf } from "#properties/harness/check/cases.ts"
+import { type CaseCounts, checkedOf, exemptedOf } from "#properties/harness/check/cases.ts"
 import { simulatorOnly } from "#properties/harness/check/external/needs.ts"
-import { count, row } from "#properties/harness/report/terminal.ts"
 import type { ReplacedReport } from "#properties/harness/serve/verdict.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/property.ts"
 import { isCheckable, propertiesOf, unmetNeeds } from "#properties/replaced.ts"
 import { type Source, sources } from "#properties/required-events.ts"
+import { plural, sumOf } from "#properties/harness/counts.ts"
+import type { Claim, Report } from "#properties/harness/report/report.ts"
 
 const whyUncheckable = (property: Property): string => {
   const [need] = unmetNeeds(property).toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)))
@@ -35,20 +36,24 @@ export const replacedReport = (
   return { component, properties, knownDefects: defects.filter((defect) => defect.cases > 0) }
 }
 
-/** `verbose` lists the ids. */
-export const replacedRows = (report: ReplacedReport, verbose = false): ReadonlyArray<string> => {
-  const { component, properties } = report
+/** The parts of a report about the component. `others` are the claims that the simulated cluster counted. */
+export const replacedParts = (
+  { component, properties }: ReplacedReport, others: ReadonlyArray<Claim>
+): Pick<Report, "claims" | "facts" | "undecided"> => {
+  const declared = new Map(propertiesOf(component as Replaceable).map((property) => [property.id, property]))
+  const claims = properties.map(({ exempted, id, premises, reason }): Claim => {
+    const { kind, says } = declared.get(id)!
+    return { id, says, kind, isRequested: false, premises, exempted, reason }
+  })
   const checked = properties.filter(({ reason }) => reason === undefined)
-  const reasons = [...new Set(properties.flatMap(({ reason }) => reason ?? []))]
-    .map((reason) => [reason, properties.filter((one) => one.reason === reason)] as const)
-    .toSorted(([, a], [, b]) => b.length - a.length)
-  const cases = (one: typeof properties[number]): number => one.premises - exemptedOf(one)
-  return [
-    row("Component", `${component}: ${checked.length} of its ${properties.length} properties checked, in ${
-      count(checked.reduce((sum, one) => sum + cases(one), 0))} cases`,
-    ...verbose ? checked.map((one) => `  ${one.id}: ${one.verdict}, ${count(cases(one))}`) : []),
-    ...reasons.length === 0 ? [] : [row("Not checked", ...reasons.flatMap(([reason, all]) =>
-      [`${all.length}: ${reason}`, ...verbose ? all.map(({ id }) => `  ${id}`) : []]))],
-    ...report.knownDefects.map(({ name, says, source }) => row("Known defect", `${name} (${source}):`, `  ${says}`))
-  ]
+  const cases = plural(sumOf(checked, checkedOf), "case")
+  // A process that merely keeps running has shown nothing.
+  const isAboutWork = ({ id }: { readonly id: string }): boolean => id !== "operator.keeps-running"
+  const isIdle = properties.some(isAboutWork) && !checked.some(isAboutWork)
+  return {
+    claims: [...claims, ...others.filter(({ id }) => !declared.has(id))],
+    facts: [["Component",
+      `${component}: ${checked.length} of its ${properties.length} properties checked, in ${cases}`]],
+    undecided: isIdle ? [`no property of ${component} was exercised`] : []
+  }
 }

@@ -1,15 +1,20 @@
 /** The process that envtest starts as kube-apiserver. envtest hides its output, so it writes its verdict to a file. */
 import { existsSync, renameSync } from "node:fs"
 import { join } from "node:path"
-import type { EnvtestFlags } from "#properties/harness/modes/envtest/run.ts"
+import type { EnvtestFlags } from "#properties/harness/modes/envtest/flags.ts"
 import { BadInput, readText, writeText } from "#properties/harness/report/outcome.ts"
 import { runSession } from "#properties/harness/modes/serve/session.ts"
-import { summaryOf } from "#properties/harness/modes/serve/report.ts"
+import { serveReport, type Session, sessionVerdict } from "#properties/harness/modes/serve/report.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
 import { sessionInput } from "#properties/harness/serve/session-input.ts"
-import type { Report, SessionVerdict } from "#properties/harness/serve/verdict.ts"
 import { parseRange } from "#model/objects/ip.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
+import type { ServerResult } from "#properties/harness/modes/envtest/report.ts"
+import { loadChoice } from "#properties/harness/modes/user-properties.ts"
+import { conclude } from "#properties/harness/report/conclude.ts"
+import { textOf } from "#properties/harness/report/text.ts"
+import type { Options } from "#properties/harness/run.ts"
 
 const honoured = ["authorization-mode", "bind-address", "cert-dir", "client-ca-file", "disable-admission-plugins",
   "secure-port", "service-cluster-ip-range"]
@@ -39,7 +44,9 @@ const topologyFrom = (flags: ReadonlyMap<string, string>): Partial<Topology> => 
   }
 }
 
-const serve = (given: EnvtestFlags, flags: ReadonlyMap<string, string>): Promise<SessionVerdict> => {
+const serve = (
+  given: EnvtestFlags, flags: ReadonlyMap<string, string>, checks: Options, out: string
+): Promise<Session> => {
   const [directory, authority] = [flags.get("cert-dir"), flags.get("client-ca-file")]
   const port = Number(flags.get("secure-port"))
   if (directory === undefined || !Number.isInteger(port)) {
@@ -52,26 +59,29 @@ const serve = (given: EnvtestFlags, flags: ReadonlyMap<string, string>): Promise
       certificate: readText(join(directory, "apiserver.crt")),
       ...authority === undefined ? {} : { clientAuthority: readText(authority) } },
     faults: parseServedFaults(given.faults, { hasCommand: false, hasNodes: given.profile === "cluster" }),
-    properties: given.properties, out: given.out, endsWithParent: true, say: console.log, onReady: () => {}
+    properties: given.properties, checks, out, endsWithParent: true, say: console.log, onReady: () => {}
   })
 }
 
 /** Resolves to 0 whatever the verdict, as kube-apiserver exits after SIGTERM. */
-export const actAsApiServer = async (given: EnvtestFlags, reports: string): Promise<number> => {
+export const actAsApiServer = async (given: EnvtestFlags, out: string): Promise<number> => {
+  const reports = given.asApiServer!
   const flags = flagsIn(given.command)
   const ignoredFlags = [...flags.keys()].filter((name) => !honoured.includes(name) && !usual.test(name))
   const file = join(reports, `${process.pid}.json`)
-  const report = (end: Omit<Report, "ignoredFlags">): void => {
+  const report = (end: Omit<ServerResult, "ignoredFlags">): void => {
     writeText(`${file}.part`, JSON.stringify({ ignoredFlags, ...end }))
     renameSync(`${file}.part`, file)
   }
   report({})
   if (ignoredFlags.length > 0) console.log(`Plimsoll ignores these flags: --${ignoredFlags.join(", --")}`)
   try {
-    const session = await serve(given, flags)
+    const { options, selection } = judging(undefined, await loadChoice({ properties: given.properties }))
+    const session = await serve(given, flags, options, out)
     // The directory is gone if plimsoll envtest has ended, and a report would create it again.
-    if (existsSync(reports)) report({ session })
-    console.log(summaryOf(session))
+    if (existsSync(reports)) report({ session: sessionVerdict(session, selection), evidence: session })
+    const summary = serveReport(session, selection, given.properties)
+    console.log(textOf({ report: summary, conclusion: conclude(summary) }, false))
     return 0
   } catch (error) {
     report({ error: (error as Error).message })

@@ -1,6 +1,6 @@
 /** plimsoll judge --history FILE: checks a Jepsen history for linearizability or strict serializability. */
 import { runYielding } from "#properties/harness/processes/slices.ts"
-import { BadInput, type Verdict } from "#properties/harness/report/outcome.ts"
+import { BadInput } from "#properties/harness/report/outcome.ts"
 import { openInput } from "#properties/harness/read/files/input.ts"
 import { BadHistory } from "#properties/harness/read/jepsen/edn-split.ts"
 import { type Edn, fromJson, textOf, valuesOf } from "#properties/harness/read/jepsen/edn.ts"
@@ -9,7 +9,6 @@ import { type History, historyOf } from "#properties/harness/read/jepsen/operati
 import { type Entries, readEntries } from "#properties/harness/read/jepsen/read.ts"
 
 export interface JudgedHistory extends JudgedObjects {
-  readonly verdict: Extract<Verdict, "held" | "safety" | "unknown">
   readonly model: History["model"]
   /** The numbers of operations that completed with :ok, that have an unknown outcome, and that failed. */
   readonly answered: number
@@ -54,9 +53,8 @@ export const judgeHistory = async (file: string, initial?: string, signal?: Abor
     const firstText = first === null ? undefined : textOf(first)
     const judged = await runYielding(judgeObjects(history, firstText, budget, signal))
     const answered = history.operations.filter((operation) => operation.answered !== undefined).length
-    const isUnknown = judged.undecided.length > 0 || answered === 0
     return {
-      verdict: judged.broken.length > 0 ? "safety" : isUnknown ? "unknown" : "held", model: history.model, answered,
+      model: history.model, answered,
       unknown: history.unknown, failed: history.failed, ...judged, means: means[history.model], skipped,
       ...(!history.hasLists && { initial: { value: textOf(first), isAssumed: initial === undefined } })
     }

@@ -1,11 +1,10 @@
 /** Writes the pages of the violations that `judge` found. */
-import { join } from "node:path"
 import type { Judgement } from "#properties/harness/check/external.ts"
 import type { Bounds } from "#properties/harness/check/external/excerpts.ts"
 import { firstViolations, readJudgedTraces } from "#properties/harness/modes/judge/judged-traces.ts"
-import { fileNameOf } from "#properties/harness/report/outcome.ts"
 import { writeTracePage } from "#properties/harness/report/pages.ts"
 import { warnOfPage, writePage } from "#properties/harness/report/write-pages.ts"
+import type { OutputDirectory } from "#properties/harness/report/output-directory.ts"
 
 const pages_max = 10
 const bounds: Bounds = { events: 200_000, changes: 10_000, endsAtGaps: true }
@@ -14,15 +13,13 @@ const bounds: Bounds = { events: 200_000, changes: 10_000, endsAtGaps: true }
  * Writes a page for each of the first violated properties and charts, and returns the paths by their ids. Only its
  * owner can read a page, because it has a real cluster's objects. Never rejects.
  */
-export const writeJudgePages = async (judgement: Judgement, out: string): Promise<ReadonlyMap<string, string>> => {
+export const writeJudgePages = async (
+  judgement: Judgement, out: OutputDirectory
+): Promise<ReadonlyMap<string, string>> => {
   const pages = new Map<string, string>()
-  const names = new Set<string>()
   await readJudgedTraces(judgement, firstViolations(judgement.judged).slice(0, pages_max), bounds, (trace) => {
     const { id } = trace.header.broke!
-    const plain = `judge-${fileNameOf(id)}`
-    const name = names.has(plain) ? `${plain}-${names.size + 1}` : plain
-    names.add(name)
-    const page = writePage(join(out, `${name}.html`), (path) => writeTracePage(path, trace, true))
+    const page = writePage(out.pathsFor(`judge-${id}`).page, (path) => writeTracePage(path, trace, true))
     if (page !== undefined) pages.set(id, page)
   }).catch((error: unknown) => warnOfPage("a violation's page", error))
   return pages

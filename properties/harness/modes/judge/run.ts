@@ -1,80 +1,88 @@
-/** Runs `plimsoll judge`. The text, the JSON, the JUnit and the exit code all come from one conclusion. */
-import { completeTrace } from "#properties/harness/modes/judge/complete-trace.ts"
+/** plimsoll judge: checks recordings, audit logs, kubectl output and traces against the charts and properties. */
+import { properties } from "#properties/all.ts"
+import { type Judged, judgeInput } from "#properties/harness/check/external.ts"
+import { count, sumOf } from "#properties/harness/counts.ts"
+import { evidenceOf } from "#properties/harness/modes/judge/evidence.ts"
+import { judgedFacts } from "#properties/harness/modes/judge/facts.ts"
 import type { JudgeFlags } from "#properties/harness/modes/judge/flags.ts"
-import { BadInput, exitCodes, writeText } from "#properties/harness/report/outcome.ts"
-import { Progress } from "#properties/harness/report/progress.ts"
-import { count } from "#properties/harness/report/terminal.ts"
-import type { Judged } from "#properties/harness/check/external.ts"
+import { writeJudgePages } from "#properties/harness/modes/judge/pages.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { reasonsOf } from "#properties/harness/report/conclude.ts"
+import type { Report } from "#properties/harness/report/report.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
+import { releasedName } from "#properties/released-names.ts"
+import { completeTrace } from "#properties/harness/modes/judge/complete-trace.ts"
 
 /** The JSON keys of the builds up to commit 36e60f8f. */
-const earlyKeys = ({ verdicts }: Judged): object => ({
-  judgedByCharts: verdicts.reduce((sum, { kind, times }) => sum + (kind === "chart" ? times : 0), 0),
-  found: verdicts.flatMap(({ breach, kind, name }) => breach === undefined ? []
-    : [{ by: kind === "chart" ? `conforms to ${name}` : name, seq: breach.seq, message: breach.message }])
-    .sort((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
-})
+const earlyKeys = ({ verdicts }: Judged): object => {
+  const found = verdicts.flatMap(({ breach, kind, name }) => {
+    if (breach === undefined) return []
+    return [{ by: kind === "chart" ? `conforms to ${name}` : name, seq: breach.seq, message: breach.message }]
+  })
+  return {
+    judgedByCharts: sumOf(verdicts, ({ kind, times }) => (kind === "chart" ? times : 0)),
+    found: found.toSorted((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
+  }
+}
 
 /** Repeats the verdict of a merged property under each of its aliases, because programs look verdicts up by name. */
-const withMerged = async (verdicts: Judged["verdicts"]): Promise<ReadonlyArray<object>> => {
-  const [{ properties }, { recordedOnly }, { releasedName }] = await Promise.all([import("#properties/all.ts"),
-    import("#properties/recorded-only.ts"), import("#properties/released-names.ts")])
+const withMerged = (verdicts: Judged["verdicts"]): ReadonlyArray<object> => {
   const aliasesById = new Map([...properties, ...recordedOnly].map(({ aliases = [], id }) => [id, aliases]))
-  return verdicts.flatMap((verdict) => [verdict, ...(aliasesById.get(verdict.id) ?? []).map((id) =>
-    ({ ...verdict, id, name: releasedName(id) ?? id, aliasOf: verdict.id }))])
+  return verdicts.flatMap((verdict) => {
+    const aliases = aliasesById.get(verdict.id) ?? []
+    return [verdict, ...aliases.map((id) => ({ ...verdict, id, name: releasedName(id) ?? id, aliasOf: verdict.id }))]
+  })
 }
 
-const judgeHistoryFile = async (file: string, { initial, json, junit }: JudgeFlags): Promise<number> => {
-  const [{ judgeHistory }, { historyJunit, historyText }] = await Promise.all([
-    import("#properties/harness/modes/history/judge.ts"),
-    import("#properties/harness/modes/history/run.ts")])
-  const judged = await judgeHistory(file, initial)
-  console.log(json ? JSON.stringify(judged) : historyText(judged))
-  if (junit !== undefined) writeText(junit, historyJunit(judged, file))
-  return exitCodes[judged.verdict]
-}
+const megabytes = (bytes: number): string => count(Math.round(bytes / 1e6))
 
-const judgeClusterFiles = async (given: JudgeFlags): Promise<number> => {
-  const { ahead, allow, files, flag, json, junit, out, rest, verbose } = given
-  const { blameUser, loadChoice } = await import("#properties/harness/modes/user-properties.ts")
-  const choice = await loadChoice(given)
-  const [{ judgeInput }, { conclusionOf }, { reportOf }, { junitOfJudged }] = await Promise.all([
-    import("#properties/harness/check/external.ts"), import("#properties/harness/check/external/conclusion.ts"),
-    import("#properties/harness/modes/judge/facts.ts"), import("#properties/harness/modes/judge/junit.ts")])
-  const progress = new Progress()
-  const megabytes = (bytes: number): string => count(Math.round(bytes / 1e6))
+export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: ModeContext): Promise<Report> => {
+  const { ahead, allow, files, flag, rest } = flags
+  if (files.length === 0) throw new BadInput({ message: "judge takes either files or --history FILE" })
+  const choice = await loadChoice(flags)
+  // The size of a pipe is not known.
+  const onProgress = (read: number, size: number): void => {
+    if (read > size) progress.update(0, `read ${megabytes(read)} MB`)
+    else progress.update(read / size, `read ${megabytes(read)} of ${megabytes(size)} MB`)
+  }
   const judgement = await judgeInput(files, {
-    ...choice, flags: flag, ahead_ms: ahead * 1_000, rest_ms: rest * 1_000, allow, keepsPipes: true, completeTrace,
-    onProgress: (read, size) => progress.update(read > size ? 0 : read / size,
-      `read ${megabytes(read)}${read > size ? "" : ` of ${megabytes(size)}`} MB`)
-  }).finally(() => progress.clear())
+    ...choice,
+    flags: flag,
+    ahead_ms: ahead * 1_000,
+    rest_ms: rest * 1_000,
+    allow,
+    keepsPipes: true,
+    completeTrace,
+    onProgress
+  })
   const { judged } = judgement
-  blameUser(judged.verdicts.flatMap(({ violations = [] }) => violations), choice)
-  const conclusion = conclusionOf(judged)
-  const { doubts, sentence, verdict } = conclusion
-  const pages = verdict === "held" || verdict === "unknown" ? new Map<string, string>()
-    : await (await import("#properties/harness/modes/judge/pages.ts")).writeJudgePages(judgement, out)
-  console.log(json ? JSON.stringify({ verdict, sentence, doubts, ...judged, ...earlyKeys(judged),
-    verdicts: await withMerged(judged.verdicts), pages: Object.fromEntries(pages) })
-    : reportOf(judged, conclusion, verbose, pages))
-  if (junit !== undefined) writeText(junit, junitOfJudged(judged, conclusion, `plimsoll judge ${files.join(" ")}`))
-  return exitCodes[verdict]
-}
-
-/** Resolves to the exit code. Rejects with BadInput. */
-export const runJudge = async (given: JudgeFlags): Promise<number> => {
-  const { files, history } = given
-  if ((history !== undefined) === files.length > 0) {
-    throw new BadInput({ message: "judge takes either files or --history FILE" })
+  const violations = [...judged.unknownCharts, ...judged.verdicts.flatMap((verdict) => verdict.violations ?? [])]
+  blameUser(violations, choice)
+  const pages = violations.length === 0 ? new Map<string, string>() : await writeJudgePages(judgement, out)
+  return {
+    ...evidenceOf(judged, choice, pages),
+    warnings: judged.unusedAllowances.map(({ object, property, where }) => ({
+      id: "judge.unused-allowance",
+      message: `${where}: the --allow entry for ${property} on ${object} matched no violation`
+    })),
+    facts: judgedFacts(judged, isVerbose),
+    statistics: { runs: 1, events: judged.lines },
+    input: judged.inputs[0]?.file,
+    isPrivate: true,
+    junit: {
+      suite: `plimsoll judge ${files.join(" ")}`,
+      conclusive: { group: "input", name: "plimsoll.input-conclusive" },
+      keepsClass: true
+    },
+    json: (conclusion) => ({
+      sentence: conclusion.sentence,
+      doubts: reasonsOf(conclusion),
+      ...judged,
+      ...earlyKeys(judged),
+      verdicts: withMerged(judged.verdicts),
+      pages: Object.fromEntries(pages)
+    })
   }
-  if (history === undefined && given.initial !== undefined) {
-    throw new BadInput({ message: "--initial needs --history FILE" })
-  }
-  const other = (["allow", "properties", "only", "skip"] as const).find((name) => (given[name]?.length ?? 0) > 0)
-  if (history !== undefined && other !== undefined) {
-    throw new BadInput({ message: `--${other} applies to a cluster's files, not to --history` })
-  }
-  for (const name of ["ahead", "rest"] as const) {
-    if (given[name] < 0) throw new BadInput({ message: `--${name} ${given[name]}: must be at least 0` })
-  }
-  return history === undefined ? judgeClusterFiles(given) : judgeHistoryFile(history, given)
 }

@@ -1,73 +1,49 @@
-/** Plays a scenario under some seeds, and describes the result. `run` and the library's `scenario()` share it. */
-import { basename, join } from "node:path"
+/** Plays a scenario under some seeds. `run` and the library's `scenario()` share it. */
+import { basename } from "node:path"
 import type { Line } from "#model/events.ts"
-import type { Finding } from "#properties/harness/application.ts"
+import type { Counterexample } from "#properties/harness/application.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { runInputFor } from "#properties/harness/application/run-input.ts"
 import { type Outcome, runTrial } from "#properties/harness/application/trial.ts"
-import { Cases } from "#properties/harness/check/cases.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
-import { refuseInvalid } from "#properties/harness/modes/manifests/run.ts"
-import {
-  findingRows, findingText, type Labelled, sourceOf, stepLines
-} from "#properties/harness/modes/manifests/manifests-report.ts"
+import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
 import { writeTrace } from "#properties/harness/modes/manifests/worker.ts"
-import { BadInput, fileNameOf, type Verdict } from "#properties/harness/report/outcome.ts"
+import { BadInput } from "#properties/harness/report/outcome.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
-import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import type { Scenario } from "#properties/harness/scenario.ts"
 import type { Property, UserProperty } from "#properties/property.ts"
+import { idsOf, requestedIn } from "#properties/harness/report/claims.ts"
+import { type OutputDirectory, writtenIfPossible } from "#properties/harness/report/output-directory.ts"
 
 export interface PlayOptions {
   readonly seed?: number | undefined
   readonly seeds: number
-  readonly out: string
+  readonly out: OutputDirectory
   readonly properties?: ReadonlyArray<UserProperty> | undefined
   /** Writes the page of a trace, and returns its path. */
   readonly writePage?: (trace: string) => string | undefined
   readonly progress?: (done: number, text: string) => void
 }
 
-export interface ScenarioFinding extends Finding {
-  /** The step that failed, or else the last one that did more than wait. The deployment is step 1. */
-  readonly step: { readonly number: number; readonly source: string; readonly command: string }
-  /** The manifest's file and line. */
-  readonly source: string | undefined
-  /** The rows of `text` below the property and the message. */
-  readonly rows: ReadonlyArray<Labelled>
-  readonly text: string
-}
-
 export interface Played {
-  readonly verdict: Verdict
   /** The seed of the first run. */
   readonly seed: number
   /** The runs end with the first violation. */
   readonly outcomes: ReadonlyArray<Outcome>
-  readonly finding: ScenarioFinding | undefined
+  readonly found?: Counterexample
+  /** The files of the violation, if they could be written. */
+  readonly trace?: string | undefined
+  readonly page?: string | undefined
   readonly properties: ReadonlyArray<Property>
-  /** The ids of the user's properties whose premise was never true. */
-  readonly unchecked: ReadonlyArray<string>
-  readonly undecided: ReadonlyArray<string>
+  /** The ids of the properties that the user wrote or named. */
+  readonly requested: ReadonlySet<string>
+  readonly only: Choice["only"]
+  readonly wall_ms: number
 }
 
 const choiceOf = async ({ filter, modules }: Scenario, given: ReadonlyArray<UserProperty> = []): Promise<Choice> => {
   const loaded = await Promise.all(modules.map((properties) => loadChoice({ properties })))
   return { ...await loadChoice(filter), properties: [...loaded.flatMap(({ properties = [] }) => properties), ...given] }
-}
-
-const described = (finding: Finding, scenario: Scenario, isOneOfMany: boolean): ScenarioFinding => {
-  const { broken: { id, line }, field, outcome: { began_ms }, seed, steps, subject } = finding
-  const index = line !== undefined && id === "app.step-succeeds" ? Number(line.entity)
-    : 1 + steps.slice(0, began_ms.length - 1).findLastIndex(({ type }) => type !== "settle" && type !== "advance")
-  const applied = scenario.origins.slice(0, began_ms.length).flatMap(({ manifests }) => manifests)
-  const sources = new Map([...scenario.sources, ...applied.map((one) => [subjectOf(one.object), one] as const)])
-  const step = { number: index + 1, source: `${scenario.file}:${scenario.origins[index]!.line}`,
-    command: stepLines(finding, scenario.files)[index]! }
-  const rows = findingRows(finding, { sources }, scenario.files,
-    ["Scenario", `${step.source}  step ${step.number}`],
-    ...isOneOfMany ? [["Seed", `${seed}; repeat this run alone with --seed ${seed}`] as const] : [])
-  return { ...finding, step, source: sourceOf({ sources }, subject, field), rows, text: findingText(finding, rows) }
 }
 
 /** These may go on after the last step has returned. */
@@ -86,6 +62,7 @@ const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }: Scenar
 
 /** Rejects with BadInput. */
 export const playScenario = async (scenario: Scenario, options: PlayOptions): Promise<Played> => {
+  const began_ms = performance.now()
   const { application, checks, file, steps } = scenario
   const { out, progress, seed: first = scenario.seed, seeds } = options
   if (scenario.controllerFaults !== undefined) {
@@ -96,33 +73,36 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
   if (steps.some((step) => "select" in step) && !properties.some(({ id }) => id === "app.step-succeeds")) {
     throw new BadInput({ message: `${file}: "only" or "skip" leaves out app.step-succeeds, which checks the steps` })
   }
-  const given = new Set(choice.properties?.map(({ id, name }) => id ?? name))
+  const requested = requestedIn(checks, choice)
+  const given = idsOf(choice.properties)
   const own = properties.filter(({ id }) => given.has(id) || id.startsWith("expect."))
-  const [outcomes, cases] = [[] as Array<Outcome>, new Cases()]
-  let finding: ScenarioFinding | undefined
-  for (let seed = first; outcomes.length < seeds && finding === undefined; seed++) {
+  const outcomes: Array<Outcome> = []
+  const played = (): Played =>
+    ({ seed: first, outcomes, properties, requested, only: choice.only, wall_ms: performance.now() - began_ms })
+  for (let seed = first; outcomes.length < seeds; seed++) {
     progress?.(outcomes.length / seeds, `seed ${seed}`)
-    const [input, lines] = [runInputFor(application, steps, seed, checks), [] as Array<Line>]
-    const outcome = runTrial(input, { choice, record: (line) => void lines.push(line) })
+    const input = runInputFor(application, steps, seed, checks)
+    // A long run has too many events to keep, so a run with a violation is repeated for its trace.
+    const milestones: Array<Line> = []
+    const outcome = runTrial(input, { choice, record: (line) => {
+      if (line.chart === "run.step" || line.event.type === "phase.began") milestones.push(line)
+    } })
     refuseInvalid(outcome, scenario)
     blameUser(outcome.violations.map(({ broken }) => broken), { properties: own })
-    outcomes.push({ ...outcome, undecided: [...unfinished(lines, scenario), ...outcome.undecided] })
-    cases.add(outcome.cases)
+    outcomes.push({ ...outcome, undecided: [...unfinished(milestones, scenario), ...outcome.undecided] })
     const [violation] = outcome.violations
     if (violation !== undefined) {
-      const name = fileNameOf(basename(file).replace(/(?:\.scenario)?\.(?:ya?ml|json)$/, ""))
-      const trace = join(out, `${name}-seed-${seed}.ndjson`)
-      writeTrace(trace, `plimsoll run ${file} found it with --seed ${seed}`, input, lines, violation.broken)
-      finding = described({ ...violation, steps, seed, requires: checks.requires ?? [], before: steps.length,
-        isMinimal: true, outcome, trace, page: options.writePage?.(trace) }, scenario, seeds > 1)
+      const lines: Array<Line> = []
+      runTrial(input, { choice, record: (line) => void lines.push(line) })
+      const name = basename(file).replace(/(?:\.scenario)?\.(?:ya?ml|json)$/, "")
+      const path = out.pathsFor(`${name}-seed-${seed}`).trace
+      const why = `plimsoll run ${file} found it with --seed ${seed}`
+      const trace = writtenIfPossible(path, () => writeTrace(path, why, input, lines, violation.broken))
+      const found = { ...violation, steps, seed, requires: checks.requires ?? [], before: steps.length,
+        isMinimal: true, outcome, trace: path }
+      return { ...played(), found, trace, page: trace && options.writePage?.(trace) }
     }
     await new Promise((resolve) => setImmediate(resolve))
   }
-  const counts = cases.counts()
-  const undecided = finding !== undefined ? [] : [...new Set(outcomes.flatMap((one) => one.undecided))].slice(0, 3)
-  return {
-    verdict: finding?.broken.kind ?? (undecided.length > 0 ? "unknown" : "held"), seed: first, outcomes, finding,
-    properties, undecided,
-    unchecked: finding !== undefined ? [] : own.map(({ id }) => id).filter((id) => (counts[id]?.premises ?? 0) === 0)
-  }
+  return played()
 }

@@ -1,28 +1,112 @@
-/** The summary that is printed after a served session. */
-import { groupBy } from "#properties/group-by.ts"
+/** Turns served sessions into a report: the one of `serve`, or all those of a suite under `envtest`. */
+import { existsSync } from "node:fs"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import type { Broken } from "#properties/harness/check/violation.ts"
+import { addedCounts, plural, sumOf, total } from "#properties/harness/counts.ts"
+import { replacedParts } from "#properties/harness/modes/component/replaced-report.ts"
+import { addedCases, claimsOf, idsOf } from "#properties/harness/report/claims.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
-import { replacedRows } from "#properties/harness/modes/component/replaced-report.ts"
-import { duration, plural, row, verdictLine } from "#properties/harness/report/terminal.ts"
-import { sentenceOf, type SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import { conclude, reasonsOf } from "#properties/harness/report/conclude.ts"
+import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
+import { type Conclusion, type Finding, findingOf, type Report } from "#properties/harness/report/report.ts"
+import { countsText, duration } from "#properties/harness/report/terminal.ts"
+import { writePageBeside } from "#properties/harness/report/write-pages.ts"
+import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import type { Selection } from "#properties/harness/check/selection.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 
-export const releasedRows = (writes: number, objects: number): ReadonlyArray<string> => writes === 0 ? []
-  : [row("Released", `${plural(objects, "object")} from the properties of their components, by ${
-    plural(writes, "write")} of clients`)]
-
-export const faultRows = (sessions: ReadonlyArray<SessionVerdict>): ReadonlyArray<string> => {
-  const byType = groupBy(sessions.flatMap(({ faults = {} }) => Object.entries(faults)), ([type]) => type)
-  return sessions.every(({ faults }) => faults === undefined) ? [] : [row("Faults", [...byType]
-    .map(([type, all]) => `${type} ${all.reduce((sum, [, times]) => sum + times, 0)}`).join(", ") || "none")]
+/** Plain data, because an API server under envtest passes it on in a file. */
+export interface Session extends Omit<SessionVerdict, "verdict"> {
+  readonly findings: ReadonlyArray<Finding>
+  readonly cases: CaseCounts
 }
 
-export const summaryOf = (session: SessionVerdict): string => [
-  row("Session", `${plural(session.requests, "request")} in ${duration(session.session_ms)} of simulated time`),
-  row("Quiescence", `${session.isQuiescent ? "reached" : "not reached"} ${
-    session.replaced === undefined ? `${duration(session.after_ms)} after` : "by the end of"} the session`),
-  row("Checked", plural(session.lines, "event")),
-  ...session.replaced === undefined ? [] : replacedRows(session.replaced),
-  ...faultRows([session]), ...releasedRows(session.foreignWrites, session.releasedObjects),
-  row("Replay", commandText(["replay", session.trace], {})),
-  row("Explain", commandText(["show", session.trace], { why: session.violations.length > 0 })),
-  "", verdictLine(session.verdict, sentenceOf(session))
-].join("\n")
+export const violationJson = ({ at_ms, id, kind, message, says }: Broken): SessionVerdict["violations"][number] => ({
+  id,
+  kind,
+  says,
+  message,
+  at_ms
+})
+
+/** A trace's page is about its first violation, so only that one gets a page. */
+export const liveFinding = (
+  broken: Broken,
+  run: { readonly trace: string; readonly violations: ReadonlyArray<Broken> },
+  properties: string | undefined
+): Finding => {
+  const { trace, violations } = run
+  if (!existsSync(trace)) return findingOf(broken)
+  const page = broken === violations[0] ? writePageBeside(trace) : undefined
+  return { ...findingOf(broken), trace, page, replay: commandText(["replay", trace], { properties }) }
+}
+
+/** The parts of a report that do not depend on who started the sessions. */
+export const sessionsReport = (
+  sessions: ReadonlyArray<Session>,
+  { all, own }: Selection
+): Omit<Report, "json" | "junit"> => {
+  const cases = addedCases(sessions.map((session) => session.cases))
+  const faults = addedCounts(sessions.map((session) => session.faults ?? {}))
+  const undecided = sessions.flatMap((session) => session.undecided)
+  const facts: Array<Fact> = []
+  if (sessions.some((session) => session.faults !== undefined)) {
+    facts.push(["Faults", countsText(faults)])
+    if (total(faults) === 0) undecided.push("no fault took place: too few writes matched --faults at its rate")
+  }
+  const writes = sumOf(sessions, (session) => session.foreignWrites)
+  if (writes > 0) {
+    const objects = plural(
+      sumOf(sessions, (session) => session.releasedObjects),
+      "object"
+    )
+    facts.push([
+      "Released",
+      `${objects} from the properties of their components, by ${plural(writes, "write")} of clients`
+    ])
+  }
+  return {
+    claims: claimsOf(all, cases, idsOf(own)).filter(({ isRequested, kind }) => isRequested || kind !== "sometimes"),
+    findings: sessions.flatMap((session) => session.findings),
+    knownDefects: knownDefectsIn(cases),
+    undecided,
+    facts,
+    statistics: { runs: sessions.length, events: sumOf(sessions, (session) => session.lines), faults },
+    isPrivate: true
+  }
+}
+
+const verdictOf = (
+  { cases: _cases, findings: _findings, ...session }: Session,
+  conclusion: Conclusion
+): SessionVerdict => ({ verdict: conclusion.verdict, ...session, undecided: reasonsOf(conclusion) })
+
+/** `properties` is the file of the user's properties. */
+export const serveReport = (session: Session, selection: Selection, properties?: string): Report => {
+  const { after_ms, isQuiescent, replaced, requests, session_ms, trace } = session
+  const common = sessionsReport([session], selection)
+  const ofComponent = replaced && replacedParts(replaced, common.claims)
+  const when = replaced === undefined ? `${duration(after_ms)} after` : "by the end of"
+  const defects = replaced?.knownDefects.map((defect) => ({ ...defect, count: defect.cases })) ?? []
+  return {
+    ...common,
+    claims: ofComponent?.claims ?? common.claims,
+    knownDefects: [...(common.knownDefects ?? []), ...defects],
+    undecided: [...common.undecided, ...(ofComponent?.undecided ?? [])],
+    facts: [
+      ["Session", `${plural(requests, "request")} in ${duration(session_ms)} of simulated time`],
+      ["Quiescence", `${isQuiescent ? "reached" : "not reached"} ${when} the session`],
+      ...(ofComponent?.facts ?? []),
+      ...common.facts,
+      ["Replay", commandText(["replay", trace], { properties })],
+      ["Explain", commandText(["show", trace], {})]
+    ],
+    sentences: { held: "no property was violated in this session" },
+    junit: { suite: "plimsoll serve", conclusive: { group: "session", name: "the session is conclusive" } },
+    json: (conclusion) => verdictOf(session, conclusion)
+  }
+}
+
+/** The verdict of one session by itself. */
+export const sessionVerdict = (session: Session, selection: Selection): SessionVerdict =>
+  verdictOf(session, conclude(serveReport(session, selection)))

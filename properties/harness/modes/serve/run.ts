@@ -2,9 +2,9 @@
 import { existsSync, statSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { prepare } from "#properties/harness/application/prepare.ts"
-import { BadInput, exitCodes, readText, writeText } from "#properties/harness/report/outcome.ts"
+import { BadInput, readText, writeText } from "#properties/harness/report/outcome.ts"
 import { runSession } from "#properties/harness/modes/serve/session.ts"
-import { summaryOf } from "#properties/harness/modes/serve/report.ts"
+import { serveReport } from "#properties/harness/modes/serve/report.ts"
 import { plural } from "#properties/harness/report/terminal.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
@@ -15,32 +15,19 @@ import { isOwnKubeconfig, kubeconfigOf } from "#properties/harness/serve/kubecon
 import type { Profile } from "#properties/harness/serve/profile-names.ts"
 import { defaultCluster, sessionInput } from "#properties/harness/serve/session-input.ts"
 import { componentNamed, withoutComponent } from "#properties/harness/serve/without.ts"
-
-export interface ServeFlags {
-  readonly profile: Profile
-  readonly cluster: string | undefined
-  readonly without: string | undefined
-  readonly filename: ReadonlyArray<string>
-  readonly command: ReadonlyArray<string>
-  readonly faults: string | undefined
-  readonly host: string
-  readonly port: number | undefined
-  readonly kubeconfig: string | undefined
-  readonly seed: number
-  readonly properties: string | undefined
-  readonly out: string
-  readonly endWithParent: boolean
-  readonly json: boolean
-}
+import { judging } from "#properties/harness/modes/checks.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import type { ServeFlags } from "#properties/harness/modes/serve/flags.ts"
+import { loadChoice } from "#properties/harness/modes/user-properties.ts"
+import { checkExpectationsFile } from "#properties/harness/read/expectations.ts"
+import type { Report } from "#properties/harness/report/report.ts"
 
 const whatIsServed = (profile: Profile, { replaced, workers }: Topology): string =>
   profile === "cluster" ? `cluster of ${plural(workers.length, "node")}${replaced ? ` without ${replaced}` : ""}`
     : `API server${profile === "api" ? "" : " with garbage collection and namespace deletion"}`
 
-/** Resolves to the exit code. */
-export const serveCluster = async (given: ServeFlags): Promise<number> => {
-  const { filename, host, json, out, port, profile, properties, kubeconfig = join(out, "kubeconfig") } = given
-  const say = json ? console.error : console.log
+export const serveCluster = async (given: ServeFlags, { out: { path: out }, say }: ModeContext): Promise<Report> => {
+  const { filename, host, port, profile, properties, kubeconfig = join(out, "kubeconfig") } = given
   if (given.cluster !== undefined && profile !== "cluster") {
     throw new BadInput({ message: `--cluster describes nodes, and --profile ${profile} has none` })
   }
@@ -60,19 +47,21 @@ export const serveCluster = async (given: ServeFlags): Promise<number> => {
     throw new BadInput({ message: `${kubeconfig} exists, and plimsoll serve did not write it; ` +
       "name a new file with --kubeconfig" })
   }
+  checkExpectationsFile(properties, { objects: prepared.application.objects, isComplete: false })
+  const { options: checks, selection } = judging(undefined, await loadChoice({ properties }))
   const session = await runSession({
-    input, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent, faults,
+    input, checks, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent, faults,
     owns: command.length === 0 ? undefined : { command, kubeconfig: resolve(kubeconfig) },
     onReady: async (server, cluster) => {
       await createObjects(cluster, prepared, profile === "cluster")
       writeText(kubeconfig, kubeconfigOf(server), true)
-      const skipped = prepared.notSimulated.filter((note) => note.startsWith("skipped"))
+      const skipped = prepared.kindsWithoutDefinition
+        .map((kind) => `skipped, because the manifests lack their CustomResourceDefinition: ${kind}`)
       for (const note of [...notes, ...prepared.notes, ...skipped]) say(`Note: ${note}`)
       say(`Serving a simulated ${whatIsServed(profile, input.topology)} at ${server.url}\n\n` +
         `  export KUBECONFIG=${resolve(kubeconfig).replace(/[^\w./-]/g, "\\$&")}\n\n` +
         "Ctrl-C ends the session and prints the verdict.\n")
     }
   })
-  console.log(json ? JSON.stringify(session) : summaryOf(session))
-  return exitCodes[session.verdict]
+  return serveReport(session, selection, properties)
 }

@@ -3,10 +3,9 @@ import { closeSync, existsSync, openSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { Effect, Exit, Scope } from "effect"
 import { listen, type Listening, type ListenOptions } from "#impl/http/server.ts"
-import { headerOf, judging } from "#properties/harness/modes/checks.ts"
+import { headerOf } from "#properties/harness/modes/checks.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
 import { replacedReport } from "#properties/harness/modes/component/replaced-report.ts"
-import { loadChoice } from "#properties/harness/modes/user-properties.ts"
 import { violationText } from "#properties/harness/report/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { describeFileError, errorCode } from "#properties/harness/read/files/bad-input.ts"
@@ -16,13 +15,16 @@ import { OwnedController, type OwnedOptions } from "#properties/harness/serve/ow
 import { RandomFaults } from "#properties/harness/serve/random-faults.ts"
 import { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
-import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
+import { liveFinding, type Session, violationJson } from "#properties/harness/modes/serve/report.ts"
+import { withReached } from "#properties/harness/report/claims.ts"
+import type { Options } from "#properties/harness/run.ts"
 
 export interface SessionOptions {
   readonly input: RunInput
   readonly port: number | undefined
   readonly listening: ListenOptions
-  /** The file of the user's properties. */
+  readonly checks: Options
+  /** The file of the user's properties, which a replay needs. */
   readonly properties: string | undefined
   readonly out: string
   /** The session also ends when the process that started this one has ended. */
@@ -77,12 +79,14 @@ const stopOnSignal = (stop: AbortController, endsWithParent: boolean): void => {
   })
 }
 
-const conclude = async (cluster: LiveCluster, files: SessionFiles): Promise<SessionVerdict> => {
-  const { input, released, replacedCases, result } = await cluster.finish()
+const finish = async (cluster: LiveCluster, files: SessionFiles, properties: string | undefined): Promise<Session> => {
+  const { cases, input, released, replacedCases, result } = await cluster.finish()
   files.finish(headerOf(input, result.broken, { why: "a session of plimsoll serve" }))
   return {
-    verdict: result.verdict, undecided: result.undecided, isQuiescent: result.rested, requests: cluster.requests,
-    violations: result.all.map(({ at_ms, id, kind, message, says }) => ({ id, kind, says, message, at_ms })),
+    undecided: result.undecided, isQuiescent: result.rested, requests: cluster.requests,
+    violations: result.all.map(violationJson), cases: withReached(cases, result.reached),
+    findings: result.all.map((broken) =>
+      liveFinding(broken, { trace: files.trace, violations: result.all }, properties)),
     foreignWrites: released.writes, releasedObjects: released.size, session_ms: input.safety_ms,
     after_ms: result.counts.virtual_ms - input.safety_ms, lines: result.counts.lines, trace: files.trace,
     ...input.topology.replaced
@@ -102,10 +106,9 @@ const controllerOf = ({ owns, say }: SessionOptions, cluster: LiveCluster, stop:
 }
 
 /** Serves until a signal comes. Throws BadInput. */
-export const runSession = async (options: SessionOptions): Promise<SessionVerdict> => {
-  const { out, properties, say } = options
+export const runSession = async (options: SessionOptions): Promise<Session> => {
+  const { checks, out, properties, say } = options
   preferSmallHeap()
-  const checks = judging(undefined, await loadChoice({ properties })).options
   probeDirectory(out)
   const server = await listenOn(options)
   const stop = new AbortController()
@@ -127,7 +130,7 @@ export const runSession = async (options: SessionOptions): Promise<SessionVerdic
     await stopped
     server.close()
     if (stop.signal.reason !== "signal") throw stop.signal.reason
-    return { ...await conclude(cluster, files), ...faults && { faults: faults.counts } }
+    return { ...await finish(cluster, files, properties), ...faults && { faults: faults.counts } }
   } catch (error) {
     stop.abort()
     server.close()

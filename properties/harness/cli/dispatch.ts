@@ -1,0 +1,111 @@
+/** Runs a command that gives a verdict: selects its mode, runs it, and publishes its report. */
+import { Effect, type Scope } from "effect"
+import { Command } from "effect/cli"
+import {
+  checkForeignFlags,
+  type Given,
+  givenIn,
+  type Parser,
+  parserOf,
+  selectedMode,
+  valuesOf
+} from "#properties/harness/cli/mode-flags.ts"
+import { handler } from "#properties/harness/commands/flags.ts"
+import type { FlagValue, Mode } from "#properties/harness/modes/mode.ts"
+import { reportFlags } from "#properties/harness/modes/shared-flags.ts"
+import { stopSignal } from "#properties/harness/processes/signals.ts"
+import { checkLimit } from "#properties/harness/read/files/run-limits.ts"
+import { commandText } from "#properties/harness/report/command-text.ts"
+import { removeEarlierVerdicts } from "#properties/harness/report/destinations.ts"
+import { probeFile } from "#properties/harness/report/outcome.ts"
+import { Progress } from "#properties/harness/report/progress.ts"
+import { listed } from "#properties/harness/report/report.ts"
+
+export interface VerdictCommand {
+  readonly name: string
+  readonly description: string
+  /** The first is the default. A later mode takes precedence over an earlier one. */
+  readonly modes: ReadonlyArray<Mode>
+  readonly reportFlags?: typeof reportFlags
+  readonly hiddenFlags?: Readonly<Record<string, Parser>>
+  /** Runs with the same value of this flag replace each other's files in --out. */
+  readonly filesKey?: string
+  /** The work of a command line that gives no verdict, such as a worker's. */
+  readonly withoutVerdict?: (given: Given) => Effect.Effect<void, unknown, Scope.Scope> | undefined
+}
+
+const leftovers_max = 3
+
+/** The command line without the flags that only choose reporters. */
+const repeatingCommand = (name: string, mode: Mode, given: Given): string => {
+  const words = [name]
+  const flags: Record<string, FlagValue> = {}
+  for (const [key, spec] of Object.entries(mode.flags)) {
+    if (spec.argument === undefined || key === "command") flags[key] = given[key]
+    else words.push(...[given[key] ?? []].flat().map(String))
+  }
+  return commandText(words, flags)
+}
+
+const leftoverLines = (out: string, names: ReadonlyArray<string>): ReadonlyArray<string> => {
+  if (names.length === 0) return []
+  const more = names.length > leftovers_max ? ` and ${names.length - leftovers_max} more` : ""
+  return [`${out} also has files that are not from this run:`, names.slice(0, leftovers_max).join(", ") + more]
+}
+
+/** Resolves to the exit code. */
+const runMode = async (command: VerdictCommand, mode: Mode, given: Given, signal: AbortSignal): Promise<number> => {
+  const options = valuesOf(reportFlags, given)
+  removeEarlierVerdicts(options)
+  const { OutputDirectory, warn } = await import("#properties/harness/report/output-directory.ts")
+  for (const warning of checkForeignFlags(mode, command.modes, given)) warn(warning)
+  const flags = valuesOf(mode.flags, given)
+  checkLimit("jobs", Number(flags["jobs"] ?? 1), "--jobs")
+  for (const file of [options.junit, options.sarif, options.markdown]) {
+    if (file !== undefined) probeFile(file)
+  }
+
+  const owner = `${mode.name} ${given[command.filesKey ?? ""] ?? ""}`.trimEnd()
+  const inputs = Object.values(flags)
+    .flat()
+    .filter((value) => typeof value === "string")
+  const out = new OutputDirectory(options.out, owner, inputs)
+  out.retireEarlier()
+  const progress = new Progress()
+  const say = (text: string): void => {
+    progress.clear()
+    if (options.json) console.error(text)
+    else console.log(text)
+  }
+  const context = { out, signal, progress, say, isVerbose: options.verbose, isJson: options.json }
+  const report = await mode.run(flags, context).finally(() => {
+    progress.clear()
+    out.close()
+  })
+
+  const { publish } = await import("#properties/harness/report/publish.ts")
+  const facts = [...report.facts, ...listed("Older files", leftoverLines(out.path, out.leftovers()))]
+  const repeating = repeatingCommand(command.name, mode, { seed: report.seed, ...given })
+  return publish(
+    { report: { ...report, facts }, mode: mode.name, command: repeating },
+    { ...options, createsOut: "out" in given }
+  )
+}
+
+const dispatch = (command: VerdictCommand, given: Given): Effect.Effect<void, unknown, Scope.Scope> =>
+  Effect.gen(function* () {
+    const mode = selectedMode(command.modes, given)
+    const signal = mode.isStoppable === true ? yield* stopSignal : new AbortController().signal
+    yield* handler(() => runMode(command, mode, given, signal))(undefined)
+  })
+
+export const commandOf = (command: VerdictCommand): Command.Command<string, Given, object, unknown> => {
+  const specs = [...command.modes.map(({ flags }) => flags), command.reportFlags ?? reportFlags]
+  const parsers: Record<string, Parser> = { ...command.hiddenFlags }
+  for (const [key, spec] of specs.flatMap((flags) => Object.entries(flags))) parsers[key] ??= parserOf(key, spec)
+  const run = (parsed: Given): Effect.Effect<void, unknown> => {
+    const given = givenIn(parsed)
+    return Effect.scoped(command.withoutVerdict?.(given) ?? dispatch(command, given))
+  }
+  return Command.make(command.name, parsers, run).pipe(Command.withDescription(command.description))
+}

@@ -1,0 +1,69 @@
+/** Builds a command's parser from the declarations of its modes, and checks a command line against them. */
+import { Argument, Flag } from "effect/cli"
+import { atLeast } from "#properties/harness/commands/flags.ts"
+import type { FlagSpec, FlagSpecs, FlagValue, Mode, ValuesOf } from "#properties/harness/modes/mode.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { flagName } from "#properties/harness/report/command-text.ts"
+
+/** The values on a command line, by key. A flag that is not on it has no key. */
+export type Given = Readonly<Record<string, FlagValue>>
+export type Parser = Flag.Flag<FlagValue> | Argument.Argument<FlagValue>
+
+const singleFlag = (name: string, { choices, type }: FlagSpec): Flag.Flag<FlagValue> => {
+  if (choices !== undefined) return Flag.Literals(name, choices)
+  if (type === "integer") return Flag.Int(name)
+  if (type === "number") return Flag.Finite(name)
+  if (type === "boolean") return Flag.Boolean(name)
+  return type === "list" ? Flag.atLeast(Flag.String(name), 0) : Flag.String(name)
+}
+
+/** The parser supplies no default, because the default depends on the mode. */
+export const parserOf = (key: string, spec: FlagSpec): Parser => {
+  const { alias, argument, description, type } = spec
+  if (argument !== undefined) {
+    const single = Argument.withDescription(Argument.String(argument.name), description)
+    return type === "list" ? Argument.atLeast(single, argument.isRequired === true ? 1 : 0) : single
+  }
+  const flag = Flag.withDescription(singleFlag(flagName(key).slice(2), spec), description)
+  return Flag.withDefault(alias === undefined ? flag : Flag.withAlias(flag, alias), undefined)
+}
+
+export const givenIn = (parsed: Given): Given =>
+  Object.fromEntries(
+    Object.entries(parsed).filter(([, value]) => (typeof value === "object" ? value.length > 0 : value !== undefined))
+  )
+
+/** The last mode whose selector is met, or else the first. */
+export const selectedMode = (modes: ReadonlyArray<Mode>, given: Given): Mode =>
+  modes.findLast(({ selector }) => selector?.isMet(new Set(Object.keys(given)))) ?? modes[0]!
+
+/** Returns a warning for each flag that the mode ignores. Throws BadInput for any other flag of another mode. */
+export const checkForeignFlags = (mode: Mode, modes: ReadonlyArray<Mode>, given: Given): ReadonlyArray<string> => {
+  const warnings: Array<string> = []
+  for (const [key, value] of Object.entries(given)) {
+    const owners = modes.filter(({ flags }) => key in flags)
+    const spec = owners[0]?.flags[key]
+    if (spec === undefined || key in mode.flags || (spec.type === "boolean" && value === spec.default)) continue
+    const name = spec.argument === undefined ? flagName(key, value) : `a ${spec.argument.name}`
+    if (mode.ignores?.includes(key) === true) {
+      warnings.push(`${name} has no effect with ${mode.selector?.text}`)
+      continue
+    }
+    const needs = `needs ${owners.map(({ selector }) => selector?.text).join(", or ")}`
+    if (mode.selector === undefined) throw new BadInput({ message: `${name} ${needs}` })
+    const remedy = owners.length === 1 && owners[0]!.selector?.isMet(new Set([key])) === false ? `; it ${needs}` : ""
+    throw new BadInput({ message: `${name} cannot be combined with ${mode.selector.text}${remedy}` })
+  }
+  return warnings
+}
+
+/** Adds the defaults. Throws BadInput for a number below its minimum. */
+export const valuesOf = <Specs extends FlagSpecs>(specs: Specs, given: Given): ValuesOf<Specs> => {
+  const values: Record<string, FlagValue> = {}
+  for (const [key, spec] of Object.entries(specs)) {
+    const value = given[key] ?? spec.default
+    if (typeof value === "number") atLeast(flagName(key).slice(2), value, spec.min ?? -Infinity)
+    values[key] = value
+  }
+  return values as ValuesOf<Specs>
+}

@@ -1,0 +1,75 @@
+/** The commands that give a verdict, each with its modes. */
+import { Flag } from "effect/cli"
+import type { VerdictCommand } from "#properties/harness/cli/dispatch.ts"
+import { type Given, valuesOf } from "#properties/harness/cli/mode-flags.ts"
+import { handler } from "#properties/harness/commands/flags.ts"
+import * as modes from "#properties/harness/modes.ts"
+import { envtestFlags } from "#properties/harness/modes/envtest/flags.ts"
+import { reportFlags } from "#properties/harness/modes/shared-flags.ts"
+import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
+
+const actAsWorker = handler(async (task: string) => {
+  if (task === "manifests") await (await import("#properties/harness/modes/manifests/worker.ts")).serveParent()
+  else await (await import("#properties/harness/modes/campaign/worker.ts")).actAsWorker(task)
+  return 0
+})
+
+const actAsApiServer = handler(async (given: Given) => {
+  preferSmallHeap()
+  const server = await import("#properties/harness/modes/envtest/api-server.ts")
+  return server.actAsApiServer(valuesOf(envtestFlags, given), valuesOf(reportFlags, given).out)
+})
+
+const printAssetsPath = handler(async (given: Given) => {
+  const { json, out } = valuesOf(reportFlags, given)
+  for (const key of ["junit", "sarif", "markdown", "verbose"]) {
+    if (key in given) console.error(`plimsoll: warning: --${key} has no effect with --print-path`)
+  }
+  const { writeLastingAssets } = await import("#properties/harness/modes/envtest/run.ts")
+  const path = await writeLastingAssets(valuesOf(envtestFlags, given), out)
+  console.log(json ? JSON.stringify({ path }) : path)
+  return 0
+})
+
+export const verdictCommands: ReadonlyArray<VerdictCommand> = [
+  {
+    name: "check",
+    description: "Check the simulated cluster, your manifests, your controller or a component under faults",
+    modes: [modes.campaign, modes.workload, modes.crashEachWrite, modes.manifests, modes.controller, modes.component],
+    hiddenFlags: { worker: Flag.String("worker").pipe(Flag.withHidden, Flag.withDefault(undefined)) },
+    filesKey: "shard",
+    withoutVerdict: ({ worker }) => (typeof worker === "string" ? actAsWorker(worker) : undefined)
+  },
+  {
+    name: "run",
+    description: "Play a scenario: apply manifests, perform its steps, and check its expectations",
+    modes: [modes.scenario],
+    filesKey: "file"
+  },
+  {
+    name: "serve",
+    description: "Run the simulated cluster in real time for kubectl and other clients, and check it",
+    modes: [modes.serve]
+  },
+  {
+    name: "envtest",
+    description: "Run a test suite that uses envtest against the simulated cluster, and check it",
+    modes: [modes.envtest],
+    withoutVerdict: (given) => {
+      if ("asApiServer" in given) return actAsApiServer(given)
+      return given["printPath"] === true ? printAssetsPath(given) : undefined
+    }
+  },
+  {
+    name: "judge",
+    description: "Check a real cluster's recordings, audit logs or kubectl output, or a trace",
+    modes: [modes.judge, modes.history],
+    reportFlags: { ...reportFlags, verbose: { ...reportFlags.verbose, alias: "all" } }
+  },
+  {
+    name: "model-check",
+    description: "Search every reachable state of a small scope of the model",
+    modes: [modes.modelCheck]
+  },
+  { name: "merge", description: "Join the shards of a campaign (check --shard) into one verdict", modes: [modes.merge] }
+]

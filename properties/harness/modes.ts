@@ -1,0 +1,148 @@
+/** The modes: what selects each, its flags, and where its code is. */
+import { campaignFlags, mergeFlags, workloadFlags } from "#properties/harness/modes/campaign/flags.ts"
+import { componentFlags } from "#properties/harness/modes/component/flags.ts"
+import { controllerFlags } from "#properties/harness/modes/controller/flags.ts"
+import { crashFlags } from "#properties/harness/modes/crash-each-write/flags.ts"
+import { envtestFlags } from "#properties/harness/modes/envtest/flags.ts"
+import { historyFlags } from "#properties/harness/modes/history/flags.ts"
+import { judgeFlags } from "#properties/harness/modes/judge/flags.ts"
+import { manifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
+import { type Mode, mode } from "#properties/harness/modes/mode.ts"
+import { modelCheckFlags } from "#properties/harness/modes/model-check/flags.ts"
+import { scenarioFlags } from "#properties/harness/modes/scenario/flags.ts"
+import { serveFlags } from "#properties/harness/modes/serve/flags.ts"
+import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
+
+export const campaign: Mode = mode({
+  name: "campaign",
+  title: "The simulated cluster under random workloads and faults",
+  flags: campaignFlags,
+  isStoppable: true,
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/campaign/run.ts")).checkCampaign(flags, context)
+})
+
+export const workload: Mode = mode({
+  name: "workload",
+  title: "A recorded workload",
+  selector: { text: "--nodes FILE --pods FILE", isMet: (given) => given.has("nodes") || given.has("pods") },
+  flags: workloadFlags,
+  ignores: ["runs", "jobs", "examples", "about"],
+  isStoppable: true,
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/campaign/run.ts")).checkWorkload(flags, context)
+})
+
+export const crashEachWrite: Mode = mode({
+  name: "crash-each-write",
+  title: "A simulated controller that crashes after each write",
+  selector: { text: "--crash-each-write CONTROLLER", isMet: (given) => given.has("crashEachWrite") },
+  flags: crashFlags,
+  ignores: [
+    "jobs",
+    "shard",
+    "selfCheck",
+    "about",
+    "examples",
+    "shrinkSeconds",
+    "nodes",
+    "pods",
+    "machines",
+    "podsMax",
+    "speedup",
+    "asJobs",
+    "wholeCluster"
+  ],
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/crash-each-write/run.ts")).checkCrashes(flags, context)
+})
+
+export const manifests: Mode = mode({
+  name: "manifests",
+  title: "Your manifests",
+  selector: { text: "-f FILE", isMet: (given) => given.has("filename") },
+  flags: manifestsFlags,
+  ignores: ["examples"],
+  isStoppable: true,
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/manifests/run.ts")).checkManifests(flags, context)
+})
+
+export const controller: Mode = mode({
+  name: "controller",
+  title: "Your controller",
+  selector: { text: "-f FILE -- COMMAND", isMet: (given) => given.has("command") },
+  flags: controllerFlags,
+  ignores: ["examples"],
+  isStoppable: true,
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/controller/run.ts")).checkController(flags, context)
+})
+
+export const component: Mode = mode({
+  name: "component",
+  title: "Another implementation of a component",
+  selector: { text: "--without COMPONENT -- COMMAND", isMet: (given) => given.has("without") },
+  flags: componentFlags,
+  ignores: ["examples", "shrinkSeconds"],
+  isStoppable: true,
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/component/run.ts")).checkComponent(flags, context)
+})
+
+export const merge: Mode = mode({
+  name: "merge",
+  title: "The shards of a campaign",
+  flags: mergeFlags,
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/campaign/merge.ts")).mergeShards(flags, context)
+})
+
+export const scenario: Mode = mode({
+  name: "scenario",
+  title: "A scenario",
+  flags: scenarioFlags,
+  run: async (flags, context) => (await import("#properties/harness/modes/scenario/run.ts")).runScenario(flags, context)
+})
+
+export const serve: Mode = mode({
+  name: "serve",
+  title: "A session",
+  flags: serveFlags,
+  run: async (flags, context) => {
+    preferSmallHeap()
+    return (await import("#properties/harness/modes/serve/run.ts")).serveCluster(flags, context)
+  }
+})
+
+export const envtest: Mode = mode({
+  name: "envtest",
+  title: "A test suite",
+  flags: envtestFlags,
+  isStoppable: true,
+  run: async (flags, context) => (await import("#properties/harness/modes/envtest/run.ts")).runSuite(flags, context)
+})
+
+export const judge: Mode = mode({
+  name: "judge",
+  title: "A cluster's files, or a trace",
+  flags: judgeFlags,
+  run: async (flags, context) => (await import("#properties/harness/modes/judge/run.ts")).runJudge(flags, context)
+})
+
+export const history: Mode = mode({
+  name: "history",
+  title: "A Jepsen history",
+  selector: { text: "--history FILE", isMet: (given) => given.has("history") },
+  flags: historyFlags,
+  ignores: ["flag", "ahead", "rest"],
+  run: async (flags) => (await import("#properties/harness/modes/history/run.ts")).runHistory(flags)
+})
+
+export const modelCheck: Mode = mode({
+  name: "model-check",
+  title: "The scopes of the model",
+  flags: modelCheckFlags,
+  run: async (flags, context) =>
+    (await import("#properties/harness/modes/model-check/run.ts")).checkModel(flags, context)
+})

@@ -1,0 +1,65 @@
+/** The rows of a campaign's summary. */
+import type { Summary } from "#properties/harness/campaign/tally.ts"
+import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
+import { count, plural, total } from "#properties/harness/counts.ts"
+import { listed } from "#properties/harness/report/report.ts"
+import { duration } from "#properties/harness/report/terminal.ts"
+import { reasonFor } from "#properties/harness/check/conformance/unreached-reasons.ts"
+import type { Counts, Fact } from "#traces/page-data/campaign.ts"
+
+const shown_max = 3
+
+/** Simulated time over wall time. */
+export const speed = ({ virtual_ms, wall_ms }: Summary): number => (wall_ms === 0 ? 0 : virtual_ms / wall_ms)
+
+/** The largest counts on one line, or all of them, one per line. */
+const largest = (lead: string, counts: Counts, isVerbose: boolean): ReadonlyArray<string> => {
+  const sorted = Object.entries(counts).toSorted((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1))
+  const items = sorted.map(([name, times]) => `${name} ${count(times)}`)
+  if (items.length === 0) return ["none"]
+  if (isVerbose) return [`${lead}:`, ...items.map((item) => `  ${item}`)]
+  return [`${lead}: ${items.slice(0, shown_max).join(", ")}${items.length > shown_max ? ", …" : ""}`]
+}
+
+export const runFacts = (summary: Summary, isVerbose: boolean): ReadonlyArray<Fact> => {
+  const { examples, failures, faults, isAborted, operations, rested, runs, seed, variations, virtual_ms, wall_ms } =
+    summary
+  const isOnlyGenerated = examples + variations === 0
+  const sorts = `: ${count(runs)} generated, ${count(examples)} from the corpus, ${plural(variations, "variation")}`
+  const obstacle = failures.length === 0 ? "the time limit" : "a violation or the time limit"
+  const others = rested === runs ? "" : `; ${count(runs - rested)} hit ${obstacle} first`
+  return [
+    ["Runs", `${count(runs + examples + variations)} (seed ${seed})${isOnlyGenerated ? "" : sorts}`],
+    ...listed("Stopped", isAborted ? ["by a signal"] : []),
+    [
+      "Quiescence",
+      `reached in ${count(rested)} of ${plural(runs, isOnlyGenerated ? "run" : "generated run")}${others}`
+    ],
+    [
+      "Simulated",
+      `${duration(virtual_ms)} in ${duration(wall_ms)} of worker time (${count(Math.round(speed(summary)))}x real time)`
+    ],
+    ["Operations", ...largest("by outcome", operations, isVerbose)],
+    ["Faults", ...largest(`${count(total(faults))} injected`, faults, isVerbose)]
+  ]
+}
+
+const uncoveredLine = (transition: string): string => {
+  const why = reasonFor(transition)?.why
+  return `  ${transition.replace("  ", ": ")}${why === undefined ? "" : ` (${why})`}`
+}
+
+export const coverageFacts = (coverage: Coverage, isVerbose: boolean): ReadonlyArray<Fact> => {
+  const { reachable, reached, transitions } = coverage
+  const uncovered = coverage.untaken()
+  const amount = plural(uncovered.length, "transition")
+  const lines = isVerbose ? [`${amount}:`, ...uncovered.map(uncoveredLine)] : [`${amount} (see --verbose)`]
+  return [
+    [
+      "Coverage",
+      `${transitions.reached} of ${transitions.reachable} chart transitions; ` +
+        `${reached} of ${reachable} state/event pairs`
+    ],
+    ...listed("Not covered", uncovered.length === 0 ? [] : lines)
+  ]
+}

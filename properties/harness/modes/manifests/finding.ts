@@ -1,0 +1,106 @@
+/** Describes a violation in a run of the user's application as a finding. `check -f` and `run` share it. */
+import type { Step } from "#model/events/steps.ts"
+import type { Problem } from "#properties/application/problems.ts"
+import type { Counterexample } from "#properties/harness/application.ts"
+import { stepText, timeText } from "#properties/harness/application/narration.ts"
+import { plural } from "#properties/harness/counts.ts"
+import { sourceOf, type Sources } from "#properties/harness/modes/manifests/sources.ts"
+import { commandText } from "#properties/harness/report/command-text.ts"
+import { type Finding, findingOf, listed, sourceText } from "#properties/harness/report/report.ts"
+import { limited } from "#properties/harness/report/summary.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+
+export interface Setting extends Sources {
+  /** The manifests, as arguments of `kubectl apply`. */
+  readonly files: string
+  /** The file of the user's properties that a replay needs. */
+  readonly properties: string | undefined
+  readonly isVerbose: boolean
+}
+
+const others_max = 8
+
+/** The deployment is the first step. */
+export const stepLines = (steps: ReadonlyArray<Step>, files: string): ReadonlyArray<string> => [
+  stepText({ type: "apply" }, files),
+  ...steps.map((step, index) => stepText(step, files, index + 1))
+]
+
+/** The last step that began and did more than wait. The deployment is step 0. */
+export const lastActiveStep = ({ outcome, steps }: Counterexample): number =>
+  1 + steps.slice(0, outcome.began_ms.length - 1).findLastIndex(({ type }) => type !== "settle" && type !== "advance")
+
+/** The first problem of each other object. */
+const otherProblems = ({ broken, outcome, subject }: Counterexample): ReadonlyArray<Problem> => {
+  if (broken.kind !== "liveness") return []
+  const seen = new Set([subject])
+  return outcome.problems.filter((problem) => {
+    if (seen.has(problem.subject)) return false
+    seen.add(problem.subject)
+    // A Service without an endpoint is mostly a consequence of another problem.
+    if (problem.id === "app.service-has-endpoint") return problem.field !== undefined
+    return problem.id !== "app.settles"
+  })
+}
+
+/** The kubelet names an absent Secret or ConfigMap only in a message, whose wording is Kubernetes'. */
+const missingLines = (messages: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const missing = new Set(
+    messages.flatMap((message) => /(?:secret|configmap) "[^"]+"(?= not found)/.exec(message)?.[0] ?? [])
+  )
+  if (missing.size === 0) return []
+  const pronoun = missing.size === 1 ? "it" : "them"
+  return [[...missing].join(", "), `If a program or a person creates ${pronoun}, supply ${pronoun} with another -f.`]
+}
+
+const detailsOf = (found: Counterexample, isVerbose: boolean): ReadonlyArray<Fact> => {
+  const { before, broken, isMinimal, outcome, steps } = found
+  const others = otherProblems(found).map(({ message, subject }) => `${subject}: ${message}`)
+  const details = [
+    ...listed("Also", limited(others, others_max, isVerbose)),
+    ...listed("Missing", missingLines([broken.message, ...others]))
+  ]
+  const last = lastActiveStep(found)
+  const since_ms = broken.at_ms - (outcome.began_ms[last] ?? 0)
+  if (since_ms >= 1000) {
+    const faults = broken.kind === "liveness" ? ", with no fault in force" : ""
+    details.push(["When", `${timeText(since_ms)} after step ${last + 1} began${faults}`])
+  }
+  if (before > steps.length + 1 || !isMinimal) {
+    const caveat = isMinimal ? "" : "; the time ran out, so a shorter sequence may exist"
+    details.push(["Shrunk", `from ${plural(before + 1, "step")}${caveat}`])
+  }
+  return details
+}
+
+/** `trace` is undefined if the file could not be written. */
+export const applicationFinding = (found: Counterexample, trace: string | undefined, setting: Setting): Finding => ({
+  ...findingOf(found.broken),
+  field: found.field,
+  source: sourceOf(setting, found.subject, found.field),
+  steps: stepLines(found.steps, setting.files).slice(0, lastActiveStep(found) + 1),
+  details: detailsOf(found, setting.isVerbose),
+  trace,
+  replay: trace && commandText(["replay", trace], { properties: setting.properties })
+})
+
+/** The keys that an item of `findings` has in the JSON of both modes. */
+export const findingJson = (found: Counterexample, { page, source, trace }: Finding, files: string): object => {
+  const { broken, field, outcome, seed, steps, subject } = found
+  const { at_ms, id, kind, message, says } = broken
+  return {
+    id,
+    kind,
+    says,
+    message,
+    at_ms,
+    subject,
+    field,
+    source: source && sourceText(source),
+    seed,
+    commands: stepLines(steps, files),
+    trace,
+    page,
+    problems: outcome.problems
+  }
+}

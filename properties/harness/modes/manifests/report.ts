@@ -1,0 +1,145 @@
+/** Turns the result of `check -f` into its report, and writes the page and the scenario of each finding. */
+import { existsSync } from "node:fs"
+import { type Counterexample, keyOf, type Result } from "#properties/harness/application.ts"
+import {
+  type Condition,
+  type FaultBudget,
+  type FaultClass,
+  faultClassOf,
+  type Requirements
+} from "#properties/harness/application/flags.ts"
+import { fileArguments } from "#properties/harness/application/narration.ts"
+import { hasSecret, templateOf } from "#properties/harness/application/objects.ts"
+import type { Prepared } from "#properties/harness/application/prepare.ts"
+import type { Choice } from "#properties/harness/check/selection.ts"
+import { count, plural } from "#properties/harness/counts.ts"
+import { applicationFinding, findingJson } from "#properties/harness/modes/manifests/finding.ts"
+import { applicationFacts, statisticsOf, workedAroundIn } from "#properties/harness/modes/manifests/outcomes.ts"
+import { resilienceTable } from "#properties/harness/modes/manifests/resilience-table.ts"
+import { placedWarnings } from "#properties/harness/modes/manifests/sources.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { unexercisedConditions, withConditions } from "#properties/harness/modes/requirement-claims.ts"
+import { addedCases, claimsOf, idsOf, requestedIn, unexercisedIds } from "#properties/harness/report/claims.ts"
+import { reasonsOf } from "#properties/harness/report/conclude.ts"
+import { writeText } from "#properties/harness/report/outcome.ts"
+import { writtenIfPossible } from "#properties/harness/report/output-directory.ts"
+import { campaignCase, type Claim, type Finding, listed, type Report } from "#properties/harness/report/report.ts"
+import { writePageBeside } from "#properties/harness/report/write-pages.ts"
+import { type Origin, scenarioText } from "#properties/harness/scenario/write.ts"
+import type { Property } from "#properties/property.ts"
+
+export interface Checked {
+  readonly result: Result
+  readonly prepared: Prepared & Origin
+  readonly properties: ReadonlyArray<Property>
+  readonly choice: Choice
+  readonly requirements: Requirements
+  readonly budget: FaultBudget
+  readonly seed: number
+  readonly wall_ms: number
+}
+
+const writtenFinding = (found: Counterexample, { prepared, result }: Checked, { isVerbose }: ModeContext): Finding => {
+  const { application, flags, sources } = prepared
+  const trace = existsSync(found.trace) ? found.trace : undefined
+  const file = found.trace.replace(/\.ndjson$/, ".scenario.yaml")
+  const setting = { sources, files: fileArguments(flags.filename), properties: flags.properties, isVerbose }
+  return {
+    ...applicationFinding(found, trace, setting),
+    runs: result.outcomes.filter(({ violations }) => violations.map(keyOf).includes(keyOf(found))).length,
+    page: trace && writePageBeside(trace),
+    scenario: writtenIfPossible(file, () =>
+      writeText(file, scenarioText(file, found, prepared), hasSecret(application.objects))
+    )
+  }
+}
+
+const claimsIn = ({ choice, prepared, properties, requirements, result }: Checked): ReadonlyArray<Claim> => {
+  const requested = requestedIn({ requires: requirements.map(({ name }) => name) }, choice)
+  const claims = claimsOf(properties, addedCases(result.outcomes.map(({ cases }) => cases)), requested)
+  if (result.findings.length > 0) return claims
+  const zones = new Set(prepared.application.topology.workers.map(({ zone }) => zone))
+  const whyAbsent = (condition: Condition): string => {
+    if (condition === "zone" && zones.size === 1) return "the cluster has one zone, so no zone was lost"
+    return condition === "mixed" ? "there was no generated run" : "no run had this disruption"
+  }
+  const runs = result.disturbed.map(({ condition, outcome }) => ({ conditions: [condition], cases: outcome.cases }))
+  return withConditions(claims, unexercisedConditions(requirements, runs, whyAbsent))
+}
+
+/** The faults that --faults names, and that no run had. */
+const absentFaults = ({ budget, result }: Checked): ReadonlyArray<FaultClass> => {
+  const injected = new Set(result.disturbed.flatMap(({ steps }) => steps.map(faultClassOf)))
+  return budget.named.filter((fault) => !injected.has(fault))
+}
+
+const undecidedOf = (checked: Checked, { signal }: ModeContext): ReadonlyArray<string> => {
+  const { budget, choice, prepared, result } = checked
+  const reasons = result.outcomes.flatMap(({ undecided, violations }) => (violations.length > 0 ? [] : undecided))
+  const hasPods = prepared.application.objects.some((object) => templateOf(object) !== undefined)
+  const hasClaims = choice.properties?.some(({ isOptional }) => isOptional !== true) === true
+  if (!hasPods && !hasClaims)
+    reasons.unshift("the manifests are valid, but they run no pod, so there was nothing to check")
+  if (
+    result.findings.length === 0 &&
+    budget.named.length > 0 &&
+    absentFaults(checked).length === budget.classes.length
+  ) {
+    reasons.push("none of the faults that --faults names took place")
+  }
+  return signal.aborted ? ["the campaign was interrupted"] : reasons
+}
+
+const runsText = ({ result, seed }: Checked): string => {
+  const { generated, outcomes } = result
+  const others = `, ${plural(outcomes.length - 1 - generated, "single disruption")}, ${count(generated)} generated`
+  return `${count(outcomes.length)} (seed ${seed}): the deployment${outcomes.length === 1 ? " alone" : others}`
+}
+
+export const manifestsReport = (checked: Checked, context: ModeContext): Report => {
+  const { choice, prepared, properties, result, seed, wall_ms } = checked
+  const { generated, omitted, outcomes, resilience } = result
+  const { application, flags, notes, notSimulated } = prepared
+  const findings = result.findings.map((found) => writtenFinding(found, checked, context))
+  const claims = claimsIn(checked)
+  const knownDefects = workedAroundIn(outcomes)
+  return {
+    claims,
+    only: choice.only,
+    findings,
+    knownDefects,
+    warnings: placedWarnings([...prepared.warnings, ...outcomes[0]!.warnings], prepared),
+    undecided: undecidedOf(checked, context),
+    notChecked: [...absentFaults(checked).map((fault) => `the fault ${fault} never took place`), ...notSimulated],
+    facts: [
+      ...applicationFacts(prepared, outcomes, runsText(checked), wall_ms),
+      ...listed("Not shown", omitted === 0 ? [] : [plural(omitted, "more violation")])
+    ],
+    statistics: statisticsOf(outcomes),
+    resilience: resilienceTable(resilience),
+    seed,
+    input: prepared.manifests[0]?.file,
+    isPrivate: hasSecret(application.objects),
+    junit: { suite: `plimsoll check -f --seed ${seed}`, conclusive: campaignCase },
+    json: (conclusion) => ({
+      seed,
+      runs: outcomes.length,
+      generated,
+      omitted,
+      wall_ms,
+      properties: properties.map(({ id }) => id),
+      unchecked: unexercisedIds(claims, findings, idsOf(choice.properties)),
+      undecided: reasonsOf(conclusion),
+      knownDefects,
+      resilience,
+      notes,
+      notSimulated,
+      findings: result.findings.map((found, index) => ({
+        ...findingJson(found, findings[index]!, fileArguments(flags.filename)),
+        steps: found.steps,
+        isMinimal: found.isMinimal,
+        scenario: findings[index]!.scenario
+      }))
+    })
+  }
+}

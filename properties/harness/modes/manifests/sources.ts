@@ -1,0 +1,37 @@
+/** Finds the file and line of an object in the user's manifests. */
+import type { Warning as ObjectWarning } from "#model/events/steps.ts"
+import type { Prepared } from "#properties/harness/application/prepare.ts"
+import type { Outcome } from "#properties/harness/application/trial.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { type SourceLine, sourceText, type Warning } from "#properties/harness/report/report.ts"
+
+export type Sources = Pick<Prepared, "sources">
+
+/** The line of the field, or else of the object. `subject` is as "Deployment shop/web". */
+export const sourceOf = (
+  { sources }: Sources,
+  subject: string | undefined,
+  field: string | undefined
+): SourceLine | undefined => {
+  const manifest = sources.get(subject ?? "")
+  return manifest && { file: manifest.file, line: field === undefined ? manifest.line : manifest.lineOf(field) }
+}
+
+/** Each distinct warning with its line. */
+export const placedWarnings = (warnings: ReadonlyArray<ObjectWarning>, sources: Sources): ReadonlyArray<Warning> => {
+  const placed = warnings.map(({ field, id, message, subject }) => ({
+    id,
+    message: subject ? `${subject}: ${message}` : message,
+    source: sourceOf(sources, subject, field)
+  }))
+  return [...new Map(placed.map((warning) => [JSON.stringify(warning), warning])).values()]
+}
+
+/** Throws BadInput with the file, the line and the API server's message for each refused object. */
+export const refuseInvalid = ({ rejections }: Pick<Outcome, "rejections">, sources: Sources): void => {
+  const lines = rejections.map(({ field, message, subject }) => {
+    const source = sourceOf(sources, subject, field)
+    return `${source === undefined ? subject : sourceText(source)}: ${message}`
+  })
+  if (lines.length > 0) throw new BadInput({ message: lines.join("\n") })
+}

@@ -1,0 +1,61 @@
+/** The reporter for JUnit XML. The file has a failure or an error exactly if the exit code is not 0. */
+import { groupBy } from "#properties/group-by.ts"
+import { reasonOf, statusOf } from "#properties/harness/report/claims.ts"
+import { reasonsOf } from "#properties/harness/report/conclude.ts"
+import { type Case, document } from "#properties/harness/report/junit-xml.ts"
+import type { Claim, Concluded, Finding } from "#properties/harness/report/report.ts"
+import { plainFindingText } from "#properties/harness/report/text.ts"
+
+const passedCase = ({ id, kind, says, testCase }: Claim): Case => ({
+  name: id,
+  group: kind,
+  properties: { says },
+  ...testCase
+})
+
+const failedCase = (findings: ReadonlyArray<Finding>, { report }: Concluded): Case => {
+  const { kind, message, property, says } = findings[0]!
+  const claim = report.claims.find(({ id }) => id === property)
+  const named =
+    report.junit.keepsClass === true && claim !== undefined
+      ? passedCase(claim)
+      : { name: property, group: kind, properties: { says } }
+  const text = findings.map(plainFindingText).join("\n\n")
+  return { ...named, outcome: { as: kind === "crash" ? "error" : "failure", message: message.split("\n")[0]!, text } }
+}
+
+const unviolatedCase = (claim: Claim, { conclusion, report }: Concluded): Case => {
+  const status = statusOf(claim, report.findings)
+  if (status === "held") return passedCase(claim)
+  if (status === "waived") {
+    const waived = report.findings.filter(({ property }) => property === claim.id)
+    const text = waived.map(({ message, waiver }) => `${message}: ${waiver}`).join("\n")
+    return { ...passedCase(claim), outcome: { as: "skipped", message: "--allow accepts every violation", text } }
+  }
+  const isRequired = conclusion.reasons.some((reason) => reason.claim === claim.id)
+  return { ...passedCase(claim), outcome: { as: isRequired ? "error" : "skipped", message: reasonOf(claim), text: "" } }
+}
+
+const conclusiveCase = ({ conclusion, report }: Concluded): Case => {
+  const reasons = reasonsOf(conclusion)
+  if (reasons.length === 0) return report.junit.conclusive
+  return { ...report.junit.conclusive, outcome: { as: "error", message: reasons[0]!, text: reasons.join("\n") } }
+}
+
+export const junitOf = (concluded: Concluded): string => {
+  const { claims, findings, junit, statistics } = concluded.report
+  const violated = groupBy(
+    findings.filter(({ waiver }) => waiver === undefined),
+    ({ property }) => property
+  )
+  const cases = [
+    ...[...violated.values()].map((group) => failedCase(group, concluded)),
+    ...claims.filter(({ id }) => !violated.has(id)).map((claim) => unviolatedCase(claim, concluded)),
+    conclusiveCase(concluded)
+  ]
+  return document(
+    junit.suite,
+    cases,
+    statistics.wall_ms === undefined ? undefined : (statistics.wall_ms / 1000).toFixed(3)
+  )
+}

@@ -1,0 +1,49 @@
+/** Concludes a report, and hands it to each reporter that the flags ask for. */
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import { conclude } from "#properties/harness/report/conclude.ts"
+import type { Destinations } from "#properties/harness/report/destinations.ts"
+import { indexPageOf } from "#properties/harness/report/index-page.ts"
+import { jsonOf } from "#properties/harness/report/json.ts"
+import { junitOf } from "#properties/harness/report/junit.ts"
+import { markdownOf } from "#properties/harness/report/markdown.ts"
+import { usageExitCode, writeText } from "#properties/harness/report/outcome.ts"
+import { writtenIfPossible } from "#properties/harness/report/output-directory.ts"
+import type { Concluded } from "#properties/harness/report/report.ts"
+import { sarifOf } from "#properties/harness/report/sarif.ts"
+import { textOf } from "#properties/harness/report/text.ts"
+import { writePage } from "#properties/harness/report/write-pages.ts"
+
+export interface PublishOptions extends Destinations {
+  readonly json: boolean
+  readonly verbose: boolean
+  /** If false, a result without a violation gets an index only if the directory exists. */
+  readonly createsOut: boolean
+}
+
+const writeIndex = (concluded: Concluded, { createsOut, out }: PublishOptions): string | undefined => {
+  const { findings, isPrivate } = concluded.report
+  if (!createsOut && findings.every(({ waiver }) => waiver !== undefined) && !existsSync(out)) return undefined
+  return writePage(join(out, "index.html"), (path) => writeText(path, indexPageOf(concluded, out), isPrivate))
+}
+
+/**
+ * Returns the exit code. The verdict is printed even if no file can be written. A report file that the user asked for
+ * and did not get changes only an exit code of 0.
+ */
+export const publish = (result: Omit<Concluded, "conclusion">, options: PublishOptions): number => {
+  const concluded = { ...result, conclusion: conclude(result.report) }
+  const reporters = [
+    { file: options.junit, render: junitOf },
+    { file: options.sarif, render: sarifOf },
+    { file: options.markdown, render: markdownOf }
+  ]
+  let isComplete = true
+  for (const { file, render } of reporters) {
+    if (file === undefined) continue
+    if (writtenIfPossible(file, () => writeText(file, render(concluded))) === undefined) isComplete = false
+  }
+  const index = writeIndex(concluded, options)
+  console.log(options.json ? jsonOf(concluded, index) : textOf(concluded, options.verbose, index))
+  return concluded.conclusion.exitCode || (isComplete ? 0 : usageExitCode)
+}

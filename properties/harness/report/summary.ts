@@ -1,0 +1,108 @@
+/** The rows that the text, the index page and the Markdown summary all show. */
+import { groupBy } from "#properties/group-by.ts"
+import { count, plural, total } from "#properties/harness/counts.ts"
+import { reasonOf, statusOf } from "#properties/harness/report/claims.ts"
+import { reasonsOf } from "#properties/harness/report/conclude.ts"
+import {
+  type Claim,
+  type Concluded,
+  type Finding,
+  listed,
+  optionalRow,
+  type Report,
+  sourceText
+} from "#properties/harness/report/report.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+
+/** A list of no more claims than this names each of them. */
+const named_max = 3
+const rows_max = 8
+
+/** The first lines of a list. All are given with --verbose, or if only one would be left out. */
+export const limited = (lines: ReadonlyArray<string>, limit: number, isVerbose: boolean): ReadonlyArray<string> => {
+  if (isVerbose || lines.length <= limit + 1) return lines
+  return [...lines.slice(0, limit), `… and ${count(lines.length - limit)} more (--verbose lists all)`]
+}
+
+/** "3 properties and 1 chart". */
+const amountOf = (claims: ReadonlyArray<Claim>): string => {
+  const charts = claims.filter(({ kind }) => kind === "chart").length
+  const properties = plural(claims.length - charts, "property", "properties")
+  if (charts === 0) return properties
+  return charts === claims.length ? plural(charts, "chart") : `${properties} and ${plural(charts, "chart")}`
+}
+
+const casesText = ({ exempted, id, premises = 0 }: Claim): string => {
+  const used = Object.entries(exempted)
+    .filter(([, cases]) => cases > 0)
+    .toSorted((a, b) => b[1] - a[1])
+  const names = used.map(([name, cases]) => `${name} ${count(cases)}`).join(", ")
+  const exemptions = used.length === 0 ? "" : `, ${count(total(exempted))} exempted (${names})`
+  return `  ${id}: ${plural(premises, "case")}${exemptions}`
+}
+
+const checkedLines = ({ claims, findings, statistics }: Report, isVerbose: boolean): ReadonlyArray<string> => {
+  const checked = claims.filter((claim) => claim.kind !== "sometimes" && statusOf(claim, findings) !== "not exercised")
+  const mostlyExempt = checked.filter((claim) => total(claim.exempted) > (claim.premises ?? 0) / 2).length
+  let heading = amountOf(checked)
+  if (statistics.events !== undefined) heading += `, over ${plural(statistics.events, "event")}`
+  if (mostlyExempt > 0) heading += `; ${count(mostlyExempt)} exempted in most cases`
+  const named = checked.filter((claim) => isVerbose || claim.isRequested || claims.length <= named_max)
+  return [heading, ...named.filter(({ premises = 0 }) => premises > 0).map(casesText)]
+}
+
+/** Groups claims that were not exercised by their reason, the most common first. */
+const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyArray<string> => {
+  const groups = [...groupBy(claims, reasonOf)].toSorted((a, b) => b[1].length - a[1].length)
+  const lines = groups.map(([reason, group]) => {
+    if (group.length <= named_max) return `${group.map(({ id }) => id).join(", ")}: ${reason}`
+    const members = isVerbose ? group.map(({ id, says }) => `  ${id}: ${says}`) : []
+    return [`${amountOf(group)}: ${reason}`, ...members].join("\n")
+  })
+  return limited(lines, rows_max, isVerbose)
+}
+
+const waivedLine = ({ message, property, waiver }: Finding): string => `${property} (${waiver}): ${message}`
+
+export const summaryRows = (
+  { conclusion, report }: Pick<Concluded, "conclusion" | "report">,
+  isVerbose: boolean
+): ReadonlyArray<Fact> => {
+  const { claims, facts, findings, knownDefects = [], notChecked = [], warnings = [] } = report
+  const explained = new Set(conclusion.reasons.map(({ claim }) => claim))
+  const idle = claims.filter((claim) => !explained.has(claim.id) && statusOf(claim, findings) === "not exercised")
+  const warningLines = warnings.map(({ message, source }) => (source ? `${sourceText(source)}: ${message}` : message))
+  const waived = findings.filter(({ waiver }) => waiver !== undefined)
+  const reasons = reasonsOf(conclusion).filter((reason) => reason !== conclusion.sentence)
+  return [
+    ...facts,
+    ...listed("Checked", checkedLines(report, isVerbose)),
+    ...listed("Not checked", [
+      ...idleLines(
+        idle.filter(({ kind }) => kind !== "sometimes"),
+        isVerbose
+      ),
+      ...notChecked
+    ]),
+    ...listed(
+      "Not reached",
+      idleLines(
+        idle.filter(({ kind }) => kind === "sometimes"),
+        isVerbose
+      )
+    ),
+    ...listed(
+      "Known defect",
+      knownDefects.map((met) => `${met.source}, ${plural(met.count, "time")}: ${met.says}`)
+    ),
+    ...listed("Allowed", limited(waived.map(waivedLine), rows_max, isVerbose)),
+    ...listed("Warning", limited(warningLines, rows_max, isVerbose)),
+    ...listed("Inconclusive", limited(reasons, rows_max, isVerbose))
+  ]
+}
+
+/** The rows below a finding's message and above its steps. */
+export const findingRows = ({ details, field, source }: Finding): ReadonlyArray<Fact> => {
+  const place = source && [sourceText(source), field ?? []].flat().join("  ")
+  return [...optionalRow("Source", place), ...details]
+}
