@@ -11,7 +11,7 @@ import { randomSteps, withinBudget } from "#properties/harness/application/rando
 import { runInputFor } from "#properties/harness/application/run-input.ts"
 import { shrinkSteps } from "#properties/harness/application/shrink-steps.ts"
 import { runTrial } from "#properties/harness/application/trial.ts"
-import { refuseInvalid } from "#properties/harness/modes/manifests/run.ts"
+import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
 import { parseManifests } from "#properties/harness/read/manifests.ts"
 import { threeWayPatch } from "#properties/harness/run/script/three-way-patch.ts"
 import { leadsTo } from "#properties/property.ts"

@@ -39,7 +39,7 @@ export const judged = async (paths: string | ReadonlyArray<string>, given?: Give
   for (const { count, reason } of result.inputs.flatMap((input) => input.skipped)) {
     skipped[reason] = (skipped[reason] ?? 0) + count
   }
-  return { ...result, ...conclusionOf(result), skipped,
+  return { ...result, ...conclusionOf(result, given), skipped,
     violations: result.verdicts.flatMap(({ id, violations = [] }) =>
       violations.map(({ object }) => `${id} ${object}`)) }
 }

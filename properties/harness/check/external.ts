@@ -63,7 +63,7 @@ export interface Judged {
 }
 
 /** The sources that recordings, watches and audit logs can have. */
-const inRecordings: ReadonlySet<Need> = new Set<Need>(["objects", "times", "versions", "requests"])
+export const inRecordings: ReadonlySet<Need> = new Set<Need>(["objects", "times", "versions", "requests"])
 const allProperties = [...properties, ...recordedOnly]
 
 /** The needs that the input met in full, and the resources that it has in part. */

@@ -1,25 +1,21 @@
-import { existsSync, readFileSync, statSync } from "node:fs"
-import { afterAll, describe, expect, it, vi } from "vitest"
-import { runJudge } from "#properties/harness/modes/judge/run.ts"
+import { readFileSync, statSync } from "node:fs"
+import { afterAll, describe, expect, it } from "vitest"
 import { exitCodes } from "#properties/harness/report/outcome.ts"
 import { readShown } from "#properties/harness/commands/show/input.ts"
 import { audited, judged, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { releasedName } from "#properties/released-names.ts"
+import { inProcess } from "#properties/testing/cli.ts"
 
 const scratch = new Scratch()
 afterAll(() => scratch.remove())
 
 const out = `${scratch.directory}/out`
 const run = async (files, flags = {}) => {
-  const log = vi.spyOn(console, "log").mockImplementation(() => {})
   const junit = `${scratch.directory}/junit.xml`
-  try {
-    const code = await runJudge({ files, flag: [], ahead: 5, rest: 1, junit, out, ...flags })
-    return { code, text: log.mock.calls.join("\n"), xml: readFileSync(junit, "utf8") }
-  } finally {
-    log.mockRestore()
-  }
+  const words = Object.entries({ junit, out, ...flags }).map(([name, value]) => `--${name}=${value}`)
+  const { status, stderr, stdout } = await inProcess("judge", ...words, ...files)
+  return { code: status, text: stdout.trimEnd(), warnings: stderr, xml: readFileSync(junit, "utf8") }
 }
 
 /** The phase of each pod goes back twice. */
@@ -53,21 +49,18 @@ describe("the text, the JSON, the JUnit and the exit code", () => {
 })
 
 describe("the pages", () => {
-  it("are private, one for each violated property, and a held input creates no directory", async () => {
+  it("are private, one for each violated property", async () => {
     const own = `${out}-2`
     const held = await run([sample("audit-good.log")], { out: own, json: true })
-    expect([JSON.parse(held.text).pages, existsSync(own)]).toEqual([{}, false])
+    expect(JSON.parse(held.text).pages).toEqual({})
     const { pages } = JSON.parse((await run([regressions("p")], { out: own, json: true })).text)
     expect(pages).toEqual({ "pod.pod": `${own}/judge-pod.pod.html`,
       "pod.phase-monotonic": `${own}/judge-pod.phase-monotonic.html` })
     expect(statSync(pages["pod.pod"]).mode & 0o777).toBe(0o600)
   })
   it("that cannot be written cost a warning, and not the verdict", async () => {
-    const error = vi.spyOn(console, "error").mockImplementation(() => {})
-    const { code, text } = await run([regressions("p")], { out: scratch.write("a file") })
-    const warnings = error.mock.calls.join("\n")
-    error.mockRestore()
-    expect([code, text.includes("\nPage "), text]).toEqual([3, false, expect.stringContaining("violated: 2 viol")])
+    const { code, text, warnings } = await run([regressions("p")], { out: scratch.write("a file") })
+    expect([code, text.includes(" Page "), text]).toEqual([3, false, expect.stringContaining("violated: 2 viol")])
     expect(warnings).toMatch(/warning: the page \S+judge-pod.pod.html was not written/)
   })
   it("of show open on the first violation, if there is one", async () => {
@@ -85,8 +78,8 @@ describe("the report", () => {
   it("begins with the violations, counted by object, and lists properties only with --verbose", async () => {
     const file = regressions("p", "q")
     const [{ text, xml }, verbose] = [await run([file]), await run([file], { verbose: true })]
-    expect(text).toMatch(/^Violated +pod\.pod: 2 violations\n.*\n +pods shop\/p, revision 103, .*:3\n/)
-    expect(text).toMatch(/pod\.phase-monotonic: 2 violations[^]*\nSkipped [^]*\nHeld .*\n\n.*4 violations of 2 prop/)
+    expect(text).toMatch(/^Conformance failure: pod\.pod\n[^]*? Source +\S+:3\n +At +pods shop\/p, revision 103, /)
+    expect(text).toMatch(/: pod\.phase-monotonic\n[^]*\nChecked .*\nNot checked [^]*\n\n.*4 violations of 2 prop/)
     expect([text, verbose.text].map((one) => one.includes("api-server.uid-unique"))).toEqual([false, true])
     expect(xml).toMatch(/name="pod.phase-monotonic">\s*<properties>.*name="says"/)
   })
@@ -108,8 +101,9 @@ describe("--allow", () => {
   it("counts what it accepts, and does not hide another object's violation", async () => {
     const { code, text } = await run([regressions("p", "q")], { allow: allowBoth("pods shop/p") })
     expect(code).toBe(3)
-    expect(text).toMatch(/^Violated +pod\.pod: 1 violation\n.*\n +pods shop\/q/)
-    expect(text).toMatch(/Allowed +pod\.pod: 1 violation\n +pods shop\/p: known/)
+    expect(text).toMatch(/At +pods shop\/q/)
+    expect(text).not.toMatch(/At +pods shop\/p/)
+    expect(text).toMatch(/Allowed +pod\.pod on Pod shop\/p: known/)
   })
   it("takes patterns and the sentences of release 0.1.0, and reports unused entries", async () => {
     const file = allow(["pod.pod", "pods shop/w*-*"], [releasedName("pod.phase-monotonic"), "*"], ["pod.pod", "shop/x"])

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { judging, record } from "#properties/harness/modes/checks.ts"
 import { readSavedInput } from "#properties/harness/modes/stored.ts"
-import { foundText } from "#properties/harness/modes/campaign/finding.ts"
+import { campaignFinding } from "#properties/harness/modes/campaign/finding.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { partsOf } from "#properties/harness/strength/bugs/catalogue.ts"
@@ -22,8 +22,9 @@ it("a missed deadline is explained by the event that started it", () => {
   expect(shown.at(-1)!.seq).toBeLessThan(lines.length - 10)
   expect(seen.join("\n")).toMatch(/^scheduler\/0 had observed pods\S* up to revision \d+ \(event \d+, [\d.]+ s\)/)
   const size = { operations: 1, faults: 1, choices: 0 }
-  const output = foundText({ broken: result.broken!, seed: 1, run: 0, count: 1, before: size, after: size,
-    isMinimal: true, file: "f", lines })
+  const finding = campaignFinding({ broken: result.broken!, seed: 1, run: 0, count: 1, before: size, after: size,
+    isMinimal: true, trace: "f", lines })
+  const output = [finding.message, ...finding.events].join("\n")
   expect(output).toMatch(/podBinding\.failed .*✗/)
   expect(output).toMatch(/[0-9a-f]{12} \(pods\/default\/solo-0\) of scheduler\/0/)
   expect(output).toContain(seen[0])

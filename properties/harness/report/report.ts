@@ -168,7 +168,9 @@ export const optionalRow = (label: string, text: string | undefined): ReadonlyAr
 
 /** A violation as a finding of one run, to which a mode adds its steps and files. */
 export const findingOf = (broken: Omit<Broken, "at_ms" | "property">): Finding => {
-  const { actor, expected, field, found, id, invariants, kind, message, objects, says } = broken
+  const { actor, field, id, invariants, kind, message, says } = broken
+  // The stored results of release 0.2.0 and earlier have only the message.
+  const { expected = says, found = message, objects = [] } = broken
   return {
     property: id,
     kind,

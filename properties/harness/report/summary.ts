@@ -13,6 +13,7 @@ import {
   sourceText
 } from "#properties/harness/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import { refText } from "#properties/object-ref.ts"
 
 /** A list of no more claims than this names each of them. */
 const named_max = 3
@@ -62,7 +63,8 @@ const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyAr
   return limited(lines, rows_max, isVerbose)
 }
 
-const waivedLine = ({ message, property, waiver }: Finding): string => `${property} (${waiver}): ${message}`
+const waivedLine = ({ objects: [object], property, waiver }: Finding): string =>
+  `${property}${object === undefined ? "" : ` on ${refText(object)}`}: ${waiver}`
 
 export const summaryRows = (
   { conclusion, report }: Pick<Concluded, "conclusion" | "report">,

@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest"
-import { Tally } from "#properties/harness/campaign/tally.ts"
 import { reasons } from "#properties/harness/check/conformance/unreached-reasons.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
-import { summaryText } from "#properties/harness/modes/campaign/finding.ts"
+import { coverageFacts } from "#properties/harness/modes/campaign/facts.ts"
 import { withSection } from "#properties/harness/strength/branch-coverage/report.ts"
 import { transitionsSection } from "#properties/harness/strength/branch-coverage/transitions.ts"
 
@@ -17,8 +16,7 @@ describe("the reasons for transitions that are not taken", () => {
     expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([])
   })
   it("stand beside their transitions in a verbose summary", () => {
-    const summary = new Tally({ seed: 1, isGiven: false, sometimes: [] }).summary()
-    const text = (verbose) => summaryText(summary, coverage, [], verbose).replace(/\s+/g, " ")
+    const text = (verbose) => coverageFacts(coverage, verbose).flat().join(" ").replace(/\s+/g, " ")
     expect(text(true)).toContain(`${names[0].replace("  ", ": ")} (${why})`)
     expect(text(false)).not.toContain(why)
   })

@@ -2,13 +2,14 @@ import { readFileSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
 import { stringify } from "yaml"
 import { workloadOf } from "#properties/harness/modes/campaign/workload.ts"
-import { historyText } from "#properties/harness/modes/history/run.ts"
-import { judgeHistory } from "#properties/harness/modes/history/judge.ts"
+import { runHistory } from "#properties/harness/modes/history/run.ts"
 import { judged, linesIn, pod, recorded, Scratch } from "#properties/testing/judge-inputs.ts"
 import { properties } from "#properties/all.ts"
 import { run } from "#properties/harness/run.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { realFile } from "#traces/fixtures/real.ts"
+import { conclude } from "#properties/harness/report/conclude.ts"
+import { contextFor, reportText } from "#properties/testing/reports.ts"
 
 const scratch = new Scratch()
 afterAll(() => scratch.remove())
@@ -38,8 +39,8 @@ describe("the sample inputs", () => {
     ["history-initial-zero.edn", undefined, "safety", "assumed to be nil. If registers start at 0, pass it with"],
     ["history-initial-zero.edn", "0", "held", "the history is strictly serializable"]
   ])("--history %s with --initial %s: %s", async (name, initial, verdict, text) => {
-    const result = await judgeHistory(sample(name), initial)
-    expect([result.verdict, historyText(result)]).toEqual([verdict, expect.stringContaining(text)])
+    const result = await runHistory({ history: sample(name), initial }, contextFor("."))
+    expect([conclude(result).verdict, reportText(result)]).toEqual([verdict, expect.stringContaining(text)])
   })
   it("pods-five-columns.csv: holds, and says which times were assumed", async () => {
     const { input, note } = await workloadOf({ nodes: sample("nodes.csv"), pods: sample("pods-five-columns.csv") }, 1)

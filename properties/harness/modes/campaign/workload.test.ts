@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
-import type { CheckFlags } from "#properties/harness/modes/check-flags.ts"
+import type { WorkloadFlags } from "#properties/harness/modes/campaign/flags.ts"
 import { workloadOf } from "#properties/harness/modes/campaign/workload.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 
@@ -13,8 +13,8 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }))
 const [nodes, pods] = [join(directory, "nodes.csv"), join(directory, "pods.csv")]
 writeFileSync(nodes, "sn,cpu_milli,memory_mib,gpu,model\nn-0,32000,131072,0,\n")
 writeFileSync(pods, "name,cpu_milli,memory_mib,num_gpu,gpu_milli\np-0,1000,1024,0,0\n")
-const workload = async (flags: Partial<CheckFlags>) =>
-  (await workloadOf({ nodes, pods, only: [], asJobs: false, wholeCluster: false, ...flags } as CheckFlags, 1))!
+const workload = async (flags: Partial<WorkloadFlags>) =>
+  (await workloadOf({ nodes, pods, only: [], asJobs: false, wholeCluster: false, ...flags } as WorkloadFlags, 1))!
 const raft = "etcd.applied-entry-on-majority"
 
 it("names the parts that are left out", async () => {

@@ -4,7 +4,9 @@ import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { expect, it, onTestFinished } from "vitest"
 import { checkComponent } from "#properties/harness/modes/component/run.ts"
-import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { jsonOf } from "#properties/harness/report/json.ts"
+import { concluded, contextFor } from "#properties/testing/reports.ts"
 
 const directory = () => {
   const out = newDirectory()
@@ -29,13 +31,12 @@ it("an interrupted run ends its process, is inconclusive, and replays with the p
   const [out, stop] = [directory(), new AbortController()]
   const pidFile = join(out, "pid")
   const command = ["sh", "-c", `echo starting; sleep 1; echo $$ > ${pidFile}; exec sleep 100`]
-  const flags = { without: "kube-scheduler", command, out, json: true, only: [], skip: [] }
-  const printed = printedBy(() => checkComponent(flags, 1, stop.signal))
+  const flags = { without: "kube-scheduler", command, seed: 1, jobs: 1, only: [], skip: [] }
+  const report = checkComponent(flags, contextFor(out, stop.signal))
   for (let i = 0; i < 600 && !existsSync(pidFile); i++) await setTimeout(100)
   stop.abort()
-  const { status, stdout } = await printed
-  const { runs: [run], verdict } = JSON.parse(stdout)
-  expect([status, verdict, run.isInterrupted]).toEqual([5, "unknown", true])
+  const { report: { exitCode }, runs: [run], verdict } = JSON.parse(jsonOf(concluded(await report)))
+  expect([exitCode, verdict, run.isInterrupted]).toEqual([5, "unknown", true])
   expect(() => process.kill(Number(readFileSync(pidFile, "utf8")), 0)).toThrow("ESRCH")
   expect(readFileSync(run.trace, "utf8")).toContain('"event":{"type":"operator.logged","text":"starting"}')
   expect((await inProcess("replay", run.trace)).stdout).toContain("byte for byte")

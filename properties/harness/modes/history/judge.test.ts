@@ -2,12 +2,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { stripVTControlCharacters } from "node:util"
 import { gzipSync } from "node:zlib"
 import { afterAll, expect, it } from "vitest"
-import { historyJunit, historyText } from "#properties/harness/modes/history/run.ts"
+import { historyReport } from "#properties/harness/modes/history/run.ts"
 import { type JudgedHistory, judgeHistory } from "#properties/harness/modes/history/judge.ts"
-import { BadInput, exitCodes } from "#properties/harness/report/outcome.ts"
+import { BadInput } from "#properties/harness/report/outcome.ts"
+import { junitOf } from "#properties/harness/report/junit.ts"
+import { concluded, reportText } from "#properties/testing/reports.ts"
 
 const directory = mkdtempSync(join(tmpdir(), "plimsoll-history-"))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -20,10 +21,11 @@ const op = (process: number, type: string, f: string, value: string): string =>
   `{:process ${process}, :type :${type}, :f :${f}, :value ${value}}\n`
 const begun = op(0, "invoke", "write", "[7 1]") + op(0, "ok", "write", "[7 1]") + op(1, "invoke", "cas", "[7 [1 2]]") +
   op(2, "invoke", "cas", "[7 [5 6]]") + op(2, "fail", "cas", "[7 [5 6]]") + op(3, "invoke", "read", "[7 nil]")
-const textOf = (judged: JudgedHistory) => stripVTControlCharacters(historyText(judged))
+const textOf = (judged: JudgedHistory) => reportText(historyReport(judged, "F"))
+const resultOf = (judged: JudgedHistory) => concluded(historyReport(judged, "F"))
 /** The exit code, and the numbers of failures and errors in JUnit. */
-const outcome = (judged: JudgedHistory) => [exitCodes[judged.verdict],
-  .../failures="(\d+)" errors="(\d+)"/.exec(historyJunit(judged, "F"))!.slice(1).map(Number)]
+const outcome = (judged: JudgedHistory) => [resultOf(judged).conclusion.exitCode,
+  .../failures="(\d+)" errors="(\d+)"/.exec(junitOf(resultOf(judged)))!.slice(1).map(Number)]
 
 it("summarizes a history that holds", async () => {
   const judged = await judgeHistory(file(`${begun}{:process :nemesis :type :info}\n${op(3, "ok", "read", "[7 2]")}`))
@@ -31,6 +33,8 @@ it("summarizes a history that holds", async () => {
 Skipped      1 nemesis entry
 Model        cas-register, 1 object
 Initial      nil (assumed; --initial VALUE sets another)
+Checked      1 property
+               history.linearizable: 2 cases
 
 held: the history is linearizable`)
   expect(outcome(judged)).toEqual([0, 0, 0])
@@ -39,8 +43,9 @@ held: the history is linearizable`)
 it("explains a violation, also from gzipped UTF-16 with CRLF", async () => {
   const text = begun + op(3, "ok", "read", "[7 nil]") + op(1, "ok", "cas", "[7 [1 2]]")
   const judged = await judgeHistory(file(gzipSync(Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le"))))
-  expect(textOf(judged)).toBe(`Violated     the history of key 7 is not linearizable
-             No valid order includes line 7: process 3 :read [7 nil] (invoked at line 6).
+  expect(textOf(judged)).toBe(`Safety violation: history.linearizable:7
+  Property   the history of key 7 is linearizable
+  Found      No valid order includes line 7: process 3 :read [7 nil] (invoked at line 6).
              Every shorter prefix of the history is valid.
              Possible states:
                1
@@ -53,6 +58,7 @@ it("explains a violation, also from gzipped UTF-16 with CRLF", async () => {
 Operations   3 ok, 0 with unknown outcome, 1 failed
 Model        cas-register, 1 object
 Initial      nil (assumed; --initial VALUE sets another)
+Checked      1 property
 
 violated: the history is not linearizable`)
   expect(outcome(judged)).toEqual([1, 1, 0])
@@ -60,10 +66,10 @@ violated: the history is not linearizable`)
 
 it("is inconclusive if no operation completed, or if the search reached its limit", async () => {
   const judged = await judgeHistory(file(op(0, "invoke", "read", "nil") + op(0, "info", "read", "nil")))
-  expect(judged).toMatchObject({ verdict: "unknown", answered: 0, unknown: 1 })
-  expect([outcome(judged), textOf(judged)]).toEqual([[5, 0, 1], expect.stringContaining("nothing was checked")])
+  expect(judged).toMatchObject({ answered: 0, unknown: 1 })
+  expect([outcome(judged), textOf(judged)]).toEqual([[5, 0, 2], expect.stringContaining("nothing was checked")])
   const wide = { ...judged, answered: 9, objects: 3, undecided: [["1"], ["2"]] }
-  expect([outcome(wide), textOf(wide)]).toEqual([[5, 0, 2], expect.stringContaining("limit for 2 of 3 objects")])
+  expect([outcome(wide), textOf(wide)]).toEqual([[5, 0, 3], expect.stringContaining("limit for 2 of 3 objects")])
 })
 
 it("takes the initial value in the syntax of the history, and says when it assumed nil", async () => {
@@ -73,10 +79,11 @@ it("takes the initial value in the syntax of the history, and says when it assum
   expect(textOf(await judgeHistory(json(0), "nil"))).not.toContain("assumed")
   for (const [value, initial, verdict] of [[0, "0", "held"], [0, "\"0\"", "safety"], [null, "0", "safety"],
     [null, "null", "held"], [{ a: [1, 2] }, "{\"a\":[1,2]}", "held"]] as const) {
-    expect([value, initial, (await judgeHistory(json(value), initial)).verdict]).toEqual([value, initial, verdict])
+    const { conclusion } = resultOf(await judgeHistory(json(value), initial))
+    expect([value, initial, conclusion.verdict]).toEqual([value, initial, verdict])
   }
   const cas = op(0, "invoke", "cas", "[:a :b]") + op(0, "ok", "cas", "[:a :b]")
-  expect((await judgeHistory(file(cas), ":a")).verdict).toBe("held")
+  expect(resultOf(await judgeHistory(file(cas), ":a")).conclusion.verdict).toBe("held")
 })
 
 it.each<readonly [string, () => string, string | undefined, RegExp]>([

@@ -1,5 +1,5 @@
 /** Turns what `judge` has checked into claims and findings. The command and the library's `judge()` share it. */
-import type { Judged } from "#properties/harness/check/external.ts"
+import { inRecordings, type Judged } from "#properties/harness/check/external.ts"
 import { doubtsOf, heldSentence } from "#properties/harness/check/external/doubts.ts"
 import type { AllowedBreach, Breach, Verdict } from "#properties/harness/check/external/verdict.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
@@ -12,6 +12,8 @@ import {
   findingOf,
   type SourceLine
 } from "#properties/harness/report/report.ts"
+import { skipFor } from "#properties/harness/check/external/needs.ts"
+import { type Source, sources } from "#properties/required-events.ts"
 
 export interface Conclusion extends Pick<Concluded, "sentence" | "verdict"> {
   /** Why the input cannot support "held". With a violation the verdict is that violation all the same. */
@@ -28,9 +30,17 @@ interface Violated {
 
 const chartsKnown = { id: "plimsoll.charts-known", says: "every event belongs to a chart of the model", invariants: [] }
 
-const claimOf = (verdict: Verdict, { properties = [] }: Choice): Claim => {
+/** A user can supply more resources or an audit log, but not these. The values of `lacks` are frozen. */
+const internalLacks: ReadonlySet<string | undefined> = new Set(
+  (Object.keys(sources) as Array<Source>)
+    .filter((source) => !inRecordings.has(source))
+    .map((source) => skipFor([source]).lacks)
+)
+
+const claimOf = (verdict: Verdict, { only = [], properties = [] }: Choice): Claim => {
   const { id, kind, name, reason, says, times, whyUnexercised } = verdict
   const own = properties.find((property) => (property.id ?? property.name) === id)
+  const isInternal = own === undefined && !only.includes(id) && internalLacks.has(verdict.lacks)
   return {
     id,
     says,
@@ -39,7 +49,7 @@ const claimOf = (verdict: Verdict, { properties = [] }: Choice): Claim => {
     source: own?.source,
     premises: verdict.verdict === "not judged" ? 0 : times,
     exempted: {},
-    reason: reason ?? whyUnexercised,
+    reason: isInternal ? "the input lacks the internal events that they need" : (reason ?? whyUnexercised),
     testCase: { properties: { id, says, name } }
   }
 }

@@ -1,0 +1,26 @@
+/** Runs modes and reporters directly, for tests. */
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { conclude } from "#properties/harness/report/conclude.ts"
+import { OutputDirectory } from "#properties/harness/report/output-directory.ts"
+import { Progress } from "#properties/harness/report/progress.ts"
+import type { Concluded, Report } from "#properties/harness/report/report.ts"
+import { uncoloured } from "#properties/harness/report/terminal.ts"
+import { textOf } from "#properties/harness/report/text.ts"
+
+export const contextFor = (out: string, signal = new AbortController().signal): ModeContext => ({
+  out: new OutputDirectory(out, "test"),
+  signal,
+  progress: new Progress(),
+  say: () => {},
+  isVerbose: false,
+  isJson: false
+})
+
+export const concluded = (report: Report): Concluded => ({
+  report,
+  conclusion: conclude(report),
+  mode: "test",
+  command: "npx plimsoll check"
+})
+
+export const reportText = (report: Report): string => uncoloured(textOf(concluded(report), false))
