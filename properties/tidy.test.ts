@@ -106,7 +106,8 @@ describe("the harness", () => {
     [["docs"], ["cli"], ["library", "commands", "bench"], ["modes"], ["report"],
     ["strength", "fidelity"], ["operator"], ["serve"], ["spec"], ["pages"],
     ["scenario"], ["application", "campaign", "search"],
-    ["shrink"], ["run"], ["check", "generators"], ["processes"], ["read"], ["package-files", "counts", "shell-word"]]
+    ["shrink"], ["run"], ["check", "generators"], ["processes"], ["read"],
+    ["package-files", "counts", "secrets", "shell-word"]]
   const layer = (path: string): number => {
     const stage = /^#?properties\/(?:harness\/)?([a-z-]+)/.exec(path)?.[1] ?? ""
     return layers.findIndex((stages) => stages.includes(stage))

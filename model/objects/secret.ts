@@ -19,7 +19,8 @@ export type Secret = Replace<With<GivenSecret, "type">, {
 
 export const guaranteedSecret: ReadonlyArray<string> = ["metadata.namespace", "type"]
 
-const inBase64 = (text: string): string => btoa(String.fromCharCode(...new TextEncoder().encode(text)))
+const inBase64 = (text: string): string =>
+  btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""))
 
 export const defaultSecret = (given: Secret): Secret => {
   const { stringData, ...rest } = given

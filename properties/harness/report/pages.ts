@@ -2,6 +2,7 @@
 import { writeText } from "#properties/harness/report/outcome.ts"
 import { describeViolation } from "#properties/harness/report/violation.ts"
 import { type ShownTrace, tracePage } from "#properties/harness/pages/trace-page.ts"
+import { withoutSecretValues } from "#properties/harness/report/secret-values.ts"
 
 const holdsSecret = ({ lines }: ShownTrace): boolean =>
   lines.some(({ event }) => "object" in event && "resource" in event && event.resource === "secrets")
@@ -11,5 +12,5 @@ export const writeTracePage = (file: string, trace: ShownTrace, isPrivate = fals
   const { broke } = trace.header
   const header = broke?.id === undefined ? trace.header
     : { ...trace.header, broke: { ...broke, ...describeViolation({ ...broke, id: broke.id }) } }
-  writeText(file, tracePage({ ...trace, header }), isPrivate || holdsSecret(trace))
+  writeText(file, tracePage(withoutSecretValues({ ...trace, header })), isPrivate || holdsSecret(trace))
 }

@@ -1,20 +1,48 @@
-/** Removes the values of a real cluster's Secrets from its events, because a page is made to be passed on. */
+/** Removes the values of Secrets from a trace before it is shown, because pages and terminal logs are passed on. */
 import type { Line } from "#model/events.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { hidden } from "#properties/expectations/secrets.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
+import { mapChildren, replaceSecretValues } from "#properties/harness/secrets/values.ts"
 
-type Values = Readonly<Record<string, unknown>> | null | undefined
+interface Shown {
+  readonly header: object
+  readonly lines: ReadonlyArray<Line>
+}
+
+/** The volumes with the files of a Secret, as "POD-UID NAME". */
+const secretVolumesOf = ({ event }: Line): ReadonlyArray<string> => {
+  if (!("resource" in event && "object" in event) || event.resource !== "pods") return []
+  const { metadata, spec } = Object(event.object) as Partial<Pod>
+  return (spec?.volumes ?? [])
+    .filter(({ projected, secret }) => secret ?? projected?.sources?.some((source) => source.secret))
+    .map(({ name }) => `${metadata?.uid} ${name}`)
+}
+
+/** The answer of a webhook has its patch in base64, and does not say which kind of object it changes. */
+const withoutWebhookPatches = <T>(value: T): T =>
+  mapChildren(value, (child, key) =>
+    key === "patch" && typeof child === "string" ? hidden : withoutWebhookPatches(child)
+  )
 
 /** Equal values get equal numbers, so that a change still shows. */
-export const withoutSecretValues = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> => {
+export const withoutSecretValues = <T extends Shown>(trace: T): T => {
   const numbers = new Map<unknown, number>()
-  const numbered = (values: Values): Values => values && Object.fromEntries(Object.entries(values).map(([key, value]) =>
-    [key, `(value ${numbers.get(value) ?? numbers.set(value, numbers.size + 1).size}, left out)`]))
-  const cleaned = (secret: Readonly<Record<string, Values>>): object => ({
-    ...secret, data: numbered(secret["data"]), stringData: numbered(secret["stringData"]),
-    // kubectl apply repeats the values in an annotation.
-    metadata: { ...secret["metadata"], annotations: numbered(secret["metadata"]?.["annotations"] as Values) }
+  const numbered = (value: unknown): string => {
+    if (!numbers.has(value)) numbers.set(value, numbers.size + 1)
+    return `(value ${numbers.get(value)}, left out)`
+  }
+  const lines = replaceSecretValues(trace.lines, numbered)
+  const header = replaceSecretValues(trace.header, numbered)
+  if (numbers.size === 0 && knownSecrets.isEmpty) return trace
+
+  knownSecrets.add(trace.header)
+  for (const line of trace.lines) knownSecrets.onEvent(line)
+  const secretVolumes = new Set(lines.flatMap(secretVolumesOf))
+  const withoutFiles = lines.map((line) => {
+    const { event } = line
+    if (event.type !== "files.read" || !secretVolumes.has(`${event.podUid} ${event.volume}`)) return line
+    return { ...line, event: { ...event, content: numbered(event.content) } }
   })
-  return lines.map((line) => !("resource" in line.event) || line.event.resource !== "secrets" ? line : {
-    ...line, event: Object.fromEntries(Object.entries(line.event).map(([key, value]) =>
-      [key, key === "object" || key === "previous" ? cleaned(value as Record<string, Values>) : value]))
-  } as Line)
+  return { ...trace, ...knownSecrets.maskAll({ header: withoutWebhookPatches(header), lines: withoutFiles }) }
 }

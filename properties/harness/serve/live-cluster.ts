@@ -25,6 +25,7 @@ import { decodeRunInput, type ExternalInput, type RunInput } from "#properties/h
 import { type Broken, type Options, Run, type RunResult } from "#properties/harness/run.ts"
 import type { FaultBody } from "#properties/harness/run/script/faults.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { isChange } from "#properties/history.ts"
 
 /** ASSUMED: by then the nodes have registered and are Ready, or without nodes the API server is. */
@@ -207,7 +208,7 @@ export class LiveCluster implements Backend {
       await setImmediate()
     }
     this.#report()
-    const result = this.#run.result()
+    const result = knownSecrets.maskAll(this.#run.result())
     // The last event may come long before the end, and `judge` must check the session at the same time.
     const until = this.#options.input.script === undefined ? { until_ms: result.counts.virtual_ms } : {}
     const input = decodeRunInput({ ...this.#options.input, ...end, ...until, external: this.#run.external!.inputs })
@@ -240,6 +241,7 @@ export class LiveCluster implements Backend {
   }
 
   #add(input: ExternalInput): void {
+    knownSecrets.add(input)
     this.#options.files.addInput(input)
     this.#run.external!.add(input)
   }
@@ -264,12 +266,13 @@ export class LiveCluster implements Backend {
   #report(): void {
     this.#checked_ms = this.#now_ms
     const violations = this.#run.violations()
-    for (const broken of violations.slice(this.#reported)) this.#options.onViolation(broken)
+    for (const broken of violations.slice(this.#reported)) this.#options.onViolation(knownSecrets.maskAll(broken))
     this.#reported = violations.length
     this.#options.files.flush()
   }
 
   #onEvent(line: Line): void {
+    knownSecrets.onEvent(line)
     this.#options.files.addEvent(line)
     this.#options.onEvent?.(line)
     const { event } = line

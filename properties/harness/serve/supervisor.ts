@@ -3,6 +3,7 @@ import { createInterface } from "node:readline"
 import { Effect, Exit, Scope } from "effect"
 import { type Child, childProcess, describeExit } from "#properties/harness/processes/child.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 
 export interface SupervisorOptions {
   /** Closing this scope kills the process and its descendants, and prevents further starts. */
@@ -90,13 +91,13 @@ export class Supervisor {
   }
 
   #onLine(text: string): void {
-    this.lastLines.push(text)
+    this.lastLines.push(knownSecrets.mask(text))
     if (this.lastLines.length > lastLines_max) this.lastLines.shift()
     this.#lines++
     if (this.#lines <= tracedLines_max) {
       this.#options.cluster.note({ type: "operator.logged", text: text.slice(0, tracedCharacters_max) })
     }
-    this.#options.onLine?.(text)
+    this.#options.onLine?.(knownSecrets.mask(text))
   }
 
   #onExit(how: string): void {

@@ -30,6 +30,7 @@ import type { Sink } from "#properties/harness/read/segments.ts"
 import { chartLimits } from "#properties/harness/read/flags.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { type Broken, chartViolation, conformsTo } from "#properties/harness/check/violation.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import type { Property } from "#properties/property.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
@@ -207,6 +208,7 @@ export class ExternalChecker implements Sink {
   line(given: Line, where: string): void {
     const line = this.#options.isOwn === true ? given : withCompleteObjects(given)
     this.#runLiveness?.onEvent(line)
+    knownSecrets.onEvent(line)
     this.lines++
     this.#last = line
     this.#step(line, where)

@@ -5,6 +5,7 @@ import { namesIn } from "#properties/harness/report/explanation.ts"
 import { firstViolations, readJudgedTraces } from "#properties/harness/modes/judge/judged-traces.ts"
 import { chartStepper } from "#properties/harness/pages/trace/chart-steps.ts"
 import { PipeCopy } from "#properties/harness/read/files/pipe-copy.ts"
+import { withoutSecretValues } from "#properties/harness/report/secret-values.ts"
 import { audited, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"
 
 const scratch = new Scratch()
@@ -55,8 +56,9 @@ it("an object that is listed again after a gap keeps its name, and its chart acc
 it("the values of Secrets are left out", async () => {
   const secret = (revision: number) => ({ kind: "Secret", apiVersion: "v1", data: { key: `c2VjcmV0${revision}` },
     metadata: pod("s", revision, "", { annotations: { "last-applied": "c2VjcmV0" } }).metadata })
-  const [{ lines }] = await tracesOf([1, 2].map((n) =>
+  const [trace] = await tracesOf([1, 2].map((n) =>
     audited(n, n === 1 ? "create" : "patch", secret(100 + n))))
+  const { lines } = withoutSecretValues(trace)
   const { object, previous } = lines.findLast(({ event }) => event.type === "object.updated").event
   expect([previous.data, object.data]).toEqual([{ key: "(value 1, left out)" }, { key: "(value 3, left out)" }])
   expect(JSON.stringify(lines)).not.toContain("c2VjcmV0")

@@ -9,6 +9,7 @@ import { readShown } from "#properties/harness/commands/show/input.ts"
 import type { StoredTrace } from "#properties/harness/modes/stored.ts"
 import { plural, row } from "#properties/harness/report/terminal.ts"
 import { describeViolation, violationText } from "#properties/harness/report/violation.ts"
+import { withoutSecretValues } from "#properties/harness/report/secret-values.ts"
 import type { Names } from "#traces/names.ts"
 import { rows } from "#traces/timeline.ts"
 import { type Why, why as explain } from "#traces/why.ts"
@@ -47,13 +48,14 @@ export const show = async (flags: ShowFlags): Promise<number> => {
   if (html !== undefined && (chart !== "" || last !== undefined)) {
     throw new BadInput({ message: "--html takes no --chart or --last: the page has filters of its own" })
   }
-  const trace = await readShown(file)
-  const { header } = trace
-  if (at !== undefined && trace.lines[at] === undefined) {
-    throw new BadInput({ message: `--at ${at}: the trace has ${trace.lines.length} events, numbered from 0` })
+  const stored = await readShown(file)
+  if (at !== undefined && stored.lines[at] === undefined) {
+    throw new BadInput({ message: `--at ${at}: the trace has ${stored.lines.length} events, numbered from 0` })
   }
+  if (html !== undefined) return showPage({ ...stored, file, at }, html, json)
+  const trace = withoutSecretValues(stored)
+  const { header } = trace
   if (flags.format !== undefined) return showAs(trace, flags)
-  if (html !== undefined) return showPage({ ...trace, file, at }, html, json)
   const explained = why ? explain(header.broke, trace.lines, at) : undefined
   const { actors = [], seen = [], seq = at ?? header.broke?.seq ?? trace.lines.length - 1 } = explained ?? {}
   const filtered = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> =>

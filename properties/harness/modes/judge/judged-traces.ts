@@ -4,7 +4,6 @@ import { type Bounds, type Excerpt, readExcerpts, type Target } from "#propertie
 import { type Breach, timestampOf, type Verdict } from "#properties/harness/check/external/verdict.ts"
 import { conformsTo } from "#properties/harness/check/violation.ts"
 import { version } from "#properties/harness/report/outcome.ts"
-import { withoutSecretValues } from "#properties/harness/report/secret-values.ts"
 import type { StoredTrace } from "#properties/harness/modes/stored.ts"
 import { count, plural } from "#properties/harness/report/terminal.ts"
 import { formatVersion } from "#traces/format.ts"
@@ -58,8 +57,7 @@ const traceOf = (judgement: Judgement, violation: FirstViolation | undefined, ex
   return {
     header: { ...header, why: titleOf(judgement, excerpt, hasTimes ? start_ms : undefined),
       ...violation !== undefined && { broke: brokeOf(violation, excerpt, start_ms) } },
-    lines: isTrace ? excerpt.lines
-      : withoutSecretValues(excerpt.lines.map((line) => ({ ...line, at_ms: line.at_ms - start_ms }))),
+    lines: isTrace ? excerpt.lines : excerpt.lines.map((line) => ({ ...line, at_ms: line.at_ms - start_ms })),
     text: []
   }
 }

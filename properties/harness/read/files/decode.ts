@@ -16,6 +16,14 @@ const format = SchemaIssue.makeFormatterStandardSchemaV1({
 const pathText = (path: Path): string =>
   path.map((key) => typeof key === "number" ? `[${key}]` : `.${key}`).join("").replace(/^\./, "") || "the document"
 
+/** A value that may be a Secret, or a patch of one, is not quoted. */
+const describeValue = (value: unknown): string => {
+  const text = String(JSON.stringify(value))
+  if (!/\b(?:data|stringData)(?:\\?"?:|\/)/.test(text)) return text.slice(0, 60)
+  if (Array.isArray(value)) return "a list"
+  return typeof value === "string" ? "a string" : "a mapping"
+}
+
 /** Unknown fields are mistakes. Throws BadInput. */
 export const decodeAt = <S extends Schema.ConstraintDecoder<unknown>>(schema: S, at: Located): S["Type"] => {
   const result = Schema.decodeUnknownResult(schema, { onExcessProperty: "error" })(at.value)
@@ -23,7 +31,7 @@ export const decodeAt = <S extends Schema.ConstraintDecoder<unknown>>(schema: S,
   // Of the members of a union, the one that matches furthest is the one that the user meant.
   const [issue] = format(result.failure.issue).issues.toSorted((a, b) => (b.path?.length ?? 0) - (a.path?.length ?? 0))
   const { message, path = [] } = issue as { readonly message: string; readonly path?: Path }
-  const found = JSON.stringify(childOf(at, ...path).value)?.slice(0, 60)
+  const found = describeValue(childOf(at, ...path).value)
   throw badInputAt(at, path, message.startsWith("is ") ? `${pathText(path)} ${message}`
     : `${pathText(path)}: ${message.replace(/^Expected/, "expected")}, found ${found}`)
 }
