@@ -3,7 +3,6 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { runJudge } from "#properties/harness/modes/judge/run.ts"
 import { readText } from "#properties/harness/report/outcome.ts"
 import { replay } from "#properties/harness/commands/replay-trace.ts"
 import { show } from "#properties/harness/commands/show/trace.ts"
@@ -217,8 +216,7 @@ describe("files of the early shape", () => {
     // The violated property reads events that have no counterpart; the deadline fell before the faults were healed.
     ["ctl-19", 5, undefined], ["nod-02", 5, undefined]
   ])("judge reads %s through the migration, and says what it cannot check", async (name, exitCode, id) => {
-    const { status, stdout } = await printedBy(() =>
-      runJudge({ files: [early(`${name}.ndjson.gz`)], flag: [], ahead: 5, rest: 1, json: true, out: newDirectory() }))
+    const { status, stdout } = await inProcess("judge", early(`${name}.ndjson.gz`), "--json", "--out", newDirectory())
     const { found, inputs: [input], verdicts } = JSON.parse(stdout)
     const violated = verdicts.filter(({ kind, verdict }) => verdict === "broken" && kind !== "chart")
     expect([status, violated.map((one) => one.id)]).toEqual([exitCode, id === undefined ? [] : [id]])

@@ -91,6 +91,8 @@ const steps: Readonly<Record<string, () => Promise<unknown>>> = {
     const { spec } = await create(`${namespaces}/default/services`, "Service", { name: "a" }, { ports: [{ port: 80 }] })
     observe("clusterIP", spec.clusterIP)
   },
+  secret: () => send("POST", `${namespaces}/default/secrets`,
+    { metadata: { name: "a" }, stringData: { a: "canary-of-the-suite" } }),
   users: async () => {
     const users = { admin, anonymous: {}, unprivileged: await certify({ name: "jo" }, clientAuthority),
       unknown: await certify({ name: "admin", organizations: ["system:masters"] }) }

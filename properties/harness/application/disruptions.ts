@@ -7,6 +7,7 @@ import {
 } from "#properties/harness/application/objects.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { Outcome } from "#properties/harness/application/trial.ts"
+import { runLimits } from "#properties/harness/read/files/run-limits.ts"
 
 export interface Trial {
   readonly condition: Condition
@@ -20,7 +21,7 @@ const settle: Step = { type: "settle" }
 
 /** A demand of `share` times what the autoscaler's maximum number of pods requests. */
 export const loadOf = (workload: ScriptObject, all: ReadonlyArray<ScriptObject>, share: number): StepOf<"load"> => {
-  const pods = numberAt(autoscalerOf(workload, all), "spec.maxReplicas", 1)
+  const pods = Math.min(numberAt(autoscalerOf(workload, all), "spec.maxReplicas", 1), runLimits["loaded pods"])
   const cpu_m = (templateOf(workload)?.template.spec?.containers ?? []).reduce((sum, { resources }) =>
     sum + amount("cpu", String(resources?.requests?.["cpu"] ?? resources?.limits?.["cpu"] ?? "100m")), 0)
   return { type: "load", target: targetOf(workload), cpu_m: Math.ceil(cpu_m * pods * share) }

@@ -8,7 +8,7 @@ import { readText } from "#properties/harness/read/files/text.ts"
 import type { Manifest } from "#properties/harness/read/manifests.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { StandIns } from "#properties/harness/secrets/stand-ins.ts"
-import { isSecretObject } from "#properties/harness/secrets/values.ts"
+import { isSecretObject, valuesWrittenId } from "#properties/harness/secrets/values.ts"
 
 interface Given extends Pick<Prepared, "application" | "warnings"> {
   readonly steps?: ReadonlyArray<Step>
@@ -18,8 +18,7 @@ interface Given extends Pick<Prepared, "application" | "warnings"> {
 }
 
 export interface SecretOptions {
-  /** Why every value is kept, such as "--secret-values was given". */
-  readonly keptBecause?: string | undefined
+  readonly keepsValues: boolean
   /** The user's files of expectations and modules of properties. */
   readonly files: ReadonlyArray<string | undefined>
 }
@@ -34,7 +33,8 @@ interface Reader {
 const usesOfKeys = /size\(\w+\.data\)|\.data\.size\(\)|has\(\w+\.data(?:\.\w+)?\)|\bin\s+\w+\.data\b(?!\s*[.[])/g
 
 const readersIn = (select: Selection, expression = "", reason: string): ReadonlyArray<Reader> => {
-  const readsValues = /\b(?:data|annotations)\b|\[|\.[.*]/.test(expression.replace(usesOfKeys, ""))
+  // A computed key, and JSONPath's wildcards, reach `data` without naming it.
+  const readsValues = /\b(?:data|annotations)\b|\w\[[a-z]|\.[.*]/.test(expression.replace(usesOfKeys, ""))
   return isSecret(select) && readsValues ? [{ name: select.name, reason }] : []
 }
 
@@ -61,10 +61,10 @@ const readersOfFile = (file: string | undefined): ReadonlyArray<Reader> => {
 }
 
 /** Adds a warning for each Secret that keeps its values. Throws BadInput. */
-export const withStandIns = <T extends Given>(given: T, { files, keptBecause }: SecretOptions): T => {
+export const withStandIns = <T extends Given>(given: T, { files, keepsValues }: SecretOptions): T => {
   const { application, checks, manifests, steps } = given
   const readers: ReadonlyArray<Reader> = [
-    ...(keptBecause === undefined ? [] : [{ reason: keptBecause }]),
+    ...(keepsValues ? [{ reason: "--secret-values was given" }] : []),
     ...(checks?.expectations ?? []).flatMap(({ expectation }) => readersOfExpectation(expectation)),
     ...(steps ?? []).flatMap(readersOfStep),
     ...files.flatMap(readersOfFile)
@@ -95,7 +95,7 @@ export const withStandIns = <T extends Given>(given: T, { files, keptBecause }: 
     ...(manifests && { manifests: manifests.map((manifest) => ({ ...manifest, object: inObject(manifest.object) })) })
   }
   const warnings = [...reasonsBySubject].map(([subject, reason]) => ({
-    id: "plimsoll.secret-values-written",
+    id: valuesWrittenId,
     subject,
     message: `traces hold the values of ${subject}, because ${reason}`
   }))

@@ -10,6 +10,7 @@ import { withRepeatedFlags } from "#properties/harness/cli/repeated-flags.ts"
 import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 import { reportFlags } from "#properties/harness/modes/shared-flags.ts"
 import { removeEarlierVerdicts } from "#properties/harness/report/destinations.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 
 /** Requested help goes to stdout. A usage error goes to stderr, with a pointer to the help. */
 const presenter: CliOutput.Presenter = {
@@ -33,12 +34,12 @@ const exitCode = (exit: Exit.Exit<void, unknown>): number => {
   const error = Cause.squash(exit.cause)
   if (error instanceof ExitWith) return error.code
   if (error instanceof BadInput) {
-    console.error(`plimsoll: ${error.message}`)
+    console.error(`plimsoll: ${knownSecrets.mask(error.message)}`)
     return 64
   }
   if (CliError.isCliError(error)) return error._tag === "ShowHelp" && error.errors.length === 0 ? 0 : 64
   console.error("plimsoll: internal error; please report this bug with the command that caused it")
-  console.error(error instanceof Error ? error.stack : error)
+  console.error(error instanceof Error ? knownSecrets.mask(String(error.stack)) : error)
   return 4
 }
 
@@ -61,6 +62,7 @@ const removeVerdictsNamedIn = ([name, ...args]: ReadonlyArray<string>): void => 
 }
 
 export const runCommandLine = async (args: ReadonlyArray<string>): Promise<number> => {
+  knownSecrets.clear()
   const words = withRepeatedFlags(args)
   const exit = await Effect.runPromiseExit(
     Effect.andThen(requireSeparator(words), Command.runWith(plimsoll, { version, renderErrors: true })(words)).pipe(

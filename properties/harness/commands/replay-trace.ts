@@ -16,6 +16,9 @@ import { externalOnly } from "#properties/replaced.ts"
 import type { Header } from "#traces/format.ts"
 import { replay as compare, type Replay } from "#traces/replay.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
+import { replaceSecretValues } from "#properties/harness/secrets/values.ts"
+import { hidden } from "#properties/expectations/secrets.ts"
 
 export interface ReplayFlags {
   readonly file: string
@@ -32,6 +35,7 @@ const rerun = (
   { bug, input, shrunk, why }: Source, violation: Violation | undefined, { choice, file }: ReplayFlags
 ): Recorded => {
   const decoded = runInputOf(input, file)
+  knownSecrets.add(decoded)
   const parts = bug === undefined ? undefined : partsOf(bug)
   if (bug !== undefined && parts === undefined) {
     throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
@@ -59,12 +63,19 @@ const writeTrace = (flags: ReplayFlags, to: string): number => {
   const { result: { broken, counts, verdict }, text } = "header" in stored
     ? rerun(stored.header, stored.header.broke, flags)
     : rerun(stored, stored.bug === undefined ? undefined : stored.broke, flags)
-  // A served session has whatever its clients sent, Secrets too.
-  writeText(to, text, "external" in Object(("header" in stored ? stored.header : stored).input))
+  if (!knownSecrets.isEmpty) console.error(`plimsoll: warning: ${to} holds the same values of Secrets as ${file}`)
+  const isSession = "external" in Object(("header" in stored ? stored.header : stored).input)
+  writeText(to, text, isSession || !knownSecrets.isEmpty)
   console.log(json ? JSON.stringify({ verdict, id: broken?.id, says: broken?.says, lines: counts.lines, trace: to })
     : `${outcomeText(broken, verdict)}: wrote ${plural(counts.lines, "event")} to ${to}`)
   return 0
 }
+
+const printable = (line: string | undefined): string | undefined =>
+  line && knownSecrets.mask(JSON.stringify(replaceSecretValues(JSON.parse(line), () => hidden)))
+
+const withoutSecrets = (outcome: Replay): Replay =>
+  outcome.same ? outcome : { ...outcome, recorded: printable(outcome.recorded), replayed: printable(outcome.replayed) }
 
 const clip = (text = "(no such event)"): string => text.length > 400 ? `${text.slice(0, 399)}…` : text
 
@@ -131,7 +142,7 @@ export const replay = (flags: ReplayFlags): number => {
     throw new BadInput({ message: `${file} has an input but no events: add --to FILE to write them` })
   }
   const { result, text } = rerun(trace.header, trace.header.broke, flags)
-  const outcome = compare(trace, () => text.split("\n").slice(1, -2))
+  const outcome = withoutSecrets(compare(trace, () => text.split("\n").slice(1, -2)))
   const isSameSimulator = trace.header.simulator === simulatorVersion
   // The same events without the violation: the property or chart has changed, and the run goes on.
   const isContinued = !outcome.same && outcome.recorded === undefined && result.broken === undefined

@@ -10,6 +10,8 @@ import { statusOf, unexercisedIds } from "#properties/harness/report/claims.ts"
 import { conclude, reasonsOf } from "#properties/harness/report/conclude.ts"
 import { OutputDirectory } from "#properties/harness/report/output-directory.ts"
 import { plainFindingText } from "#properties/harness/report/text.ts"
+import { withStandIns } from "#properties/harness/application/secrets.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 
 export interface ScenarioOptions {
   /** The seed of the first run (default: the scenario's, or 1). */
@@ -20,6 +22,8 @@ export interface ScenarioOptions {
   readonly properties?: ReadonlyArray<UserProperty>
   /** Also check Kubernetes' own properties and the charts. */
   readonly allProperties?: boolean
+  /** Keep the values of Secrets instead of stand-ins (default: true with `properties`). */
+  readonly secretValues?: boolean
   /** The directory for the trace of a violation (default: "plimsoll-out"). */
   readonly out?: string
 }
@@ -44,13 +48,16 @@ export const testScenario = async (
   const { allProperties = false, out = "plimsoll-out", properties: own, seed, seeds = 1 } = options
   if (!Number.isInteger(seeds) || seeds < 1) throw new RangeError(`seeds must be a whole number from 1, found ${seeds}`)
   if (!Number.isInteger(seed ?? 0)) throw new RangeError(`seed must be a whole number, found ${seed}`)
-  const scenario = typeof given === "string" || given instanceof URL
+  const written = typeof given === "string" || given instanceof URL
     ? readScenario(given instanceof URL ? fileURLToPath(given) : given, { allProperties })
     : fromObject(given, { allProperties })
+  // Nothing says what the code of a property reads.
+  const keepsValues = options.secretValues ?? (own ?? []).length > 0
+  const scenario = withStandIns(written, { keepsValues, files: written.modules })
   const directory = new OutputDirectory(out, "scenario()")
   const played = await playScenario(scenario, { seed, seeds, out: directory, properties: own })
   directory.close()
-  const report = scenarioReport(played, scenario)
+  const report = knownSecrets.maskAll(scenarioReport(played, scenario))
   const { claims, findings } = report
   if (findings.length > 0) throw new Error(plainFindingText(findings[0]!))
   const conclusion = conclude(report)

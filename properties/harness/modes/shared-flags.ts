@@ -38,6 +38,8 @@ export const shrinkSeconds = defaulted(number("Total time for shrinking violatio
 export const about = choice("Generate runs for one focus area only (default: all)", focusAreaNames)
 export const allProperties = toggle("Also check Kubernetes' own properties and the charts")
 
+export const secretValues = toggle("Keep the values of Secrets in traces and scenarios, instead of stand-ins")
+
 export const command = (description: string): FlagSpec<ReadonlyArray<string>> => ({
   ...list(`After --: ${description}`),
   argument: { name: "command" }

@@ -13,6 +13,7 @@ import type { Concluded } from "#properties/harness/report/report.ts"
 import { sarifOf } from "#properties/harness/report/sarif.ts"
 import { textOf } from "#properties/harness/report/text.ts"
 import { writePage } from "#properties/harness/report/write-pages.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 
 export interface PublishOptions extends Destinations {
   readonly json: boolean
@@ -27,12 +28,19 @@ const writeIndex = (concluded: Concluded, { createsOut, out }: PublishOptions): 
   return writePage(join(out, "index.html"), (path) => writeText(path, indexPageOf(concluded, out), isPrivate))
 }
 
+/** A message may quote the value of a Secret, if a user's property or controller wrote it. */
+const withoutSecrets = ({ conclusion, report, ...rest }: Concluded): Concluded => ({
+  ...rest,
+  conclusion: knownSecrets.maskAll(conclusion),
+  report: { ...knownSecrets.maskAll(report), json: (given) => knownSecrets.maskAll(report.json(given)) }
+})
+
 /**
  * Returns the exit code. The verdict is printed even if no file can be written. A report file that the user asked for
  * and did not get changes only an exit code of 0.
  */
 export const publish = (result: Omit<Concluded, "conclusion">, options: PublishOptions): number => {
-  const concluded = { ...result, conclusion: conclude(result.report) }
+  const concluded = withoutSecrets({ ...result, conclusion: conclude(result.report) })
   const reporters = [
     { file: options.junit, render: junitOf },
     { file: options.sarif, render: sarifOf },

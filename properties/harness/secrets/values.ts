@@ -3,6 +3,9 @@
 /** Returns what takes the place of a value. `pointer` is its place in the Secret, such as "/data/password". */
 export type Replace = (value: unknown, pointer: string) => unknown
 
+/** The id of the warning that a command writes the values of Secrets to files. */
+export const valuesWrittenId = "plimsoll.secret-values-written"
+
 type Fields = Readonly<Record<string, unknown>>
 
 const isFields = (value: unknown): value is Fields =>

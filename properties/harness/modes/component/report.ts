@@ -14,6 +14,8 @@ import { commandText } from "#properties/harness/report/command-text.ts"
 import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
 import { campaignCase, type Finding, optionalRow, type Report } from "#properties/harness/report/report.ts"
 import { duration } from "#properties/harness/report/terminal.ts"
+import { secretWarnings } from "#properties/harness/report/secret-values.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import type { Counts, Fact } from "#traces/page-data/campaign.ts"
 
 export interface ComponentRun {
@@ -107,6 +109,7 @@ export const componentReport = (checked: Checked): Report => {
       faults: addedCounts(runs.map((run) => run.faults))
     },
     seed,
+    warnings: secretWarnings(!knownSecrets.isEmpty),
     junit: { suite: `plimsoll check --without ${component} --seed ${seed}`, conclusive: campaignCase },
     json: () => ({ seed, wall_ms, runs: runs.map(runJson), replaced, otherProperties })
   }

@@ -13,6 +13,7 @@ import { duration, plural } from "#properties/harness/report/terminal.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { faultText } from "#properties/harness/scenario/controller-faults.ts"
 import { controllerScenarioText } from "#properties/harness/scenario/write.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { refText } from "#properties/object-ref.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
@@ -22,7 +23,7 @@ const detailsOf = ({ before, count, found_ms, repeated, trial, tries }: Countere
   const { broken, log, plan } = trial
   const details: Array<Fact> = [["Fault", plan.faults.map(faultText).join("\n") || "none"]]
   if (["operator.keeps-running", "operator.converges"].includes(broken.id) && log.length > 0) {
-    details.push(["Log", ...log.map((line) => line.slice(0, logLine_max))])
+    details.push(["Log", ...log.map((line) => knownSecrets.mask(line).slice(0, logLine_max))])
   }
   if (log.some((line) => line.includes("address already in use"))) {
     details.push(["Hint", "Trials run side by side. Let the controller open no fixed port, or pass --jobs 1."])

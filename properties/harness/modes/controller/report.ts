@@ -15,6 +15,8 @@ import { campaignCase, type Claim, listed, type Report } from "#properties/harne
 import { limited } from "#properties/harness/report/summary.ts"
 import { countsText, duration } from "#properties/harness/report/terminal.ts"
 import type { FaultType } from "#properties/harness/scenario/controller-faults.ts"
+import { secretWarnings } from "#properties/harness/report/secret-values.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import type { Property } from "#properties/property.ts"
 import type { Counts, Fact } from "#traces/page-data/campaign.ts"
 
@@ -99,7 +101,10 @@ export const controllerReport = (checked: Checked, context: ModeContext): Report
     findings,
     undecided: undecidedOf(checked, context),
     notChecked: namedFaults.filter((type) => !(type in faults)).map((type) => `the fault ${type} never took place`),
-    warnings: placedWarnings(campaign.first.warnings, input),
+    warnings: [
+      ...placedWarnings(campaign.first.warnings, input),
+      ...secretWarnings(findings.length > 0 && !knownSecrets.isEmpty)
+    ],
     facts: factsOf(checked, faults, context.isVerbose),
     statistics: { runs: exercised.length, faults },
     seed,

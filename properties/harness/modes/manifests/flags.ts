@@ -5,6 +5,7 @@ import {
   failFast,
   filename,
   minutes,
+  secretValues,
   seed,
   selectionFlags,
   shrinkSeconds
@@ -13,6 +14,7 @@ import {
 export const manifestsFlags = {
   filename: filename("The manifests"),
   ...applicationFlags,
+  secretValues,
   faults: text(
     "A list of lose-node, lose-zone, partition, kill-containers, control-plane, registry and at-once=N, or none " +
       "(default: all, one at a time)"

@@ -17,6 +17,7 @@ import { readManifests } from "#properties/harness/read/manifests.ts"
 import { probeDirectory } from "#properties/harness/report/outcome.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import type { Origin } from "#properties/harness/scenario/write.ts"
+import { withStandIns } from "#properties/harness/application/secrets.ts"
 
 const defaultRuns = 20
 const defaultJobs_max = 8
@@ -37,7 +38,10 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
   const jobs = flags.jobs ?? Math.min(defaultJobs_max, availableParallelism())
   const budget = parseFaults(flags.faults)
   const requirements = parseRequirements(flags.expect, budget)
-  const prepared = await readApplication(flags)
+  const prepared = withStandIns(await readApplication(flags), {
+    keepsValues: flags.secretValues,
+    files: [flags.properties]
+  })
   const { application } = prepared
   checkExpectationsFile(flags.properties, { objects: application.objects, isComplete: true })
   const selected = { properties: flags.properties, only, skip }

@@ -6,9 +6,11 @@ import { scenarioReport } from "#properties/harness/modes/scenario/report.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { readScenario } from "#properties/harness/scenario.ts"
+import { withStandIns } from "#properties/harness/application/secrets.ts"
 
 export const runScenario = async (flags: ScenarioFlags, { isVerbose, out, progress }: ModeContext): Promise<Report> => {
-  const scenario = readScenario(flags.file!, flags)
+  const written = readScenario(flags.file!, flags)
+  const scenario = withStandIns(written, { keepsValues: flags.secretValues, files: written.modules })
   const played = await playScenario(scenario, {
     seed: flags.seed,
     seeds: flags.seeds,

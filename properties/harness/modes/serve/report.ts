@@ -13,12 +13,14 @@ import { countsText, duration } from "#properties/harness/report/terminal.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
 import type { Selection } from "#properties/harness/check/selection.ts"
+import { secretWarnings } from "#properties/harness/report/secret-values.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
 /** Plain data, because an API server under envtest passes it on in a file. */
 export interface Session extends Omit<SessionVerdict, "verdict"> {
   readonly findings: ReadonlyArray<Finding>
   readonly cases: CaseCounts
+  readonly holdsSecrets: boolean
 }
 
 export const violationJson = ({ at_ms, id, kind, message, says }: Broken): SessionVerdict["violations"][number] => ({
@@ -68,6 +70,7 @@ export const sessionsReport = (
   return {
     claims: claimsOf(all, cases, idsOf(own)).filter(({ isRequested, kind }) => isRequested || kind !== "sometimes"),
     findings: sessions.flatMap((session) => session.findings),
+    warnings: secretWarnings(sessions.some((session) => session.holdsSecrets)),
     knownDefects: knownDefectsIn(cases),
     undecided,
     facts,
@@ -77,7 +80,7 @@ export const sessionsReport = (
 }
 
 const verdictOf = (
-  { cases: _cases, findings: _findings, ...session }: Session,
+  { cases: _cases, findings: _findings, holdsSecrets: _holdsSecrets, ...session }: Session,
   conclusion: Conclusion
 ): SessionVerdict => ({ verdict: conclusion.verdict, ...session, undecided: reasonsOf(conclusion) })
 

@@ -18,6 +18,7 @@ import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
 import { liveFinding, type Session, violationJson } from "#properties/harness/modes/serve/report.ts"
 import { withReached } from "#properties/harness/report/claims.ts"
 import type { Options } from "#properties/harness/run.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 
 export interface SessionOptions {
   readonly input: RunInput
@@ -87,6 +88,7 @@ const finish = async (cluster: LiveCluster, files: SessionFiles, properties: str
     violations: result.all.map(violationJson), cases: withReached(cases, result.reached),
     findings: result.all.map((broken) =>
       liveFinding(broken, { trace: files.trace, violations: result.all }, properties)),
+    holdsSecrets: !knownSecrets.isEmpty,
     foreignWrites: released.writes, releasedObjects: released.size, session_ms: input.safety_ms,
     after_ms: result.counts.virtual_ms - input.safety_ms, lines: result.counts.lines, trace: files.trace,
     ...input.topology.replaced

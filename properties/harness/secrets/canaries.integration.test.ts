@@ -1,0 +1,26 @@
+/** With a real client only the trace holds the values of Secrets, and the command says so. */
+import { expect, it } from "vitest"
+import { searchOutput } from "#properties/testing/canaries.ts"
+import { invocations } from "#properties/testing/invocations.ts"
+
+const named = (name) => invocations.find((invocation) => invocation.name === name)
+const envtest = named("envtest violated")
+const component = named("component held")
+const createSecret =
+  `kubectl --kubeconfig "$KUBECONFIG" --cache-dir cache create secret generic a ` +
+  `--from-literal "a=$(printf %s-value canary)" -o yaml`
+
+it.each([
+  named("controller violated"),
+  named("serve violated"),
+  { ...envtest, command: [...envtest.command.slice(0, -1), "secret", "write"] },
+  { ...component, name: "component violated", command: ["sh", "-c", `${createSecret}; exit 3`] }
+])("$name", async (invocation) => {
+  for (const flags of [[], ["--json"]]) {
+    expect(await searchOutput(invocation, ...flags)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining("traces hold the values of the Secrets"),
+      places: [expect.stringMatching(/\.ndjson$/)]
+    })
+  }
+})
