@@ -3,6 +3,7 @@
  * and shrinks each violation. One seed gives one result, whatever the number of workers.
  */
 import * as fc from "fast-check"
+import { Effect } from "effect"
 import type { RequirementName, Step } from "#model/events/steps.ts"
 import { disruptions, type Trial } from "#properties/harness/application/disruptions.ts"
 import type { Condition, FaultBudget, Requirements } from "#properties/harness/application/flags.ts"
@@ -11,6 +12,8 @@ import { randomSteps, withinBudget } from "#properties/harness/application/rando
 import { resilienceOf, type Row } from "#properties/harness/application/resilience.ts"
 import { shrinkSteps } from "#properties/harness/application/shrink-steps.ts"
 import type { Outcome, Violation } from "#properties/harness/application/trial.ts"
+import { pool } from "#properties/harness/processes/pool.ts"
+import { withGrace, withTimeLimit } from "#properties/harness/processes/signals.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 
 /** One run. `trace` is the file for its trace, and `only` the violation that the trace is about. */
@@ -20,7 +23,8 @@ export interface Task {
   readonly requires?: ReadonlyArray<RequirementName>
   readonly measuring?: ReadonlyArray<RequirementName>
   readonly only?: string
-  readonly trace?: { readonly file: string; readonly why: string }
+  /** With `broken`, a run that is stopped still writes its input and that violation. */
+  readonly trace?: { readonly file: string; readonly why: string; readonly broken?: Violation["broken"] }
 }
 
 export interface Plan {
@@ -28,17 +32,18 @@ export interface Plan {
   readonly seed: number
   readonly budget: FaultBudget
   readonly requirements: Requirements
-  /** The generated runs: their most, and their time limit. */
+  /** The most generated runs. */
   readonly runs: number
+  /** The time limit for everything but shrinking. */
   readonly limit_ms: number
   readonly shrink_ms: number
   /** Stops at the first violation, even among the single disruptions, and reports only that one. */
   readonly failFast?: boolean
   /** The runs at one time. */
   readonly width: number
-  readonly run: (task: Task) => Promise<Outcome>
+  readonly run: (task: Task, signal: AbortSignal) => Promise<Outcome>
   readonly traceFile: (name: string, folder?: "resilience") => string
-  readonly isStopped: () => boolean
+  readonly signal: AbortSignal
   readonly progress: (done: number, text: string) => void
 }
 
@@ -62,6 +67,8 @@ export interface Result {
   readonly generated: number
   /** The number of violations beyond the findings. */
   readonly omitted: number
+  /** The stage that the signal or the time limit cut short. Generated runs are meant to end at the limit. */
+  readonly unfinished?: "the deployment" | "the single disruptions" | undefined
 }
 
 interface Ran extends Pick<Trial, "steps" | "seed"> {
@@ -77,41 +84,44 @@ const findings_max = 5
 const requiredUnder = ({ requirements }: Plan, condition: Condition): ReadonlyArray<RequirementName> =>
   [...new Set(requirements.filter(({ under }) => under === condition).map(({ name }) => name))]
 
-/** Calls `work` for 0, 1, 2 … while `goesOn`, `width` at a time, and returns the results in order. */
-const inParallel = async <A>(
-  width: number, goesOn: (index: number) => boolean, work: (index: number) => Promise<A>
-): Promise<ReadonlyArray<A>> => {
-  const results: Array<A> = []
-  let next = 0
-  await Promise.all(Array.from({ length: width }, async () => {
-    while (goesOn(next)) {
-      const index = next++
-      results[index] = await work(index)
-    }
-  }))
-  return results
+/** The tasks `work(0)`, `work(1)` and so on, while `goesOn`. */
+function* tasksWhile<A>(
+  goesOn: (index: number) => boolean, work: (index: number) => Promise<A>
+): Iterable<Effect.Effect<A>> {
+  for (let index = 0; goesOn(index); index++) yield Effect.promise(() => work(index))
 }
 
-const shrunk = async (ran: Ran, violation: Violation, plan: Plan, end_ms: number): Promise<Counterexample> => {
+/** A stopped run counts only for its violations. */
+const counts = ({ outcome }: Ran): boolean => !outcome.isStopped || outcome.violations.length > 0
+
+interface Stops {
+  readonly shrinking: AbortSignal
+  readonly tracing: AbortSignal
+}
+
+const shrunk = async (ran: Ran, violation: Violation, plan: Plan, stops: Stops): Promise<Counterexample> => {
   const { broken: { id, kind }, subject } = violation
   const requires = ran.requires.filter((one) => `app.${one}` === id)
   const task = (steps: ReadonlyArray<Step>): Task => ({ steps, seed: ran.seed, requires })
   const matching = ({ violations }: Outcome): Violation | undefined =>
     violations.find((one) => keyOf(one) === keyOf(violation))
-  const { isMinimal, steps } = await shrinkSteps(ran.steps, violation, {
+  const { failure, isMinimal, steps } = await shrinkSteps(ran.steps, ran.outcome, {
     topology: plan.application.topology, width: plan.width,
-    isOver: () => plan.isStopped() || performance.now() >= end_ms,
+    isOver: () => stops.shrinking.aborted,
     guess: ran.steps.filter((step) => !("target" in step)
       || subjectOf({ kind: step.target.kind, metadata: step.target }).split(" ")[1] === subject?.split(" ")[1]),
     test: async (candidate) => {
       plan.progress(1, `shrinking ${id}`)
-      const isValid = withinBudget(candidate, plan.budget).length === candidate.length
-      return isValid ? matching(await plan.run(task(candidate))) : undefined
+      if (withinBudget(candidate, plan.budget).length < candidate.length) return undefined
+      const tried = await plan.run(task(candidate), stops.shrinking)
+      return matching(tried) && tried
     }
   })
   const trace = plan.traceFile(id)
   const why = `plimsoll check -f found it with --seed ${plan.seed}`
-  const outcome = await plan.run({ ...task(steps), trace: { file: trace, why }, ...kind === "safety" && { only: id } })
+  const traced = await plan.run({ ...task(steps), trace: { file: trace, why, broken: matching(failure)!.broken },
+    ...kind === "safety" && { only: id } }, stops.tracing)
+  const outcome = traced.isStopped ? failure : traced
   return { ...matching(outcome) ?? violation, steps, seed: ran.seed, requires, before: ran.steps.length, isMinimal,
     outcome, trace }
 }
@@ -122,29 +132,34 @@ const findingsOf = async (all: ReadonlyArray<Ran>, plan: Plan): Promise<Readonly
     for (const one of ran.outcome.violations) if (!firsts.has(keyOf(one))) firsts.set(keyOf(one), [ran, one])
   }
   const end_ms = performance.now() + plan.shrink_ms
+  const tracing = withGrace(plan.signal)
   const chosen = [...firsts.values()].slice(0, plan.failFast === true ? 1 : findings_max)
   const findings: Array<Counterexample> = []
   for (const [index, [ran, violation]] of chosen.entries()) {
     const share_ms = (end_ms - performance.now()) / (chosen.length - index)
-    findings.push(await shrunk(ran, violation, plan, performance.now() + share_ms))
+    findings.push(await shrunk(ran, violation, plan, { shrinking: withTimeLimit(plan.signal, share_ms), tracing }))
   }
   return findings
 }
 
 /** After a violation in one stage, the later stages are left out: they would mostly find it again. */
 export const checkApplication = async (plan: Plan): Promise<Result> => {
-  const { application, budget, isStopped, progress, run, seed, width } = plan
+  const { application, budget, progress, seed, width } = plan
+  const end_ms = performance.now() + plan.limit_ms
+  const stop = withTimeLimit(plan.signal, plan.limit_ms)
+  const run = (task: Task): Promise<Outcome> => plan.run(task, stop)
   progress(0, "deploying")
   const deployed: Ran = { steps: [], seed, requires: [], outcome: await run({ steps: [], seed }) }
-  const { placement, rejections, violations } = deployed.outcome
-  if (violations.length + rejections.length > 0) {
+  const { isStopped, placement, rejections, violations } = deployed.outcome
+  if (isStopped || violations.length + rejections.length > 0) {
     const findings = rejections.length > 0 ? [] : await findingsOf([deployed], plan)
-    return { findings, resilience: [], outcomes: [deployed.outcome], disturbed: [], generated: 0, omitted: 0 }
+    return { findings, resilience: [], outcomes: [deployed.outcome], disturbed: [], generated: 0, omitted: 0,
+      unfinished: isStopped ? "the deployment" : undefined }
   }
   const trials = disruptions(application, placement, budget, seed)
   const total = trials.length + plan.runs
   let lastTrial = trials.length - 1
-  const tried = await inParallel(width, (index) => index <= lastTrial && !isStopped(), async (index) => {
+  const single = tasksWhile((index) => index <= lastTrial && !stop.aborted, async (index) => {
     const { condition, name, steps } = trials[index]!
     const [requires, trace] = [requiredUnder(plan, condition), plan.traceFile(name, "resilience")]
     progress(index / total, `disruption ${index + 1} of ${trials.length}: ${name}`)
@@ -153,11 +168,10 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
     if (plan.failFast === true && outcome.violations.length > 0) lastTrial = Math.min(lastTrial, index)
     return { condition, steps, seed, requires, trace, outcome }
   })
-  const measured = tried.slice(0, lastTrial + 1)
+  const measured = (await Effect.runPromise(pool(width, single))).slice(0, lastTrial + 1).filter(counts)
   const [arbitrary, requires] = [randomSteps(application, budget), requiredUnder(plan, "mixed")]
-  const end_ms = performance.now() + plan.limit_ms
   let last = measured.some(({ outcome }) => outcome.violations.length > 0) ? -1 : plan.runs - 1
-  const all = await inParallel(width, (index) => index <= last && !isStopped() && performance.now() < end_ms,
+  const mixed = tasksWhile((index) => index <= last && !stop.aborted,
     async (index): Promise<Ran> => {
       const own = (seed + 1_000_003 * (index + 1)) % 0x7fff_ffff
       const steps = fc.sample(arbitrary, { seed: own, numRuns: 1 })[0]!
@@ -167,11 +181,12 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
       if (outcome.violations.length > 0) last = Math.min(last, index)
       return { steps, seed: own, requires, outcome }
     })
-  const generated = all.filter((_, index) => index <= last)
+  const generated = (await Effect.runPromise(pool(width, mixed))).slice(0, last + 1).filter(counts)
   const findings = await findingsOf([...measured, ...generated], plan)
   const keys = new Set([...measured, ...generated].flatMap(({ outcome }) => outcome.violations.map(keyOf)))
   return {
     findings, omitted: keys.size - findings.length, resilience: resilienceOf(measured),
+    unfinished: measured.length <= lastTrial ? "the single disruptions" : undefined,
     disturbed: [...measured, ...generated.map((ran) => ({ ...ran, condition: "mixed" as const }))],
     outcomes: [deployed, ...measured, ...generated].map(({ outcome }) => outcome), generated: generated.length
   }

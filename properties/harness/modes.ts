@@ -38,6 +38,7 @@ export const crashEachWrite: Mode = mode({
   title: "A simulated controller that crashes after each write",
   selector: { text: "--crash-each-write CONTROLLER", isMet: (given) => given.has("crashEachWrite") },
   flags: crashFlags,
+  isStoppable: true,
   ignores: [
     "jobs",
     "shard",
@@ -94,6 +95,7 @@ export const merge: Mode = mode({
   name: "merge",
   title: "The shards of a campaign",
   flags: mergeFlags,
+  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/campaign/merge.ts")).mergeShards(flags, context)
 })
@@ -102,6 +104,7 @@ export const scenario: Mode = mode({
   name: "scenario",
   title: "A scenario",
   flags: scenarioFlags,
+  isStoppable: true,
   run: async (flags, context) => (await import("#properties/harness/modes/scenario/run.ts")).runScenario(flags, context)
 })
 
@@ -109,6 +112,7 @@ export const serve: Mode = mode({
   name: "serve",
   title: "A session",
   flags: serveFlags,
+  isStoppable: true,
   run: async (flags, context) => {
     preferSmallHeap()
     return (await import("#properties/harness/modes/serve/run.ts")).serveCluster(flags, context)
@@ -135,14 +139,16 @@ export const history: Mode = mode({
   title: "A Jepsen history",
   selector: { text: "--history FILE", isMet: (given) => given.has("history") },
   flags: historyFlags,
+  isStoppable: true,
   ignores: ["flag", "ahead", "rest"],
-  run: async (flags) => (await import("#properties/harness/modes/history/run.ts")).runHistory(flags)
+  run: async (flags, context) => (await import("#properties/harness/modes/history/run.ts")).runHistory(flags, context)
 })
 
 export const modelCheck: Mode = mode({
   name: "model-check",
   title: "The scopes of the model",
   flags: modelCheckFlags,
+  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/model-check/run.ts")).checkModel(flags, context)
 })

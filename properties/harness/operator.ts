@@ -1,10 +1,13 @@
 /** A campaign against a real controller: two reference trials, the enumerated faults, and then random combinations. */
+import { Effect } from "effect"
 import { Chance } from "#impl/sim/draws.ts"
 import { plural } from "#properties/harness/counts.ts"
 import { combination, enumerated } from "#properties/harness/operator/enumeration.ts"
 import { Reference } from "#properties/harness/operator/reference.ts"
 import { runTrial, type TrialPlan, type TrialResult } from "#properties/harness/operator/trial.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
+import { abortable, pool } from "#properties/harness/processes/pool.ts"
+import { withTimeLimit } from "#properties/harness/processes/signals.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import type { ControllerFault, FaultType } from "#properties/harness/scenario/controller-faults.ts"
 import { refText } from "#properties/object-ref.ts"
@@ -61,24 +64,15 @@ const hasFailed = (result: TrialResult): result is Failed => result.broken !== u
 const causeOf = ({ broken: { field, id, objects } }: Failed): string =>
   [id, objects[0] && refText(objects[0]), field].join(" ")
 
-/** Runs `width` tasks at a time, until `next` has none. */
-const inParallel = async (width: number, next: () => (() => Promise<unknown>) | undefined): Promise<void> => {
-  await Promise.all(Array.from({ length: width }, async () => {
-    for (let task; (task = next()) !== undefined;) await task()
-  }))
-}
-const all = async <A>(width: number, tasks: ReadonlyArray<() => Promise<A>>): Promise<ReadonlyArray<A>> => {
-  const [results, left] = [new Array<A>(), [...tasks.entries()]]
-  await inParallel(width, () => {
-    const [i, task] = left.shift() ?? []
-    return task && (async () => results[i!] = await task())
-  })
-  return results
-}
+/** An interruption ends the trial as the signal does, and waits until its process has ended. */
+const trialOf = (plan: TrialPlan, signal: AbortSignal): Effect.Effect<TrialResult> =>
+  abortable((interrupted) => runTrial(plan, AbortSignal.any([signal, interrupted])))
 
 /** The seeds differ, so that what is random differs too. */
-const referenceTrials = (workload: Workload, seed: number, width: number, signal: AbortSignal) =>
-  all(width, [seed, seed + 1].map((one) => () => runTrial({ workload, seed: one, faults: [] }, signal)))
+const referenceTrials = (
+  workload: Workload, first: number, width: number, signal: AbortSignal
+): Effect.Effect<ReadonlyArray<TrialResult>> =>
+  pool(width, [first, first + 1].map((seed) => trialOf({ workload, seed, faults: [] }, signal)))
 const referenceOf = ([first, second]: ReadonlyArray<TrialResult>): Reference | undefined =>
   [first!, second!].some((one) => hasFailed(one) || one.isCut || one.rejections.length > 0) ? undefined
     : new Reference(first!.records, second!.records)
@@ -97,17 +91,17 @@ const withoutStep = ({ faults, seed, workload }: TrialPlan, step: number): Trial
 const shrunk = async (given: Failed, width: number, signal: AbortSignal): Promise<Failed> => {
   const { plan: { workload, ...rest }, step } = given
   const plan = { ...rest, workload: { ...workload, steps: workload.steps.slice(0, step - 1) }, faults: given.injected }
-  const attempt = (candidate: TrialPlan) => async (): Promise<TrialResult | undefined> => {
+  const attempt = (candidate: TrialPlan): Effect.Effect<TrialResult | undefined> => Effect.gen(function* () {
     if (signal.aborted) return undefined
-    if (candidate.reference !== undefined || candidate.faults.length === 0) return runTrial(candidate, signal)
-    const reference = referenceOf(await referenceTrials(candidate.workload, candidate.seed, Math.min(2, width), signal))
-    return reference && runTrial({ ...candidate, reference }, signal)
-  }
+    if (candidate.reference !== undefined || candidate.faults.length === 0) return yield* trialOf(candidate, signal)
+    const reference = referenceOf(yield* referenceTrials(candidate.workload, candidate.seed, width, signal))
+    return reference && (yield* trialOf({ ...candidate, reference }, signal))
+  })
   const candidates = [
     ...plan.faults.length < 2 ? [] : plan.faults.map((_, i) => ({ ...plan, faults: plan.faults.toSpliced(i, 1) })),
     ...plan.workload.steps.flatMap((_, i) => withoutStep(plan, i + 2) ?? [])
   ]
-  const smaller = (await all(Math.ceil(width / 2), candidates.map(attempt)))
+  const smaller = (await Effect.runPromise(pool(Math.ceil(width / 2), candidates.map(attempt))))
     .find((one) => one?.broken?.id === given.broken.id)
   return smaller === undefined ? { ...given, plan } : shrunk(smaller as Failed, width, signal)
 }
@@ -122,8 +116,11 @@ const concluded = async (
   progress(1, `repeating ${id}`)
   // The two reference trials have shown a violation that needs no fault to come back.
   const isShown = faults.length === 0 && first.count === 2
-  const reruns = isShown ? [first.trial] : (await all(width, Array.from({ length: tries }, () => async () =>
-    signal.aborted ? undefined : runTrial(trial.plan, signal)))).filter((one) => one && (!one.isCut || hasFailed(one)))
+  function* repetitions(): Iterable<Effect.Effect<TrialResult>> {
+    for (let count = 0; count < tries && !signal.aborted; count++) yield trialOf(trial.plan, signal)
+  }
+  const ended = isShown ? [first.trial] : await Effect.runPromise(pool(width, repetitions()))
+  const reruns = ended.filter((rerun) => !rerun.isCut || hasFailed(rerun))
   return { ...first, trial, before: { steps: workload.steps.length + 1, faults: faults.length }, tries: reruns.length,
     repeated: reruns.filter((one) => one?.broken?.id === id).length }
 }
@@ -150,37 +147,39 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
     found.set(causeOf(trial), { ...known, count: known.count + 1 })
   }
   progress(0, "two trials without faults")
-  const references = await referenceTrials(workload, seed, width, signal)
+  const failedFast = new AbortController()
+  const stop = AbortSignal.any([withTimeLimit(signal, limit_ms), failedFast.signal])
+  const references = await Effect.runPromise(referenceTrials(workload, seed, width, stop))
   const reference = referenceOf(references)
   if (references[0]!.rejections.length === 0) references.forEach(note)
   const listed = reference === undefined || options.faults !== undefined ? []
     : enumerated(workload, reference).filter(({ type }) => types.includes(type))
-  const [plans, stop, injected] = [plansOf(options, listed), new AbortController(), new Array<ControllerFault>()]
+  const injected: Array<ControllerFault> = []
   const planned =
     Math.min(trials_max, limit_ms === Infinity && trials_max === Infinity ? listed.length || tries : Infinity)
   let [begun, trials, missed, enumeratedTried] = [0, 0, 0, 0]
-  await inParallel(width, () => {
-    const isOver = reference === undefined || signal.aborted || stop.signal.aborted || begun >= trials_max
-      || performance.now() - began_ms >= limit_ms
-    const { value: faults } = isOver ? {} : plans.next()
-    const isListed = begun++ < listed.length
-    return faults && (async () => {
-      const trial = await runTrial({ workload, faults, reference: reference!, seed: isListed ? seed : seed + begun },
-        AbortSignal.any([signal, stop.signal]))
-      if (trial.isCut && !hasFailed(trial)) return
-      note(trial)
-      trials++
-      enumeratedTried += Number(isListed)
-      missed += Number(trial.injected.length === 0)
-      injected.push(...trial.injected)
-      if (failFast && found.size > 0) stop.abort()
-      const violated = found.size === 0 ? "" : `; ${plural(found.size, "finding")}`
-      progress(Math.max(trials / planned, (performance.now() - began_ms) / limit_ms),
-        `${trials}${planned === Infinity ? "" : ` of ${planned}`} trials${violated}`)
-    })
-  })
-  const shrinking =
-    AbortSignal.any([signal, options.shrink_ms > 0 ? AbortSignal.timeout(options.shrink_ms) : AbortSignal.abort()])
+  const count = (trial: TrialResult, isListed: boolean): void => {
+    if (trial.isCut && !hasFailed(trial)) return
+    note(trial)
+    trials++
+    enumeratedTried += Number(isListed)
+    missed += Number(trial.injected.length === 0)
+    injected.push(...trial.injected)
+    if (failFast && found.size > 0) failedFast.abort()
+    const violated = found.size === 0 ? "" : `; ${plural(found.size, "finding")}`
+    progress(Math.max(trials / planned, (performance.now() - began_ms) / limit_ms),
+      `${trials}${planned === Infinity ? "" : ` of ${planned}`} trials${violated}`)
+  }
+  function* faultTrials(): Iterable<Effect.Effect<void>> {
+    for (const faults of plansOf(options, listed)) {
+      if (reference === undefined || stop.aborted || begun >= trials_max) return
+      const isListed = begun++ < listed.length
+      const plan = { workload, faults, reference, seed: isListed ? seed : seed + begun }
+      yield Effect.map(trialOf(plan, stop), (trial) => count(trial, isListed))
+    }
+  }
+  await Effect.runPromise(pool(width, faultTrials()))
+  const shrinking = withTimeLimit(signal, options.shrink_ms)
   const findings: Array<Counterexample> = []
   for (const one of found.values()) findings.push(await concluded(one, options, shrinking))
   return { findings, first: references[0]!, reference, trials, injected, missed, enumerated: listed.length,

@@ -11,6 +11,7 @@ import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { runBlocking, type Sliced } from "#properties/harness/processes/slices.ts"
 import { type Broken, Run } from "#properties/harness/run.ts"
 import { refText } from "#properties/object-ref.ts"
 
@@ -37,6 +38,8 @@ export interface Outcome {
   readonly replicas: ReadonlyArray<readonly [subject: string, Replicas]>
   readonly requests: ReadonlyArray<readonly [subject: string, Requests]>
   readonly undecided: ReadonlyArray<string>
+  /** True if the signal ended the run early. */
+  readonly isStopped: boolean
   readonly cases: CaseCounts
   /** The injected faults by kind. */
   readonly faults: Readonly<Record<string, number>>
@@ -48,6 +51,7 @@ export interface TrialOptions {
   /** Requirements beside the script's own. With this option the run goes on after a violation, to measure all of it. */
   readonly measuring?: ReadonlyArray<RequirementName> | undefined
   readonly record?: ((line: Line) => void) | undefined
+  readonly signal?: AbortSignal | undefined
 }
 
 const violationOf = (broken: Broken): Violation => {
@@ -63,7 +67,10 @@ const placementIn = (state: ApplicationState): Outcome["placement"] => [
     .flatMap(({ endpoints }) => endpoints ?? []).flatMap(({ nodeName }) => nodeName ?? []))
 ]
 
-export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOptions = {}): Outcome => {
+export const runTrial = (input: RunInput, options?: TrialOptions): Outcome => runBlocking(slicedTrial(input, options))
+
+export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Sliced<Outcome> {
+  const { choice, measuring, record, signal } = options
   const script = input.script!
   const availability = new Availability()
   const { state } = availability
@@ -87,13 +94,13 @@ export const runTrial = (input: RunInput, { choice, measuring, record }: TrialOp
       }
     }
   })
-  while (run.step()) { /* The run does the work. */ }
+  yield* run.slices(signal)
   const { all, counts: { faults, virtual_ms }, undecided } = run.result()
   const problems = [...problemsOf({ state, at_ms: virtual_ms, uncheckedServices: script.uncheckedServices ?? [] })]
   return {
     violations: (panic === undefined ? all : [run.withStack(panic)]).map(violationOf),
     problems, rejections, warnings, began_ms, workarounds, undecided, virtual_ms, faults, cases: run.cases(),
-    placement: placementIn(state),
+    placement: placementIn(state), isStopped: !run.isOver,
     replicas: [...availability.replicas], requests: [...availability.requests]
   }
 }

@@ -1,7 +1,8 @@
 /** A crash after any write leaves the end state unchanged, unless the controller mistakes partial work for done. */
 import { describe, expect, it } from "vitest"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
-import { faultFree, crashEachWrite, play } from "#properties/harness/campaign/crash-each-write.ts"
+import { faultFree, crashAt, play } from "#properties/harness/campaign/crash-each-write.ts"
+import { runBlocking } from "#properties/harness/processes/slices.ts"
 import type { Options } from "#properties/harness/run.ts"
 import { skipsBegunWork } from "#properties/harness/strength/bugs/sieve.ts"
 
@@ -16,8 +17,8 @@ const input = faultFree(decodeRunInput({
   ]
 }))
 const crashes = (options: Options) => {
-  const expected = play(input, options)
-  return [...crashEachWrite(input, "replicaset", expected, options)]
+  const expected = runBlocking(play(input, options))
+  return expected.writes.get("replicaset")!.map((write) => runBlocking(crashAt(write, input, expected, options)))
 }
 
 describe("a crash after each write", () => {

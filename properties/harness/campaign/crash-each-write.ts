@@ -14,7 +14,8 @@ import { leaseDuration_ms } from "#model/limits.ts"
 import { generateWholeRun } from "#properties/harness/generators.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
-import { run, type Broken, type Options } from "#properties/harness/run.ts"
+import type { Sliced } from "#properties/harness/processes/slices.ts"
+import { slicedRun, type Broken, type Options } from "#properties/harness/run.ts"
 import { differences, type EndState, EndStateTracker, type Stored } from "#properties/harness/run/end-state.ts"
 import { Names } from "#traces/names.ts"
 
@@ -108,7 +109,7 @@ class Commits {
   }
 }
 
-export const play = (input: RunInput, options: Options): Played => {
+export function* play(input: RunInput, options: Options): Sliced<Played> {
   const tracker = new EndStateTracker()
   const commits = new Commits()
   const writes = new Map<string, Array<Write>>()
@@ -124,7 +125,7 @@ export const play = (input: RunInput, options: Options): Played => {
     own.push({ what: `${verb} ${resource}${subresource === undefined ? "" : `/${subresource}`}`, of,
       at_ms: line.at_ms, by: line.actor, upon: commits.of(line, event) })
   }
-  const { broken } = run(input, { ...options, record })
+  const { broken } = yield* slicedRun(input, { ...options, record })
   return { ending: tracker.ending, broken, writes }
 }
 /** Splits an entity such as "replica-set:default/web-0" into the queue's name and the key. */
@@ -137,13 +138,9 @@ const restart_ms = 1_000 // ASSUMED: shorter than a lease.
 const crashedAfter = (input: RunInput, { by, upon }: Write): RunInput =>
   ({ ...input, faults: [{ id: 1, at_ms: 0, type: "process.crash", process: by, restart_ms, upon }] })
 
-/** Makes one run for each write of the controller, with a crash at that write. */
-export function* crashEachWrite(
-  input: RunInput, controller: string, expected: Played, options: Options
-): Generator<Crash, void, void> {
-  for (const write of expected.writes.get(controller) ?? []) {
-    const { broken, ending } = play(crashedAfter(input, write), options)
-    yield { write, parted: broken === undefined ? differences(expected.ending, ending)
-      : [`violated ${broken.id}: ${broken.message.split("\n")[0]!}`] }
-  }
+/** Makes one run with a crash at this write, and compares its end state with that of the run without one. */
+export function* crashAt(write: Write, input: RunInput, expected: Played, options: Options): Sliced<Crash> {
+  const { broken, ending } = yield* play(crashedAfter(input, write), options)
+  if (broken === undefined) return { write, parted: differences(expected.ending, ending) }
+  return { write, parted: [`violated ${broken.id}: ${broken.message.split("\n")[0]!}`] }
 }

@@ -27,7 +27,7 @@ it("check -f --fail-fast leaves out the disruptions after the first violation", 
   const placement = [[application.topology.workers[0].name]]
   const outcomesWith = async (failFast) => (await checkApplication({
     application, seed: 1, budget: parseFaults(undefined), requirements: [], runs: 5, limit_ms: Infinity, shrink_ms: 0,
-    width: 2, failFast, traceFile: (name) => name, isStopped: () => false, progress: () => {},
+    width: 2, failFast, traceFile: (name) => name, signal: new AbortController().signal, progress: () => {},
     run: async ({ steps }) => ({ placement, rejections: [], violations: steps.length === 0 ? [] : violations,
       replicas: [], requests: [], problems: [] })
   })).outcomes.length

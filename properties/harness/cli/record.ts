@@ -3,8 +3,10 @@ import { statSync, truncateSync } from "node:fs"
 import { homedir } from "node:os"
 import { setTimeout as sleep } from "node:timers/promises"
 import { isatty } from "node:tty"
+import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
 import { defaulted, handler, json, optional, toggle, type Values } from "#properties/harness/commands/flags.ts"
+import { stopSignal, withTimeLimit } from "#properties/harness/processes/signals.ts"
 import { BadInput, version } from "#properties/harness/report/outcome.ts"
 import { showProgress, summary, whyEmpty } from "#properties/harness/commands/record-summary.ts"
 import { CannotRecord } from "#properties/harness/read/record/errors.ts"
@@ -22,21 +24,6 @@ const millis = (flag: string, text: string): number => {
   }
   if (ms > longest_h * 3_600_000) throw new BadInput({ message: `--${flag} ${text}: the limit is ${longest_h}h` })
   return Math.ceil(ms)
-}
-
-/** Aborts on SIGINT, on SIGTERM, or after the duration. Repeating the signal ends the process as usual. */
-const stopping = (for_ms: number | undefined): { readonly signal: AbortSignal; readonly done: () => void } => {
-  const controller = new AbortController()
-  const stop = (): void => controller.abort()
-  const timer = for_ms === undefined ? undefined : setTimeout(stop, for_ms)
-  process.once("SIGINT", stop).once("SIGTERM", stop)
-  return {
-    signal: controller.signal,
-    done: () => {
-      clearTimeout(timer)
-      process.off("SIGINT", stop).off("SIGTERM", stop)
-    }
-  }
 }
 
 const text = (name: string, description: string) => optional(Flag.String(name), description)
@@ -67,12 +54,12 @@ const flags = {
 const namesIn = (list: string): ReadonlyArray<string> =>
   list.split(",").map((name) => name.trim()).filter((name) => name !== "")
 
-const recordWith = async (given: Values<typeof flags>): Promise<Recorded> => {
+const recordWith = async (given: Values<typeof flags>, signal: AbortSignal): Promise<Recorded> => {
   const { context, keepContents, kubeconfig, namespace, out, resources = "", scenario = "", why = "" } = given
   const for_ms = given.for === undefined ? undefined : millis("for", given.for)
   const timeout_ms = millis("credential-timeout", given.credentialTimeout)
   const recorder = await import("#properties/harness/read/record/recorder.ts")
-  const stop = stopping(for_ms)
+  const stop = withTimeLimit(signal, for_ms ?? Infinity)
   let hide = (): void => undefined
   try {
     return await recorder.record({
@@ -83,7 +70,7 @@ const recordWith = async (given: Values<typeof flags>): Promise<Recorded> => {
         env: process.env, home: process.env["HOME"] || homedir(), isInteractive: isatty(0),
         serviceAccount: "/var/run/secrets/kubernetes.io/serviceaccount"
       },
-      now: Date.now, random: Math.random, stop: stop.signal, timeout_ms,
+      now: Date.now, random: Math.random, stop, timeout_ms,
       wait: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => undefined),
       warn: (message) => console.error(`plimsoll: ${message}`),
       started: (progress) => {
@@ -94,12 +81,12 @@ const recordWith = async (given: Values<typeof flags>): Promise<Recorded> => {
     throw error instanceof CannotRecord ? new BadInput({ message: error.message }) : error
   } finally {
     hide()
-    stop.done()
   }
 }
 
 export const record = Command.make("record", flags, handler(async (given: Values<typeof flags>) => {
-  const recorded = await recordWith(given)
+  const recorded = await stopSignal.pipe(
+    Effect.flatMap((signal) => Effect.promise(() => recordWith(given, signal))), Effect.scoped, Effect.runPromise)
   const { failed, out } = recorded
   const empty = failed === undefined ? whyEmpty(recorded) : undefined
   if (empty !== undefined) {

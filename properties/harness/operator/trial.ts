@@ -249,8 +249,8 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
   const stage = trial.stage = await Stage.open({ workload: trialWorkload(workload, faults), seed,
     signal, onWrite: (write, forward) => trial.onWrite(write, forward), onExit: (how) => trial.onExit(how) })
   await trial.play().catch((error: unknown) => stage.fail(error))
-  const isCut = signal.aborted
   const { cases, input, result: { all, undecided } } = await stage.close()
+  const isCut = signal.aborted
   const { injected, records, step } = trial
   // An interrupted trial has had no chance to meet its liveness properties.
   const broken = all.find(({ kind }) => !isCut || kind !== "liveness")

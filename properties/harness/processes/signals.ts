@@ -1,5 +1,6 @@
 /** Turns the signals that ask a command to stop into an AbortSignal, because a stopped command still reports. */
-import { Effect, type Scope } from "effect"
+import { setMaxListeners } from "node:events"
+import { Effect, Scope } from "effect"
 
 export const stopSignals: ReadonlyArray<NodeJS.Signals> = ["SIGINT", "SIGTERM", "SIGHUP"]
 
@@ -25,11 +26,25 @@ export const stopSignal: Effect.Effect<AbortSignal, never, Scope.Scope> = Effect
   return stop.signal
 })
 
+/**
+ * Acquires `stopSignal` at the first call. Until then a signal ends the process at once, which is right while a command
+ * reads its input: it has nothing to report, and a read can block.
+ */
+export const lazyStopSignal: Effect.Effect<() => AbortSignal, never, Scope.Scope> = Effect.map(
+  Effect.scope,
+  (scope) => {
+    let signal: AbortSignal | undefined
+    return () => (signal ??= Effect.runSync(Scope.provide(stopSignal, scope)))
+  }
+)
+
 /** Succeeds when the signal is aborted, or at once if it already is. */
 export const whenAborted = (signal: AbortSignal): Effect.Effect<void> =>
   Effect.callback((resume) => {
     const onAbort = (): void => resume(Effect.void)
     if (signal.aborted) return onAbort()
+    // Each worker waits for the same signal, and some versions of Node warn about more than ten listeners.
+    setMaxListeners(0, signal)
     signal.addEventListener("abort", onAbort, { once: true })
     return Effect.sync(() => signal.removeEventListener("abort", onAbort))
   })
@@ -41,8 +56,21 @@ const timer_max_ms = 2 ** 31 - 1
 export const withTimeLimit = (signal: AbortSignal, limit_ms: number): AbortSignal => {
   if (limit_ms > timer_max_ms) return signal
   if (limit_ms <= 0) return AbortSignal.abort()
-  // AbortSignal.any holds its sources weakly, so an AbortSignal.timeout could be collected before it fires.
   const limit = new AbortController()
-  setTimeout(() => limit.abort(), limit_ms).unref()
-  return AbortSignal.any([signal, limit.signal])
+  const limited = AbortSignal.any([signal, limit.signal])
+  // The timer keeps both alive, because AbortSignal.any holds signals weakly.
+  setTimeout(() => limited.aborted || limit.abort(), limit_ms).unref()
+  return limited
+}
+
+/** After a stop, the time in which a command may still record the traces of its violations. */
+const lastTraces_ms = 500
+
+/** A signal that aborts a moment after `signal`. */
+export const withGrace = (signal: AbortSignal): AbortSignal => {
+  const late = new AbortController()
+  const startTimer = (): void => void setTimeout(() => late.abort(), lastTraces_ms).unref()
+  if (signal.aborted) startTimer()
+  else signal.addEventListener("abort", startTimer, { once: true })
+  return late.signal
 }

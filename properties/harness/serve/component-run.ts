@@ -26,6 +26,8 @@ export interface ComponentOptions {
   /** The name of the trace, without its extension. */
   readonly name: string
   readonly signal: AbortSignal
+  /** Receives a sentence for each file that cannot be written. */
+  readonly onLoss: (message: string) => void
   readonly onViolation: (broken: Broken) => void
 }
 
@@ -50,7 +52,7 @@ export const componentRun = (run: ComponentRun, options: ComponentOptions): Effe
     const { checks, command, component, name, onViolation, out, signal } = options
     const { kubeconfig, server } = yield* privateServer()
     const input = inputOf(run, component, server.certificate)
-    const files = new SessionFiles(out, name, input)
+    const files = new SessionFiles(out, name, input, options.onLoss)
     yield* Effect.addFinalizer((exit) => Exit.isSuccess(exit) ? Effect.void : Effect.sync(() => files.discard()))
     let failure: unknown
     let mayExit = false
@@ -74,6 +76,3 @@ export const componentRun = (run: ComponentRun, options: ComponentOptions): Effe
     const finished = yield* Effect.promise(() => cluster.finish())
     return { ...finished, files, requests: cluster.requests, processFaults: child.injected }
   }).pipe(Effect.scoped)
-
-export const playComponentRun = (run: ComponentRun, options: ComponentOptions): Promise<Played> =>
-  Effect.runPromise(componentRun(run, options))

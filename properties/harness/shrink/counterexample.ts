@@ -60,9 +60,8 @@ export function* slicedReduce(input: RunInput, broken: Broken, options: Options,
   return small.repeats ? small : { ...small, input }
 }
 
-export const reduce = (
-  input: RunInput, broken: Broken, options: Options, budget_ms: number, progress?: (progress: Progress) => void
-): Shrunk => runBlocking(slicedReduce(input, broken, options, { budget_ms, ...progress && { progress } }))
+export const reduce = (input: RunInput, broken: Broken, options: Options, budget_ms: number): Shrunk =>
+  runBlocking(slicedReduce(input, broken, options, { budget_ms }))
 
 /** Runs the input again with a recorder, up to the event that violates `what`. */
 export const recorded = (input: RunInput, what: What, options: Options, record: (line: Line) => void): RunResult =>

@@ -7,11 +7,13 @@ import { type Counterexample, sizeOf } from "#properties/harness/modes/campaign/
 import type { Campaign } from "#properties/harness/modes/campaign/results.ts"
 import { traceOf } from "#properties/harness/modes/checks.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { withTimeLimit } from "#properties/harness/processes/signals.ts"
+import { runYielding, unlessAborted } from "#properties/harness/processes/slices.ts"
 import { writeText } from "#properties/harness/report/outcome.ts"
 import { writtenIfPossible } from "#properties/harness/report/output-directory.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
-import { type Broken, type Options, Run } from "#properties/harness/run.ts"
-import { narrowed, pinned, reduce } from "#properties/harness/shrink/counterexample.ts"
+import { type Broken, type Options, slicedRun } from "#properties/harness/run.ts"
+import { narrowed, pinned, type ShrinkBudget, slicedReduce } from "#properties/harness/shrink/counterexample.ts"
 import { make as makeRecorder, type Recorder } from "#traces/recorder.ts"
 
 interface Recording {
@@ -30,30 +32,32 @@ interface Shrunk {
 /** The rest of the budget is for recording. */
 const shrinkingShare = 0.8 // ASSUMED: a recording takes about as long as one candidate.
 
-/** Returns undefined if the time runs out first. */
-const record = (input: RunInput, options: Options, end_ms: number): Recording | undefined => {
+/** Returns undefined if the signal aborts first. */
+const record = async (input: RunInput, options: Options, signal: AbortSignal): Promise<Recording | undefined> => {
   const recorder = makeRecorder()
   const lines: Array<Line> = []
   const onEvent = (line: Line): void => {
     recorder.line(line)
     lines.push(line)
   }
-  const run = new Run(input, { ...options, record: onEvent })
-  while (run.step()) {
-    if (performance.now() >= end_ms) return undefined
-  }
-  return { recorder, lines, broken: run.result().broken }
+  const result = await runYielding(unlessAborted(slicedRun(input, { ...options, record: onEvent }), signal))
+  return result && { recorder, lines, broken: result.broken }
 }
 
-const shrink = ({ broken, input }: Failed, options: Options, budget_ms: number, { progress }: ModeContext): Shrunk => {
+const shrink = async (
+  { broken, input }: Failed,
+  options: Options,
+  budget_ms: number,
+  { progress, signal }: ModeContext
+): Promise<Shrunk> => {
   if (broken.kind === "crash") return { input, isMinimal: true, repeats: true }
   const began_ms = performance.now()
-  return reduce(input, broken, options, budget_ms, ({ faults, operations }) =>
+  const onProgress: ShrinkBudget["progress"] = ({ faults, operations }) =>
     progress.update(
       (performance.now() - began_ms) / budget_ms,
       `shrinking: ${plural(operations, "operation")} and ${plural(faults, "fault")} left`
     )
-  )
+  return runYielding(slicedReduce(input, broken, options, { budget_ms, signal, progress: onProgress }))
 }
 
 const whyNotRepeated = ({ broken }: Recording, { isOfOtherSimulator }: Campaign): string => {
@@ -63,15 +67,15 @@ const whyNotRepeated = ({ broken }: Recording, { isOfOtherSimulator }: Campaign)
 }
 
 /** Writes the failure's trace and its page. */
-export const counterexampleOf = (
+export const counterexampleOf = async (
   failed: Failed,
   campaign: Campaign,
   options: Options,
   budget_ms: number,
   context: ModeContext
-): Counterexample => {
+): Promise<Counterexample> => {
   const { bug, summary } = campaign
-  const end_ms = performance.now() + budget_ms
+  const end = withTimeLimit(context.signal, budget_ms)
   const file = context.out.pathsFor(failed.broken.id).trace
   const before = sizeOf(failed.input)
   const planted = bug === undefined ? "" : `--bug ${bug} `
@@ -91,8 +95,8 @@ export const counterexampleOf = (
   // A replay checks the violated property alone, and could otherwise end before that property's deadline.
   const unshrunk = failed.broken.kind === "liveness" ? pinned(failed.input, failed.broken) : failed.input
   write(unshrunk, failed.broken)
-  const { input, isMinimal, repeats } = shrink(failed, options, shrinkingShare * budget_ms, context)
-  const recording = record(input, repeats ? narrowed(options, failed.broken) : options, end_ms)
+  const { input, isMinimal, repeats } = await shrink(failed, options, shrinkingShare * budget_ms, context)
+  const recording = await record(input, repeats ? narrowed(options, failed.broken) : options, end)
   const common = {
     ...failed,
     seed: summary.seed,

@@ -54,19 +54,21 @@ const workerFailure = findingOf({
 })
 
 /** Each failure gets an equal share of what is left of the time. */
-const findingsOf = (
+const findingsOf = async (
   campaign: Campaign,
   checks: Options,
   budget_ms: number,
   context: ModeContext
-): ReadonlyArray<Finding> => {
+): Promise<ReadonlyArray<Finding>> => {
   const { failures } = campaign.summary
   const end_ms = performance.now() + budget_ms
-  return failures.map((failed, index) => {
+  const findings: Array<Finding> = []
+  for (const [index, failed] of failures.entries()) {
     const share_ms = Math.max(0, end_ms - performance.now()) / (failures.length - index)
     const input = runInputOf(failed.input ?? null, `the result of ${nameOf(failed)}`)
-    return campaignFinding(counterexampleOf({ ...failed, input }, campaign, checks, share_ms, context))
-  })
+    findings.push(campaignFinding(await counterexampleOf({ ...failed, input }, campaign, checks, share_ms, context)))
+  }
+  return findings
 }
 
 const propertyClaims = ({ cases = {}, summary }: Campaign, { options, selection }: Judging): ReadonlyArray<Claim> => {
@@ -79,13 +81,14 @@ const propertyClaims = ({ cases = {}, summary }: Campaign, { options, selection 
   })
 }
 
-const undecidedOf = ({ lines, runs, undecided, unfinished }: Summary): ReadonlyArray<string> => {
+const undecidedOf = ({ isAborted, lines, runs, undecided, unfinished }: Summary): ReadonlyArray<string> => {
   const reasons: Array<string> = []
   if (runs === 0 || lines === 0) reasons.push("no generated run finished")
   if (undecided.runs > 0) {
     const examples = undecided.first.map((example) => `\n  ${example}`).join("")
     reasons.push(`${plural(undecided.runs, "run")} could not be checked completely${examples}`)
   }
+  if (isAborted && unfinished.length === 0) reasons.push("the campaign was stopped")
   return [...reasons, ...unfinished]
 }
 
@@ -120,7 +123,11 @@ const jsonOf = (
 }
 
 /** Shrinks each distinct failure, and writes its files. Throws BadInput. */
-export const campaignReport = (campaign: Campaign, settings: ReportOptions, context: ModeContext): Report => {
+export const campaignReport = async (
+  campaign: Campaign,
+  settings: ReportOptions,
+  context: ModeContext
+): Promise<Report> => {
   const { cases = {}, isOfOtherSimulator = false, summary } = campaign
   const { choice = {}, note, reductions, shrinkSeconds } = settings
   const bug = bugs.find(({ id }) => id === campaign.bug)
@@ -136,7 +143,12 @@ export const campaignReport = (campaign: Campaign, settings: ReportOptions, cont
   const { coverage, options, selection } = checks
   for (const counts of campaign.coverage) coverage.add(counts)
   // Reruns of failures must not count as coverage, so they get checks of their own.
-  const findings = findingsOf(campaign, settings.rerun ?? judging(parts, choice).options, shrinkSeconds * 1000, context)
+  const findings = await findingsOf(
+    campaign,
+    settings.rerun ?? judging(parts, choice).options,
+    shrinkSeconds * 1000,
+    context
+  )
   const { examples, faults, lines, operations, runs, seed, variations, wall_ms } = summary
   const knownDefects = knownDefectsIn(cases)
   const charts = isOfOtherSimulator ? undefined : coveredCharts(coverage)

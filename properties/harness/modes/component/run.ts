@@ -1,6 +1,5 @@
 /** plimsoll check --without: drives a real component with generated workloads and faults, and checks it. */
 import { basename } from "node:path"
-import { setTimeout } from "node:timers/promises"
 import { Effect } from "effect"
 import { properties as builtIn } from "#properties/all.ts"
 import { select } from "#properties/harness/check/selection.ts"
@@ -13,13 +12,15 @@ import { type Checked, componentReport, type ComponentRun } from "#properties/ha
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
-import { abortable, pool } from "#properties/harness/processes/pool.ts"
+import { pool } from "#properties/harness/processes/pool.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
+import { whenAborted, withTimeLimit } from "#properties/harness/processes/signals.ts"
 import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { withReached } from "#properties/harness/report/claims.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
+import { warn } from "#properties/harness/report/output-directory.ts"
 import type { Report } from "#properties/harness/report/report.ts"
-import { playComponentRun } from "#properties/harness/serve/component-run.ts"
+import { componentRun } from "#properties/harness/serve/component-run.ts"
 import { componentNamed } from "#properties/harness/serve/without.ts"
 import { externalOnly } from "#properties/replaced.ts"
 
@@ -28,6 +29,8 @@ const defaultRuns = 3
 const run_min_ms = 30_000
 /** Runs that begin together would make each other's processes slow to start. */
 const stagger_ms = 5_000
+/** A run is planned to end this long before the time limit, and is stopped this long after it. */
+const margin_ms = 1_000
 const progressInterval_ms = 250
 
 type Setup = Omit<Checked, "runs" | "wall_ms">
@@ -70,31 +73,35 @@ class ComponentCampaign {
     )
   }
 
-  *#tasks(): Iterable<Effect.Effect<ComponentRun | undefined>> {
-    const stop = AbortSignal.any([this.#context.signal, this.#failedFast.signal])
+  *#tasks(): Iterable<Effect.Effect<ComponentRun | undefined, BadInput>> {
+    const limit = withTimeLimit(this.#context.signal, this.#limit_ms + margin_ms)
+    const stop = AbortSignal.any([limit, this.#failedFast.signal])
     const hasTime = (index: number): boolean => index === 0 || this.#limit_ms - this.#elapsed_ms >= run_min_ms
     for (let index = 0; index < this.#runs_max && hasTime(index) && !stop.aborted; index++) {
-      yield abortable(async (interrupted) => {
-        const signal = AbortSignal.any([stop, interrupted])
-        if (index < this.#flags.jobs) await setTimeout(index * stagger_ms, undefined, { signal }).catch(() => {})
-        return signal.aborted || !hasTime(index) ? undefined : this.#play(index, signal)
-      })
+      const delay = Effect.timeoutOption(whenAborted(stop), index < this.#flags.jobs ? index * stagger_ms : 0)
+      yield Effect.flatMap(delay, () =>
+        stop.aborted || !hasTime(index) ? Effect.undefined : Effect.gen(() => this.#play(index, stop))
+      )
     }
   }
 
-  async #play(index: number, signal: AbortSignal): Promise<ComponentRun> {
+  *#play(index: number, signal: AbortSignal): Effect.fn.Return<ComponentRun, BadInput> {
     const { checks, component, seed } = this.#setup
     const { about, command } = this.#flags
     const { out } = this.#context
-    const run = generateComponentRun(seed, index, component, { about, limit_ms: this.#limit_ms - this.#elapsed_ms })
+    const run = generateComponentRun(seed, index, component, {
+      about,
+      limit_ms: this.#limit_ms - this.#elapsed_ms - margin_ms
+    })
     const name = basename(out.pathsFor(`${component}-${seed}-${index}`).trace, ".ndjson")
-    const { cases, files, input, processFaults, replacedCases, requests, result } = await playComponentRun(run, {
+    const { cases, files, input, processFaults, replacedCases, requests, result } = yield* componentRun(run, {
       component,
       command,
       out: out.path,
       name,
       checks: checks.options,
       signal,
+      onLoss: warn,
       onViolation: (broken) => this.#onViolation(broken, index)
     })
     const violations = result.all.filter((broken) => this.#isSelected(broken))
@@ -150,5 +157,7 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
     checked.runs.flatMap(({ violations }) => violations),
     choice
   )
-  return componentReport(checked)
+  const report = componentReport(checked)
+  const isCutShort = context.signal.aborted && report.undecided.length === 0
+  return isCutShort ? { ...report, undecided: ["the campaign was interrupted"] } : report
 }

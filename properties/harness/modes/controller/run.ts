@@ -23,7 +23,7 @@ const cores_max = 4
 
 export const checkController = async (flags: ControllerFlags, context: ModeContext): Promise<Report> => {
   const began_ms = performance.now()
-  const { out, progress, signal } = context
+  const { out, progress } = context
   const { command, failFast, minutes = Infinity, quietSeconds, realTime, runs = Infinity } = flags
   requirePosix("checking a controller")
   const faultList = parseFaultList(flags.faults ?? "all", { faults: faultTypes })
@@ -52,7 +52,7 @@ export const checkController = async (flags: ControllerFlags, context: ModeConte
     types: faultList.faults,
     faults,
     failFast,
-    signal,
+    signal: context.signal,
     trials_max: runs,
     limit_ms: minutes * 60_000,
     shrink_ms: flags.shrinkSeconds * 1_000,

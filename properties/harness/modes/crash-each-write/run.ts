@@ -1,7 +1,7 @@
 /** plimsoll check --crash-each-write: compares the end states after a crash at each write of a controller. */
 import {
   type Crash,
-  crashEachWrite,
+  crashAt,
   faultFree,
   generateFaultFree,
   play
@@ -13,6 +13,8 @@ import { type CrashedRun, crashReport } from "#properties/harness/modes/crash-ea
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { readStored, runInputOf } from "#properties/harness/modes/stored.ts"
+import { withTimeLimit } from "#properties/harness/processes/signals.ts"
+import { runYielding, type Sliced, unlessAborted } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 
@@ -32,32 +34,35 @@ function* inputsOf(
   }
 }
 
-export const checkCrashes = (flags: CrashFlags, { progress }: ModeContext): Report => {
+export const checkCrashes = async (flags: CrashFlags, context: ModeContext): Promise<Report> => {
   const { failFast, minutes = Infinity, seed = randomSeed() } = flags
   const controller = flags.crashEachWrite!
   const end_ms = performance.now() + minutes * 60_000
+  const unlessStopped = <A>(work: Sliced<A>): Promise<A | undefined> =>
+    runYielding(unlessAborted(work, withTimeLimit(context.signal, end_ms - performance.now())))
   const { options } = judging()
   const runs: Array<CrashedRun> = []
   const writers = new Set<string>()
   const report = (isStopped: boolean): Report => crashReport({ controller, seed, runs, isStopped })
   for (const { input, name } of inputsOf(flags.input, seed)) {
     if (runs.length === flags.runs) break
-    if (performance.now() >= end_ms) return report(true)
-    const expected = play(input, options)
+    const expected = await unlessStopped(play(input, options))
+    if (expected === undefined) return report(true)
     if (expected.broken !== undefined) {
       const message = `${name} violates ${expected.broken.id} even without a crash, so no end state can be compared`
       throw new BadInput({ message })
     }
     for (const writer of expected.writes.keys()) writers.add(writer)
-    const writes = expected.writes.get(controller)?.length ?? 0
-    if (writes === 0) continue
+    const writes = expected.writes.get(controller) ?? []
+    if (writes.length === 0) continue
     const crashes: Array<Crash> = []
     runs.push({ run: name, operations: input.operations.length, crashes })
-    for (const crash of crashEachWrite(input, controller, expected, options)) {
+    for (const write of writes) {
+      const crash = await unlessStopped(crashAt(write, input, expected, options))
+      if (crash === undefined) return report(true)
       crashes.push(crash)
-      progress.update(crashes.length / writes, `${name}: crash ${crashes.length} of ${writes}`)
+      context.progress.update(crashes.length / writes.length, `${name}: crash ${crashes.length} of ${writes.length}`)
       if (failFast && crash.parted.length > 0) return report(false)
-      if (performance.now() >= end_ms) return report(true)
     }
   }
   if (runs.length > 0) return report(false)

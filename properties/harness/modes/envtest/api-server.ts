@@ -1,7 +1,9 @@
 /** The process that envtest starts as kube-apiserver. envtest hides its output, so it writes its verdict to a file. */
 import { existsSync, renameSync } from "node:fs"
 import { join } from "node:path"
+import { Effect } from "effect"
 import type { EnvtestFlags } from "#properties/harness/modes/envtest/flags.ts"
+import { stopSignal } from "#properties/harness/processes/signals.ts"
 import { BadInput, readText, writeText } from "#properties/harness/report/outcome.ts"
 import { runSession } from "#properties/harness/modes/serve/session.ts"
 import { serveReport, type Session, sessionVerdict } from "#properties/harness/modes/serve/report.ts"
@@ -53,14 +55,15 @@ const serve = (
     throw new BadInput({ message: "kube-apiserver needs --cert-dir and --secure-port, which envtest passes" })
   }
   const input = sessionInput(given.seed, { profile: given.profile })
-  return runSession({
+  const session = (signal: AbortSignal): Promise<Session> => runSession({
     input: { ...input, topology: { ...input.topology, ...topologyFrom(flags) } }, port,
     listening: { host: flags.get("bind-address") ?? "127.0.0.1", key: readText(join(directory, "apiserver.key")),
       certificate: readText(join(directory, "apiserver.crt")),
       ...authority === undefined ? {} : { clientAuthority: readText(authority) } },
     faults: parseServedFaults(given.faults, { hasCommand: false, hasNodes: given.profile === "cluster" }),
-    properties: given.properties, checks, out, endsWithParent: true, say: console.log, onReady: () => {}
+    properties: given.properties, checks, out, signal, endsWithParent: true, say: console.log, onReady: () => {}
   })
+  return Effect.runPromise(Effect.scoped(Effect.flatMap(stopSignal, (signal) => Effect.promise(() => session(signal)))))
 }
 
 /** Resolves to 0 whatever the verdict, as kube-apiserver exits after SIGTERM. */

@@ -47,5 +47,6 @@ export const runSuite = async (flags: EnvtestFlags, { isJson, out, signal }: Mod
   const selection = await validatedSelection(flags, out.path)
   const suite = { command: flags.command, flags: serverFlags(flags, out.path), keepsStdoutFree: isJson, signal }
   const { exitCode, reports } = await Effect.runPromise(runEnvtestSuite(suite))
-  return suiteReport(exitCode, reports, selection)
+  const report = suiteReport(exitCode, reports, selection)
+  return signal.aborted ? { ...report, undecided: ["the suite was interrupted", ...report.undecided] } : report
 }

@@ -1,4 +1,5 @@
 /** plimsoll judge --history FILE: checks a Jepsen history for linearizability or strict serializability. */
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { runYielding } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/report/outcome.ts"
 import { openInput } from "#properties/harness/read/files/input.ts"
@@ -44,14 +45,16 @@ const initialOf = (text: string, format: Entries["format"]): Edn => {
 }
 
 /** `initial` is the text of --initial. Throws BadInput. */
-export const judgeHistory = async (file: string, initial?: string, signal?: AbortSignal): Promise<JudgedHistory> => {
+export const judgeHistory = async (
+  file: string, initial?: string, context?: Pick<ModeContext, "signal">
+): Promise<JudgedHistory> => {
   const input = await openInput(file)
   try {
     const { entries, format, skipped } = await readEntries(input)
     const first = initial === undefined ? null : initialOf(initial, format)
     const history = historyOf(entries, first !== null)
     const firstText = first === null ? undefined : textOf(first)
-    const judged = await runYielding(judgeObjects(history, firstText, budget, signal))
+    const judged = await runYielding(judgeObjects(history, firstText, budget, context?.signal))
     const answered = history.operations.filter((operation) => operation.answered !== undefined).length
     return {
       model: history.model, answered,

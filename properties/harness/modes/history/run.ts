@@ -3,6 +3,7 @@ import type { Broken } from "#properties/harness/check/jepsen.ts"
 import { count, plural } from "#properties/harness/counts.ts"
 import type { HistoryFlags } from "#properties/harness/modes/history/flags.ts"
 import { type JudgedHistory, judgeHistory } from "#properties/harness/modes/history/judge.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { type Claim, type Finding, findingOf, type Report } from "#properties/harness/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
@@ -125,5 +126,9 @@ export const historyReport = (judged: JudgedHistory, file: string): Report => {
   }
 }
 
-export const runHistory = async ({ history, initial }: HistoryFlags): Promise<Report> =>
-  historyReport(await judgeHistory(history!, initial), history!)
+export const runHistory = async ({ history, initial }: HistoryFlags, context: ModeContext): Promise<Report> => {
+  const report = historyReport(await judgeHistory(history!, initial, context), history!)
+  if (!context.signal.aborted) return report
+  const reason = "the search was interrupted"
+  return { ...report, claims: report.claims.map((claim) => ({ ...claim, reason })), undecided: [reason] }
+}

@@ -1,6 +1,7 @@
 /** plimsoll check -f: reads the manifests, and runs the campaign. */
 import { availableParallelism } from "node:os"
-import { checkApplication } from "#properties/harness/application.ts"
+import { Effect } from "effect"
+import { checkApplication, type Plan } from "#properties/harness/application.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { parseFaults, parseRequirements } from "#properties/harness/application/flags.ts"
 import { prepare, type Prepared } from "#properties/harness/application/prepare.ts"
@@ -33,7 +34,7 @@ export const readApplication = async (flags: Origin["flags"]): Promise<Prepared 
 
 export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
   const began_ms = performance.now()
-  const { out, progress, signal } = context
+  const { out, progress } = context
   const { allProperties: checksCluster, failFast, minutes, only, seed = randomSeed(), skip } = flags
   const jobs = flags.jobs ?? Math.min(defaultJobs_max, availableParallelism())
   const budget = parseFaults(flags.faults)
@@ -50,27 +51,32 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
   const { properties } = scriptChecks({ checksCluster, requires }, choice)
   probeDirectory(out.path)
 
-  const runner = runnerOf({ application, checksCluster, selected }, choice, jobs)
-  const result = await checkApplication({
+  const plan: Omit<Plan, "run"> = {
     application,
     seed,
     budget,
     requirements,
     width: jobs,
-    run: runner.run,
-    isStopped: () => signal.aborted,
+    signal: context.signal,
     failFast,
     runs: flags.runs ?? (minutes === undefined ? defaultRuns : Infinity),
     limit_ms: (minutes ?? Infinity) * 60_000,
     shrink_ms: flags.shrinkSeconds * 1000,
     progress: (done, text) => progress.update(done, text),
     traceFile: (name, folder) => out.pathsFor(name, folder).trace
-  }).finally(() => runner.close())
+  }
+  const result = await runnerOf({ application, checksCluster, selected }, choice, jobs).pipe(
+    Effect.flatMap((run) => Effect.promise(() => checkApplication({ ...plan, run }))),
+    Effect.scoped,
+    Effect.runPromise
+  )
   refuseInvalid(result.outcomes[0]!, prepared)
   blameUser(
     result.findings.map(({ broken }) => broken),
     choice
   )
   const wall_ms = performance.now() - began_ms
-  return manifestsReport({ result, prepared, properties, choice, requirements, budget, seed, wall_ms }, context)
+  const report = manifestsReport({ result, prepared, properties, choice, requirements, budget, seed, wall_ms }, context)
+  if (result.unfinished === undefined || context.signal.aborted) return report
+  return { ...report, undecided: [`--minutes ended the campaign during ${result.unfinished}`, ...report.undecided] }
 }

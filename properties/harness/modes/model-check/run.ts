@@ -5,10 +5,11 @@ import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import type { ModelCheckFlags } from "#properties/harness/modes/model-check/flags.ts"
 import { modelReport, qualifiedId, type Searched } from "#properties/harness/modes/model-check/report.ts"
 import { counterexamplePage } from "#properties/harness/pages/counterexample-page.ts"
+import { runYielding } from "#properties/harness/processes/slices.ts"
 import { BadInput, writeText } from "#properties/harness/report/outcome.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import { writePage } from "#properties/harness/report/write-pages.ts"
-import { type Report as SearchResult, search } from "#properties/harness/search.ts"
+import { type Report as SearchResult, slicedSearch } from "#properties/harness/search.ts"
 
 const isScope = (value: unknown): value is Scope => {
   if (value === null || typeof value !== "object") return false
@@ -34,9 +35,13 @@ const scopesIn = async (file: string): Promise<ReadonlyArray<Scope>> => {
   })
 }
 
-const searchScope = (scope: Scope, { file, statesMax }: ModelCheckFlags): SearchResult => {
+const searchScope = async (
+  scope: Scope,
+  { file, statesMax }: ModelCheckFlags,
+  signal: AbortSignal
+): Promise<SearchResult> => {
   try {
-    return search(scope, { states_max: statesMax })
+    return await runYielding(slicedSearch(scope, { states_max: statesMax, signal }))
   } catch (error) {
     if (file === undefined) throw error
     throw new BadInput({ message: `the scope ${scope.name} of ${file} threw an exception: ${String(error)}` })
@@ -65,9 +70,10 @@ export const checkModel = async (flags: ModelCheckFlags, context: ModeContext): 
   for (const scope of chosen) {
     context.progress.update(searched.length / chosen.length, `searching ${scope.name}`)
     const began_ms = performance.now()
-    const result = searchScope(scope, flags)
+    const result = await searchScope(scope, flags, context.signal)
     const seconds = (performance.now() - began_ms) / 1000
     searched.push({ ...result, seconds, verdicts: withPages(scope, result, context) })
   }
-  return modelReport(searched, flags.file)
+  const report = modelReport(searched, flags.file)
+  return context.signal.aborted ? { ...report, undecided: ["the search was interrupted"] } : report
 }

@@ -4,10 +4,12 @@ import type { Line } from "#model/events.ts"
 import type { Counterexample } from "#properties/harness/application.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { runInputFor } from "#properties/harness/application/run-input.ts"
-import { type Outcome, runTrial } from "#properties/harness/application/trial.ts"
+import { type Outcome, slicedTrial } from "#properties/harness/application/trial.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
 import { writeTrace } from "#properties/harness/modes/manifests/worker.ts"
+import { withGrace } from "#properties/harness/processes/signals.ts"
+import { runYielding } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/report/outcome.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
 import type { Scenario } from "#properties/harness/scenario.ts"
@@ -20,6 +22,8 @@ export interface PlayOptions {
   readonly seeds: number
   readonly out: OutputDirectory
   readonly properties?: ReadonlyArray<UserProperty> | undefined
+  /** Stops the run in progress, which is then undecided. */
+  readonly signal?: AbortSignal
   /** Writes the page of a trace, and returns its path. */
   readonly writePage?: (trace: string) => string | undefined
   readonly progress?: (done: number, text: string) => void
@@ -64,7 +68,7 @@ const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }: Scenar
 export const playScenario = async (scenario: Scenario, options: PlayOptions): Promise<Played> => {
   const began_ms = performance.now()
   const { application, checks, file, steps } = scenario
-  const { out, progress, seed: first = scenario.seed, seeds } = options
+  const { out, progress, seed: first = scenario.seed, seeds, signal } = options
   if (scenario.controllerFaults !== undefined) {
     throw new BadInput({ message: `${scenario.file} is about a controller: use plimsoll check -f FILE -- COMMAND` })
   }
@@ -84,16 +88,18 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
     const input = runInputFor(application, steps, seed, checks)
     // A long run has too many events to keep, so a run with a violation is repeated for its trace.
     const milestones: Array<Line> = []
-    const outcome = runTrial(input, { choice, record: (line) => {
+    const outcome = await runYielding(slicedTrial(input, { choice, signal, record: (line) => {
       if (line.chart === "run.step" || line.event.type === "phase.began") milestones.push(line)
-    } })
+    } }))
     refuseInvalid(outcome, scenario)
     blameUser(outcome.violations.map(({ broken }) => broken), { properties: own })
     outcomes.push({ ...outcome, undecided: [...unfinished(milestones, scenario), ...outcome.undecided] })
     const [violation] = outcome.violations
     if (violation !== undefined) {
       const lines: Array<Line> = []
-      runTrial(input, { choice, record: (line) => void lines.push(line) })
+      const record = (line: Line): void => void lines.push(line)
+      const repeated = await runYielding(slicedTrial(input, { choice, record, signal: signal && withGrace(signal) }))
+      if (repeated.isStopped) lines.length = 0
       const name = basename(file).replace(/(?:\.scenario)?\.(?:ya?ml|json)$/, "")
       const path = out.pathsFor(`${name}-seed-${seed}`).trace
       const why = `plimsoll run ${file} found it with --seed ${seed}`
@@ -102,7 +108,7 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
         isMinimal: true, outcome, trace: path }
       return { ...played(), found, trace, page: trace && options.writePage?.(trace) }
     }
-    await new Promise((resolve) => setImmediate(resolve))
+    if (outcome.isStopped) break
   }
   return played()
 }

@@ -8,13 +8,15 @@ import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { readScenario } from "#properties/harness/scenario.ts"
 import { withStandIns } from "#properties/harness/application/secrets.ts"
 
-export const runScenario = async (flags: ScenarioFlags, { isVerbose, out, progress }: ModeContext): Promise<Report> => {
+export const runScenario = async (flags: ScenarioFlags, context: ModeContext): Promise<Report> => {
+  const { isVerbose, out, progress } = context
   const written = readScenario(flags.file!, flags)
   const scenario = withStandIns(written, { keepsValues: flags.secretValues, files: written.modules })
   const played = await playScenario(scenario, {
     seed: flags.seed,
     seeds: flags.seeds,
     out,
+    signal: context.signal,
     writePage: writePageBeside,
     progress: (done, text) => progress.update(done, text)
   })

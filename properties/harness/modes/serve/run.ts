@@ -2,6 +2,7 @@
 import { existsSync, statSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { prepare } from "#properties/harness/application/prepare.ts"
+import { requirePosix } from "#properties/harness/processes/posix.ts"
 import { BadInput, readText, writeText } from "#properties/harness/report/outcome.ts"
 import { runSession } from "#properties/harness/modes/serve/session.ts"
 import { serveReport } from "#properties/harness/modes/serve/report.ts"
@@ -26,7 +27,8 @@ const whatIsServed = (profile: Profile, { replaced, workers }: Topology): string
   profile === "cluster" ? `cluster of ${plural(workers.length, "node")}${replaced ? ` without ${replaced}` : ""}`
     : `API server${profile === "api" ? "" : " with garbage collection and namespace deletion"}`
 
-export const serveCluster = async (given: ServeFlags, { out: { path: out }, say }: ModeContext): Promise<Report> => {
+export const serveCluster = async (given: ServeFlags, context: ModeContext): Promise<Report> => {
+  const { out: { path: out }, say } = context
   const { filename, host, port, profile, properties, kubeconfig = join(out, "kubeconfig") } = given
   if (given.cluster !== undefined && profile !== "cluster") {
     throw new BadInput({ message: `--cluster describes nodes, and --profile ${profile} has none` })
@@ -35,6 +37,7 @@ export const serveCluster = async (given: ServeFlags, { out: { path: out }, say 
     throw new BadInput({ message: `--without cannot be combined with --profile ${profile}` })
   }
   const { command } = given
+  if (command.length > 0) requirePosix("serve -- COMMAND")
   const faults = parseServedFaults(given.faults, { hasCommand: command.length > 0, hasNodes: profile === "cluster" })
   const notes: Array<string> = []
   const prepared = prepare(filename.length === 0 ? [] : readManifestsSync(filename, (note) => notes.push(note)),
@@ -51,6 +54,7 @@ export const serveCluster = async (given: ServeFlags, { out: { path: out }, say 
   const { options: checks, selection } = judging(undefined, await loadChoice({ properties }))
   const session = await runSession({
     input, checks, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent, faults,
+    signal: context.signal,
     owns: command.length === 0 ? undefined : { command, kubeconfig: resolve(kubeconfig) },
     onReady: async (server, cluster) => {
       await createObjects(cluster, prepared, profile === "cluster")

@@ -1,11 +1,13 @@
 /** One served session from its start to its verdict. `plimsoll serve` and `plimsoll envtest` both run it. */
 import { closeSync, existsSync, openSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { Effect, Exit, Scope } from "effect"
+import { Deferred, Effect, Exit, type Scope } from "effect"
 import { listen, type Listening, type ListenOptions } from "#impl/http/server.ts"
 import { headerOf } from "#properties/harness/modes/checks.ts"
+import { whenAborted } from "#properties/harness/processes/signals.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
 import { replacedReport } from "#properties/harness/modes/component/replaced-report.ts"
+import { warn } from "#properties/harness/report/output-directory.ts"
 import { violationText } from "#properties/harness/report/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { describeFileError, errorCode } from "#properties/harness/read/files/bad-input.ts"
@@ -28,6 +30,8 @@ export interface SessionOptions {
   /** The file of the user's properties, which a replay needs. */
   readonly properties: string | undefined
   readonly out: string
+  /** Ends the session. */
+  readonly signal: AbortSignal
   /** The session also ends when the process that started this one has ended. */
   readonly endsWithParent: boolean
   readonly say: (text: string) => void
@@ -65,23 +69,16 @@ const reserveName = (out: string): string => {
   }
 }
 
-/**
- * Aborts at SIGINT or SIGTERM. A second signal ends the process as usual. A parent may end before this process has
- * started, so it can give its process id in PLIMSOLL_PARENT.
- */
-const stopOnSignal = (stop: AbortController, endsWithParent: boolean): void => {
+/** A parent may end before this process has started, so it can give its process id in PLIMSOLL_PARENT. */
+const parentEnded: Effect.Effect<void> = Effect.gen(function* () {
   const parent = Number(process.env["PLIMSOLL_PARENT"] ?? process.ppid)
-  const onSignal = (): void => stop.abort("signal")
-  const timer = endsWithParent ? setInterval(() => process.ppid !== parent && onSignal(), parentCheck_ms) : undefined
-  process.on("SIGINT", onSignal).on("SIGTERM", onSignal)
-  stop.signal.addEventListener("abort", () => {
-    process.off("SIGINT", onSignal).off("SIGTERM", onSignal)
-    clearInterval(timer)
-  })
-}
+  while (process.ppid === parent) yield* Effect.sleep(parentCheck_ms)
+})
 
-const finish = async (cluster: LiveCluster, files: SessionFiles, properties: string | undefined): Promise<Session> => {
-  const { cases, input, released, replacedCases, result } = await cluster.finish()
+const finish = async (
+  cluster: LiveCluster, files: SessionFiles, properties: string | undefined, signal: AbortSignal | undefined
+): Promise<Session> => {
+  const { cases, input, released, replacedCases, result } = await cluster.finish(signal)
   files.finish(headerOf(input, result.broken, { why: "a session of plimsoll serve" }))
   return {
     undecided: result.undecided, isQuiescent: result.rested, requests: cluster.requests,
@@ -96,50 +93,73 @@ const finish = async (cluster: LiveCluster, files: SessionFiles, properties: str
   }
 }
 
-const controllerOf = ({ owns, say }: SessionOptions, cluster: LiveCluster, stop: AbortController) => {
-  const scope = Scope.makeUnsafe()
-  const controller: OwnedController | undefined = owns && new OwnedController({ ...owns, scope, cluster, onLine: say,
-    onExit: (how) => {
-      say(`${owns.command[0]} exited ${how}, and will be started again`)
-      setTimeout(() => void controller!.start().catch((error: unknown) => stop.abort(error)), restart_ms).unref()
-    } })
-  stop.signal.addEventListener("abort", () => void Effect.runPromise(Scope.close(scope, Exit.void)))
+type OnFailure = (error: unknown) => void
+
+const controllerOf = (
+  { owns, say }: SessionOptions, cluster: LiveCluster, scope: Scope.Scope, onFailure: OnFailure
+): OwnedController | undefined => {
+  if (owns === undefined) return undefined
+  const onExit = (how: string): void => {
+    say(`${owns.command[0]} exited ${how}, and will be started again`)
+    setTimeout(() => void controller.start().catch(onFailure), restart_ms).unref()
+  }
+  const controller = new OwnedController({ ...owns, scope, cluster, onLine: say, onExit })
   return controller
 }
 
-/** Serves until a signal comes. Throws BadInput. */
-export const runSession = async (options: SessionOptions): Promise<Session> => {
-  const { checks, out, properties, say } = options
-  preferSmallHeap()
-  probeDirectory(out)
-  const server = await listenOn(options)
-  const stop = new AbortController()
-  const stopped = new Promise((done) => stop.signal.addEventListener("abort", done))
-  let cluster: LiveCluster | undefined, files: SessionFiles | undefined
+const openFiles = (out: string, input: RunInput): SessionFiles => {
   try {
-    stopOnSignal(stop, options.endsWithParent)
-    const { topology, ...rest } = startingNow(options.input)
-    const input = { ...rest, topology: { ...topology, rootCertificate: server.certificate } }
-    files = new SessionFiles(out, reserveName(out), input)
-    cluster = new LiveCluster({ input, checks, files, onFailure: (error) => stop.abort(error),
-      onViolation: (broken) => say(`${violationText(broken).join("\n")}\n`) })
-    const controller = controllerOf(options, cluster, stop)
-    const faults = options.faults
-      && new RandomFaults({ ...options.faults, cluster, controller, say, seed: input.seed, signal: stop.signal })
-    server.serve(faults?.backend ?? cluster)
-    await options.onReady(server, cluster)
-    if (!stop.signal.aborted) await controller?.start()
-    await stopped
-    server.close()
-    if (stop.signal.reason !== "signal") throw stop.signal.reason
-    return { ...await finish(cluster, files, properties), ...faults && { faults: faults.counts } }
+    return new SessionFiles(out, reserveName(out), input, warn)
   } catch (error) {
-    stop.abort()
-    server.close()
-    cluster?.close()
-    if (error instanceof BadInput) files?.discard()
-    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
-    throw new BadInput({ message: `cannot write to ${out}: ${describeFileError(error)}${
-      files === undefined ? "" : `; ${files.requestLog} has the requests so far`}` })
+    throw new BadInput({ message: `cannot write to ${out}: ${describeFileError(error)}` })
   }
+}
+
+interface Served {
+  readonly cluster: LiveCluster
+  readonly files: SessionFiles
+  readonly faults: RandomFaults | undefined
+  /** False if the signal came before `onReady` had returned. */
+  readonly hasStarted: boolean
+}
+
+/** The port, the faults and the controller end with this effect. */
+const serveClients = (options: SessionOptions): Effect.Effect<Served> => Effect.gen(function* () {
+  const { checks, endsWithParent, out, say, signal } = options
+  const server = yield* Effect.promise(() => listenOn(options))
+  yield* Effect.addFinalizer(() => Effect.sync(() => server.close()))
+  const { topology, ...rest } = startingNow(options.input)
+  const input = { ...rest, topology: { ...topology, rootCertificate: server.certificate } }
+  const files = openFiles(out, input)
+  const failure = Deferred.makeUnsafe<never>()
+  const onFailure: OnFailure = (error) => void Deferred.doneUnsafe(failure, Effect.die(error))
+  const cluster = new LiveCluster({ input, checks, files, onFailure,
+    onViolation: (broken) => say(`${violationText(broken).join("\n")}\n`) })
+  let hasStarted = false
+  yield* Effect.addFinalizer((exit) => Effect.sync(() => {
+    cluster.close()
+    if (Exit.isFailure(exit) && !hasStarted) files.discard()
+  }))
+  const controller = controllerOf(options, cluster, yield* Effect.scope, onFailure)
+  const ended = yield* Effect.abortSignal
+  const faults = options.faults
+    && new RandomFaults({ ...options.faults, cluster, controller, say, seed: input.seed, signal: ended })
+  server.serve(faults?.backend ?? cluster)
+  const start = Effect.promise(async () => {
+    await options.onReady(server, cluster)
+    await controller?.start()
+    hasStarted = true
+  })
+  const serving = Effect.andThen(start, endsWithParent ? parentEnded : Effect.never)
+  yield* Effect.raceAllFirst([Deferred.await(failure), whenAborted(signal), serving])
+  return { cluster, files, faults, hasStarted }
+}).pipe(Effect.scoped)
+
+/** Serves until the signal aborts. Rejects with BadInput. */
+export const runSession = async (options: SessionOptions): Promise<Session> => {
+  preferSmallHeap()
+  probeDirectory(options.out)
+  const { cluster, faults, files, hasStarted } = await Effect.runPromise(serveClients(options))
+  const session = await finish(cluster, files, options.properties, hasStarted ? undefined : options.signal)
+  return { ...session, ...faults && { faults: faults.counts } }
 }
