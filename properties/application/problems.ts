@@ -191,7 +191,8 @@ const quiet_ms = (state: ApplicationState): number => Math.max(10_000, ...state.
 
 export const recentChanges = ({ at_ms, state }: Now): Findings => {
   const last = state.lastChange
-  if (last === undefined || at_ms - last.at_ms >= quiet_ms(state) || hasBadImage(last.root, state)) return [undefined]
+  if (last === undefined) return []
+  if (at_ms - last.at_ms >= quiet_ms(state) || hasBadImage(last.root, state)) return [undefined]
   return [{ subject: nameOf(last.root), message: `its pods keep changing: pod ${last.pod.metadata.name} was `
     + `${last.what} ${Math.round((at_ms - last.at_ms) / 1000)} s before the end` }]
 }

@@ -96,6 +96,20 @@ it("counts the cases of a user's sometimes and of a selected chart", () => {
   expect(cases).toMatchObject({ "mine.false": { premises: 0 }, "hardware.machine": { premises: 0 } })
 })
 
+it("counts finished drains and deleted Jobs, and no default property that had nothing to apply to", () => {
+  const exercised = (given: object) =>
+    Object.entries(play(given).cases).flatMap(([id, { premises }]) => (premises > 0 ? id : []))
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "backup" }] } }
+  const steps = [{ delete: "job/a" }, { drain: "node-a1" }]
+  expect(exercised({ manifests: "kettle.yaml" })).toEqual(["app.step-succeeds"])
+  expect(exercised({ manifests: object("batch/v1", "Job", "a", { template }), steps })).toEqual([
+    "app.pod-scheduled",
+    "app.drain-finishes",
+    "app.job-ends",
+    "app.step-succeeds"
+  ])
+})
+
 describe("a requirement", () => {
   const reapply = ["apply", { advance: "3s" }]
 
