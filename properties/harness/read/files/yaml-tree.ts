@@ -2,7 +2,7 @@
 import {
   type Alias,
   Composer,
-  type CST,
+  CST,
   type Document,
   type ErrorCode,
   isAlias,
@@ -45,6 +45,9 @@ const include = (parent: Extent, child: Extent): void => {
 /** Besides the open collections, the parser's stack holds the document and the current scalar. */
 const stack_max = inputLimits.nesting + 2
 
+/** The lexemes that are not in the text. */
+const markers: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR])
+
 export class YamlTrees {
   #aliases = 0
   readonly #expanded: Extent = { values: 0, characters: 0, levels: 0 }
@@ -52,6 +55,7 @@ export class YamlTrees {
   /** Throws BadInput beyond a limit. Other mistakes are in the document's `errors`. */
   parse(text: string, options: Options, where: Where): Document {
     const aliasesBefore = this.#aliases
+    if (text.includes("*")) this.#countAliases(text, where)
     const [first, second] = new Composer(options).compose(this.#tokens(text, where), true, text.length)
     const document: Document = first!
     if (second !== undefined) {
@@ -65,13 +69,19 @@ export class YamlTrees {
     return document
   }
 
+  /** The lexer alone is several times as fast as the parser. */
+  #countAliases(text: string, where: Where): void {
+    let offset = 0
+    for (const lexeme of new Lexer().lex(text)) {
+      if (lexeme.startsWith("*") && ++this.#aliases > inputLimits.aliases) throw overLimit("aliases", where(offset))
+      if (!markers.has(lexeme)) offset += lexeme.length
+    }
+  }
+
   /** The composer recurses, so deep nesting is refused before it runs. */
   *#tokens(text: string, where: Where): Generator<CST.Token> {
     const parser = new Parser()
     for (const lexeme of new Lexer().lex(text)) {
-      if (lexeme.startsWith("*") && ++this.#aliases > inputLimits.aliases) {
-        throw overLimit("aliases", where(parser.offset))
-      }
       yield* parser.next(lexeme)
       if (parser.stack.length > stack_max) throw overLimit("nesting", where(parser.offset))
     }
