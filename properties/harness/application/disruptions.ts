@@ -8,6 +8,7 @@ import {
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { Outcome } from "#properties/harness/application/trial.ts"
 import { runLimits } from "#properties/harness/read/files/run-limits.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 
 export interface Trial {
   readonly condition: Condition
@@ -19,9 +20,19 @@ export interface Trial {
 
 const settle: Step = { type: "settle" }
 
+/** The autoscaler's maximum. Beyond the limit, the number of busy pods that it scales up to the limit. */
+const loadedPods = (autoscaler: ScriptObject | undefined): number => {
+  const maximum = numberAt(autoscaler, "spec.maxReplicas", 1)
+  if (maximum <= runLimits["loaded pods"]) return maximum
+  const metrics = [fieldOf(autoscaler, "spec.metrics")].flat()
+  const fallback = numberAt(autoscaler, "spec.targetCPUUtilizationPercentage", 80)
+  const targets = metrics.map((metric) => numberAt(metric, "resource.target.averageUtilization", fallback))
+  return runLimits["loaded pods"] * Math.min(100, ...targets) / 100
+}
+
 /** A demand of `share` times what the autoscaler's maximum number of pods requests. */
 export const loadOf = (workload: ScriptObject, all: ReadonlyArray<ScriptObject>, share: number): StepOf<"load"> => {
-  const pods = Math.min(numberAt(autoscalerOf(workload, all), "spec.maxReplicas", 1), runLimits["loaded pods"])
+  const pods = loadedPods(autoscalerOf(workload, all))
   const cpu_m = (templateOf(workload)?.template.spec?.containers ?? []).reduce((sum, { resources }) =>
     sum + amount("cpu", String(resources?.requests?.["cpu"] ?? resources?.limits?.["cpu"] ?? "100m")), 0)
   return { type: "load", target: targetOf(workload), cpu_m: Math.ceil(cpu_m * pods * share) }

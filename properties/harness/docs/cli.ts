@@ -93,7 +93,8 @@ Input beyond a limit is refused with exit code 64.
   [runLimits.nodes, runLimits.operations, runLimits.faults].map(number).join("; ")} |
 | Pods of an application: the sum of replicas or \`minReplicas\`, Jobs' completions, and DaemonSets times nodes | ${
   number(runLimits.pods)} |
-| Pods that a generated load fills; a larger \`maxReplicas\` is accepted | ${number(runLimits["loaded pods"])} |
+| Replicas to which a generated load scales a workload; a larger \`maxReplicas\` is accepted | ${
+  number(runLimits["loaded pods"])} |
 | Rows of \`--nodes\` and \`--pods\`; one row | ${number(inputLimits.workloadNodes)} and ${
   number(inputLimits.workloadPods)}; ${mebibytes(inputLimits.csvRow)} |
 | Entries and size of a Jepsen history; one of its tokens | ${number(inputLimits.historyEntries)} and ${

@@ -1,5 +1,6 @@
 /** The limits on YAML aliases, nesting and pods: input within a limit is read, and input beyond it is refused. */
 import { describe, expect, it } from "vitest"
+import { loadOf } from "#properties/harness/application/disruptions.ts"
 import { prepare } from "#properties/harness/application/prepare.ts"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { recordsIn } from "#properties/harness/read/files/records.ts"
@@ -65,5 +66,15 @@ describe("the pods of an application", () => {
     object("Job", "parallelism: 1000000, completions: 5")
   ])("are accepted up to the limit: %#", (text) => {
     expect(() => prepared(text)).not.toThrow()
+  })
+  it.each([
+    [10, 10],
+    [2147483647, 200]
+  ])("with maxReplicas %i get the load of %i busy pods", (maximum, pods) => {
+    const { objects } = prepared(
+      object("Deployment", "template: {spec: {containers: [{}]}}") +
+        autoscaler(`maxReplicas: ${maximum}, metrics: [{resource: {target: {averageUtilization: 20}}}]`)
+    ).application
+    expect(loadOf(objects.at(-1), objects, 1).cpu_m).toBe(pods * 100)
   })
 })

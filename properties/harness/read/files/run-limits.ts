@@ -6,7 +6,7 @@ export const runLimits = {
   nodes: 20_000,
   /** The pods of an application. A run of 15,000 pods needs 1.2 GB. */
   pods: 20_000,
-  /** A generated load is at most what this many pods request, whatever the autoscaler's maximum is. */
+  /** A generated load scales a workload to about this many pods, if its autoscaler's maximum is larger. */
   "loaded pods": 1_000,
   operations: 500_000,
   faults: 100_000,
