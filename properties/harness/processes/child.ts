@@ -16,6 +16,8 @@ export interface ChildOptions {
   readonly variables?: Readonly<Record<string, string>>
   /** Gives it a process group of its own. Its descendants then end with it, and the terminal's signals miss it. */
   readonly isGroup: boolean
+  /** The whole seconds that it gets to end by itself after Plimsoll was killed. Default: 0. */
+  readonly orphanGrace_s?: number
 }
 
 /** Exactly one of the fields is null. */
@@ -51,13 +53,13 @@ const statusAt = (child: ChildProcess, event: "exit" | "close"): Effect.Effect<E
 }
 
 const start = async (options: ChildOptions): Promise<Child & { readonly release: Effect.Effect<unknown> }> => {
-  const { command, isGroup, kubeconfig, stdio, variables } = options
+  const { command, isGroup, kubeconfig, orphanGrace_s = 0, stdio, variables } = options
   if (isGroup) requirePosix(`running ${command[0]}`)
   const env = { ...childEnvironment(kubeconfig), ...variables }
   const child = spawn(command[0]!, command.slice(1), { detached: isGroup, stdio, env, serialization: "advanced" })
   await once(child, "spawn")
   const pid = child.pid!
-  const cancelWatchdog = startWatchdog('kill -s KILL -- "$1"', String(isGroup ? -pid : pid))
+  const cancelWatchdog = startWatchdog(`sleep ${orphanGrace_s}; kill -s KILL -- "$1"`, String(isGroup ? -pid : pid))
   // The system may give the id of an ended process to another.
   if (!isGroup) child.once("exit", cancelWatchdog)
   const exited = statusAt(child, "exit")

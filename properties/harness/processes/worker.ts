@@ -31,7 +31,9 @@ export const workerProcess = <Message>(
     const child = yield* childProcess({
       command: [...node, process.argv[1]!, ...args],
       stdio: ["ignore", "inherit", "inherit", "ipc"],
-      isGroup: false
+      isGroup: false,
+      // A worker that notices the end of its parent completes its results file.
+      orphanGrace_s: 2
     })
     child.process.on("message", (message) => onMessage(message as Message))
     const send = (message: Serializable): void => void child.process.send(message, dropError)

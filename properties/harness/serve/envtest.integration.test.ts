@@ -71,7 +71,7 @@ it("ends an API server whose suite exits before it has started", async () => {
 it("gives a verdict after Ctrl-C", async () => {
   const onOutput = (output, { pid }) => output.endsWith("hanging: true\n") && process.kill(-pid, "SIGINT")
   expect(await run([...envtest, "--", ...suite, "hang"], { onOutput }))
-    .toMatchObject({ status: 130, output: expect.stringMatching(/^held: /m) })
+    .toMatchObject({ status: 130, output: expect.stringMatching(/^inconclusive: /m) })
 })
 
 it("is inconclusive if an API server was killed", async () => {
@@ -84,6 +84,16 @@ it("is inconclusive if no API server was started, and keeps the suite from using
     { env: { USE_EXISTING_CLUSTER: "true" } })
   expect(output).toMatch(/^false\n[^]*started no API server/)
   expect(status).toBe(5)
+})
+
+it.each([".kube/config", ""])("hides the user's kubeconfig from kubectl, with KUBECONFIG=%j", async (KUBECONFIG) => {
+  const cwd = project()
+  mkdirSync(join(cwd, ".kube"))
+  writeFileSync(join(cwd, ".kube/config"), "apiVersion: v1\nkind: Config\ncurrent-context: production\n")
+  const options = { cwd, env: { HOME: cwd, KUBECONFIG } }
+  const view = ["kubectl", "config", "view"]
+  expect((await run(view, options)).stdout).toContain("current-context: production")
+  expect((await run([...envtest, "--", ...view], options)).stdout).toContain('current-context: ""')
 })
 
 it("prints a directory for KUBEBUILDER_ASSETS, whose API server writes its verdict to a file", async () => {

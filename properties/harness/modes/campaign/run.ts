@@ -62,6 +62,7 @@ const basePlan = (flags: PlanFlags, { out }: ModeContext): Plan => {
     selfCheck,
     failFast,
     minutes,
+    began_ms: Date.now(),
     bug: bug?.id,
     about: bug?.about,
     runs: 1,

@@ -15,7 +15,7 @@ import { loadChoice } from "#properties/harness/modes/user-properties.ts"
 export const work = async (
   plan: Plan, worker: Worker, { lastRun, report, signal }: Controls, input?: RunInput
 ): Promise<void> => {
-  const { about, bug, minutes, runs, seed, selected, selfCheck } = plan
+  const { about, began_ms = Date.now(), bug, minutes, runs, seed, selected, selfCheck } = plan
   const choice = await loadChoice(selected ?? {})
   const generated = judging(bug === undefined ? undefined : partsOf(bug), choice)
   const corpus = judging(undefined, choice)
@@ -34,7 +34,7 @@ export const work = async (
     // Without coverage feedback a run depends on its index alone, so any number of workers finds a bug in the same run.
     ...(bug === undefined ? { coverage: generated.coverage } : {}),
     ...(about === undefined ? {} : { about }),
-    ...(minutes === undefined ? {} : { wall_ms: minutes * 60_000 }),
+    ...(minutes === undefined ? {} : { wall_ms: began_ms + minutes * 60_000 - Date.now() }),
     ...(runs === undefined ? {} : { runs: Math.ceil((runs - worker.first) / worker.every) }),
     ...(input === undefined ? {} : { inputs: [input] }),
     ...(plan.examples ? { examples: { all: wholeCorpus(plan.runs), options: corpus.options } } : {}),

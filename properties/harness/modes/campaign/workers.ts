@@ -21,6 +21,8 @@ export interface Plan {
   readonly seed: number
   readonly runs: number | undefined
   readonly minutes: number | undefined
+  /** When `minutes` began, in milliseconds since 1970, so that the start of a worker counts too. */
+  readonly began_ms?: number
   readonly examples: boolean
   /** The directory of --corpus, and the generation that this campaign adds to it. */
   readonly corpus?: { readonly directory: string; readonly generation: number }

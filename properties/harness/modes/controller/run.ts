@@ -54,7 +54,7 @@ export const checkController = async (flags: ControllerFlags, context: ModeConte
     failFast,
     signal: context.signal,
     trials_max: runs,
-    limit_ms: minutes * 60_000,
+    limit_ms: minutes * 60_000 - (performance.now() - began_ms),
     shrink_ms: flags.shrinkSeconds * 1_000,
     width: flags.jobs ?? trialsPerCore * Math.min(cores_max, availableParallelism()),
     progress: (done, text) => progress.update(done, text)

@@ -60,7 +60,7 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
     signal: context.signal,
     failFast,
     runs: flags.runs ?? (minutes === undefined ? defaultRuns : Infinity),
-    limit_ms: (minutes ?? Infinity) * 60_000,
+    limit_ms: (minutes ?? Infinity) * 60_000 - (performance.now() - began_ms),
     shrink_ms: flags.shrinkSeconds * 1000,
     progress: (done, text) => progress.update(done, text),
     traceFile: (name, folder) => out.pathsFor(name, folder).trace
