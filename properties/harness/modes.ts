@@ -17,7 +17,6 @@ export const campaign: Mode = mode({
   name: "campaign",
   title: "The simulated cluster under random workloads and faults",
   flags: campaignFlags,
-  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/campaign/run.ts")).checkCampaign(flags, context)
 })
@@ -28,7 +27,6 @@ export const workload: Mode = mode({
   selector: { text: "--nodes FILE --pods FILE", isMet: (given) => given.has("nodes") || given.has("pods") },
   flags: workloadFlags,
   ignores: ["runs", "jobs", "examples", "about"],
-  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/campaign/run.ts")).checkWorkload(flags, context)
 })
@@ -38,7 +36,6 @@ export const crashEachWrite: Mode = mode({
   title: "A simulated controller that crashes after each write",
   selector: { text: "--crash-each-write CONTROLLER", isMet: (given) => given.has("crashEachWrite") },
   flags: crashFlags,
-  isStoppable: true,
   ignores: [
     "jobs",
     "shard",
@@ -64,7 +61,6 @@ export const manifests: Mode = mode({
   selector: { text: "-f FILE", isMet: (given) => given.has("filename") },
   flags: manifestsFlags,
   ignores: ["examples"],
-  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/manifests/run.ts")).checkManifests(flags, context)
 })
@@ -75,7 +71,6 @@ export const controller: Mode = mode({
   selector: { text: "-f FILE -- COMMAND", isMet: (given) => given.has("command") },
   flags: controllerFlags,
   ignores: ["examples"],
-  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/controller/run.ts")).checkController(flags, context)
 })
@@ -86,7 +81,6 @@ export const component: Mode = mode({
   selector: { text: "--without COMPONENT -- COMMAND", isMet: (given) => given.has("without") },
   flags: componentFlags,
   ignores: ["examples", "shrinkSeconds"],
-  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/component/run.ts")).checkComponent(flags, context)
 })
@@ -95,7 +89,6 @@ export const merge: Mode = mode({
   name: "merge",
   title: "The shards of a campaign",
   flags: mergeFlags,
-  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/campaign/merge.ts")).mergeShards(flags, context)
 })
@@ -104,7 +97,6 @@ export const scenario: Mode = mode({
   name: "scenario",
   title: "A scenario",
   flags: scenarioFlags,
-  isStoppable: true,
   run: async (flags, context) => (await import("#properties/harness/modes/scenario/run.ts")).runScenario(flags, context)
 })
 
@@ -112,7 +104,6 @@ export const serve: Mode = mode({
   name: "serve",
   title: "A session",
   flags: serveFlags,
-  isStoppable: true,
   run: async (flags, context) => {
     preferSmallHeap()
     return (await import("#properties/harness/modes/serve/run.ts")).serveCluster(flags, context)
@@ -123,7 +114,6 @@ export const envtest: Mode = mode({
   name: "envtest",
   title: "A test suite",
   flags: envtestFlags,
-  isStoppable: true,
   run: async (flags, context) => (await import("#properties/harness/modes/envtest/run.ts")).runSuite(flags, context)
 })
 
@@ -139,7 +129,6 @@ export const history: Mode = mode({
   title: "A Jepsen history",
   selector: { text: "--history FILE", isMet: (given) => given.has("history") },
   flags: historyFlags,
-  isStoppable: true,
   ignores: ["flag", "ahead", "rest"],
   run: async (flags, context) => (await import("#properties/harness/modes/history/run.ts")).runHistory(flags, context)
 })
@@ -148,7 +137,6 @@ export const modelCheck: Mode = mode({
   name: "model-check",
   title: "The scopes of the model",
   flags: modelCheckFlags,
-  isStoppable: true,
   run: async (flags, context) =>
     (await import("#properties/harness/modes/model-check/run.ts")).checkModel(flags, context)
 })

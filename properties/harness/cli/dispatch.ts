@@ -13,7 +13,7 @@ import {
 import { handler } from "#properties/harness/commands/flags.ts"
 import type { FlagValue, Mode } from "#properties/harness/modes/mode.ts"
 import { reportFlags } from "#properties/harness/modes/shared-flags.ts"
-import { stopSignal } from "#properties/harness/processes/signals.ts"
+import { lazyStopSignal } from "#properties/harness/processes/signals.ts"
 import { checkLimit } from "#properties/harness/read/files/run-limits.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
 import { removeEarlierVerdicts } from "#properties/harness/report/destinations.ts"
@@ -54,7 +54,7 @@ const leftoverLines = (out: string, names: ReadonlyArray<string>): ReadonlyArray
 }
 
 /** Resolves to the exit code. */
-const runMode = async (command: VerdictCommand, mode: Mode, given: Given, signal: AbortSignal): Promise<number> => {
+const runMode = async (command: VerdictCommand, mode: Mode, given: Given, stop: () => AbortSignal): Promise<number> => {
   const options = valuesOf(reportFlags, given)
   removeEarlierVerdicts(options)
   const { OutputDirectory, warn } = await import("#properties/harness/report/output-directory.ts")
@@ -77,7 +77,16 @@ const runMode = async (command: VerdictCommand, mode: Mode, given: Given, signal
     if (options.json) console.error(text)
     else console.log(text)
   }
-  const context = { out, signal, progress, say, isVerbose: options.verbose, isJson: options.json }
+  const context = {
+    out,
+    get signal() {
+      return stop()
+    },
+    progress,
+    say,
+    isVerbose: options.verbose,
+    isJson: options.json
+  }
   const report = await mode.run(flags, context).finally(() => {
     progress.clear()
     out.close()
@@ -95,8 +104,8 @@ const runMode = async (command: VerdictCommand, mode: Mode, given: Given, signal
 const dispatch = (command: VerdictCommand, given: Given): Effect.Effect<void, unknown, Scope.Scope> =>
   Effect.gen(function* () {
     const mode = selectedMode(command.modes, given)
-    const signal = mode.isStoppable === true ? yield* stopSignal : new AbortController().signal
-    yield* handler(() => runMode(command, mode, given, signal))(undefined)
+    const stop = yield* lazyStopSignal
+    yield* handler(() => runMode(command, mode, given, stop))(undefined)
   })
 
 export const commandOf = (command: VerdictCommand): Command.Command<string, Given, object, unknown> => {

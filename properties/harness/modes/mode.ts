@@ -63,7 +63,10 @@ export const defaulted = <Value extends string | number>(
 
 export interface ModeContext {
   readonly out: OutputDirectory
-  /** Aborted when the user stops the command. The mode then reports what it has. */
+  /**
+   * Aborted when the user stops the command. The mode then reports what it has. Until a mode first reads this field, a
+   * signal ends the process at once; so a mode reads it after its input, and only if its work yields.
+   */
   readonly signal: AbortSignal
   readonly progress: Progress
   /** Tells the user something while the mode runs. */
@@ -84,8 +87,6 @@ export interface Mode<Specs extends FlagSpecs = FlagSpecs> {
   readonly flags: Specs
   /** The flags of other modes that an earlier release accepted here. They get a warning, and any other is refused. */
   readonly ignores?: ReadonlyArray<string>
-  /** True if the mode watches `signal`. Otherwise a signal ends the process at once. */
-  readonly isStoppable?: boolean
   /** Loads the mode's code only when it is called, so that --help stays quick. Rejects with BadInput. */
   run(flags: ValuesOf<Specs>, context: ModeContext): Promise<Report>
 }

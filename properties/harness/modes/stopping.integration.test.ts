@@ -63,7 +63,8 @@ it("a signal ends a command that waits for its input", async () => {
 
 it("a signal during shrinking keeps the violation and an input that repeats it", async () => {
   const { child, cwd, ended } = start(["check", "--bug", "API-01", "--jobs", "1"])
-  const traces = (): ReadonlyArray<string> => globSync(join(cwd, "plimsoll-out/*.*.ndjson"))
+  const traces = (): ReadonlyArray<string> =>
+    globSync(join(cwd, "plimsoll-out/*.ndjson")).filter((file) => !file.includes("results"))
   await expect.poll(traces, long).toHaveLength(1)
   child.kill("SIGINT")
   expect(await ended).toMatchObject({ code: 1 })
