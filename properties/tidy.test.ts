@@ -122,7 +122,9 @@ describe("the harness", () => {
   it("has stages that import lower stages only", () => {
     const inside = shipped.filter(({ file, target }) => isHarness(file) && isHarness(target))
     expect(inside.length).toBeGreaterThan(50)
-    expect(inside.filter(({ file, target }) => layer(file) > layer(target)).map(name)).toEqual([])
+    // The one exception hands the public library to a user's module, and uses nothing of it.
+    expect(inside.filter(({ file, target }) => layer(file) > layer(target)).map(name))
+      .toEqual(["properties/harness/modes/user-module.ts imports #properties/library.ts"])
   })
   it("leaves the test helpers to the tests", () => {
     expect(shipped.filter(({ target }) => isTestHelper(target)).map(name)).toEqual([])

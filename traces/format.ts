@@ -8,10 +8,11 @@ import { Schema } from "effect"
 import { Line } from "#model/events.ts"
 import { isEarlyEvent } from "#traces/early-shape.ts"
 
-/** Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 1 is still read. */
-export const formatVersion = 2
-/** Format 3 adds `omittedEvents`. Only a trace with that field has it, so that older readers still take the others. */
-export const inputOnlyFormat = 3
+/**
+ * Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 3 added `omittedEvents`, and optional
+ * fields of events and inputs. All are read.
+ */
+export const formatVersion = 3
 
 export const Header = Schema.Struct({
   plimsoll: Schema.Literal("trace"),
@@ -104,9 +105,9 @@ const readHeader = (text: string | undefined, file: string, inspect: Inspect | u
   if (raw === null || typeof raw !== "object" || raw.plimsoll !== "trace") {
     throw new BadTrace({ message: `${file} is not a Plimsoll trace: line 1 must be a header with "plimsoll":"trace"` })
   }
-  if (raw.format !== 1 && raw.format !== formatVersion && raw.format !== inputOnlyFormat) {
+  if (raw.format !== 1 && raw.format !== 2 && raw.format !== formatVersion) {
     throw new BadTrace({
-      message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${inputOnlyFormat}. ` +
+      message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${formatVersion}. ` +
         "Use the version of Plimsoll that the header names, or a newer one"
     })
   }

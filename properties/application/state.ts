@@ -7,6 +7,7 @@ import { isActive, isReady } from "#model/objects/pod/phase.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
 import { machineOf } from "#properties/faults.ts"
 import { isChange } from "#properties/history.ts"
+import { locate } from "#model/kinds/catalogue.ts"
 
 const kept = ["pods", "replicasets", "deployments", "statefulsets", "daemonsets", "jobs", "cronjobs", "services",
   "endpointslices", "horizontalpodautoscalers", "poddisruptionbudgets", "persistentvolumeclaims", "nodes",
@@ -127,13 +128,18 @@ export class ApplicationState {
   get workloads(): ReadonlyArray<Workload> {
     return (["deployments", "statefulsets", "daemonsets", "replicasets"] as const)
       .flatMap((resource): ReadonlyArray<Workload> => this.all(resource))
-      .filter((one) => controllerOf(one) === undefined && one.metadata.deletionTimestamp === undefined)
+      .filter((one) => this.#builtInControllerOf(one) === undefined && one.metadata.deletionTimestamp === undefined)
   }
-  /** The top of the object's chain of controllers, which a manifest defines. */
+  /** A workload that an operator creates for a custom object counts as a workload of its own. */
+  #builtInControllerOf({ metadata }: ApiObject): string | undefined {
+    const owner = metadata.ownerReferences?.find(({ controller }) => controller === true)
+    return owner !== undefined && locate(owner.apiVersion, owner.kind, []) !== undefined ? owner.uid : undefined
+  }
+  /** The top of the object's chain of built-in controllers. */
   rootOf(object: ApiObject): ApiObject {
     let root = object
     // Owner references can form a cycle. No chain of built-in controllers is longer than this.
-    for (let depth = 0; depth < 3; depth++) root = this.#byUid.get(controllerOf(root) ?? "") ?? root
+    for (let depth = 0; depth < 3; depth++) root = this.#byUid.get(this.#builtInControllerOf(root) ?? "") ?? root
     return root
   }
   dependentsOf({ metadata: { uid } }: ApiObject): ReadonlyArray<ApiObject> {

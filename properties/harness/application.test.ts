@@ -120,7 +120,7 @@ describe("generated steps", () => {
 })
 
 it.each([
-  ["nodes", [], /--faults: unknown value "nodes"/], ["none", ["recovers"], /needs a fault that --faults leaves out/],
+  ["nodes", [], /--faults nodes: expected .* lose-node/], ["none", ["recovers"], /needs a fault that --faults leaves out/],
   ["all", ["available:zones"], /unknown value "zones"/], ["at-once=0", [], /expected a number from 1/]
 ])("--faults %s with --expect %j is an error", (faults, expected, message) => {
   expect(() => parseRequirements(expected, parseFaults(faults))).toThrow(message)
@@ -136,7 +136,7 @@ it("check -f prints the steps and the table, and their traces replay", async () 
   const { status, stdout } = plimsoll("check", "-f", file, "--cluster", cluster, "--faults", "none",
     "--expect", "available", "--seed", "1", "--jobs", "2", "--out", out)
   expect(stdout).toMatch(/Found +Deployment shop\/web: its ready replicas fell from 1 to 0[^]*2\. kubectl drain node-/)
-  expect(stdout).toMatch(/^Deployment web +1\/1 +1\/1 +0\/1, \d+ s \[1\]$/m)
+  expect(stdout).toMatch(/^Deployment web +1\/1 +1\/1 +violated \(0\/1, \d+ s\) \[1\]$/m)
   expect(status).toBe(1)
   const [index, page] = [/^Index +(.*)$/m.exec(stdout)[1], /^ {2}Page +(.*)$/m.exec(stdout)[1]]
   expect([index, page].map((one) => statSync(one).mode & 0o777)).toEqual([0o600, 0o600])

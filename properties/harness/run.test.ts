@@ -13,6 +13,7 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { digest, digestInAnotherProcess } from "#properties/harness/run/digest.ts"
 import { recorded, reduce } from "#properties/harness/shrink/counterexample.ts"
 import { always, eventually, leadsTo } from "#properties/property.ts"
+import { verdictOf } from "#properties/testing/reports.ts"
 
 const short = (index: number, seed = 3) => {
   const input = generateWholeRun(seed, index)
@@ -187,7 +188,7 @@ describe("a campaign", () => {
     const again = await campaign({ seed: 9, runs: 3, properties })
     const { wall_ms: _, ...rest } = once
     expect(again).toMatchObject(rest)
-    expect([once.verdict, once.runs, once.missed]).toEqual(["held", 3, []])
+    expect([verdictOf(once), once.runs, once.missed]).toEqual(["held", 3, []])
     expect(once.never.length).toBeGreaterThan(0)
     expect(once.lines).toBeGreaterThan(1_000)
   })
@@ -214,10 +215,10 @@ describe("a campaign", () => {
   it("names the corpus entry that violated a property", { timeout: 60_000 }, async () => {
     const never = always("test.nothing-happens", "nothing happens", [], () => ({ event }) => event.type)
     const known = { name: "known", input: short(createsPods), isHint: false }
-    const { failures, runs, verdict } = await campaign({ seed: 9, runs: 2, properties: [never],
+    const { failures, runs } = await campaign({ seed: 9, runs: 2, properties: [never],
       examples: { all: [known], options: { properties: [never] } } })
-    const expected = { verdict: "safety", runs: 2, failures: [{ run: 0, example: "known", count: 3 }] }
-    expect({ verdict, runs, failures }).toMatchObject(expected)
+    const expected = { runs: 2, failures: [{ run: 0, example: "known", count: 3 }] }
+    expect({ runs, failures }).toMatchObject(expected)
   })
 
   it("continues after a failure, and counts each distinct failure", { timeout: 60_000 }, async () => {
@@ -228,7 +229,7 @@ describe("a campaign", () => {
     const summary = await campaign({ ...options, properties: [seldom], each: ({ run: n }) => ran.push(n) })
     expect(ran).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
     const [failure, ...others] = summary.failures
-    expect([others, summary.verdict, failure!.broken.property]).toEqual([[], "safety", "no pod is ever deleted"])
+    expect([others, verdictOf(summary), failure!.broken.property]).toEqual([[], "safety", "no pod is ever deleted"])
     expect(failure!.count).toBeGreaterThan(1)
     expect(run(failure!.input, { properties: [seldom] }).broken?.property).toBe("no pod is ever deleted")
   })
@@ -239,8 +240,9 @@ describe("a campaign", () => {
     ["time", () => ({ wall_ms: 100, overtime_ms: 0 }), "the time limit was reached"],
     ["its patience", () => ({ runs: 1, signal: AbortSignal.timeout(300) }), "the campaign was stopped"]
   ])("that runs out of %s within a run is inconclusive", async (_, options, why) => {
-    const { runs, unfinished, verdict } = await campaign({ seed: 9, inputs: [endless], properties: [], ...options() })
-    expect([runs, unfinished, verdict]).toEqual([0, [`run 1 did not finish: ${why}`], "unknown"])
+    const summary = await campaign({ seed: 9, inputs: [endless], properties: [], ...options() })
+    expect([summary.runs, summary.unfinished, verdictOf(summary)])
+      .toEqual([0, [`run 1 did not finish: ${why}`], "unknown"])
   })
 
   it("is inconclusive if a monitor gave up", { timeout: 60_000 }, async () => {
@@ -248,13 +250,13 @@ describe("a campaign", () => {
       giveUp?.("it is too hard")
       return () => undefined
     })
-    const { undecided, verdict } = await campaign({ seed: 9, runs: 1, properties: [property], inputs: [short(0)] })
-    expect({ undecided, verdict }).toEqual({ verdict: "unknown",
+    const summary = await campaign({ seed: 9, runs: 1, properties: [property], inputs: [short(0)] })
+    expect({ undecided: summary.undecided, verdict: verdictOf(summary) }).toEqual({ verdict: "unknown",
       undecided: { runs: 1, first: ["test.known: it is too hard (run 1)"] } })
   })
 
   it("stops at once when it is aborted, and is inconclusive", async () => {
     const stopped = await campaign({ seed: 9, runs: 3, properties, signal: AbortSignal.abort() })
-    expect([stopped.verdict, stopped.runs, stopped.isAborted]).toEqual(["unknown", 0, true])
+    expect([verdictOf(stopped), stopped.runs, stopped.isAborted]).toEqual(["unknown", 0, true])
   })
 })

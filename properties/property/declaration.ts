@@ -80,6 +80,8 @@ export interface Declaration extends Traits {
   readonly uses?: ReadonlyArray<new (moment: Moment, history: History) => Part>
   /** True if it holds only in simulated runs. */
   readonly isOurs?: true
+  /** True if the verdict may be "held" although no run exercised this property. */
+  readonly isOptional?: true
 }
 
 export const processEnds = ["process.crashed", "process.stopped"] as const
@@ -110,7 +112,7 @@ export const described = (
     hears: [...new Set([...prefixes, ...also, ...forgetsAt, ...recalls.length === 0 ? [] : processEnds])],
     needs: [...new Set([...prefixes.map(sourceOf), ...needs])],
     ...(aliases === undefined ? {} : { aliases }), ...(optional === undefined ? {} : { optional }),
-    ...(isOurs === undefined ? {} : { isOurs }),
+    ...(isOurs === undefined ? {} : { isOurs }), ...(declaration.isOptional && { isOptional: true }),
     ...(declaration.unless === undefined ? {} : { exemptions: declaration.unless })
   }
 }

@@ -3,9 +3,12 @@ import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { conclude } from "#properties/harness/report/conclude.ts"
 import { OutputDirectory } from "#properties/harness/report/output-directory.ts"
 import { Progress } from "#properties/harness/report/progress.ts"
-import type { Concluded, Report } from "#properties/harness/report/report.ts"
+import { type Concluded, findingOf, type Report } from "#properties/harness/report/report.ts"
 import { uncoloured } from "#properties/harness/report/terminal.ts"
 import { textOf } from "#properties/harness/report/text.ts"
+import type { Summary } from "#properties/harness/campaign/tally.ts"
+import { undecidedOf } from "#properties/harness/modes/campaign/report.ts"
+import type { Verdict } from "#properties/harness/report/outcome.ts"
 
 export const contextFor = (out: string, signal = new AbortController().signal): ModeContext => ({
   out: new OutputDirectory(out, "test"),
@@ -24,3 +27,15 @@ export const concluded = (report: Report): Concluded => ({
 })
 
 export const reportText = (report: Report): string => uncoloured(textOf(concluded(report), false))
+
+/** The verdict of a campaign that ran with properties of the test's own. */
+export const verdictOf = (summary: Summary): Verdict => {
+  const claims = [
+    { id: "test", says: "", kind: "always", isRequested: false, premises: summary.lines, exempted: {} } as const
+  ]
+  return conclude({
+    claims,
+    findings: summary.failures.map(({ broken }) => findingOf(broken)),
+    undecided: undecidedOf(summary)
+  }).verdict
+}

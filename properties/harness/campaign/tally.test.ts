@@ -4,6 +4,7 @@ import { Memory } from "#properties/harness/campaign/memory.ts"
 import { requiredAfter, runsWithoutRate } from "#properties/harness/campaign/rates.ts"
 import { Tally, type Ran } from "#properties/harness/campaign/tally.ts"
 import { generateRun } from "#properties/harness/generators.ts"
+import { verdictOf } from "#properties/testing/reports.ts"
 
 const ran = (run: number, more: Partial<Ran> = {}): Ran => ({
   kind: "numbered", run, rested: true, lines: 10, virtual_ms: 1, wall_ms: 1, faults: {}, operations: {}, reached: [],
@@ -20,7 +21,7 @@ describe("a tally", () => {
     for (const [run, property] of [[5, "b"], [3, "a"], [2, "b"], [9, "b"]] as const) {
       tally.add(ran(run, { broken: broken(property), input }))
     }
-    expect(tally.summary()).toMatchObject({ verdict: "safety",
+    expect(tally.summary()).toMatchObject({
       failures: [{ run: 2, count: 3, broken: { property: "b" } }, { run: 3, count: 1, broken: { property: "a" } }] })
   })
 
@@ -32,18 +33,18 @@ describe("a tally", () => {
     const tally = new Tally({ seed: 1, sometimes: [] })
     if (spoil !== undefined) {
       tally.add(ran(0))
-      expect(tally.summary().verdict).toBe("held")
+      expect(verdictOf(tally.summary())).toBe("held")
       spoil(tally)
     }
-    expect(tally.summary().verdict).toBe("unknown")
+    expect(verdictOf(tally.summary())).toBe("unknown")
   })
 
   it("requires a sometimes property only after enough runs", () => {
     const tally = new Tally({ seed: 1, sometimes: ["never heard of"] })
     for (let run = 0; run < runsWithoutRate - 1; run++) tally.add(ran(run))
-    expect(tally.summary()).toMatchObject({ verdict: "held", never: ["never heard of"], missed: [] })
+    expect(tally.summary()).toMatchObject({ never: ["never heard of"], missed: [] })
     tally.add(ran(runsWithoutRate))
-    expect(tally.summary()).toMatchObject({ verdict: "unknown", missed: ["never heard of"] })
+    expect(tally.summary()).toMatchObject({ missed: ["never heard of"] })
   })
 })
 

@@ -131,7 +131,7 @@ it("getting started works in a project, and so does the library's example", asyn
   await succeed("npx vitest run own-property.test.ts", project)
   const example = readFileSync(packageFile("examples/properties.ts"), "utf8")
   await runBlock({ lang: "ts", text: `// my-properties.ts\n${example}` }, project)
-  await succeed("npx plimsoll check --properties my-properties.ts --runs 2 --no-examples", project)
+  await succeed("npx plimsoll check --properties my-properties.ts --about deployments --runs 4 --seed 1", project)
 })
 
 it.each(["model-checking", "own-implementation"])("the commands of docs/%s.md print what it shows", async (page) => {

@@ -13,7 +13,7 @@ import type { Opened } from "#properties/harness/read/source.ts"
 import { Run, slicedRun } from "#properties/harness/run.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 import { pinned } from "#properties/harness/shrink/counterexample.ts"
-import { encodeFooter, encodeHeader, encodeLine, formatVersion, type Header, inputOnlyFormat } from "#traces/format.ts"
+import { encodeFooter, encodeHeader, encodeLine, type Header } from "#traces/format.ts"
 
 interface Computed {
   readonly header: Header
@@ -33,7 +33,7 @@ const digestOf = <Event>(events: ReadonlyArray<Event>, encode: (event: Event) =>
 /** The text of the trace without its events. */
 export const inputTraceOf = ({ input, ...header }: Header, lines: ReadonlyArray<Line>): string => {
   const omittedEvents = { count: lines.length, sha256: digestOf(lines, encodeLine) }
-  return `${encodeHeader({ ...header, format: inputOnlyFormat, omittedEvents, input })}\n${encodeFooter(0)}\n`
+  return `${encodeHeader({ ...header, omittedEvents, input })}\n${encodeFooter(0)}\n`
 }
 
 /**
@@ -58,7 +58,7 @@ export function* originalEvents(
 }
 
 function* computeEvents(stored: Header, file: string, signal?: AbortSignal): Sliced<Computed> {
-  const { omittedEvents: _, ...header } = { ...stored, format: formatVersion }
+  const { omittedEvents: _, ...header } = stored
   const input = runInputOf(header.input, file)
   if (input.script === undefined) throw new BadInput({ message: `${file} has neither events nor a script` })
   const original = stored.omittedEvents && (yield* originalEvents(stored, input, signal))

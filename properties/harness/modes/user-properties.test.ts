@@ -56,7 +56,7 @@ describe("--properties", () => {
   })
   it("counts the premises of the manual's examples, which hold", { timeout: 60_000 }, async () => {
     const { status, stdout } = await check(newDirectory(), "--properties", packageFile("examples/properties.ts"),
-      "--only", "mine.*")
+      "--only", "mine.*", "--about", "deployments")
     expect(stdout).toMatch(/mine.pod-stays-bound: [1-9]/)
     expect([status, stdout.trim().split("\n").at(-1)]).toEqual([0, "held: no selected property was violated"])
   })

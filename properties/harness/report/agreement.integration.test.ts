@@ -17,8 +17,7 @@ const validateSarif = new (requireSarif("ajv"))({ schemaId: "auto" })
   .compile(requireSarif("./schemas/sarif-2.1.0-rtm.5.json"))
 const validateReport = new Ajv2020().compile(JSON.parse(readFileSync(packageFile("docs/report.schema.json"), "utf8")))
 
-const givesVerdict = ({ args }) =>
-  verdictCommands.some(({ name }) => args.startsWith(`${name} `)) && !args.includes("--print-path")
+const givesVerdict = ({ args }) => verdictCommands.some(({ name }) => args[0] === name)
 const flags = "--junit junit.xml --sarif report.sarif --markdown report.md --out plimsoll-out".split(" ")
 const seenModes = new Set()
 
@@ -48,6 +47,23 @@ it.each(invocations.filter(givesVerdict))("$name", async (invocation) => {
   expect(validateReport(report) || validateReport.errors).toBe(true)
   expect([verdictWords[verdict], report.verdict, report.exitCode]).toEqual([wordInFiles(json), verdict, json.status])
 })
+
+const withTypo = ["campaign", "openb", "controller", "scenario", "serve", "envtest", "judge"].map(
+  (mode) => `${mode} held`
+)
+
+it.each(invocations.filter(({ name }) => withTypo.includes(name)))(
+  "$name is inconclusive with an expectation that selects nothing",
+  async (invocation) => {
+    const ended = await invoke(invocation, [
+      ...flags,
+      "--properties",
+      packageFile("traces/fixtures/claims/expect-label.yaml")
+    ])
+    expect([ended.status, wordInFiles(ended)]).toEqual([5, "inconclusive"])
+    expect(ended.stdout).toContain("inconclusive: expect.five was never exercised")
+  }
+)
 
 it("has covered every mode", () => {
   expect(seenModes).toEqual(new Set(verdictCommands.flatMap(({ modes }) => modes.map(({ name }) => name))))

@@ -40,8 +40,8 @@ describe("a livelock", () => {
   })
 
   it("of events within one task is the campaign's verdict, and names the actor", async () => {
-    const { verdict, failures } = await campaign({ seed: 9, runs: 1, inputs: [input], properties: [], parts: chatter })
-    expect(verdict).toBe("crash")
+    const { failures } = await campaign({ seed: 9, runs: 1, inputs: [input], properties: [], parts: chatter })
+    expect(failures[0].broken.kind).toBe("crash")
     expect(failures[0]?.broken.message)
       .toMatch(/^1000000 lines .* running: (controller-manager\/\d) × 1000\nlast lines:\n {2}\1 key\.added chatter/)
   })

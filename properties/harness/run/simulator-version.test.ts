@@ -14,7 +14,8 @@ const digests = new Map([
   [3, "e5d7aea55c025679"],
   [4, "b40aa0b7aec70a4c"],
   [5, "1fc10fc4a128f79b"],
-  [6, "c0ac321848bf6c80"]
+  [6, "c0ac321848bf6c80"],
+  [7, "c0ac321848bf6c80"]
 ])
 
 it("the simulator writes the bytes of its version", () => {

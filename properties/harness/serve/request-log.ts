@@ -8,7 +8,8 @@ import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 import { formatVersion, type Header } from "#traces/format.ts"
 
-const logFormat = 1
+/** Format 2 added optional fields to the input. */
+const logFormat = 2
 /** The safety phase of a log ends this long after its last input. */
 const afterLast_ms = 1_000
 
@@ -26,9 +27,9 @@ export const headerOfRequestLog = (text: string, name: string): Omit<Header, "br
   })
   if (first === undefined) throw new BadInput({ message: `${name} is truncated: its header is incomplete` })
   const { format, input, simulator } = first as Pick<Header, "format" | "simulator"> & { readonly input?: object }
-  if (format !== logFormat) {
+  if (format !== 1 && format !== logFormat) {
     throw new BadInput({
-      message: `${name} has request log format ${String(format)}; this version reads format ${logFormat}` })
+      message: `${name} has request log format ${String(format)}; this version reads formats 1 to ${logFormat}` })
   }
   const last_ms = Number((external.at(-1) as Partial<ExternalInput> | undefined)?.at_ms) || 0
   return {

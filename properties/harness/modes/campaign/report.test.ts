@@ -10,6 +10,8 @@ import { always } from "#properties/property.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { newDirectory, printedBy } from "#properties/testing/cli.ts"
 import { contextFor } from "#properties/testing/reports.ts"
+import { conclude } from "#properties/harness/report/conclude.ts"
+import { properties } from "#properties/all.ts"
 
 const noDeletion = always(
   "test.no-deletion",
@@ -29,6 +31,15 @@ const published = async (rerun, shrinkSeconds, out = newDirectory()) => {
   expect(stdout).toContain("Safety violation: test.no-deletion\n  Property   no pod is ever deleted")
   return { stdout, out, file: join(out, "test.no-deletion.ndjson") }
 }
+
+it("a campaign that missed a required `sometimes` property is inconclusive", async () => {
+  const { id } = properties.find(({ kind }) => kind === "sometimes")
+  const verdictWith = async (missed) => {
+    const results = { summary: { ...summary, failures: [], missed }, coverage: [] }
+    return conclude(await campaignReport(results, { shrinkSeconds: 0 }, contextFor(newDirectory()))).verdict
+  }
+  expect([await verdictWith([]), await verdictWith([id])]).toEqual(["held", "unknown"])
+})
 
 describe("a failure", () => {
   it("is shrunk, recorded, shown and counted", async () => {

@@ -81,7 +81,7 @@ const propertyClaims = ({ cases = {}, summary }: Campaign, { options, selection 
   })
 }
 
-const undecidedOf = ({ isAborted, lines, runs, undecided, unfinished }: Summary): ReadonlyArray<string> => {
+export const undecidedOf = ({ isAborted, lines, runs, undecided, unfinished }: Summary): ReadonlyArray<string> => {
   const reasons: Array<string> = []
   if (runs === 0 || lines === 0) reasons.push("no generated run finished")
   if (undecided.runs > 0) {

@@ -8,7 +8,7 @@ import { storedId } from "#properties/harness/check/stored-id.ts"
 import type { Ran } from "#properties/harness/campaign/tally.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 
-export const resultsFormat = 4
+export const resultsFormat = 5
 
 const Strings = Schema.Array(Schema.String)
 const Counts = Schema.Record(Schema.String, Schema.Number)
@@ -16,7 +16,7 @@ const atLeast = (minimum: number) => Schema.Int.check(Schema.isGreaterThanOrEqua
 
 const Header = Schema.Struct({
   plimsoll: Schema.Literal("results"),
-  format: Schema.Literals([2, 3, resultsFormat]),
+  format: Schema.Literals([2, 3, 4, resultsFormat]),
   version: Schema.String,
   /** Absent in format 2. */
   simulator: Schema.optionalKey(Schema.Number),
