@@ -2,7 +2,8 @@
  * The kind and the strategy that a CustomResourceDefinition gives to its objects.
  *
  * Source: apiextensions-apiserver pkg/registry/customresource/{strategy,status_strategy}.go, v1.36.
- * Deviates: Requests name no version, so a custom object is returned in its stored version. No conversion webhook is
+ * Deviates: Requests name no version, so a custom object is returned in its stored version. Unless the cluster is
+ * served, no conversion webhook is
  * called: with the strategy Webhook, an object is stored in the version in which it was written.
  */
 import { unevaluatedRules, withRuleFailures } from "#impl/api-server/cel/rules.ts"

@@ -1,7 +1,7 @@
 /** The tree of commands, and how their help is shown. */
 import { Option } from "effect"
 import { CliOutput, Command, type HelpDoc } from "effect/cli"
-import { aim } from "#properties/harness/cli/aim.ts"
+import { convertToTriggers } from "#properties/harness/cli/convert-to-triggers.ts"
 import { bugs } from "#properties/harness/cli/bugs.ts"
 import { digest } from "#properties/harness/cli/digest.ts"
 import { draw } from "#properties/harness/cli/draw.ts"
@@ -10,7 +10,7 @@ import { record } from "#properties/harness/cli/record.ts"
 import { replay } from "#properties/harness/cli/replay.ts"
 import { show } from "#properties/harness/cli/show.ts"
 import { spec } from "#properties/harness/cli/spec.ts"
-import { teeth } from "#properties/harness/cli/teeth-command.ts"
+import { mutateTraces } from "#properties/harness/cli/mutate-traces.ts"
 import { commandOf } from "#properties/harness/cli/dispatch.ts"
 import { flagGroupsText } from "#properties/harness/cli/mode-help.ts"
 import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
@@ -20,7 +20,7 @@ export const plimsoll = Command.make("plimsoll").pipe(
     "An executable specification of a Kubernetes cluster, and a harness that checks implementations against it."),
   Command.withSubcommands([
     ...verdictCommands.map(commandOf), replay, show, record, spec, digest,
-    { group: "For contributors", commands: [bugs, aim, teeth, draw, rates] }
+    { group: "For contributors", commands: [bugs, convertToTriggers, mutateTraces, draw, rates] }
   ]),
   Command.withExamples([
     { command: "plimsoll check --bug API-01", description: "Plant a real Kubernetes bug, find it, and shrink it" },

@@ -61,16 +61,7 @@ from a file are printed as escapes such as \`\\u001b\`.
 
 ## Exit codes
 
-| Code | Meaning |
-|---|---|
-| 0 | Held: nothing that was checked was violated |
-| 1 | A safety property was violated |
-| 2 | A liveness property was violated |
-| 3 | Conformance failure: a chart rejected an event |
-| 4 | Internal error of Plimsoll, or a replay that differs |
-| 5 | Inconclusive |
-| 64 | Usage error, bad input, or output that cannot be written |
-
+[Verdicts and reports](reports.md#the-verdict) has the exit codes. \`replay\` exits with 4 if the events differ.
 \`check --bug\` exits with the code of the violation that it finds, and with 5 if it finds none.
 
 ## Limits

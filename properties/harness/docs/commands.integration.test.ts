@@ -5,7 +5,7 @@
  *            language shows, as below, the output of the last such command.
  *   console  "$ COMMAND", then lines that its output must contain in this order. A line "..." stands for omitted lines,
  *            and "…" for omitted text within a line. The command may end with a violation.
- *   bash     Not run: it needs Go. operator/check.integration.test.ts and serve/envtest.integration.test.ts cover it.
+ *   yaml     Saved under the name in its first comment.
  *   ts       Saved under the name in its first comment, and compiled with tsc --strict --module nodenext.
  *
  * A page begins in a copy of the checkout, and moves to a project at the first block that names `placeholder`. The
@@ -26,7 +26,9 @@ const twoCommands = "npm ci && npm run check   # main job\nnpm ci && npm test   
 const directory = mkdtempSync(join(tmpdir(), "plimsoll-manual-"))
 const checkout = join(directory, "plimsoll")
 const project = join(directory, "project")
-const env = Object.fromEntries(Object.entries({ ...process.env, NO_COLOR: "1", npm_config_audit: "false" })
+/** .ci/install-tools has compiled the example controller's dependencies with these flags. */
+const GOFLAGS = "'-gcflags=all=-N -l'"
+const env = Object.fromEntries(Object.entries({ ...process.env, GOFLAGS, NO_COLOR: "1", npm_config_audit: "false" })
   .filter(([name]) => !/^(VITEST|FORCE_COLOR|npm_config_local_prefix|npm_package_)/.test(name)))
 
 const shell = (command: string, cwd: string) => new Promise<{ status: unknown; output: string }>((resolve) => {
@@ -73,6 +75,8 @@ const runBlock = async ({ lang, text }, cwd: string) => {
   const [first, ...rest] = text.split("\n")
   if (lang === "sh") {
     for (const command of text.split("\n")) await runLine(command, cwd)
+  } else if (lang === "yaml") {
+    writeFileSync(join(cwd, first.slice("# ".length)), text)
   } else if (!lang) {
     expect(firstMissing([first, ...rest], violationOutput), violationOutput).toBeUndefined()
   } else if (lang === "console") {
@@ -91,7 +95,7 @@ const runBlock = async ({ lang, text }, cwd: string) => {
 /** Returns the directory in which the page ended. */
 const runPage = async (page: string) => {
   let cwd = checkout
-  for (const block of blocksOf(page).filter(({ lang, text }) => text !== twoCommands && lang !== "bash")) {
+  for (const block of blocksOf(page).filter(({ text }) => text !== twoCommands)) {
     if (block.text.includes(placeholder)) cwd = project
     await runBlock(block, cwd)
   }
@@ -122,7 +126,7 @@ it("detects output that differs from the page", () => {
 
 it("the README's commands work and print what it shows", async () => {
   expect(blocksOf("README.md").map(({ text }) => text)).toContain(twoCommands)
-  expect(await runPage("README.md")).toBe(project)
+  expect(await runPage("README.md")).toBe(checkout)
 })
 
 it("getting started works in a project, and so does the library's example", async () => {
@@ -134,7 +138,7 @@ it("getting started works in a project, and so does the library's example", asyn
   await succeed("npx plimsoll check --properties my-properties.ts --about deployments --runs 4 --seed 1", project)
 })
 
-it.each(["model-checking", "own-implementation"])("the commands of docs/%s.md print what it shows", async (page) => {
+it.each(["model-checking", "own-implementation", "real-clusters"])("docs/%s.md shows real output", async (page) => {
   const blocks = blocksOf(`docs/${page}.md`).filter(({ lang }) => lang === "console")
   expect(blocks).not.toEqual([])
   for (const block of blocks) await runBlock(block, checkout)

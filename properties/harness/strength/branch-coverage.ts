@@ -13,7 +13,7 @@ const usage = `usage: npm run coverage -- [--minutes N | --runs N] [--seed S] [-
          [--shrink-seconds N] [--out DIR] [--from FILE]… [--markdown FILE]
   --out DIR        where counts.json, uncovered.txt and the campaign's results go (default: coverage)
   --from FILE      add the counts.json of an earlier campaign; without --minutes or --runs, no campaign runs
-  --markdown FILE  write the report into the marked section of this page, such as docs/coverage.md
+  --markdown FILE  write the report into the marked section of this page
 The other flags are those of \`plimsoll check\`.`
 
 const refuse = (reason: string): never => {

@@ -93,7 +93,8 @@ export const refreshed = (text: string, record: string): string => {
   const withBugs = refresh(text, bugSectionIn(text), new Map(bugs.map((bug) => [bug.id, bug])),
     (bug, results) => bugRow(bug, results, record))
   const withClasses = refresh(withBugs, classSection, new Map(defects.map((one) => [defectKey(one), one])), classRow)
-  return withCount(withRegressions(withClasses, record))
+  const isOnlyOfBugs = rowsIn(text, "bugs").length > 0 && rowsIn(text, "regressions").length === 0
+  return withCount(isOnlyOfBugs ? withClasses : withRegressions(withClasses, record))
 }
 
 /** Writes one row into the file `record`, which is created if it does not exist. */

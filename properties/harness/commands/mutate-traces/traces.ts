@@ -7,7 +7,7 @@ import { judging, record } from "#properties/harness/modes/checks.ts"
 import { BadInput, exitCodes } from "#properties/harness/report/outcome.ts"
 import { withEvents } from "#properties/harness/modes/input-trace.ts"
 import { readTrace } from "#properties/harness/modes/stored.ts"
-import type { TeethFlags } from "#properties/harness/commands/teeth/flags.ts"
+import type { TeethFlags } from "#properties/harness/commands/mutate-traces/flags.ts"
 import { percent } from "#properties/harness/report/terminal.ts"
 import { generateWholeRun } from "#properties/harness/generators.ts"
 import { mutationTest, type MutationResult } from "#properties/harness/strength/trace-mutation.ts"
@@ -32,7 +32,7 @@ const table = ({ scores, survivors }: MutationResult, listed_max: number): strin
 const linesIn = (file: string): ReadonlyArray<Line> => {
   const { header, lines } = withEvents(readTrace(file), file)
   if (header.broke === undefined) return lines
-  throw new BadInput({ message: `${file} is the trace of a violation; teeth needs traces of runs that held` })
+  throw new BadInput({ message: `${file} is the trace of a violation; give traces of runs that held` })
 }
 
 const generated = ({ runs, seed }: TeethFlags): ReadonlyArray<ReadonlyArray<Line>> => {

@@ -1,4 +1,4 @@
-/** The flags of `plimsoll teeth`. */
+/** The flags of `plimsoll mutate-traces`. */
 import { Flag } from "effect/cli"
 import { defaulted, json, type Values } from "#properties/harness/commands/flags.ts"
 
