@@ -13,6 +13,7 @@ import type { Verdict } from "#properties/harness/report/outcome.ts"
 export const contextFor = (out: string, signal = new AbortController().signal): ModeContext => ({
   out: new OutputDirectory(out, "test"),
   signal,
+  began_ms: performance.now(),
   progress: new Progress(),
   say: () => {},
   isVerbose: false,

@@ -55,6 +55,7 @@ const leftoverLines = (out: string, names: ReadonlyArray<string>): ReadonlyArray
 
 /** Resolves to the exit code. */
 const runMode = async (command: VerdictCommand, mode: Mode, given: Given, stop: () => AbortSignal): Promise<number> => {
+  const began_ms = performance.now()
   const options = valuesOf(reportFlags, given)
   removeEarlierVerdicts(options)
   const { OutputDirectory, warn } = await import("#properties/harness/report/output-directory.ts")
@@ -82,6 +83,7 @@ const runMode = async (command: VerdictCommand, mode: Mode, given: Given, stop: 
     get signal() {
       return stop()
     },
+    began_ms,
     progress,
     say,
     isVerbose: options.verbose,

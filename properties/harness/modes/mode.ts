@@ -68,6 +68,8 @@ export interface ModeContext {
    * signal ends the process at once; so a mode reads it after its input, and only if its work yields.
    */
   readonly signal: AbortSignal
+  /** `performance.now()` before the mode's code was loaded. --minutes counts from then. */
+  readonly began_ms: number
   readonly progress: Progress
   /** Tells the user something while the mode runs. */
   readonly say: (text: string) => void

@@ -49,7 +49,7 @@ const bugOf = (id: string): Bug => {
 }
 
 /** The plan of one run without the corpus. */
-const basePlan = (flags: PlanFlags, { out }: ModeContext): Plan => {
+const basePlan = (flags: PlanFlags, { began_ms, out }: ModeContext): Plan => {
   const { failFast, minutes, only, properties, selfCheck, skip } = flags
   if (flags.shard !== undefined && flags.seed === undefined) {
     throw new BadInput({ message: "--shard needs --seed N: all shards of a campaign use the same seed" })
@@ -62,7 +62,7 @@ const basePlan = (flags: PlanFlags, { out }: ModeContext): Plan => {
     selfCheck,
     failFast,
     minutes,
-    began_ms: Date.now(),
+    began_ms: Date.now() - (performance.now() - began_ms),
     bug: bug?.id,
     about: bug?.about,
     runs: 1,

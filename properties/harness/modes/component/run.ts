@@ -41,7 +41,6 @@ class ComponentCampaign {
   readonly #context: ModeContext
   readonly #failedFast = new AbortController()
   readonly #violated = new Set<string>()
-  readonly #began_ms = performance.now()
   readonly #limit_ms: number
   readonly #runs_max: number
   #finished = 0
@@ -55,7 +54,7 @@ class ComponentCampaign {
   }
 
   get #elapsed_ms(): number {
-    return performance.now() - this.#began_ms
+    return performance.now() - this.#context.began_ms
   }
 
   /** Rejects only after every process has ended. */

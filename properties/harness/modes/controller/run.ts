@@ -22,8 +22,7 @@ const trialsPerCore = 3
 const cores_max = 4
 
 export const checkController = async (flags: ControllerFlags, context: ModeContext): Promise<Report> => {
-  const began_ms = performance.now()
-  const { out, progress } = context
+  const { began_ms, out, progress } = context
   const { command, failFast, minutes = Infinity, quietSeconds, realTime, runs = Infinity } = flags
   requirePosix("checking a controller")
   const faultList = parseFaultList(flags.faults ?? "all", { faults: faultTypes })

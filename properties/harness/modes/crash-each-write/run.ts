@@ -37,7 +37,7 @@ function* inputsOf(
 export const checkCrashes = async (flags: CrashFlags, context: ModeContext): Promise<Report> => {
   const { failFast, minutes = Infinity, seed = randomSeed() } = flags
   const controller = flags.crashEachWrite!
-  const end_ms = performance.now() + minutes * 60_000
+  const end_ms = context.began_ms + minutes * 60_000
   const unlessStopped = <A>(work: Sliced<A>): Promise<A | undefined> =>
     runYielding(unlessAborted(work, withTimeLimit(context.signal, end_ms - performance.now())))
   const { options } = judging()

@@ -33,8 +33,7 @@ export const readApplication = async (flags: Origin["flags"]): Promise<Prepared 
 }
 
 export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
-  const began_ms = performance.now()
-  const { out, progress } = context
+  const { began_ms, out, progress } = context
   const { allProperties: checksCluster, failFast, minutes, only, seed = randomSeed(), skip } = flags
   const jobs = flags.jobs ?? Math.min(defaultJobs_max, availableParallelism())
   const budget = parseFaults(flags.faults)
