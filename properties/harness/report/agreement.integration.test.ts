@@ -58,7 +58,7 @@ it.each(invocations.filter(({ name }) => withTypo.includes(name)))(
     const ended = await invoke(invocation, [
       ...flags,
       "--properties",
-      packageFile("traces/fixtures/claims/expect-label.yaml")
+      packageFile("traces/fixtures/claims/expect-of-none.yaml")
     ])
     expect([ended.status, wordInFiles(ended)]).toEqual([5, "inconclusive"])
     expect(ended.stdout).toContain("inconclusive: expect.five was never exercised")

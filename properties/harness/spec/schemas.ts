@@ -4,7 +4,7 @@ import { Line } from "#model/events.ts"
 import { eventSchemas, jsonSchemaOf } from "#properties/harness/spec/events.ts"
 import type { EventSpec, JsonObject } from "#properties/harness/spec/shape.ts"
 import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
-import { Footer, Header, inputOnlyFormat } from "#traces/format.ts"
+import { Footer, formatVersion, Header } from "#traces/format.ts"
 
 const $schema = "https://json-schema.org/draft/2020-12/schema"
 
@@ -32,7 +32,7 @@ const anyEvent = (types: ReadonlyArray<string>): JsonObject => ({
 export const schemaFiles = (events: ReadonlyArray<EventSpec>): ReadonlyMap<string, JsonObject> => {
   const { records } = sourceNotes()
   const schemas = eventSchemas()
-  const formats = Array.from({ length: inputOnlyFormat }, (_, i) => i + 1)
+  const formats = Array.from({ length: formatVersion }, (_, i) => i + 1)
   return new Map([
     ["header.json", documented("Trace header", "The first line of a trace.", jsonSchemaOf(Header), records["Header"]!,
       { format: { enum: formats } })],
