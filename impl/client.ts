@@ -51,8 +51,6 @@ export interface DeleteOptions {
 }
 export interface BodyOptions {
   readonly fieldValidation?: FieldValidation
-}
-export interface PatchOptions extends BodyOptions {
   /** Receives each warning of the response. */
   readonly onWarning?: (text: string) => void
 }
@@ -97,7 +95,7 @@ export class Client extends Context.Service<Client, {
     resource: R, object: GivenObjects[R]) => Effect.Effect<Objects[R], ApiError>
   /** `type` defaults to a merge patch. */
   readonly patch: <R extends Resource>(
-    resource: R, namespace: string, name: string, patch: object, type?: PatchType, options?: PatchOptions
+    resource: R, namespace: string, name: string, patch: object, type?: PatchType, options?: BodyOptions
   ) => Effect.Effect<Objects[R], ApiError>
   readonly patchStatus: <R extends Resource>(
     resource: R, namespace: string, name: string, patch: object, type?: PatchType
@@ -189,7 +187,7 @@ class Requests {
   }
 
   mutate(
-    request: Mutation, timeout_ms = requestTimeout_ms, onWarning?: PatchOptions["onWarning"]
+    request: Mutation, timeout_ms = requestTimeout_ms, onWarning?: BodyOptions["onWarning"]
   ): Effect.Effect<ApiObject | Scale | undefined, ApiError> {
     const id = this.#nextId++
     const recorder = !isJournalled(request) ? undefined
@@ -203,7 +201,7 @@ class Requests {
   }
 
   written<R extends Resource>(
-    request: Mutation, timeout_ms?: number, onWarning?: PatchOptions["onWarning"]
+    request: Mutation, timeout_ms?: number, onWarning?: BodyOptions["onWarning"]
   ): Effect.Effect<Objects[R], ApiError> {
     return this.mutate(request, timeout_ms, onWarning) as Effect.Effect<Objects[R], ApiError>
   }
@@ -236,7 +234,8 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
   watch: (resource, options) => requests.watch(resource, options),
   create: (resource, object, options) =>
     requests.written({ verb: "create", resource, namespace: object.metadata?.namespace ?? "", object,
-      ...options?.fieldValidation && { fieldValidation: options.fieldValidation } }, options?.timeout_ms),
+      ...options?.fieldValidation && { fieldValidation: options.fieldValidation } },
+    options?.timeout_ms, options?.onWarning),
   bind: (binding) => Effect.asVoid(requests.mutate({ verb: "create", resource: "pods", subresource: "binding",
     ...namespaceAndName(binding), object: binding })),
   evict: (namespace, name) => Effect.asVoid(requests.mutate({ verb: "create", resource: "pods", subresource: "eviction",

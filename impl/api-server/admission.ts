@@ -1,25 +1,26 @@
 /**
  * Admission: the plugins that mutate or reject an object between decoding and storage. Spec: model/api-server.ts.
  *
- * The plugins are NamespaceLifecycle, LimitRanger, ServiceAccount, TaintNodesByCondition, PodTopologyLabels, Priority,
- * DefaultTolerationSeconds, DefaultStorageClass, StorageObjectInUseProtection and ResourceQuota. All are on by default,
- * as in kube-apiserver.
- * Deviates: Only a subset of the admission plugins exists. Webhooks are in webhooks.ts. Pods get the token
- * volume, but no token in it. The two system PriorityClasses are built in rather than stored.
+ * model/default-components.ts lists the plugins. Webhooks and policies are in webhooks.ts.
+ * Deviates: Pods get the token volume, but no token in it. The two system PriorityClasses are built in rather than
+ * stored.
  * Source: kubernetes pkg/kubeapiserver/options/plugins.go for their order, v1.36.
  */
 import { Effect } from "effect"
+import { withDefaultIngressClass } from "#impl/api-server/admission/ingress-class.ts"
+import { checkPodSecurity } from "#impl/api-server/admission/pod-security.ts"
+import { withRuntimeClass } from "#impl/api-server/admission/runtime-class.ts"
 import { NamespaceLifecycle } from "#impl/api-server/admission/namespace-lifecycle.ts"
-import { checkLimits, rangesOf, withDefaultLimits } from "#impl/api-server/admission/limit-ranger.ts"
+import { checkClaimLimits, checkLimits, rangesOf, withDefaultLimits } from "#impl/api-server/admission/limit-ranger.ts"
 import {
   keepPriority, checkSingleDefault, withDefaultTolerations, withPriority
 } from "#impl/api-server/admission/pods.ts"
 import { type Entry, Quotas } from "#impl/api-server/admission/resource-quota.ts"
 import { topologyLabelsOf } from "#impl/api-server/admission/topology-labels.ts"
-import { withDefaultClass, withProtection } from "#impl/api-server/admission/storage.ts"
+import { checkResize, withDefaultClass, withProtection } from "#impl/api-server/admission/storage.ts"
 import { withServiceAccount } from "#impl/api-server/admission/service-account.ts"
-import type { Base } from "#impl/api-server/base.ts"
-import { ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
+import type { Base, Warn } from "#impl/api-server/base.ts"
+import { type ApiFailed, forbiddenTo } from "#impl/api-server/status.ts"
 import { type ApiObject, type Resource, isKind } from "#model/kinds.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
@@ -27,7 +28,8 @@ import type { Status } from "#model/objects/status.ts"
 
 export type Plugin = "NamespaceLifecycle" | "ServiceAccount" | "TaintNodesByCondition"
   | "PodTopologyLabels" | "Priority" | "DefaultTolerationSeconds" | "LimitRanger" | "ResourceQuota"
-  | "DefaultStorageClass" | "StorageObjectInUseProtection"
+  | "DefaultStorageClass" | "StorageObjectInUseProtection" | "PodSecurity" | "RuntimeClass" | "DefaultIngressClass"
+  | "PersistentVolumeClaimResize"
 
 export type Admitted = Effect.Effect<ApiObject, ApiFailed>
 
@@ -66,6 +68,9 @@ export class Admission {
     if (isKind(object, "Node")) {
       return Effect.as(checksNamespace, this.#has("TaintNodesByCondition") ? withNotReadyTaint(object) : object)
     }
+    if (resource as string === "ingresses" && this.#has("DefaultIngressClass")) {
+      return Effect.as(checksNamespace, withDefaultIngressClass(object, this.#base.cachers))
+    }
     return !isKind(object, "Pod") ? Effect.as(checksNamespace, this.#admitStorage(object))
       : Effect.flatMap(checksNamespace, () => this.#createPod(object, deadline_ms))
   }
@@ -82,11 +87,13 @@ export class Admission {
       ? withDefaultLimits(given, rangesOf(this.#base.cachers, given.metadata.namespace)) : given
     const accounted = this.#has("ServiceAccount") ? withServiceAccount(this.#base, pod, deadline_ms)
       : Effect.succeed(pod)
-    return accounted.pipe(
+    const admitted = accounted.pipe(
       Effect.flatMap((one) => this.#has("Priority") || one.spec.priorityClassName !== undefined
         ? withPriority(one, this.#base.cachers) : Effect.succeed(one)),
       Effect.map((one) => this.#has("DefaultTolerationSeconds") ? withDefaultTolerations(one) : one),
       Effect.map((one) => this.#withTopologyLabels(one, one.spec.nodeName ?? "")))
+    if ((pod.spec.runtimeClassName ?? pod.spec.overhead) === undefined || !this.#has("RuntimeClass")) return admitted
+    return Effect.flatMap(admitted, (mutated) => withRuntimeClass(this.#base, mutated, deadline_ms))
   }
 
   /** Copies the node's topology labels to the pod or Binding. */
@@ -107,10 +114,29 @@ export class Admission {
     return this.#has("DefaultTolerationSeconds") ? withDefaultTolerations(prioritised) : prioritised
   }
 
-  /** The validating plugins that decide without waiting. Returns undefined if they admit the object. */
-  validateSync(object: ApiObject, existing: ApiObject | undefined): Status | undefined {
-    return isKind(object, "PriorityClass") && this.#has("Priority")
-      ? checkSingleDefault(object, existing === undefined, this.#base.cachers) : undefined
+  /** The validating plugins before policies and webhooks. Returns undefined if they admit the object. */
+  validate(resource: Resource, object: ApiObject, existing: ApiObject | undefined, warn?: Warn): Status | undefined {
+    const { cachers } = this.#base
+    if (isKind(object, "PriorityClass") && this.#has("Priority")) {
+      return checkSingleDefault(object, existing === undefined, cachers)
+    }
+    const reason = this.#checkLimits(object, existing) ?? this.#checkResize(object, existing)
+    if (reason !== undefined) return forbiddenTo(resource, object.metadata.name, reason)
+    return this.#has("PodSecurity") ? checkPodSecurity(cachers, resource, object, existing, warn) : undefined
+  }
+
+  #checkLimits(object: ApiObject, existing: ApiObject | undefined): string | undefined {
+    if (!this.#has("LimitRanger") || existing?.metadata.deletionTimestamp !== undefined) return undefined
+    const { cachers } = this.#base
+    const { namespace = "" } = object.metadata
+    if (isKind(object, "PersistentVolumeClaim")) return checkClaimLimits(object, rangesOf(cachers, namespace))
+    if (isKind(object, "Pod") && existing === undefined) return checkLimits(object, rangesOf(cachers, namespace))
+    return undefined
+  }
+
+  #checkResize(object: ApiObject, existing: ApiObject | undefined): string | undefined {
+    if (!isKind(existing, "PersistentVolumeClaim") || !this.#has("PersistentVolumeClaimResize")) return undefined
+    return checkResize(object as typeof existing, existing, this.#base.cachers)
   }
 
   /** Whether the namespace has a ResourceQuota that admission must charge. */
@@ -118,20 +144,12 @@ export class Admission {
     return this.#has("ResourceQuota") && this.#quotas.of(namespace).length > 0
   }
 
-  /**
-   * Validating admission on the object as it will be stored: checks LimitRanges and charges quotas. Returns undefined
-   * if there is nothing to wait for.
-   */
-  validate(entry: Entry): Effect.Effect<void, ApiFailed> | undefined {
-    const { object, resource } = entry
-    const status = this.validateSync(object, entry.existing)
-    if (status !== undefined) return Effect.fail(new ApiFailed({ status }))
-    if (isKind(object, "Pod") && this.#has("LimitRanger")) {
-      const reason = checkLimits(object, rangesOf(this.#base.cachers, object.metadata.namespace))
-      if (reason !== undefined) {
-        return Effect.fail(new ApiFailed({ status: forbiddenTo(resource, object.metadata.name, reason) }))
-      }
-    }
+  needsCharge(entry: Entry): boolean {
+    return this.#has("ResourceQuota") && this.#quotas.isAffectedBy(entry)
+  }
+
+  /** The last step of admission: charges the quotas. Returns undefined if there is nothing to wait for. */
+  charge(entry: Entry): Effect.Effect<void, ApiFailed> | undefined {
     return this.#has("ResourceQuota") ? this.#quotas.admit(entry) : undefined
   }
 

@@ -7,6 +7,9 @@ import type { Resource } from "#model/kinds.ts"
 
 export type Cachers = { readonly [R in Resource]: Cacher }
 
+/** Adds a warning to the response. */
+export type Warn = (text: string) => void
+
 export interface Base {
   readonly process: Process["Service"]
   readonly draws: Draws["Service"]

@@ -1,7 +1,7 @@
 /** The state that all request handlers of one API server process share. Spec: model/api-server.ts. */
 import type { Effect } from "effect"
 import type { Admission } from "#impl/api-server/admission.ts"
-import type { Base } from "#impl/api-server/base.ts"
+import type { Base, Warn } from "#impl/api-server/base.ts"
 import type { Catalogue } from "#impl/api-server/catalogue.ts"
 import type { Gate } from "#impl/api-server/gate.ts"
 import type { Allocation } from "#impl/api-server/services/allocation.ts"
@@ -35,6 +35,8 @@ export interface ServerContext extends Base {
   readonly gate: Gate
   readonly catalogue: Catalogue
   readonly webhookPort?: WebhookPort | undefined
+  /** Present in the context of a client's write. */
+  readonly warn?: Warn | undefined
   /** Present in the context of one request in which webhooks take part. */
   readonly webhooks?: RequestWebhooks | undefined
 }
@@ -48,6 +50,8 @@ export interface Incoming<R extends Request = Request> {
   readonly request: R
   /** On the process's monotonic clock. */
   readonly deadline_ms: number
+  /** Collects the warnings of the response. */
+  readonly warnings?: Array<string>
 }
 
 const byWriter = new WeakMap<ServerContext, Map<string, ServerContext>>()

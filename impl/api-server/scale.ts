@@ -17,7 +17,7 @@ import { checkNamespace } from "#impl/api-server/registry.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
 import { ApiFailed, badRequest, conflict, invalidKind, noSuchPath, notFound } from "#impl/api-server/status.ts"
 import type { Written } from "#impl/api-server/storage.ts"
-import { change, writerOf } from "#impl/api-server/writes.ts"
+import { change, warnAll, writerOf } from "#impl/api-server/writes.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { type GivenScale, type Scale, scaledTo, scaleKind, scaleOf, validateScale } from "#model/objects/scale.ts"
@@ -51,17 +51,18 @@ export const rescale = (
   if (paths === undefined) return fail(noSuchPath)
   const body = request.verb === "update" ? bodyOf<GivenScale>(scaleKind, request.object, fieldValidation) : undefined
   if (body?.type === "refused") return fail(body.status)
-  let warnings = body?.warnings ?? []
+  warnAll(context, body?.warnings)
   const requestedScale = (scale: Scale): GivenScale | Status => {
     if (request.verb === "update") return body!.object
     const result = request.type === "apply"
       ? applyConfiguration<GivenScale>(writerOf(context, scaleKind, request), scale, request.patch, !!request.force)
       : patchObject<GivenScale>(scaleKind, scale, request.patch, request.type, fieldValidation)
     if (result.type === "refused") return result.status
-    warnings = result.warnings
+    warnAll(context, result.warnings)
     return result.object
   }
-  const written = change(context, { resource, namespace, name, part: undefined, dryRun, deadline_ms }, (existing) => {
+  const target = { resource, namespace, name, part: undefined, isScale: true, dryRun, deadline_ms }
+  const written = change(context, target, (existing) => {
     if (existing === undefined) return notFound(`${resource}/scale`, name)
     const tracks = isTracked(request.fieldManager, existing)
     const before = tracks ? managedScaleOf(existing, paths) : scaleOf(existing, paths)
@@ -79,5 +80,5 @@ export const rescale = (
       : recordUpdate(writerOf(context, scaleKind, request), before, encoded)
     return withEntries(scaled, entriesAfterScaling(existing, after, paths))
   })
-  return Effect.map(written, ({ object, ...rest }) => ({ ...rest, object: scaleOf(object, paths), warnings }))
+  return Effect.map(written, ({ object, ...rest }) => ({ ...rest, object: scaleOf(object, paths) }))
 }

@@ -57,7 +57,7 @@ export class Session implements Client {
         if (frame.type === "cancel") this.#cancelled(frame.id)
         else this.#requested({
           id: frame.id, entity: `${this.#name}/${frame.id}`, agent: frame.userAgent, request: frame.request,
-          deadline_ms: context.process.monotonic_ms() + requestTimeout_ms
+          deadline_ms: context.process.monotonic_ms() + requestTimeout_ms, warnings: []
         })
       },
       closed: () => {
@@ -93,24 +93,25 @@ export class Session implements Client {
     if (one !== undefined) this.#close(one, "cancelled")
   }
 
-  #send(frame: ServerFrame, request: Request): void {
-    this.connection.send(frame, spaced(request.verb, request.resource))
+  #send(frame: ServerFrame, { request, warnings = [] }: Incoming): void {
+    const sent = warnings.length === 0 ? frame : { ...frame, warnings: [...new Set(warnings)] }
+    this.connection.send(sent, spaced(request.verb, request.resource))
   }
 
   #requested(incoming: Incoming): void {
     const { id, request } = incoming
     const { gate, process } = this.#context
-    if (gate.isClosed) return this.#send(statusFrame(id, new ApiFailed({ status: shuttingDown })), request)
+    if (gate.isClosed) return this.#send(statusFrame(id, new ApiFailed({ status: shuttingDown })), incoming)
     const isCounted = request.verb !== "watch"
     if (isCounted) gate.entered()
     const routed = this.#authorization?.guard(incoming, (allowed) => this.#route(allowed)) ?? this.#route(incoming)
     const handling = Effect.match(routed, {
       onSuccess: (frame) => {
-        if (frame !== undefined) this.#send(frame, request)
+        if (frame !== undefined) this.#send(frame, incoming)
       },
       onFailure: (failure) => {
         this.#openingWatches.delete(id)
-        this.#send(statusFrame(id, failure), request)
+        this.#send(statusFrame(id, failure), incoming)
       }
     })
     process.fork(isCounted ? Effect.ensuring(handling, Effect.sync(() => gate.left())) : handling)
@@ -123,15 +124,17 @@ export class Session implements Client {
 
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
     const { request } = incoming
-    const context = contextFor(this.#context, incoming)
+    const shared = contextFor(this.#context, incoming)
+    const isRead = request.verb === "get" || request.verb === "list" || request.verb === "watch"
+    if (isRead) return this.#handle(shared, incoming)
+    const context = { ...shared, warn: (text: string): void => void incoming.warnings?.push(text) }
     const webhooks = Webhooks.of(context, incoming)
     if (webhooks === undefined) return this.#handle(context, incoming)
     if (request.verb === "create" && "subresource" in request) {
       const object = { ...request.object, ...podActions[request.subresource] } as unknown as ApiObject
       return Effect.andThen(webhooks.check({ object, old: undefined }), () => this.#handle(context, incoming))
     }
-    return Effect.map(this.#handle({ ...context, webhooks }, incoming), (frame) => frame?.type !== "object" ? frame
-      : { ...frame, warnings: [...frame.warnings ?? [], ...new Set(webhooks.warnings)] })
+    return this.#handle({ ...context, webhooks }, incoming)
   }
 
   #handle(context: ServerContext, incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
@@ -209,9 +212,8 @@ export class Session implements Client {
   }
 }
 
-const objectFrame = (id: number, { object, outcome, warnings }: Written<ApiObject | Scale>): ServerFrame => ({
-  type: "object", id, code: outcome === "created" ? 201 : 200, object, ...(warnings === undefined ? {} : { warnings })
-})
+const objectFrame = (id: number, { object, outcome }: Written<ApiObject | Scale>): ServerFrame =>
+  ({ type: "object", id, code: outcome === "created" ? 201 : 200, object })
 
 /** A removal returns a Status, except for kinds whose strategy returns the object. */
 const removalFrame = (id: number, { resource, strategy }: Served, written: Written<ApiObject | Scale>): ServerFrame => {

@@ -32,7 +32,6 @@ export interface Written<O = ApiObject> {
   readonly object: O
   readonly revision: number
   readonly outcome: "created" | "written" | "removed" | "kept"
-  readonly warnings?: ReadonlyArray<string>
 }
 
 type KvEvent = EventOf<"kv">

@@ -31,7 +31,6 @@ const operationOf = ({ object, old }: Change): Operation =>
   object === undefined ? "DELETE" : old === undefined ? "CREATE" : "UPDATE"
 
 export class Webhooks implements RequestWebhooks {
-  readonly warnings: Array<string> = []
   readonly #context: ServerContext
   readonly #port: WebhookPort
   readonly #incoming: Incoming
@@ -119,7 +118,7 @@ export class Webhooks implements RequestWebhooks {
         return webhook.failurePolicy === "Ignore" ? { patch: [] }
           : yield* fail(`failed calling webhook "${webhook.name}": ${decided.reason}`)
       }
-      this.warnings.push(...decided.warnings)
+      for (const text of decided.warnings) this.#context.warn?.(text)
       return { patch: decided.patch, seen: object }
     })
   }

@@ -45,9 +45,9 @@ export const releaseAllocations = (context: ServerContext, deadline_ms: number, 
   (result: Result): Result =>
   Effect.tap(result, (written) => written.outcome === "removed" && isKind(written.object, "Service") && !dryRun
     ? context.services.removed(written, deadline_ms) : Effect.void)
-/** Adds warnings to the response. */
-const withWarnings = (result: Result, warnings: ReadonlyArray<string>): Result =>
-  warnings.length === 0 ? result : Effect.map(result, (written) => ({ ...written, warnings }))
+export const warnAll = ({ warn }: ServerContext, warnings: ReadonlyArray<string> = []): void => {
+  for (const text of warnings) warn?.(text)
+}
 
 interface Authored {
   readonly fieldManager?: string
@@ -72,7 +72,8 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
   const mismatch = checkNamespace(served, namespace, body.object)
   if (mismatch !== undefined) return fail(mismatch)
   const given = managed(context, served, request, undefined, defaulted(served, body.object))
-  return withWarnings(insert(context, served, request, given, deadline_ms), body.warnings)
+  warnAll(context, body.warnings)
+  return insert(context, served, request, given, deadline_ms)
 }
 
 /** Admits and stores a new, defaulted object. Tries another generated name when the first is taken. */
@@ -85,7 +86,7 @@ const insert = (
   const { webhooks } = context
   const isVersioned = (metadata.resourceVersion ?? "") !== "" && !dryRun
   const put = (object: ApiObject): Result => {
-    const admitted = context.admission.validate({ resource, object, existing: undefined, deadline_ms, dryRun })
+    const admitted = context.admission.charge({ resource, object, existing: undefined, deadline_ms, dryRun })
     const stored = context.storage.create(resource, object, deadline_ms, dryRun)
     return admitted === undefined ? stored : Effect.andThen(admitted, stored)
   }
@@ -102,6 +103,8 @@ const insert = (
     const store = (candidate: ApiObject): Result => {
       const prepared = prepareForCreate(served, candidate, now_ms)
       if (prepared.type === "refused") return fail(prepared.status)
+      const rejection = context.admission.validate(resource, prepared.object, undefined, context.warn)
+      if (rejection !== undefined) return fail(rejection)
       // Upstream's storage layer rejects this, so every other error comes first.
       if (isVersioned) return fail(plainError("resourceVersion should not be set on objects to be created"))
       return webhooks === undefined ? put(prepared.object)
@@ -169,6 +172,8 @@ interface Target {
   readonly namespace: string
   readonly name: string
   readonly part: Part
+  /** Whether the write came through the scale subresource. */
+  readonly isScale?: boolean
   readonly dryRun: boolean
   readonly deadline_ms: number
 }
@@ -177,7 +182,7 @@ type Make = (existing: ApiObject | undefined) => ApiObject | Status
 
 /** Decides the replacement of `existing` by the complete object `given`. */
 const decideReplacement = (
-  context: ServerContext, { name, part, resource }: Target, existing: ApiObject | undefined, given: ApiObject
+  context: ServerContext, { isScale, name, part, resource }: Target, existing: ApiObject | undefined, given: ApiObject
 ): Decision => {
   const served = context.catalogue.of(resource, given)
   if (existing === undefined) {
@@ -193,11 +198,34 @@ const decideReplacement = (
   const admitted = part === undefined ? context.admission.update(given, existing) : given
   const prepared = prepareForUpdate(served, existing, admitted, part, context.process.wall_ms())
   if (prepared.type === "refused") return refuse(prepared.status)
-  const rejection = context.admission.validateSync(prepared.object, existing)
+  const rejection = part === "status" || isScale ? undefined
+    : context.admission.validate(resource, prepared.object, existing, context.warn)
   if (rejection !== undefined) return refuse(rejection)
   const hasEntries = (existing.metadata.managedFields ?? given.metadata.managedFields) !== undefined
   return writeOrRemove(context, existing,
     hasEntries ? withFinalEntries(existing, prepared.object, entriesOf(given)) : prepared.object)
+}
+
+/** Stores what `decide` returns. The growth of a claim is charged to its quotas first. */
+const commit = (context: ServerContext, target: Target, suggestion: ApiObject | undefined, decide: Decide): Result => {
+  const { deadline_ms, dryRun, name, namespace, part, resource } = target
+  const { admission, storage } = context
+  const store = (decideNow: Decide): Result =>
+    storage.change(resource, namespace, name, suggestion, decideNow, deadline_ms, dryRun).pipe(
+      releaseAllocations(context, deadline_ms, dryRun))
+  if (resource !== "persistentvolumeclaims" || part !== undefined) return store(decide)
+  let charge: ReturnType<typeof admission.charge>
+  const unlessCharged = store((existing) => {
+    charge = undefined
+    const decision = decide(existing)
+    if (decision.type !== "write") return decision
+    const entry = { resource, object: decision.object, existing, deadline_ms, dryRun }
+    if (!admission.needsCharge(entry)) return decision
+    charge = admission.charge(entry)
+    return { type: "keep" }
+  })
+  return Effect.flatMap(unlessCharged, (written) =>
+    charge === undefined ? Effect.succeed(written) : Effect.andThen(charge, store(decide)))
 }
 
 /** Updates an object. A Service's allocations are made first. */
@@ -211,17 +239,17 @@ export const change = (context: ServerContext, target: Target, make: Make): Resu
     return updateWithWebhooks(context, webhooks, { ...target, make, replace: isOfService ? undefined : replace,
       write: (given, decision, check) => decision === undefined
         ? change({ ...context, webhooks: undefined }, target, (current) => check(current) ?? given)
-        : storage.change(resource, namespace, name, undefined, (current) => {
+        : commit(context, target, undefined, (current) => {
           const status = check(current)
           return status === undefined ? decision : refuse(status)
-        }, deadline_ms, dryRun).pipe(releaseAllocations(context, deadline_ms, dryRun)) })
+        }) })
   }
   if (isOfService) {
     // A change of a Service's type may increase its quota usage.
     return context.services.changing({ ...target, storage }, make, replace, (decide, existing) => {
       const next = context.admission.hasQuota(namespace) ? decide() : undefined
       return next?.type !== "write" ? undefined
-        : context.admission.validate({ resource, object: next.object, existing, deadline_ms, dryRun })
+        : context.admission.charge({ resource, object: next.object, existing, deadline_ms, dryRun })
     })
   }
   const decide: Decide = (existing) => {
@@ -229,8 +257,7 @@ export const change = (context: ServerContext, target: Target, make: Make): Resu
     return isStatus(made) ? refuse(made) : replace(existing, made)
   }
   const suggestion = context.cachers[resource].cache.get(keyFor(resource, namespace, name))
-  return context.storage.change(resource, namespace, name, suggestion, decide, deadline_ms, dryRun).pipe(
-    releaseAllocations(context, deadline_ms, dryRun))
+  return commit(context, target, suggestion, decide)
 }
 
 /** Whether the kind has the requested subresource. */
@@ -266,7 +293,8 @@ export const update = (context: ServerContext, request: RequestOf<"update">, dea
     return resourceVersion === "" ? withIdentity(served, namespace, given, context.process.wall_ms(), context.draws)
       : modified(resource, name)
   }
-  return withWarnings(change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make), body.warnings)
+  warnAll(context, body.warnings)
+  return change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make)
 }
 
 /** Updates the object, or else creates it. Starts again if another request creates it first. */
@@ -308,22 +336,20 @@ export const patch = (context: ServerContext, request: RequestOf<"patch">, deadl
   const { dryRun = false, fieldValidation, name, namespace, resource, subresource: part, type } = request
   if (!hasPart(context.catalogue.of(resource), part)) return fail(noSuchPath)
   if (type === "apply") {
-    const { warnings = [] } = context.catalogue.of(resource, request.patch).kind
-    return withWarnings(apply(context, request, deadline_ms), warnings)
+    warnAll(context, context.catalogue.of(resource, request.patch).kind.warnings)
+    return apply(context, request, deadline_ms)
   }
   if (type === "strategic" && isCustom(resource)) return fail(noStrategicMerge)
-  let warnings: ReadonlyArray<string> = []
   const make: Make = (existing) => {
     if (existing === undefined) return notFound(resource, name)
     const served = context.catalogue.of(resource, { apiVersion: existing.apiVersion, ...request.patch })
     const base = isCustom(resource) ? { ...existing, apiVersion: apiVersionOf(served.kind) } : existing
     const made = patchObject(served.kind, base, request.patch, type, fieldValidation)
     if (made.type === "refused") return made.status
-    warnings = made.warnings
+    warnAll(context, made.warnings)
     const bodyName = made.object.metadata.name
     return bodyName === name ? managed(context, served, request, existing, defaulted(served, made.object))
       : nameMismatch(bodyName, name)
   }
-  const result = change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make)
-  return Effect.flatMap(result, (written) => withWarnings(Effect.succeed(written), warnings))
+  return change(context, { resource, namespace, name, part, dryRun, deadline_ms }, make)
 }

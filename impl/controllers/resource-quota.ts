@@ -7,8 +7,7 @@
  * Source: pkg/controller/resourcequota/{resource_quota_controller,resource_quota_monitor}.go; quota/v1/install
  * update_filter.go, v1.36.
  * Deviates: All quotas share one queue; Kubernetes has a priority queue for those whose usage is not computed yet. Each
- * quota has its own resync timer; Kubernetes enqueues all at once. Updates of a claim's or a pod's resources trigger no
- * recount.
+ * quota has its own resync timer; Kubernetes enqueues all at once.
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -26,6 +25,7 @@ import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import {
   isCharged, isInScope, isSame, isTerminating, only, sum, takenFrom, usageOf
 } from "#model/objects/resource-quota/usage.ts"
+import { attributesClassesOf } from "#model/objects/resource-quota/claims.ts"
 
 type View = Informers["Service"]
 type Status = ResourceQuota["status"]
@@ -66,6 +66,9 @@ const releasesQuota = (object: ApiObject, change: ObjectChange, before?: ApiObje
   if (change !== "updated") return change === "deleted"
   if (before!.metadata.uid !== object.metadata.uid) return true
   if (isKind(object, "Service")) return object.spec.type !== (before as typeof object).spec.type
+  if (isKind(object, "PersistentVolumeClaim")) {
+    return attributesClassesOf(object).join() !== attributesClassesOf(before as typeof object).join()
+  }
   if (!isKind(object, "Pod")) return false
   const oldPod = before as typeof object
   return isTerminating(oldPod) !== isTerminating(object) || (isCharged(oldPod, 0) && !isCharged(object, 0))

@@ -92,6 +92,7 @@ class Exchange {
     if (request.verb === "watch") return this.#watch(client, request, form)
     const paging = request.verb === "list" ? new Paging(request, query) : undefined
     const result = await this.#backend.send(client, paging?.request ?? request).result
+    if ("warnings" in result) this.#warn(result.warnings)
     if (result.type === "status" && paging !== undefined) return this.#sendStatus(paging.failure(result.status))
     if (result.type === "object" && subresource !== "scale") {
       const [object] = await converted(resource, [result.object as ApiObject])
@@ -170,9 +171,6 @@ class Exchange {
   #sendResult(result: CallResult, form: Form, isScale: boolean): void {
     switch (result.type) {
       case "object":
-        for (const warning of result.warnings ?? []) {
-          this.#response.appendHeader("warning", `299 - ${JSON.stringify(warning.replace(/[^ -~]/g, "?"))}`)
-        }
         return this.#send(result.code, isScale ? result.object : objectIn(form, result.object as ApiObject))
       case "status":
         return this.#sendStatus(result.status)
@@ -180,6 +178,12 @@ class Exchange {
         return this.#sendStatus(outcomeUnknown(`the simulated API server did not answer: ${result.reason}`))
       default:
         return this.#sendStatus(failure(503, "ServiceUnavailable", "no simulated API server can be reached"))
+    }
+  }
+
+  #warn(warnings: ReadonlyArray<string> = []): void {
+    for (const warning of warnings) {
+      this.#response.appendHeader("warning", `299 - ${JSON.stringify(warning.replace(/[^ -~]/g, "?"))}`)
     }
   }
 

@@ -101,7 +101,7 @@ export type ServerFrame =
       readonly warnings?: ReadonlyArray<string> }
   | { readonly type: "list"; readonly id: number; readonly resourceVersion: string
       readonly items: ReadonlyArray<ApiObject> }
-  | { readonly type: "status"; readonly id: number; readonly status: Status }
+  | { readonly type: "status"; readonly id: number; readonly status: Status; readonly warnings?: ReadonlyArray<string> }
   /** A watch was accepted; events follow. */
   | { readonly type: "watching"; readonly id: number }
   | { readonly type: "event"; readonly id: number; readonly event: WatchFrameEvent }

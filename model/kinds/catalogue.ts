@@ -100,7 +100,7 @@ export const noMatches = (apiVersion: string, kind: string): string =>
 /** The resources whose objects a ResourceQuota counts, as in "count/ingresses.networking.k8s.io". */
 const countedBy = ({ kind, spec }: Manifest): ReadonlyArray<string> => kind !== "ResourceQuota" ? []
   : Object.keys((spec as { readonly hard?: object } | null | undefined)?.hard ?? {})
-    .map((name) => name.replace(/^count\//, "").split(".")[0]!)
+    .map((name) => name.endsWith("/devices") ? "resourceclaims" : name.replace(/^count\//, "").split(".")[0]!)
 
 /** The `topology.resources` with which a cluster accepts these objects, sorted. */
 export const resourcesFor = (objects: Iterable<Manifest>): ReadonlyArray<string> => {

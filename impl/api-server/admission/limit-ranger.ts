@@ -1,10 +1,10 @@
 /**
- * The LimitRanger plugin: defaults a container's resources from the namespace's LimitRanges, and rejects a pod that
- * violates them. Spec: model/pod.ts.
+ * The LimitRanger plugin: defaults a container's resources from the namespace's LimitRanges, and rejects a pod or a
+ * claim that violates them. Spec: model/pod.ts.
  *
  * Source: kubernetes plugin/pkg/admission/limitranger/admission.go, v1.36.
  * Deviates: A LimitRange applies only once the API server's cache has it; Kubernetes also falls back to a live list
- * every 30 s. LimitRanges do not apply to PersistentVolumeClaims.
+ * every 30 s.
  */
 import type { Cachers } from "#impl/api-server/base.ts"
 import type { LimitRange, LimitRangeItem } from "#model/objects/limit-range.ts"
@@ -12,6 +12,7 @@ import type { Quantities } from "#model/objects/metadata.ts"
 import type { Container, Pod, PodSpec } from "#model/objects/pod.ts"
 import { addQuantities, compareQuantities, quantity } from "#model/objects/quantity.ts"
 import { totalOf } from "#model/objects/requests.ts"
+import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 
 const annotation = "kubernetes.io/limit-ranger"
 const none: Quantities = {}
@@ -106,6 +107,22 @@ const violationsOf = ({ max = none, maxLimitRequestRatio = none, min = none, typ
 const maxQuantity = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
 const podTotal = (spec: PodSpec, which: "limits" | "requests"): Quantities =>
   totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, maxQuantity)
+
+/** The reason for rejecting the claim, or undefined if its request is within all limits. */
+export const checkClaimLimits = (
+  claim: PersistentVolumeClaim, ranges: ReadonlyArray<LimitRange>
+): string | undefined => {
+  const request = String(claim.spec.resources.requests?.["storage"] ?? 0)
+  for (const { max, min, type } of ranges.flatMap(({ spec }) => spec.limits)) {
+    if (type !== "PersistentVolumeClaim") continue
+    const detail = (bound: string): string => `storage usage per ${type} is ${bound}, but request is ${request}`
+    const { storage: least = request } = min ?? none
+    if (compareQuantities(request, least) < 0) return `minimum ${detail(least)}`
+    const { storage: most = request } = max ?? none
+    if (compareQuantities(request, most) > 0) return `maximum ${detail(most)}`
+  }
+  return undefined
+}
 
 /** The reason for rejecting the pod, or undefined if it is within all limits. */
 export const checkLimits = ({ spec }: Pod, ranges: ReadonlyArray<LimitRange>): string | undefined => {

@@ -6,7 +6,7 @@
  * together. If the request fails afterwards, the charge remains until the quota controller's next sync.
  * Source: apiserver pkg/admission/plugin/resourcequota/{controller,resource_access}.go, v1.36.
  * Deviates: Each request is charged to its quota in a write of its own; Kubernetes batches the waiting requests.
- * Updates are charged only for Services, so a change of a pod's deadline is counted later by the controller.
+ * A change of a pod's deadline is not charged; the controller counts it later.
  */
 import { Effect, Result, Semaphore } from "effect"
 import type { Base } from "#impl/api-server/base.ts"
@@ -34,9 +34,9 @@ const format = (amounts: Quantities): string =>
   Object.keys(amounts).toSorted().map((name) => `${name}=${amounts[name]}`).join(",")
 
 /** The non-zero increase in usage. */
-const usageIncrease = ({ existing, object, resource }: Entry, now_ms: number): Quantities => {
+const usageIncrease = (quota: ResourceQuota, { existing, object, resource }: Entry, now_ms: number): Quantities => {
   const current = usageOf(resource, object, now_ms)
-  const before = existing === undefined ? {} : usageOf(resource, existing, now_ms)
+  const before = existing === undefined || !isInScope(quota, existing) ? {} : usageOf(resource, existing, now_ms)
   return Object.fromEntries(Object.entries(current).map(([name, amount]) =>
     [name, ownValue(before, name) === undefined ? amount : subtractQuantities(amount, ownValue(before, name))] as const)
     .filter(([, amount]) => compareQuantities(amount, "0") > 0))
@@ -60,7 +60,7 @@ const charge = (quotas: ReadonlyArray<ResourceQuota>, entry: Entry, now_ms: numb
     if (names.some((one) => used[one] === undefined)) {
       return `status unknown for quota: ${name}, resources: ${[...names].toSorted().join(",")}`
     }
-    const increase = only(usageIncrease(entry, now_ms), names)
+    const increase = only(usageIncrease(quota, entry, now_ms), names)
     if (Object.keys(increase).length === 0) continue
     const next = sum(used, increase)
     const exceeded = Object.keys(increase).filter((one) => compareQuantities(next[one], hard[one]) > 0)
@@ -98,6 +98,11 @@ export class Quotas {
       this.#written.delete(uid)
       return quota
     })
+  }
+
+  /** Whether a quota would reject the object or change. */
+  isAffectedBy(entry: Entry): boolean {
+    return charge(this.of(entry.object.metadata.namespace ?? ""), entry, this.#base.process.wall_ms()).length > 0
   }
 
   /** Returns undefined if the namespace has no quota. */

@@ -1,14 +1,17 @@
 /**
- * The DefaultStorageClass and StorageObjectInUseProtection plugins, for new claims and volumes. Spec:
+ * The DefaultStorageClass, StorageObjectInUseProtection and PersistentVolumeClaimResize plugins. Spec:
  * model/controllers/persistent-volume.ts, model/controllers/volume-protection.ts.
  *
- * Source: kubernetes plugin/pkg/admission/storage/{storageclass/setdefault,storageobjectinuseprotection}/admission.go;
+ * Source: kubernetes plugin/pkg/admission/storage;
  * pkg/volume/util/storageclass.go GetDefaultClass, v1.36.
  */
 import type { Cachers } from "#impl/api-server/base.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"
+import { cachedNamed } from "#impl/api-server/admission/cached.ts"
+import { compareQuantities } from "#model/objects/quantity.ts"
+import { storageClassOf } from "#model/objects/resource-quota/claims.ts"
 
 /** The finalizer that protects an object in use, by kind. */
 const protections: Readonly<Record<string, string>> =
@@ -19,6 +22,19 @@ export const withProtection = <O extends ApiObject>(object: O): O => {
   const finalizer = object.apiVersion === "v1" ? protections[object.kind] : undefined
   return finalizer === undefined || finalizers.includes(finalizer) ? object
     : { ...object, metadata: { ...object.metadata, finalizers: [...finalizers, finalizer] } }
+}
+
+/** The reason why the claim may not grow, if it does. */
+export const checkResize = (
+  claim: PersistentVolumeClaim, existing: PersistentVolumeClaim, cachers: Cachers
+): string | undefined => {
+  const sizeOf = ({ spec }: PersistentVolumeClaim): string => String(spec.resources.requests?.["storage"] ?? 0)
+  if (compareQuantities(sizeOf(claim), sizeOf(existing)) <= 0) return undefined
+  if (existing.status.phase !== "Bound") return "Only bound persistent volume claims can be expanded"
+  const storageClass = cachedNamed<StorageClass>(cachers, "storageclasses", storageClassOf(existing))
+  if (storageClass?.allowVolumeExpansion === true) return undefined
+  return "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support "
+    + "resize"
 }
 
 export const withDefaultClass = (claim: PersistentVolumeClaim, { storageclasses }: Cachers): PersistentVolumeClaim => {

@@ -3,7 +3,7 @@
  *
  * Source: apiserver pkg/quota/v1/{resources,generic/evaluator}.go; kubernetes pkg/quota/v1/evaluator/core
  * {pods,services,registry}.go, v1.36.
- * Deviates: Quota usage ignores pod-level resources, resizes and resource claims.
+ * Deviates: The devices of a ResourceClaim do not count as extended resources in a quota.
  */
 import { type ApiObject, type Resource, isKind } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
@@ -16,6 +16,9 @@ import { isExtended } from "#model/objects/resource-names.ts"
 import { type ResourceQuota, scopesOf, type ScopeRequirement } from "#model/objects/resource-quota.ts"
 import type { Service } from "#model/objects/service.ts"
 import { millisOf } from "#model/objects/time.ts"
+import {
+  attributesClassesOf, deviceClaimUsage, devicesSuffix, isOfVolumeClaims, type ResourceClaim, volumeClaimUsage
+} from "#model/objects/resource-quota/claims.ts"
 
 type Names = ReadonlyArray<string>
 const none: Quantities = {}
@@ -65,8 +68,10 @@ const taken = new WeakMap<object, Quantities>()
 const takenBy = (spec: PodSpec): Quantities => {
   const before = taken.get(spec)
   if (before !== undefined) return before
-  const total = (which: "limits" | "requests"): Quantities =>
-    totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, maxQuantity)
+  const total = (which: "limits" | "requests"): Quantities => ({
+    ...totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, maxQuantity),
+    ...spec.resources?.[which] as Quantities | undefined
+  })
   const { overhead = none } = spec
   const limits = total("limits")
   const usage = asQuotaUsage(sum(total("requests"), overhead), sum(limits, only(overhead, Object.keys(limits))))
@@ -89,12 +94,19 @@ const ofService = ({ spec: { allocateLoadBalancerNodePorts, ports = [], type } }
     "services.loadbalancers": isBalanced ? "1" : "0" }
 }
 
+/** The resources that a quota also counts without the prefix "count/". */
+const countedByName: ReadonlySet<string> =
+  new Set(["configmaps", "replicationcontrollers", "resourcequotas", "secrets"])
+const deviceClaims: string = "resourceclaims"
+
 /** An object's usage, by quota resource name. */
 export const usageOf = (resource: Resource, object: ApiObject, now_ms: number): Quantities => {
   if (isKind(object, "Service")) return ofService(object)
   const count = { [countName(resource)]: "1" }
   if (isKind(object, "Pod")) return isCharged(object, now_ms) ? { ...count, ...takenBy(object.spec) } : count
-  return resource === "resourcequotas" ? { ...count, resourcequotas: "1" } : count
+  if (isKind(object, "PersistentVolumeClaim")) return { ...count, ...volumeClaimUsage(object) }
+  if (resource === deviceClaims) return { ...count, ...deviceClaimUsage(object as ResourceClaim) }
+  return countedByName.has(resource) ? { ...count, [resource]: "1" } : count
 }
 
 const ofServices = ["services", "count/services", "services.nodeports", "services.loadbalancers"]
@@ -103,7 +115,9 @@ export const takenFrom = (resource: Resource, names: Names): Names => {
   if (resource === "pods") return names.filter(isOfPods)
   if (resource === "services") return names.filter((name) => ofServices.includes(name))
   const countResource = countName(resource)
-  return names.filter((name) => name === countResource || (resource === "resourcequotas" && name === resource))
+  return names.filter((name) => name === countResource || (name === resource && countedByName.has(resource))
+    || (resource === "persistentvolumeclaims" && isOfVolumeClaims(name))
+    || (resource === deviceClaims && name.endsWith(devicesSuffix)))
 }
 
 const namesOthers = ({ namespaceSelector, namespaces = [] }:
@@ -115,11 +129,11 @@ const looksAbroad = ({ affinity }: PodSpec): boolean => [affinity?.podAffinity, 
 
 export const isTerminating = ({ spec: { activeDeadlineSeconds } }: Pod): boolean => activeDeadlineSeconds !== undefined
 
-const isOfClass = ({ spec: { priorityClassName = "" } }: Pod, { operator, values = [] }: ScopeRequirement): boolean => {
-  const isClassed = priorityClassName !== ""
-  if (operator === "Exists") return isClassed
-  if (operator === "DoesNotExist") return !isClassed
-  return values.includes(priorityClassName) === (operator === "In")
+/** `classes` are those that the object names. */
+const isOfClass = (classes: Names, { operator, values = [] }: ScopeRequirement): boolean => {
+  if (classes.length === 0) return operator === "DoesNotExist" || operator === "NotIn"
+  if (operator === "Exists" || operator === "DoesNotExist") return operator === "Exists"
+  return classes.some((name) => values.includes(name) === (operator === "In"))
 }
 
 const isWithin = (pod: Pod, requirement: ScopeRequirement): boolean => {
@@ -129,22 +143,27 @@ const isWithin = (pod: Pod, requirement: ScopeRequirement): boolean => {
     case "NotTerminating": return !isTerminating(pod)
     case "BestEffort": return isBestEffort()
     case "NotBestEffort": return !isBestEffort()
-    case "PriorityClass": return isOfClass(pod, requirement)
+    case "PriorityClass": return isOfClass(pod.spec.priorityClassName ? [pod.spec.priorityClassName] : [], requirement)
     case "CrossNamespacePodAffinity": return looksAbroad(pod.spec)
     case "VolumeAttributesClass": return false
   }
 }
 
-/** Whether the quota's scopes match the object. Only pods match a scope. */
+/** Whether the quota's scopes match the object. Only pods and volume claims match a scope. */
 export const isInScope = ({ spec }: Pick<ResourceQuota, "spec">, object: ApiObject): boolean => {
   const scopes = scopesOf(spec)
+  if (isKind(object, "PersistentVolumeClaim")) {
+    return scopes.every((scope) =>
+      scope.scopeName === "VolumeAttributesClass" && isOfClass(attributesClassesOf(object), scope))
+  }
   return scopes.length === 0
     || (isKind(object, "Pod") && scopes.every((requirement) => isWithin(object, requirement)))
 }
 
 /** The requests and limits that the quota requires and that containers omit. */
-export const missingResources = ({ containers, initContainers = [] }: PodSpec, names: Names): ReadonlyMap<string,
-  Names> => {
+export const missingResources = (spec: PodSpec, names: Names): ReadonlyMap<string, Names> => {
+  const { containers, initContainers = [], resources: ofPod } = spec
+  if (Object.keys({ ...ofPod?.requests, ...ofPod?.limits }).length > 0) return new Map()
   const demanded = names.filter((name) => /^((requests|limits)\.)?(cpu|memory)$/.test(name)).toSorted()
   const lacking = new Map<string, Array<string>>()
   for (const { name: container, resources } of [...containers, ...initContainers]) {

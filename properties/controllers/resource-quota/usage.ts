@@ -1,7 +1,7 @@
 /**
  * Computes a namespace's quota usage from committed objects alone, independently of the implementation.
  *
- * Not supported: limits, volumes, Service ports, and scopes other than Terminating, BestEffort and their negations. A
+ * Not supported: limits, devices, Service ports, and scopes other than Terminating, BestEffort and their negations. A
  * terminating pod stops counting after twice its grace period, by the controller's clock; around that time both results
  * are accepted.
  * Source: kubernetes.io, "Resource Quotas", quota scopes; pkg/quota/v1/evaluator/core/pods.go QuotaV1Pod, v1.36.
@@ -15,6 +15,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { millisOf } from "#model/objects/time.ts"
 import type { Stored } from "#properties/history/store.ts"
+import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 
 /** An inclusive range of accepted values. */
 export interface Range {
@@ -38,12 +39,27 @@ const countedBy = (name: string): Resource | undefined => {
   const counted = name.replace(/^count\//, "")
   const [plural = "", ...group] = counted.split(".")
   const isBuiltIn = isNamespaced(plural) && builtInKind(plural)!.group === group.join(".")
-  if (isBuiltIn) return name === "pods" ? undefined : plural as Resource
+  if (isBuiltIn) return plural as Resource
   return counted !== name && isCustom(counted) && isOpenResource(counted) ? counted as Resource : undefined
 }
+const ofClaims = /^(?:(.+)\.storageclass\.storage\.k8s\.io\/)?(persistentvolumeclaims|requests\.storage)$/
 /** The resource whose objects consume this quota name; undefined if it is not supported. */
-export const countedResource = (name: string): Resource | undefined =>
-  name === "pods" || ownValue(requested, name) !== undefined ? "pods" : countedBy(name)
+export const countedResource = (name: string): Resource | undefined => {
+  if (ownValue(requested, name) !== undefined) return "pods"
+  return ofClaims.test(name) ? "persistentvolumeclaims" : countedBy(name)
+}
+
+const claimUsage = (claims: ReadonlyArray<PersistentVolumeClaim>, name: string): number => {
+  const [, className, counted] = ofClaims.exec(name)!
+  let total = 0
+  for (const { metadata, spec, status } of claims) {
+    const ownClass = metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? spec.storageClassName
+    if (className !== undefined && className !== ownClass) continue
+    const sizes = [spec.resources.requests, status.allocatedResources].map((amounts) => amounts?.["storage"] ?? 0)
+    total += counted === "requests.storage" ? Math.max(...sizes.map((size) => amount("storage", String(size)))) : 1
+  }
+  return total
+}
 
 type Scopes = NonNullable<ResourceQuota["spec"]["scopes"]>
 const isWithin = ({ spec, status }: Pod, scope: Scopes[number]): boolean => {
@@ -68,6 +84,13 @@ const isCharged = ({ metadata, status: { phase } }: Pod, { doClocksAgree, late_m
   return wall_ms < over_ms - clocksApart_ms ? true : wall_ms > over_ms + clocksApart_ms + late_ms ? false : undefined
 }
 
+/** A request of the whole pod replaces those of its containers. */
+const requestOf = ({ spec }: Pod, resource: string): number => {
+  const ofPod = spec.resources?.requests?.[resource]
+  if (ofPod === undefined) return requestsOf(spec)[resource] ?? 0
+  return amount(resource, String(ofPod)) + amount(resource, spec.overhead?.[resource] ?? "0")
+}
+
 /** The total usage for one quota name; undefined if it is not supported. */
 export const usageIn = (
   store: Stored, { metadata: { namespace }, spec }: ResourceQuota, name: string, when: UsageTime
@@ -75,6 +98,10 @@ export const usageIn = (
   const resource = countedResource(name)
   if (resource === undefined || !hasSupportedScopes(spec)) return undefined
   const { scopes = [] } = spec
+  if (scopes.length === 0 && ofClaims.test(name)) {
+    const total = claimUsage(store.persistentvolumeclaims.by("namespace", namespace), name)
+    return { least: total, most: total }
+  }
   if (resource !== "pods" || name === "count/pods") {
     // Scopes apply only to pods, and a scoped quota counts nothing else.
     const count = scopes.length === 0 ? store[resource].by("namespace", namespace).length : 0
@@ -83,7 +110,7 @@ export const usageIn = (
   let [least, most] = [0, 0]
   for (const pod of store.pods.by("namespace", namespace)) {
     if (!scopes.every((scope) => isWithin(pod, scope))) continue
-    const taken = name === "pods" ? 1 : requestsOf(pod.spec)[requested[name]!] ?? 0
+    const taken = name === "pods" ? 1 : requestOf(pod, requested[name]!)
     const charged = isCharged(pod, when)
     if (charged === true) least += taken
     if (charged !== false) most += taken
