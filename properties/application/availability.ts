@@ -68,7 +68,12 @@ export class Availability {
     if (event.type === "step.began" && entity !== "0" && isDisruptive(event.step)) this.#begin()
     if (!this.#isMeasuring) return none
     if (isChange(event)) {
-      return event.resource === "pods" ? this.#count(state.rootOf(event.object as ApiObject), at_ms) : none
+      const object = event.object as ApiObject
+      // The workloads of a custom object are meant to go with it.
+      if (event.type === "object.deleted" || object.metadata.deletionTimestamp !== undefined) {
+        for (const dependent of state.dependentsOf(object)) this.replicas.delete(nameOf(dependent))
+      }
+      return event.resource === "pods" ? this.#count(state.rootOf(object), at_ms) : none
     }
     if (event.type === "step.ended" && event.outcome === "unsettled") {
       for (const one of state.workloads) {

@@ -48,7 +48,7 @@ it("collects dependents and deletes namespaces with --profile controllers, and h
   const { seen, status, stdout } =
     await run([...envtest, "--profile", "controllers", "--json", "--", ...suite, "delete", "fail"])
   expect(seen).toMatchObject({ owner: "404", dependent: "404", plain: "404", claimed: "404" })
-  expect(JSON.parse(stdout)).toMatchObject({ suiteExitCode: 7, verdict: "held", ignoredFlags: [] })
+  expect(JSON.parse(stdout)).toMatchObject({ suiteExitCode: 7, verdict: "unknown", ignoredFlags: [] })
   expect(status).toBe(7)
 })
 
@@ -59,13 +59,13 @@ it("fails if a user's property is violated, also in an API server that the suite
       check: ({ metadata }) => metadata.name !== "a" || "is named a" })`)
   const { output, status } =
     await run([...envtest, "--properties", "mine.mjs", "--", ...suite, "write", "exit"], { cwd })
-  expect(output).toMatch(/^mine.no-a: .*is named a[^]*^Suite +passed$[^]*session-1.ndjson --why/m)
+  expect(output).toMatch(/violation: mine.no-a[^]*is named a[^]*session-1.ndjson --why[^]*^Suite +passed$/m)
   expect(status).toBe(1)
 })
 
 it("ends an API server whose suite exits before it has started", async () => {
   expect(await run([...envtest, "--", ...suite, "exit-during-start"]))
-    .toMatchObject({ status: 0, output: expect.stringContaining("of 1 API server") })
+    .toMatchObject({ status: 5, output: expect.stringContaining("the suite sent no request") })
 })
 
 it("gives a verdict after Ctrl-C", async () => {

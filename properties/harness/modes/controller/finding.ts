@@ -16,8 +16,15 @@ import { controllerScenarioText } from "#properties/harness/scenario/write.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { refText } from "#properties/object-ref.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import type { TrialPlan } from "#properties/harness/operator/trial.ts"
 
 const logLine_max = 200
+
+const stepsWithFaults = ({ faults, workload }: TrialPlan, files: string): ReadonlyArray<string> =>
+  stepLines(workload.steps, files).map((command, index) => {
+    const types = faults.filter(({ step }) => step === index + 1).map(({ type }) => type)
+    return types.length === 0 ? command : `${command}  # fault: ${types.join(", ")}`
+  })
 
 const detailsOf = ({ before, count, found_ms, repeated, trial, tries }: Counterexample): ReadonlyArray<Fact> => {
   const { broken, log, plan } = trial
@@ -59,7 +66,7 @@ export const writtenFinding = (found: Counterexample, given: ControllerInput, ou
   return {
     ...findingOf(broken),
     source: object && sourceOf(given, refText(object), broken.field),
-    steps: stepLines(workload.steps, given.files),
+    steps: stepsWithFaults(plan, given.files),
     details: detailsOf(found),
     runs: found.count,
     trace,

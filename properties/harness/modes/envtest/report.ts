@@ -13,6 +13,8 @@ export interface ServerResult extends ServerReport {
 
 const missingVerdicts = (servers: ReadonlyArray<ServerResult>): ReadonlyArray<string> => {
   if (servers.length === 0) return ["the command started no API server through envtest, so nothing was checked"]
+  if (servers.every(({ evidence }) => evidence?.requests === 0))
+    return ["the suite sent no request, so nothing of it was checked"]
   const lost = servers.filter(({ evidence }) => evidence === undefined)
   return lost.map(({ error = "it was killed" }) => `an API server ended without a verdict: ${error}`)
 }
