@@ -48,6 +48,7 @@ import { sliceOperations } from "#model/events/operations/slices.ts"
 import { timedOperations } from "#model/events/operations/timed.ts"
 import { trafficOperations } from "#model/events/operations/traffic.ts"
 import { zoneOperations } from "#model/events/operations/zone.ts"
+import { etcdSessions } from "#model/events/operations/etcd-session.ts"
 
 export const Operation = Schema.Union([
   ...replicaSetCreations, ...replicaSetChanges, ...replicaSetDeletions, ...finalizations, ...podCreations,
@@ -57,7 +58,7 @@ export const Operation = Schema.Union([
   ...jobOperations, ...manifestOperations, ...dependentCreations, ...deploymentOperations, ...serviceCreations,
   ...serviceChanges, ...loadOperations, ...timedOperations,
   ...serviceDeletions, ...sliceOperations, ...drainings, ...budgetOperations, ...quotaOperations,
-  ...setOperations, ...compactions, ...anyObjectOperations,
+  ...setOperations, ...compactions, ...etcdSessions, ...anyObjectOperations,
   ...claimOperations, ...openKindOperations, ...settingsOperations, ...replacements, ...sessionOperations
 ])
 export type Operation = typeof Operation.Type

@@ -2,8 +2,8 @@
  * A campaign: many runs from one seed, limited by a number of runs or by time.
  *
  * A campaign with a number of runs is reproducible: each generated run depends only on the seed, its index and the
- * weights of its epoch, which come from the coverage of earlier epochs. The corpus runs early, and its variations run
- * in between. They have no index and give no feedback, so a new corpus entry changes no generated run. Inputs that
+ * earlier runs of its worker. campaign/work-division.ts chooses what each run is about. The corpus and its variations
+ * run in between; they have no index and give no coverage feedback. Inputs that
  * reach new (fault, state) pairs join the corpus (campaign/kept-inputs.ts). A failure does not end the campaign, so
  * that the other runs show how often it occurs and what else fails. This file prints nothing: runs and progress go to
  * callbacks, and the summary is data.
@@ -12,7 +12,7 @@ import { setImmediate } from "node:timers/promises"
 import { Effect } from "effect"
 import { generateRun, generateVariation, type Options as GeneratorOptions } from "#properties/harness/generators.ts"
 import type { Example } from "#properties/harness/generators/corpus.ts"
-import { onlyAbout, type FocusArea } from "#properties/harness/generators/focus-areas.ts"
+import { focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import { Feedback, type Weights } from "#properties/harness/generators/swarm.ts"
 import { whenAborted, withTimeLimit } from "#properties/harness/processes/signals.ts"
 import { runYielding, unlessAborted } from "#properties/harness/processes/slices.ts"
@@ -25,6 +25,10 @@ import { Memory } from "#properties/harness/campaign/memory.ts"
 import { nameOf, Tally, type Ran, type Summary } from "#properties/harness/campaign/tally.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import type { Topic } from "#properties/harness/campaign/run-sources.ts"
+import { WorkDivision } from "#properties/harness/campaign/work-division.ts"
+import { Random } from "#properties/harness/generators/directed/random.ts"
+import { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
 
 export interface CampaignOptions extends Options {
   readonly seed: number
@@ -43,8 +47,10 @@ export interface CampaignOptions extends Options {
   /** Checks determinism: repeats each run, and the first also in another process, and compares all events. */
   readonly selfCheck?: boolean
   readonly generate?: Omit<GeneratorOptions, "weights">
-  /** The focus area of all generated runs. */
-  readonly about?: FocusArea
+  /** The component or focus area of all generated runs. */
+  readonly about?: Topic
+  /** If true, most generated runs are about one component. Otherwise all are of the whole cluster. */
+  readonly hasComponentRuns?: boolean
   /** The number of consecutive runs that are generated with the same weights. */
   readonly epoch_runs?: number
   /** Inputs to run instead of generated ones, such as a recorded workload. */
@@ -58,7 +64,11 @@ export interface CampaignOptions extends Options {
     readonly save?: (entry: KeptInput) => void
   }
   /** The campaign's chart coverage, which steers the generator. */
-  readonly coverage?: { readonly reached: number; readonly rarity: () => number }
+  readonly coverage?: {
+    readonly reached: number
+    readonly transitions: { readonly reached: number }
+    readonly rarity: () => number
+  }
   readonly progress?: (progress: Progress) => void
   /** Called at the start of each epoch, with the index of its first run and its weights. */
   readonly epoch?: (run: number, weights: Weights) => void
@@ -78,11 +88,6 @@ export interface Progress {
 const variationEvery = 19 // ASSUMED: about one run in twenty.
 /** A variation of a kept input follows every this many of a worker's generated runs. */
 const keptEvery = 4 // ASSUMED
-/**
- * Without a number of runs, this many corpus entries precede each generated run. If the whole corpus came first, a
- * short campaign would be the same for every seed.
- */
-const entriesPerRun = 4 // ASSUMED
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
 const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
@@ -92,7 +97,9 @@ const usualRun_max_ms = 30_000 // ASSUMED: a run takes about a second, except fo
 
 /** The number of runs that one worker makes of a campaign: generated runs, corpus entries and variations. */
 export const plannedRuns = (
-  { every, first }: Required<Pick<CampaignOptions, "every" | "first">>, runs: number, corpus: number,
+  { every, first }: Required<Pick<CampaignOptions, "every" | "first">>,
+  runs: number,
+  corpus: number,
   keeps = false
 ): number => {
   const share = (total: number): number => Math.max(0, Math.ceil((total - first) / every))
@@ -107,6 +114,8 @@ class Campaign {
   readonly #options: CampaignOptions
   readonly #feedback = new Feedback()
   readonly #tally: Tally
+  readonly #division: WorkDivision
+  readonly #situations = new SituationCounts()
   readonly #kept: KeptInputs | undefined
   readonly #memory: Pick<Memory, "isFull">
   /** Aborts with the caller's signal, and at the end of the overtime. */
@@ -120,13 +129,15 @@ class Campaign {
 
   constructor(options: CampaignOptions) {
     this.#options = options
+    this.#division = new WorkDivision(options.seed, options.first ?? 0, options.about)
     const limit_ms = (options.wall_ms ?? Infinity) + (options.overtime_ms ?? overtime_ms)
     this.#cutOff = withTimeLimit(options.signal ?? new AbortController().signal, limit_ms)
     this.#weights = this.#feedback.frozen()
     this.#kept = options.kept && new KeptInputs(options.seed, options.kept.loaded)
     this.#memory = options.memory ?? new Memory()
     this.#tally = new Tally({
-      seed: options.seed, isGiven: options.inputs !== undefined,
+      seed: options.seed,
+      isGiven: options.inputs !== undefined,
       sometimes: options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
     })
   }
@@ -139,28 +150,58 @@ class Campaign {
     if (Number.isFinite(this.#options.runs)) await this.#runEntries(waiting.splice(0), first)
     for (let count = 0; this.#shouldContinue(count); count++) {
       const index = first + count * every
-      await this.#runEntries(waiting.splice(0, entriesPerRun), index)
+      while (waiting.length > 0 && this.#isDue("example")) await this.#runEntries(waiting.splice(0, 1), index)
       if (!this.#shouldContinue(count)) break
       if (index > (this.#options.lastRun?.() ?? Infinity)) break
       const next = givenInputs?.next()
       if (next?.done === true) break
       if (givenInputs === undefined && count % (this.#options.epoch_runs ?? epoch_runs) === 0) this.#beginEpoch(index)
-      const input = next?.value ??
-        generateRun(this.#options.seed, index, { ...this.#options.generate, weights: this.#weights })
-      if (!await this.#runOne(input, { kind: "numbered", run: index }, this.#options)) break
-      this.#learn(input)
+      if (!(await this.#runNumbered(index, next?.value))) break
+      if (!this.#isDue("variation")) continue
       if ((count + 1) % keptEvery === 0) await this.#varyKept(index)
       const variationIndex = (index + 1) / variationEvery - 1
-      const entry = corpusEntries.length === 0 || !Number.isInteger(variationIndex) ? undefined
-        : corpusEntries[variationIndex % corpusEntries.length]!
+      const entry =
+        corpusEntries.length === 0 || !Number.isInteger(variationIndex)
+          ? undefined
+          : corpusEntries[variationIndex % corpusEntries.length]!
       if (entry === undefined || !this.#shouldContinue(0)) continue
       const variation = Math.floor(variationIndex / corpusEntries.length)
-      await this.#runOne(generateVariation(this.#options.seed, entry, variation),
+      await this.#runOne(
+        generateVariation(this.#options.seed, entry, variation),
         { kind: "variation", run: index + 1, example: `${entry.name}, variation ${variation + 1}` },
-        this.#options.examples!.options)
+        this.#options.examples!.options
+      )
     }
     if (this.#options.signal?.aborted === true) this.#tally.aborted()
     return this.#tally.summary()
+  }
+
+  /** A campaign with a number of runs makes all that `plannedRuns` counts. */
+  #isDue(kind: "example" | "variation"): boolean {
+    const { hasComponentRuns = false, runs } = this.#options
+    return Number.isFinite(runs) || !hasComponentRuns || this.#division.isDue(kind)
+  }
+
+  /** Returns false if the run was interrupted. */
+  async #runNumbered(index: number, given: RunInput | undefined): Promise<boolean> {
+    const { coverage, generate, hasComponentRuns = false, seed } = this.#options
+    const which = { kind: "numbered", run: index } as const
+    const source = coverage === undefined ? this.#division.at(index) : this.#division.next()
+    if (given !== undefined || !hasComponentRuns || source === undefined) {
+      const input = given ?? generateRun(seed, index, { ...generate, weights: this.#weights })
+      const ran = await this.#runOne(input, which, this.#options)
+      this.#learn(input)
+      return ran !== undefined
+    }
+    const earlier = coverage === undefined ? new SituationCounts() : this.#situations
+    const { director, input } = source.generate(new Random(seed, `run ${index}`), earlier)
+    const reachedBefore = coverage?.transitions.reached ?? 0
+    const ran = await this.#runOne(input, { ...which, component: source.component }, { ...this.#options, director })
+    if (ran === undefined) return false
+    this.#division.charge(source, ran, (coverage?.transitions.reached ?? 0) - reachedBefore)
+    // The next run of the whole cluster must not get the credit for this run's transitions.
+    coverage?.rarity()
+    return true
   }
 
   async #runEntries(entries: ReadonlyArray<Example>, run: number): Promise<void> {
@@ -173,16 +214,21 @@ class Campaign {
   async #varyKept(index: number): Promise<void> {
     const made = this.#shouldContinue(0) ? this.#kept?.variation(index) : undefined
     if (made === undefined) return
-    await this.#runOne(made.input, { kind: "variation", run: index + 1, example: made.name },
-      this.#options.kept!.options)
+    await this.#runOne(
+      made.input,
+      { kind: "variation", run: index + 1, example: made.name },
+      this.#options.kept!.options
+    )
   }
 
   /** The input of a violation is not kept, because its variations would mostly find that violation again. */
   #keep(input: RunInput, { broken, example, kind, run }: Ran, pairs: Pairs): void {
     if (broken !== undefined || input.script !== undefined) return
     const { kept, seed } = this.#options
-    const name = kind === "example" ? example!
-      : `${kind === "numbered" ? `run ${run + 1}` : `a variation after run ${run}`} of seed ${seed}`
+    const name =
+      kind === "example"
+        ? example!
+        : `${kind === "numbered" ? `run ${run + 1}` : `a variation after run ${run}`} of seed ${seed}`
     const entry = this.#kept!.add(name, input, pairs)
     if (entry !== undefined) kept!.save?.(entry)
   }
@@ -197,47 +243,67 @@ class Campaign {
     return performance.now() - this.#began_ms >= (this.#options.wall_ms ?? Infinity)
   }
 
-  /** Returns false if the run was interrupted. */
-  async #runOne(input: RunInput, which: Pick<Ran, "kind" | "run" | "example">, options: Options): Promise<boolean> {
+  /** Returns undefined if the run was interrupted. */
+  async #runOne(
+    given: RunInput,
+    which: Pick<Ran, "component" | "example" | "kind" | "run">,
+    options: Options
+  ): Promise<Ran | undefined> {
     const began_ms = performance.now()
-    const pairs = this.#kept && new Pairs()
-    const run = new Run(input, pairs === undefined ? options : { ...options, record: (line) => {
-      pairs.onEvent(line)
-      options.record?.(line)
-    } })
+    // The variations of kept inputs need an API server.
+    const pairs = given.topology.apiServers === 0 ? undefined : this.#kept && new Pairs()
+    const run = new Run(
+      given,
+      pairs === undefined
+        ? options
+        : {
+            ...options,
+            record: (line) => {
+              pairs.onEvent(line)
+              options.record?.(line)
+            }
+          }
+    )
     while (run.step()) {
       if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
       await this.#yield(run)
-      if (which.run > (this.#options.lastRun?.() ?? Infinity)) return false
+      if (which.run > (this.#options.lastRun?.() ?? Infinity)) return undefined
       if (!this.#cutOff.aborted && !this.#memory.isFull()) continue
       if (run.violations().length > 0) break
       return this.#abandon(nameOf(which), began_ms)
     }
     const { broken: found, counts, reached, rested, undecided } = run.result()
+    const input = options.director === undefined ? given : run.input
     let broken = found
     if (broken === undefined && this.#options.selfCheck === true) {
       broken = await this.#checkDeterminism(input, which.kind === "numbered" && which.run === 0)
       if (broken === undefined && this.#cutOff.aborted) return this.#abandon(nameOf(which), began_ms)
     }
     const ran: Ran = {
-      ...which, rested, ...counts, reached: [...reached], undecided, wall_ms: performance.now() - began_ms,
+      ...which,
+      rested,
+      ...counts,
+      reached: [...reached],
+      undecided,
+      wall_ms: performance.now() - began_ms,
       ...(broken === undefined ? {} : { broken, input })
     }
     this.#tally.add(ran)
+    this.#division.add(ran)
     if (pairs !== undefined) this.#keep(input, ran, pairs)
     this.#options.each?.(ran, run.cases())
-    return true
+    return ran
   }
 
   /** Ends the campaign in the middle of a run. */
-  #abandon(name: string, began_ms: number): false {
+  #abandon(name: string, began_ms: number): undefined {
     this.#isStopped = true
     const unfinished = (reason: string): void => this.#tally.unfinished(`${name} did not finish: ${reason}`)
     const isRequired = this.#options.inputs !== undefined || performance.now() - began_ms > usualRun_max_ms
     if (this.#options.signal?.aborted === true) unfinished("the campaign was stopped")
     else if (!this.#cutOff.aborted) unfinished("the heap was nearly full")
     else if (isRequired) unfinished("the time limit was reached")
-    return false
+    return undefined
   }
 
   /** Yields to signals and timers. */
@@ -245,14 +311,17 @@ class Campaign {
     await setImmediate()
     this.#yielded_ms = performance.now()
     this.#options.progress?.({
-      run: this.#tally.runs, virtual_ms: this.#tally.virtual_ms + run.result().counts.virtual_ms,
-      wall_ms: this.#yielded_ms - this.#began_ms, triples: this.#triples
+      run: this.#tally.runs,
+      virtual_ms: this.#tally.virtual_ms + run.result().counts.virtual_ms,
+      wall_ms: this.#yielded_ms - this.#began_ms,
+      triples: this.#triples
     })
   }
 
   #beginEpoch(run: number): void {
-    const { about, epoch } = this.#options
-    this.#weights = new Map([...this.#feedback.frozen(), ...about === undefined ? [] : onlyAbout(about)])
+    const { epoch } = this.#options
+    const about = focusAreaNames.find((area) => area === this.#options.about)
+    this.#weights = new Map([...this.#feedback.frozen(), ...(about === undefined ? [] : onlyAbout(about))])
     epoch?.(run, this.#weights)
   }
 
@@ -272,8 +341,9 @@ class Campaign {
       again.push(await Effect.runPromise(Effect.raceFirst(cutOff, digestInAnotherProcess(input))))
     }
     const other = again.find((repeated) => repeated !== once)
-    return other === undefined ? undefined :
-      internalFailure("plimsoll.nondeterministic", `the same input gave ${once} and ${other}`, 0)
+    return other === undefined
+      ? undefined
+      : internalFailure("plimsoll.nondeterministic", `the same input gave ${once} and ${other}`, 0)
   }
 }
 

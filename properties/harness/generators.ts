@@ -34,6 +34,7 @@ import { validFaults, survivable } from "#properties/harness/generators/fault-co
 import type { Example } from "#properties/harness/generators/corpus.ts"
 import { openResources } from "#properties/harness/generators/operations/open-kinds.ts"
 import type { RunInput, Swarm, Topology, Worker } from "#properties/harness/generators/run-input.ts"
+import { withExistingTargets } from "#properties/harness/generators/existing-targets.ts"
 
 const zones = ["zone-a", "zone-b", "zone-c"] as const
 const worker = (i: number, areas: number, on: Swarm): fc.Arbitrary<Worker> =>
@@ -176,7 +177,8 @@ const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.ma
 
 /** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
-  swarm(options.weights).chain((on) => newInput(on, options)).map(sometimesWithRecreations).map(trimmed)
+  swarm(options.weights).chain((on) => newInput(on, options)).map(withExistingTargets)
+    .map(sometimesWithRecreations).map(trimmed)
     .map(sometimesWithRequestFaults).map(withGeneratedStore).map(withEtcdSnapshots).map(withEtcdWatches)
     .map(sometimesWithLongFault).map(sometimesWithLowThresholds)
 

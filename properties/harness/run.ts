@@ -23,6 +23,7 @@ import { Workload } from "#properties/harness/run/workload.ts"
 export type { Broken } from "#properties/harness/check/violation.ts"
 export { batch } from "#properties/harness/run/checker.ts"
 export type { Counts, Disagreement, Judge, Options, RunResult, Verdict } from "#properties/harness/run/options.ts"
+import { appliesToEtcdAlone } from "#properties/harness/check/left-out.ts"
 
 const slice_ms = 1_000 // ASSUMED: how far a run goes on after Ctrl-C.
 const sliceSteps_max = 500 // ASSUMED: a step of a large cluster takes a millisecond; signals wait for the slice.
@@ -35,9 +36,18 @@ const controllersOf = ({ topology }: RunInput, { controllers = [] }: Options): N
   (topology.customControllers ?? []).map((name) => {
     const hosted = controllers.find(({ controller }) => controller.name === name)
     if (hosted !== undefined) return hosted
-    throw new BadInput({ message: `this run needs the code of the controller "${name}". To run it again, pass its `
-      + 'input (the field "input" in the first line of a trace) to controllerHolds() of "plimsoll/controller"' })
+    throw new BadInput({
+      message:
+        `this run needs the code of the controller "${name}". To run it again, pass its ` +
+        'input (the field "input" in the first line of a trace) to controllerHolds() of "plimsoll/controller"'
+    })
   })
+
+const checksOf = ({ external, topology }: RunInput, options: Options): Options => {
+  if (topology.apiServers === 0)
+    return { ...options, properties: options.properties.filter(appliesToEtcdAlone), waitsFor: [] }
+  return external === undefined ? options : { ...options, collect: true }
+}
 
 export class Run {
   readonly #cluster: Cluster
@@ -56,16 +66,26 @@ export class Run {
   constructor(given: RunInput, options: Options) {
     const input = decodeRunInput(given)
     this.#options = options
-    this.#stop_ms = input.topology.replaced === undefined ? Infinity : input.stop_ms ?? Infinity
-    this.#checker = new Checker(input.external === undefined ? options : { ...options, collect: true }, (line) => {
-      this.#phases.onEvent(line)
-      options.record?.(line)
-    }, input.topology.replaced)
+    this.#stop_ms = input.topology.replaced === undefined ? Infinity : (input.stop_ms ?? Infinity)
+    this.#checker = new Checker(
+      checksOf(input, options),
+      (line) => {
+        this.#phases.onEvent(line)
+        options.record?.(line)
+      },
+      input.topology.replaced
+    )
     this.#cluster = build({
-      seed: input.seed, topology: input.topology, choices: input.choices, controllers: controllersOf(input, options),
-      webhookPort: input.external !== undefined && input.topology.resources?.includes("mutatingwebhookconfigurations")
-        && input.topology.resources.includes("validatingwebhookconfigurations")
-        ? (...call) => this.external!.callWebhook(...call) : undefined,
+      seed: input.seed,
+      topology: input.topology,
+      choices: input.choices,
+      controllers: controllersOf(input, options),
+      webhookPort:
+        input.external !== undefined &&
+        input.topology.resources?.includes("mutatingwebhookconfigurations") &&
+        input.topology.resources.includes("validatingwebhookconfigurations")
+          ? (...call) => this.external!.callWebhook(...call)
+          : undefined,
       listen: (line) => {
         this.#workload.onEvent(line)
         options.listen?.(line)
@@ -74,7 +94,7 @@ export class Run {
       ...(options.parts === undefined ? {} : { parts: options.parts }),
       ...(options.freeze === undefined ? {} : { freeze: options.freeze })
     })
-    this.#workload = new Workload(this.#cluster, input)
+    this.#workload = new Workload(this.#cluster, input, options.director)
     this.#phases = new Phases(this.#cluster, input, this.#checker, this.#workload)
     this.#workload.start()
   }
@@ -132,12 +152,17 @@ export class Run {
 
   /** Ends the safety phase at the current time, and returns that time. */
   endSafetyPhase(): number {
-    return this.#phases.ends_ms = this.#now_ms
+    return (this.#phases.ends_ms = this.#now_ms)
   }
 
   /** Makes a run with a replaced component end at the current time, and returns that time. */
   stop(): number {
-    return this.#stop_ms = this.#now_ms
+    return (this.#stop_ms = this.#now_ms)
+  }
+
+  /** The input, with the steps that a director has added so far. */
+  get input(): RunInput {
+    return this.#workload.input
   }
 
   get isOver(): boolean {
@@ -172,12 +197,16 @@ export class Run {
       this.#isSliceDone = this.#cluster.world.run(this.#now_ms, sliceSteps_max)
     } catch (error) {
       this.#isSliceDone = true
-      const last = this.#checker.unchecked.slice(-lastLines)
+      const last = this.#checker.unchecked
+        .slice(-lastLines)
         .map(({ actor, entity, event }) => `${actor} ${event.type} ${entity}`)
       this.#checker.flush()
       // The stack of a livelock shows only the kernel, which counted the steps.
-      const broken = internalFailure("plimsoll.simulator-threw",
-        error instanceof Livelock ? error.message : textOf(error), this.#now_ms)
+      const broken = internalFailure(
+        "plimsoll.simulator-threw",
+        error instanceof Livelock ? error.message : textOf(error),
+        this.#now_ms
+      )
       this.#checker.add({ ...broken, message: `${broken.message}\nlast lines:\n  ${last.join("\n  ")}` })
     }
   }
@@ -187,13 +216,21 @@ export class Run {
     const { isQuiescent, noted, unsettled } = this.#phases.liveness
     const all = violations.map((broken) => this.withStack(broken))
     const broken = all[0]
-    const undecided = [...monitors.undecided, ...unsettled === undefined || broken !== undefined ? [] : [unsettled]]
+    const undecided = [...monitors.undecided, ...(unsettled === undefined || broken !== undefined ? [] : [unsettled])]
     if (this.#isStopped && broken === undefined) undecided.push(stoppedEarly)
     return {
       verdict: broken?.kind ?? (this.#isOver() && undecided.length === 0 ? "held" : "unknown"),
-      broken, all, reached: monitors.reached, rested: isQuiescent, undecided,
-      counts: { lines: checked + unchecked.length, virtual_ms: this.#now_ms, faults: noted.faults,
-        operations: this.#workload.outcomes }
+      broken,
+      all,
+      reached: monitors.reached,
+      rested: isQuiescent,
+      undecided,
+      counts: {
+        lines: checked + unchecked.length,
+        virtual_ms: this.#now_ms,
+        faults: noted.faults,
+        operations: this.#workload.outcomes
+      }
     }
   }
 
@@ -215,7 +252,9 @@ export class Run {
 /** Runs the input to its end. */
 export const run = (input: RunInput, options: Options): RunResult => {
   const one = new Run(input, options)
-  while (one.step()) { /* The run does the work. */ }
+  while (one.step()) {
+    /* The run does the work. */
+  }
   return one.result()
 }
 

@@ -13,6 +13,8 @@ export interface Ran {
   readonly kind: "numbered" | "example" | "variation"
   /** The index of the generated run; for a corpus entry or a variation, that of the next generated run. */
   readonly run: number
+  /** The component that a generated run is about. Absent for a run of the whole cluster. */
+  readonly component?: string
   /** The name of the corpus entry or variation. */
   readonly example?: string
   /** The run became quiescent and every property held. */
@@ -30,6 +32,12 @@ export interface Ran {
   /** Only for a run with a violation. */
   readonly input?: RunInput
 }
+
+/** A run's work, in events. Start-up, heartbeats and checks take time without an event; their factors are ASSUMED. */
+export const costOf = ({ component, lines, virtual_ms }: Ran): number =>
+  lines + Math.round(virtual_ms / 500) + (component === "etcd" ? 0 : 300)
+
+const partNames = { numbered: "whole cluster", example: "corpus", variation: "variations" } as const
 
 /** One distinct failure: all of its runs violated the same property. */
 export interface Failed {
@@ -59,6 +67,8 @@ export interface Summary {
   readonly lines: number
   readonly faults: Numbers
   readonly operations: Numbers
+  /** The counted work of each component's runs, and of the other kinds of runs. */
+  readonly work: Numbers
   /** For each `sometimes` property's id, the number of runs that reached it, including the corpus. */
   readonly sometimes: ReadonlyMap<string, number>
   /** The `sometimes` properties that no run reached. */
@@ -99,6 +109,9 @@ export class Tally {
   readonly #operations: Record<string, number> = {}
   readonly #undecided: Array<string> = []
   readonly #unfinished: Array<string> = []
+  readonly #work: Record<string, number> = {}
+  /** The rates of `sometimes` properties are those of such runs. */
+  #wholeClusterRuns = 0
   #undecidedRuns = 0
   #examples = 0
   #variations = 0
@@ -115,6 +128,7 @@ export class Tally {
   add(ran: Ran): void {
     if (ran.kind === "numbered") {
       this.runs++
+      if (ran.component === undefined) this.#wholeClusterRuns++
       if (ran.rested) this.#rested++
     } else if (ran.kind === "example") this.#examples++
     else this.#variations++
@@ -122,6 +136,7 @@ export class Tally {
     this.virtual_ms += ran.virtual_ms
     this.#wall_ms += ran.wall_ms
     add(this.#faults, ran.faults)
+    add(this.#work, { [ran.component ?? partNames[ran.kind]]: costOf(ran) })
     add(this.#operations, ran.operations)
     for (const name of ran.reached) this.#sometimes.set(name, (this.#sometimes.get(name) ?? 0) + 1)
     if (ran.undecided.length > 0) this.#undecidedRuns++
@@ -136,8 +151,12 @@ export class Tally {
     const before = this.#failures.get(key)
     const count = (before?.count ?? 0) + 1
     const isFirst = before === undefined || run < before.run
-    this.#failures.set(key, !isFirst ? { ...before, count }
-      : { run, input: input!, broken, count, ...(example === undefined ? {} : { example }) })
+    this.#failures.set(
+      key,
+      !isFirst
+        ? { ...before, count }
+        : { run, input: input!, broken, count, ...(example === undefined ? {} : { example }) }
+    )
   }
 
   /** Records a part of the campaign that did not finish. */
@@ -152,15 +171,31 @@ export class Tally {
     const { bug, isGiven, seed } = this.#options
     const failures = [...this.#failures.values()].sort((a, b) => a.run - b.run)
     const never = [...this.#sometimes].filter(([, runs]) => runs === 0).map(([name]) => name)
-    const missed = isGiven === true || bug !== undefined ? [] : never.filter((id) => requiredAfter(id) <= this.runs)
-    const unfinished = bug === undefined || failures.length > 0 ? this.#unfinished
-      : [...this.#unfinished, `no run exposed the planted bug ${bug}; try more --runs or --minutes`]
+    const missed =
+      isGiven === true || bug !== undefined ? [] : never.filter((id) => requiredAfter(id) <= this.#wholeClusterRuns)
+    const unfinished =
+      bug === undefined || failures.length > 0
+        ? this.#unfinished
+        : [...this.#unfinished, `no run exposed the planted bug ${bug}; try more --runs or --minutes`]
     return {
-      failures, seed, runs: this.runs, examples: this.#examples, variations: this.#variations, rested: this.#rested,
-      virtual_ms: this.virtual_ms, wall_ms: this.#wall_ms, lines: this.#lines, faults: this.#faults,
-      operations: this.#operations, sometimes: this.#sometimes, never, missed,
+      failures,
+      seed,
+      runs: this.runs,
+      examples: this.#examples,
+      variations: this.#variations,
+      rested: this.#rested,
+      virtual_ms: this.virtual_ms,
+      wall_ms: this.#wall_ms,
+      lines: this.#lines,
+      faults: this.#faults,
+      operations: this.#operations,
+      work: this.#work,
+      sometimes: this.#sometimes,
+      never,
+      missed,
       undecided: { runs: this.#undecidedRuns, first: this.#undecided },
-      unfinished, isAborted: this.#isAborted
+      unfinished,
+      isAborted: this.#isAborted
     }
   }
 }

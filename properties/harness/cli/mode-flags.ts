@@ -9,8 +9,10 @@ import { flagName } from "#properties/harness/report/command-text.ts"
 export type Given = Readonly<Record<string, FlagValue>>
 export type Parser = Flag.Flag<FlagValue> | Argument.Argument<FlagValue>
 
-const singleFlag = (name: string, { choices, type }: FlagSpec): Flag.Flag<FlagValue> => {
-  if (choices !== undefined) return Flag.Literals(name, choices)
+const singleFlag = (name: string, { choices, renamed = {}, type }: FlagSpec): Flag.Flag<FlagValue> => {
+  if (choices !== undefined) {
+    return Flag.map(Flag.Literals(name, [...choices, ...Object.keys(renamed)]), (value) => renamed[value] ?? value)
+  }
   if (type === "integer") return Flag.Int(name)
   if (type === "number") return Flag.Finite(name)
   if (type === "boolean") return Flag.Boolean(name)
@@ -57,12 +59,16 @@ export const checkForeignFlags = (mode: Mode, modes: ReadonlyArray<Mode>, given:
   return warnings
 }
 
-/** Adds the defaults. Throws BadInput for a number below its minimum. */
+/** Adds the defaults. Throws BadInput for a number below its minimum, or a choice of another mode. */
 export const valuesOf = <Specs extends FlagSpecs>(specs: Specs, given: Given): ValuesOf<Specs> => {
   const values: Record<string, FlagValue> = {}
   for (const [key, spec] of Object.entries(specs)) {
     const value = given[key] ?? spec.default
     if (typeof value === "number") atLeast(flagName(key).slice(2), value, spec.min ?? -Infinity)
+    // The parser of a flag that several modes have is that of the first.
+    if (typeof value === "string" && spec.choices?.includes(value) === false) {
+      throw new BadInput({ message: `${flagName(key)} ${value}: expected one of ${spec.choices.join(", ")}` })
+    }
     values[key] = value
   }
   return values as ValuesOf<Specs>

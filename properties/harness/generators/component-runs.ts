@@ -37,7 +37,7 @@ const controlPlaneShare = 0.3
 const processShare = 0.4
 
 const areasOf: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> = {
-  scheduler: ["room", "nodes", "volumes", "room", "evictions", "statefulsets", "daemonsets"],
+  scheduler: ["preemption", "nodes", "volumes", "preemption", "evictions", "statefulsets", "daemonsets"],
   "controller-manager": ["deployments", "jobs", "services", "statefulsets", "daemonsets", "owners", "budgets",
     "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes"],
   "cronjob-controller": ["cronjobs"], "daemonset-controller": ["daemonsets"], "deployment-controller": ["deployments"],
@@ -46,7 +46,7 @@ const areasOf: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> 
   "job-controller": ["jobs"], "namespace-controller": ["namespaces"], "node-ipam-controller": ["nodes"],
   "node-lifecycle": ["outages", "evictions", "nodes"], "persistentvolume-attach-detach-controller": ["volumes"],
   "persistentvolume-binder-controller": ["volumes"], "persistentvolumeclaim-protection": ["volumes"],
-  "pod-garbage-collector-controller": ["nodes"], "replicaset-controller": ["owners", "deployments", "endings"],
+  "pod-garbage-collector-controller": ["nodes"], "replicaset-controller": ["owners", "deployments", "termination"],
   "resourcequota-controller": ["quotas"], "root-ca-certificate-publisher-controller": ["namespaces"],
   "serviceaccount-controller": ["namespaces"], "statefulset-controller": ["statefulsets"],
   "ttl-after-finished-controller": ["jobs"]

@@ -55,7 +55,7 @@ const areas = {
     operations: /^(namespace|account)\./, features: /^$/, resources: ["namespaces", "serviceaccounts", "pods"]
   },
   /** Pods preempt each other, and are deleted during preemption. */
-  room: {
+  preemption: {
     operations: /^pod\.(create|recreate|delete)$/, features: /^(run:scarcity|spec:(priorities|requests))$/,
     resources: ["pods"]
   },
@@ -74,7 +74,7 @@ const areas = {
     resources: ["services", "nodes"]
   },
   /** Static pods, and the pods that kubelets preempt for them. */
-  manifests: {
+  "static-pods": {
     operations: /^manifest\./, features: /^(spec:requests|operation:replicaSet\.create)$/, resources: ["pods", "nodes"]
   },
   volumes: {
@@ -98,7 +98,7 @@ const areas = {
     resources: ["nodes", "pods"], withoutStaleViews: true
   },
   /** Pods terminate while their container runtime is slow or down. */
-  endings: {
+  termination: {
     operations: /^(replicaSet\.create|pod\.(create|delete))$/, features: /^(fault:runtime\.slow|spec:graces)$/,
     resources: ["pods"], withoutStaleViews: true
   },
@@ -117,7 +117,7 @@ const areaSpecific = new RegExp(`^(run:(services|storage)$|operation:(${kinds})\
 
 /** Areas in which more controllers interact are likelier. ASSUMED; two in three runs have a focus area. */
 const likelihoods: Readonly<Partial<Record<FocusArea, number>>> =
-  { cronjobs: 0.04, autoscalers: 0.04, services: 0.16, jobs: 0.16, room: 0.16, budgets: 0.12 }
+  { cronjobs: 0.04, autoscalers: 0.04, services: 0.16, jobs: 0.16, preemption: 0.16, budgets: 0.12 }
 export const likelihoodOf = (area: FocusArea): number => likelihoods[area] ?? 0.05
 /** The swarm option that selects the area. */
 export const about = (area: FocusArea): string => `about:${area}`

@@ -13,7 +13,7 @@ export interface Subject {
   readonly name: string
 }
 
-const createdBy: Readonly<Partial<Record<Operation["type"], string>>> = {
+export const createdBy: Readonly<Partial<Record<Operation["type"], string>>> = {
   "pod.create": "pods", "writer.create": "pods", "reader.create": "pods", "replicaSet.create": "replicasets",
   "deployment.create": "deployments", "statefulSet.create": "statefulsets", "daemonSet.create": "daemonsets",
   "job.create": "jobs", "cronJob.create": "cronjobs", "autoscaler.create": "horizontalpodautoscalers",

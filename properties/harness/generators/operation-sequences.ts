@@ -118,10 +118,10 @@ const sessions = (scene: Scene, safety_ms: number): Sequence => !scene.on.has("o
     .map((all) => all.map(([body, own, at_ms]) => ({ ...body, id: own, at_ms })))
 
 export const sequences = (scene: Scene, safety_ms: number): Sequence =>
-  fc.tuple(ofFocusArea(scene, safety_ms), sessions(scene, safety_ms)).map((all) => all.flat())
+  fc.tuple(sequencesOfFocusArea(scene, safety_ms), sessions(scene, safety_ms)).map((all) => all.flat())
 
-const ofFocusArea = ({ on, topology }: Scene, safety_ms: number): Sequence =>
-  on.has(about("room")) ? rushes(topology, elected_ms, Math.min(safety_ms, rushes_ms))
+export const sequencesOfFocusArea = ({ on, topology }: Scene, safety_ms: number): Sequence =>
+  on.has(about("preemption")) ? rushes(topology, elected_ms, Math.min(safety_ms, rushes_ms))
   : on.has(about("services")) && on.has("run:services") && on.has("run:answers")
     ? fc.oneof(fc.constant([]), servedTraffic({ on, topology }, elected_ms / 2))
   : on.has(about("volumes")) && topology.hasStorage === true

@@ -118,7 +118,7 @@ export const operations = (
     .map(([kind, { generate, weight }]) =>
       ({ kind, weight, arbitrary: generate(scene) as fc.Arbitrary<OperationBody> })), on)
   const triggers = !on.has("run:answers") ? never : fc.oneof({ weight: 3, arbitrary: never },
-    { weight: 1, arbitrary: on.has(about("room")) ? fc.oneof(changeTrigger, schedulingTrigger) : changeTrigger },
+    { weight: 1, arbitrary: on.has(about("preemption")) ? fc.oneof(changeTrigger, schedulingTrigger) : changeTrigger },
     { weight: on.has(about("volumes")) ? 1 : 0, arbitrary: provisioningTrigger })
   const timing = { id, place: fc.nat(10_000), gap: logUniform(1, burstGap_ms), again: fc.boolean() }
   const one = fc.record({

@@ -12,7 +12,7 @@ import { defined, id, logUniform } from "#properties/harness/generators/numbers.
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 
 type RequestFault = FaultOf<"request.fail">
-type Aim = Pick<RequestFault, "process" | "resource" | "verb">
+export type Aim = Pick<RequestFault, "process" | "resource" | "verb">
 
 /** Parses "VERB RESOURCE, …" by component; "*" stands for any. */
 const aims = (byComponent: Readonly<Record<string, string>>): ReadonlyArray<Aim> =>

@@ -44,7 +44,8 @@ const rareScenarios: ReadonlyMap<string, number> = new Map<string, number>(
 
 /** Every swarm option, with its probability before coverage feedback. */
 export const features: ReadonlyMap<string, number> = new Map<string, number>([
-  ...Object.entries(operationKinds).map(([kind, { likelihood = 0.6 }]) => [`operation:${kind}`, likelihood] as const),
+  ...Object.entries(operationKinds).filter(([, { weight }]) => weight > 0)
+    .map(([kind, { likelihood = 0.6 }]) => [`operation:${kind}`, likelihood] as const),
   ...Object.entries(faultKinds).filter(([, { generate }]) => generate !== undefined)
     .map(([kind, { likelihood = 0.35 }]) => [`fault:${kind}`, likelihood] as const),
   ...programKinds.map((kind) => [`program:${kind}`, kind === "server" ? 0.9 : 0.35] as const),

@@ -3,7 +3,7 @@ import { Chance } from "#impl/sim/draws.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { type OptionalComponent, optionalComponents } from "#model/events/run.ts"
 import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
-import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 import { isAboutLeaders, small } from "#properties/harness/generators/sizes.ts"
 
 const collector = "garbage-collector-controller"
@@ -21,13 +21,22 @@ const needs: ReadonlyArray<readonly [RegExp, ReadonlyArray<OptionalComponent>]> 
   [/^(quota|range)\./, ["resourcequota-controller"]]
 ]
 
-/** Disables the components that would have nothing to do. An operation that `needs` does not list keeps them all. */
-export const withoutIdleComponents = (input: RunInput): RunInput => {
-  const needed = new Set(input.operations.flatMap((one) =>
-    needs.find(([types]) => types.test(one.type === "api.session" ? one.topic : one.type))?.[1] ?? optionalComponents))
+/** The components that these types of operations leave idle. A type that `needs` does not list keeps them all. */
+export const idleComponents = (types: ReadonlyArray<string>, { cloud }: Topology): ReadonlyArray<OptionalComponent> => {
+  const needed = new Set(
+    types.flatMap((type) => needs.find(([pattern]) => pattern.test(type))?.[1] ?? optionalComponents)
+  )
   // A cloud deletes Nodes, which own their Leases and mirror pods.
-  if (input.topology.cloud !== undefined) needed.add(collector)
-  const disabled = optionalComponents.filter((component) => !needed.has(component))
+  if (cloud !== undefined) needed.add(collector)
+  return optionalComponents.filter((component) => !needed.has(component))
+}
+
+/** Disables the components that would have nothing to do. */
+export const withoutIdleComponents = (input: RunInput): RunInput => {
+  const types = input.operations.map((operation) =>
+    operation.type === "api.session" ? operation.topic : operation.type
+  )
+  const disabled = idleComponents(types, input.topology)
   if (disabled.length === 0) return input
   const topology = { ...input.topology, disabled }
   return { ...input, topology, faults: validFaults(input.faults, topology) }
@@ -39,9 +48,14 @@ export const withoutElections = (input: RunInput): RunInput => {
   if (controllerManagers > 1 && schedulers > 1) return input
   const retargeted = (fault: Fault): Fault => {
     const { upon } = fault
-    const event = upon?.event !== "elector.acquired" ? undefined
-      : schedulers === 1 && upon.actor.startsWith("scheduler") ? "schedulerProcess.led"
-      : controllerManagers === 1 && upon.actor.startsWith("controller-manager") ? "controllerManager.led" : undefined
+    const event =
+      upon?.event !== "elector.acquired"
+        ? undefined
+        : schedulers === 1 && upon.actor.startsWith("scheduler")
+          ? "schedulerProcess.led"
+          : controllerManagers === 1 && upon.actor.startsWith("controller-manager")
+            ? "controllerManager.led"
+            : undefined
     return event === undefined ? fault : { ...fault, upon: { ...upon!, event } }
   }
   return { ...input, topology: { ...input.topology, leaderElect: false }, faults: input.faults.map(retargeted) }
@@ -53,5 +67,5 @@ export const trimmed = (input: RunInput): RunInput => {
   const on = new Set(input.swarm)
   const elects = isAboutLeaders(on) || new Chance(input.seed).stream("generators/elects", "").unit() < electingShare
   const kept = elects ? input : withoutElections(input)
-  return { ...on.has(small) ? withoutIdleComponents(kept) : kept, endsEarly: true }
+  return { ...(on.has(small) ? withoutIdleComponents(kept) : kept), endsEarly: true }
 }

@@ -28,7 +28,7 @@ interface Newcomers {
   readonly busy_ms: fc.Arbitrary<number>
 }
 const newcomersOf = (on: Swarm): Newcomers =>
-  on.has(about("room")) ? { names: rushNames.slice(0, 1), busy_ms: logUniform(8, 35),
+  on.has(about("preemption")) ? { names: rushNames.slice(0, 1), busy_ms: logUniform(8, 35),
     upon: { actor: "etcd", event: "object.created", delay_ms: 12 } }
   : { upon: { actor: "scheduler", event: "podBinding.began", delay_ms: 0 }, busy_ms: logUniform(50, 5_000),
     ...on.has(about("volumes")) ? { names: tenants } : {} }

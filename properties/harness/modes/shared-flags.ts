@@ -1,5 +1,5 @@
 /** The flags that mean the same in several modes. */
-import { focusAreaNames } from "#properties/harness/generators/focus-area-names.ts"
+import { focusAreaAliases, focusAreaNames } from "#properties/harness/generators/focus-area-names.ts"
 import {
   choice,
   defaulted,
@@ -35,7 +35,10 @@ export const seed = integer("Seed from which every run is generated (default: ra
 export const minutes = number("Wall time limit, in minutes (default: none)", 0.001)
 export const failFast = toggle("Stop at the first violation")
 export const shrinkSeconds = defaulted(number("Total time for shrinking violations, in seconds"), 60)
-export const about = choice("Generate runs for one focus area only (default: all)", focusAreaNames)
+export const about = {
+  ...choice("Generate runs for one focus area only (default: all)", focusAreaNames),
+  renamed: focusAreaAliases
+}
 export const allProperties = toggle("Also check Kubernetes' own properties and the charts")
 
 export const secretValues = toggle("Keep the values of Secrets in traces and scenarios, instead of stand-ins")

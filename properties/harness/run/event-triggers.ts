@@ -37,17 +37,25 @@ export class EventTriggers {
     else same.push(one)
   }
 
-  onEvent(line: Line): void {
+  /** Returns true if the event fires a trigger. */
+  onEvent(line: Line): boolean {
     this.#names?.onEvent(line, this.#needsRequestNames(line.event.type))
     const waiting = this.#waiting.get(line.event.type)
-    if (waiting === undefined) return
-    for (const one of waiting) if (this.#matches(one, line) && ++one.seen === one.upon.nth) one.reached(line)
+    if (waiting === undefined) return false
+    let hasFired = false
+    for (const trigger of waiting) {
+      if (trigger.seen >= trigger.upon.nth || !this.#matches(trigger, line) || ++trigger.seen !== trigger.upon.nth)
+        continue
+      trigger.reached(line)
+      hasFired = true
+    }
+    return hasFired
   }
 
   #needsRequestNames(type: string): boolean {
     let isNeeded = this.#needsNamesByType.get(type)
     if (isNeeded === undefined) {
-      this.#needsNamesByType.set(type, isNeeded = this.#families.has(type.slice(0, type.indexOf("."))))
+      this.#needsNamesByType.set(type, (isNeeded = this.#families.has(type.slice(0, type.indexOf(".")))))
     }
     return isNeeded
   }
@@ -65,8 +73,12 @@ export class EventTriggers {
 /** The fault with its time and target resolved by the triggering event. */
 export const triggeredBy = (fault: Fault, { actor, at_ms }: Line): Fault => {
   const { delay_ms, actor: triggerActor } = fault.upon!
-  const target = "process" in fault && !fault.process.includes("/") ? { process: neighbour(actor, fault.process) }
-    : "machine" in fault && fault.machine === triggerActor ? { machine: machineOf(actor) } : {}
+  const target =
+    "process" in fault && !fault.process.includes("/")
+      ? { process: neighbour(actor, fault.process) }
+      : "machine" in fault && fault.machine === triggerActor
+        ? { machine: machineOf(actor) }
+        : {}
   return { ...fault, ...target, at_ms: at_ms + delay_ms } as Fault
 }
 

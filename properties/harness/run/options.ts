@@ -4,6 +4,7 @@ import type { Hosted } from "#impl/controller/custom.ts"
 import type { Line } from "#model/events.ts"
 import type { Broken, Owed } from "#properties/harness/check/violation.ts"
 import type { Property } from "#properties/property.ts"
+import type { Director } from "#properties/harness/generators/directed/director.ts"
 
 /** Checks every event against its chart. */
 export interface Judge {
@@ -30,6 +31,8 @@ export interface Options {
   readonly record?: (line: Line) => void
   /** Receives every event as it is written, before it is checked. */
   readonly listen?: (line: Line) => void
+  /** Adds operations and faults during the run. `Run.input` then has them. */
+  readonly director?: Director
   /** Freezes every message between processes. Slow; for tests. */
   readonly freeze?: boolean
   /** Runs every phase to its time limit, and checks no liveness property. */

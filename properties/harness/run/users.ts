@@ -12,8 +12,12 @@ import { type Network, Process } from "#impl/ports.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { Shell } from "#properties/harness/generators/operations/shell.ts"
 import { perform } from "#properties/harness/generators/operations/table.ts"
+import type { Journal } from "#impl/journal.ts"
 
-type Needs = Client | Network | Shell
+type Needs = Client | Journal | Network | Shell
+
+/** An operation belongs to the user whose number is its id modulo this. */
+export const userCount = 3
 
 /** Receives what users do. The harness records it as events of the actor "world". */
 export interface Report {

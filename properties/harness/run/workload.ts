@@ -13,11 +13,12 @@ import { ExternalClients } from "#properties/harness/run/external-clients.ts"
 import { Membership } from "#properties/harness/run/membership.ts"
 import { ScriptPlayer } from "#properties/harness/run/script.ts"
 import { Shells } from "#properties/harness/run/shells.ts"
-import { type Report, user } from "#properties/harness/run/users.ts"
+import { type Report, user, userCount } from "#properties/harness/run/users.ts"
+import type { Director } from "#properties/harness/generators/directed/director.ts"
+import { DirectedSteps } from "#properties/harness/run/directed-steps.ts"
 
 /** Makes a triggered step a task of its own, after the task that wrote the event. */
 const triggerDelay_min_ms = 0.001
-const users = 3
 const usersMachine = "user"
 
 export class Workload {
@@ -32,6 +33,9 @@ export class Workload {
   readonly #input: RunInput
   readonly #triggers = new EventTriggers()
   readonly #shells: Shells
+  readonly #directed: DirectedSteps | undefined
+  /** By user: starts an operation. */
+  readonly #begin = new Map<number, (operation: Operation) => void>()
   readonly #hasTraffic: boolean
   readonly #outcomes: Record<string, number> = {}
   #invoked = 0
@@ -42,16 +46,25 @@ export class Workload {
     },
     completed: (operation, outcome) => {
       this.#outcomes[outcome] = (this.#outcomes[outcome] ?? 0) + 1
-      this.#world.wrote("run.operation", String(operation.id), { type: "operation.completed", operation, outcome },
-        "completed")
+      this.#world.wrote(
+        "run.operation",
+        String(operation.id),
+        { type: "operation.completed", operation, outcome },
+        "completed"
+      )
     }
   }
 
-  constructor({ world }: Cluster, input: RunInput) {
+  constructor({ world }: Cluster, input: RunInput, director?: Director) {
+    this.#directed = director && new DirectedSteps(input, director)
     this.#world = world
     this.#input = input
     this.#shells = new Shells(world, usersMachine)
-    this.#hasTraffic = input.operations.some(({ type }) => type === "traffic.send")
+    this.#hasTraffic = director !== undefined || input.operations.some(({ type }) => type === "traffic.send")
+  }
+
+  get input(): RunInput {
+    return this.#directed?.input ?? this.#input
   }
 
   /** The operations by outcome; "pending" counts those that have not completed. */
@@ -63,9 +76,21 @@ export class Workload {
   /** Receives each event as it is written. */
   onEvent(line: Line): void {
     if (this.#hasTraffic) this.#shells.onEvent(line)
-    if (this.isActive) this.#triggers.onEvent(line)
+    if (this.isActive) this.#trigger(line)
     this.membership.onEvent(line)
     this.player?.onEvent(line)
+  }
+
+  #trigger(line: Line): void {
+    const hasFired = this.#triggers.onEvent(line)
+    const added = this.#directed?.onEvent(line, hasFired)
+    if (added === undefined) return
+    for (const operation of added.operations) this.#after(line, operation, () => this.#perform(operation))
+    for (const fault of added.faults) this.#after(line, fault, () => this.#inject(triggeredBy(fault, line)))
+  }
+
+  #perform(operation: Operation): void {
+    if (this.isActive) this.#begin.get(operation.id % userCount)?.(operation)
   }
 
   start(): void {
@@ -74,24 +99,33 @@ export class Workload {
     world.addMachine({ name: usersMachine, role: "outside", capacity: {}, labels: {} })
     const { script } = this.#input
     if (script !== undefined) this.player = new ScriptPlayer(world, this.#input.topology, script, usersMachine)
-    world.wrote("run.phase", "run", {
-      type: "run.started", etcds: topology.etcds, apiServers: topology.apiServers, schedulers: topology.schedulers,
-      controllerManagers: topology.controllerManagers, workers: workers.map(({ name }) => name),
-      zones: Object.fromEntries(workers.map(({ name, zone }) => [name, zone])),
-      ...(topology.store === undefined ? {} : { store: topology.store }),
-      ...(topology.leaderElect === undefined ? {} : { leaderElect: topology.leaderElect }),
-      ...(topology.disabled === undefined ? {} : { disabled: topology.disabled }),
-      ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
-      ...(topology.terminatedPods_max === undefined ? {} : { terminatedPods_max: topology.terminatedPods_max }),
-      ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
-      ...(topology.nodeHeartbeat_s === undefined ? {} : { nodeHeartbeat_s: topology.nodeHeartbeat_s }),
-      ...(topology.resources === undefined ? {} : { resources: topology.resources }),
-      ...(topology.programs === undefined ? {} : { programs: topology.programs }),
-      ...(cloud === undefined ? {} : { cloud }),
-      ...Struct.pick(topology, ["epoch_ms", "controllers", "replaced", "disabledAdmissionPlugins"])
-    }, "started")
+    world.wrote(
+      "run.phase",
+      "run",
+      {
+        type: "run.started",
+        etcds: topology.etcds,
+        apiServers: topology.apiServers,
+        schedulers: topology.schedulers,
+        controllerManagers: topology.controllerManagers,
+        workers: workers.map(({ name }) => name),
+        zones: Object.fromEntries(workers.map(({ name, zone }) => [name, zone])),
+        ...(topology.store === undefined ? {} : { store: topology.store }),
+        ...(topology.leaderElect === undefined ? {} : { leaderElect: topology.leaderElect }),
+        ...(topology.disabled === undefined ? {} : { disabled: topology.disabled }),
+        ...(endpointsPerSlice_max === undefined ? {} : { endpointsPerSlice_max }),
+        ...(topology.terminatedPods_max === undefined ? {} : { terminatedPods_max: topology.terminatedPods_max }),
+        ...(controllerRequests_per_s === undefined ? {} : { controllerRequests_per_s }),
+        ...(topology.nodeHeartbeat_s === undefined ? {} : { nodeHeartbeat_s: topology.nodeHeartbeat_s }),
+        ...(topology.resources === undefined ? {} : { resources: topology.resources }),
+        ...(topology.programs === undefined ? {} : { programs: topology.programs }),
+        ...(cloud === undefined ? {} : { cloud }),
+        ...Struct.pick(topology, ["epoch_ms", "controllers", "replaced", "disabledAdmissionPlugins"])
+      },
+      "started"
+    )
     world.wrote("run.phase", "run", { type: "phase.began", phase: "safety", frozen: [] }, "safety")
-    for (let i = 0; i < users; i++) this.#addUser(i)
+    for (let i = 0; i < userCount; i++) this.#addUser(i)
     if (this.#input.external !== undefined) {
       this.external = new ExternalClients(world, usersMachine, this.#input.external, this.#report)
       this.external.onStep = () => this.player?.allowStep()
@@ -104,31 +138,36 @@ export class Workload {
 
   #addUser(index: number): void {
     const world = this.#world
-    const own = this.#input.operations.filter(({ id }) => id % users === index).sort((a, b) => a.at_ms - b.at_ms)
+    const own = this.#input.operations.filter(({ id }) => id % userCount === index).sort((a, b) => a.at_ms - b.at_ms)
     if (own.length === 0) return
-    let begin: ((operation: Operation) => void) | undefined
-    const report: Report = { ...this.#report, ready: (given) => begin = given }
-    for (const one of own) this.#upon(one, () => this.isActive && begin?.(one))
+    const report: Report = { ...this.#report, ready: (begin) => this.#begin.set(index, begin) }
+    for (const operation of own) this.#upon(operation, () => this.#perform(operation))
     const timed = own.filter(({ upon }) => upon === undefined)
-    const program = Effect.provide(Effect.provideService(
-      user(timed, report, this.#input.persistentUsers === true), Shell, this.#shells.port), layer("kubectl"))
+    const program = Effect.provide(
+      Effect.provideService(user(timed, report, this.#input.persistentUsers === true), Shell, this.#shells.port),
+      layer("kubectl")
+    )
     world.addProcess({ name: `user/${index}`, machine: usersMachine, program })
   }
 
   /** Calls `then` after the step's event trigger, if it has one. */
-  #upon({ at_ms, upon }: Fault | Operation, then: (line: Line) => void): void {
-    if (upon === undefined) return
+  #upon(step: Fault | Operation, then: (line: Line) => void): void {
+    if (step.upon === undefined) return
+    this.#triggers.wait(step.upon, step.at_ms, (line) => this.#after(line, step, () => then(line)))
+  }
+
+  #after(line: Line, { upon }: Fault | Operation, then: () => void): void {
     const world = this.#world
-    this.#triggers.wait(upon, at_ms, (line) => {
-      const fraction_ms = world.now_ms - Math.floor(world.now_ms)
-      world.at(line.at_ms + upon.delay_ms + fraction_ms + triggerDelay_min_ms, () => then(line))
-    })
+    const fraction_ms = world.now_ms - Math.floor(world.now_ms)
+    world.at(line.at_ms + upon!.delay_ms + fraction_ms + triggerDelay_min_ms, then)
   }
 
   #inject(fault: Fault): void {
     const { safety_ms, topology } = this.#input
     if (fault.at_ms > safety_ms || !this.isActive) return
-    this.#world.inject(frozenAfter(fault, safety_ms),
-      () => !endsMajority(fault, topology, (store) => this.membership.isOut(store)))
+    this.#world.inject(
+      frozenAfter(fault, safety_ms),
+      () => !endsMajority(fault, topology, (store) => this.membership.isOut(store))
+    )
   }
 }

@@ -8,7 +8,14 @@ import { pool } from "#properties/harness/processes/pool.ts"
 import { whenAborted } from "#properties/harness/processes/signals.ts"
 import { sendToParent, wasInterrupted, workerProcess } from "#properties/harness/processes/worker.ts"
 import {
-  type Alarm, alarms, search, type Search, searchTogether, shrunk, type Share, type SideEffect
+  type Alarm,
+  alarms,
+  search,
+  type Search,
+  searchTogether,
+  shrunk,
+  type Share,
+  type SideEffect
 } from "#properties/harness/strength/bug-search.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 import { judging, record } from "#properties/harness/modes/checks.ts"
@@ -73,30 +80,53 @@ const shrinkAndSave = (bug: Bug, { found, ...rest }: Search, options: BugSearchO
   const { isNamed, name, run } = found
   const step = (dimension: keyof Size): [number, number] => [before[dimension], after[dimension]]
   const commonFields = {
-    bug: bug.id, shrunk: { operations: step("operations"), faults: step("faults"), choices: step("choices") }
+    bug: bug.id,
+    shrunk: { operations: step("operations"), faults: step("faults"), choices: step("choices") }
   }
   const about = { why: `${bug.id}: ${bug.mechanism}`, ...commonFields }
   const { text } = record(shrunkInput, judging(bug.parts).options, about, found.broken)
   const file = `${options.out}/${bug.id.toLowerCase()}`
   writeText(`${file}.ndjson`, text)
   const { id, invariants, kind } = broken
-  writeText(`${file}.json`, encodeRegression({
-    plimsoll: "bug", format: regressionFormat, ...commonFields, why: bug.mechanism,
-    found: `seed ${options.seed}, ${name}`,
-    broke: { kind, id, invariants }, reaches: [], input: shrunkInput
-  }))
-  return { ...rest, found: {
-    run, name, isNamed, before, after, shrinkSeconds, broken: { ...broken, message: broken.message.split("\n")[0]! }
-  } }
+  writeText(
+    `${file}.json`,
+    encodeRegression({
+      plimsoll: "bug",
+      format: regressionFormat,
+      ...commonFields,
+      why: bug.mechanism,
+      found: `seed ${options.seed}, ${name}`,
+      broke: { kind, id, invariants },
+      reaches: [],
+      input: shrunkInput
+    })
+  )
+  return {
+    ...rest,
+    found: {
+      run,
+      name,
+      isNamed,
+      before,
+      after,
+      shrinkSeconds,
+      broken: { ...broken, message: broken.message.split("\n")[0]! }
+    }
+  }
 }
 
 /** The campaign of a default `check`, with its corpus and its feedback, in a cluster that has the bug. */
 const campaignWith = ({ about, parts }: Bug, { hint, seed }: BugSearchOptions, share: Share): CampaignOptions => {
-  const { coverage, options } = judging(parts)
-  if (hint === true) return { ...options, ...share, seed, ...about === undefined ? {} : { about } }
+  const { coverage, options: checks } = judging(parts)
+  const options = { ...checks, hasComponentRuns: true }
+  if (hint === true) return { ...options, ...share, seed, ...(about === undefined ? {} : { about }) }
   const corpus = judging(parts).options
   return {
-    ...options, ...share, seed, coverage, examples: { all: wholeCorpus(), options: corpus },
+    ...options,
+    ...share,
+    seed,
+    coverage,
+    examples: { all: wholeCorpus(), options: corpus },
     kept: { options: corpus }
   }
 }
@@ -106,7 +136,10 @@ const campaignWith = ({ about, parts }: Bug, { hint, seed }: BugSearchOptions, s
  * result at the end. With `healthyRuns` it makes that many runs without the bug and sends their violations instead.
  */
 export const work = async (
-  bug: Bug, options: BugSearchOptions, shard: string, healthyRuns: number | undefined
+  bug: Bug,
+  options: BugSearchOptions,
+  shard: string,
+  healthyRuns: number | undefined
 ): Promise<void> => {
   const [first, every] = shard.split("/").map(Number) as [number, number]
   const share: Share = { first, every }
@@ -116,7 +149,9 @@ export const work = async (
   }
   let said_s = 0
   const result = await search(bug, {
-    campaign: campaignWith(bug, options, share), healthy: judging().options, find_s: options.findSeconds,
+    campaign: campaignWith(bug, options, share),
+    healthy: judging().options,
+    find_s: options.findSeconds,
     onProgress: (runs, seconds) => {
       if (seconds - said_s < progressEvery_s) return
       said_s = seconds
@@ -151,9 +186,12 @@ const alarmsOf = ({ jobs, seed }: BugSearchOptions, bug: Bug): Alarms => {
   const found: Array<Alarm> = []
   let checkedRuns = 0
   return async (runs) => {
-    const workers = Array.from({ length: checkedRuns < runs ? jobs : 0 }, (_, i) => runWorker(
-      ["--only", bug.id, "--seed", String(seed), "--healthy", String(runs), "--share", `${checkedRuns + i}/${jobs}`],
-      (reported: ReadonlyArray<Alarm>) => found.push(...reported)))
+    const workers = Array.from({ length: checkedRuns < runs ? jobs : 0 }, (_, i) =>
+      runWorker(
+        ["--only", bug.id, "--seed", String(seed), "--healthy", String(runs), "--share", `${checkedRuns + i}/${jobs}`],
+        (reported: ReadonlyArray<Alarm>) => found.push(...reported)
+      )
+    )
     await Effect.runPromise(pool(jobs, workers))
     found.sort((a, b) => a.run - b.run)
     checkedRuns = Math.max(checkedRuns, runs)
@@ -168,14 +206,25 @@ export const joined = (reports: ReadonlyArray<Report>): Report => {
   const [sideEffect] = reports.flatMap((one) => one.sideEffect ?? []).toSorted((a, b) => a.run - b.run)
   const named = findings.find(({ isNamed }) => isNamed)
   const found = named ?? findings[0]
-  return { runs: named?.run ?? sum("runs"), seconds: sum("seconds"), sideEffect, ...found && { found } }
+  return { runs: named?.run ?? sum("runs"), seconds: sum("seconds"), sideEffect, ...(found && { found }) }
 }
 
 const searchOne = async (bug: Bug, options: BugSearchOptions): Promise<Catch> => {
   const { jobs, seed } = options
   const used: Array<Report> = Array.from({ length: jobs }, () => ({ runs: 0, seconds: 0 }))
-  const args = ["--only", bug.id, "--seed", String(seed), "--find-seconds", String(options.findSeconds / jobs),
-    "--shrink-seconds", String(options.shrinkSeconds), "--out", options.out, ...options.hint === true ? ["--hint"] : []]
+  const args = [
+    "--only",
+    bug.id,
+    "--seed",
+    String(seed),
+    "--find-seconds",
+    String(options.findSeconds / jobs),
+    "--shrink-seconds",
+    String(options.shrinkSeconds),
+    "--out",
+    options.out,
+    ...(options.hint === true ? ["--hint"] : [])
+  ]
   const stops = used.map(() => new AbortController())
   const workers = stops.map((stop, first) => {
     const onMessage = (message: Message): void => {
@@ -186,13 +235,18 @@ const searchOne = async (bug: Bug, options: BugSearchOptions): Promise<Catch> =>
     return Effect.raceFirst(runWorker([...args, "--share", `${first}/${jobs}`], onMessage), whenAborted(stop.signal))
   })
   await Effect.runPromise(pool(jobs, workers))
-  const falseAlarms = used.flatMap((one) => one.alarms ?? []).toSorted((a, b) => a.run - b.run).map(textOf)
+  const falseAlarms = used
+    .flatMap((one) => one.alarms ?? [])
+    .toSorted((a, b) => a.run - b.run)
+    .map(textOf)
   return { ...joined(used), bug: bug.id, falseAlarms }
 }
 
 /** Searches for one bug after the other, and calls `onResult` after each search that was completed. */
 export const searchEach = async (
-  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, onResult: (bug: Bug, one: Catch) => void
+  bugs: ReadonlyArray<Bug>,
+  options: BugSearchOptions,
+  onResult: (bug: Bug, one: Catch) => void
 ): Promise<void> => {
   for (const bug of bugs) {
     try {
@@ -207,12 +261,15 @@ export const searchEach = async (
 
 /** Searches for all bugs at once, in this process. */
 export const searchCombined = async (
-  bugs: ReadonlyArray<Bug>, options: BugSearchOptions, onResult: (bug: Bug, one: Catch) => void
+  bugs: ReadonlyArray<Bug>,
+  options: BugSearchOptions,
+  onResult: (bug: Bug, one: Catch) => void
 ): Promise<void> => {
   const alarms = alarmsOf(options, bugs[0]!)
   const found = new Map<Bug, Search>()
-  const { left, ...missed } = searchTogether(bugs, options.seed, judging().options, options.findSeconds,
-    (bug, one) => found.set(bug, one))
+  const { left, ...missed } = searchTogether(bugs, options.seed, judging().options, options.findSeconds, (bug, one) =>
+    found.set(bug, one)
+  )
   for (const bug of left) found.set(bug, { found: undefined, ...missed })
   for (const bug of bugs) {
     const one = found.get(bug)!

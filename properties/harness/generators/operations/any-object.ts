@@ -92,7 +92,7 @@ const edits: Readonly<Record<string, ReadonlyArray<Fields>>> = {
   poddisruptionbudgets: [0, 1, 2].map((maxUnavailable) => ({ spec: { maxUnavailable, minAvailable: null } })),
   resourcequotas: ["20", null].map((most) => ({ spec: { hard: { "count/configmaps": most } } }))
 }
-const patchOf = (resource: string): fc.Arbitrary<Fields> =>
+export const patchOf = (resource: string): fc.Arbitrary<Fields> =>
   fc.oneof(fc.nat(9).map((n) => note(String(n))), ...(edits[resource] ?? []).map((edit) => fc.constant(edit)))
 
 /** A volume that an administrator adds, of a class that no generated claim asks for. */

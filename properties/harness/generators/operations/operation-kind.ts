@@ -8,11 +8,12 @@ import type { Operation, OperationOf } from "#model/events/operations.ts"
 import { defined } from "#properties/harness/generators/numbers.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import type { Shell } from "#properties/harness/generators/operations/shell.ts"
+import type { Journal } from "#impl/journal.ts"
 
 type Body<O> = O extends unknown ? Omit<O, "id" | "at_ms"> : never
 /** An operation without its id and time. */
 export type OperationBody = Body<Operation>
-export type Act<A = void> = Effect.Effect<A, ApiError, Client | Network | Shell>
+export type Act<A = void> = Effect.Effect<A, ApiError, Client | Journal | Network | Shell>
 
 /** The swarm options and the topology of a run. */
 export interface Scene {
@@ -20,7 +21,7 @@ export interface Scene {
   readonly topology: Topology
 }
 export interface OperationKind<O extends Operation> {
-  /** The kind's frequency relative to the other enabled kinds. */
+  /** The kind's frequency relative to the other enabled kinds. With 0, only a rig generates it. */
   readonly weight: number
   /** The probability that the kind is enabled in a run (default: 0.6). Operations on whole nodes are rarer. */
   readonly likelihood?: number

@@ -44,6 +44,7 @@ import { settingsOperation } from "#properties/harness/generators/operations/con
 import { sliceOperation } from "#properties/harness/generators/operations/endpoint-slices.ts"
 import { trafficOperation } from "#properties/harness/generators/operations/traffic.ts"
 import { zoneOperation } from "#properties/harness/generators/operations/zone.ts"
+import { etcdSession } from "#properties/harness/generators/operations/etcd-session.ts"
 
 export const operationKinds: OperationKinds = {
   ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
@@ -53,7 +54,7 @@ export const operationKinds: OperationKinds = {
   ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
   ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
   ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
-  ...setOperation, ...compaction, ...anyObjectOperation,
+  ...setOperation, ...compaction, ...etcdSession, ...anyObjectOperation,
   ...claimOperation, ...openKindOperation, ...settingsOperation, ...sessionOperation
 }
 const kindOf = (operation: Operation): OperationKind<Operation> =>

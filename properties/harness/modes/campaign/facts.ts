@@ -21,6 +21,11 @@ const largest = (lead: string, counts: Counts, isVerbose: boolean): ReadonlyArra
   return [`${lead}: ${items.slice(0, shown_max).join(", ")}${items.length > shown_max ? ", …" : ""}`]
 }
 
+const workShares = ({ work }: Summary): ReadonlyArray<string> =>
+  Object.entries(work)
+    .toSorted((a, b) => b[1] - a[1])
+    .map(([part, cost]) => `${part} ${((100 * cost) / total(work)).toFixed(1)}%`)
+
 export const runFacts = (summary: Summary, isVerbose: boolean): ReadonlyArray<Fact> => {
   const { examples, failures, faults, isAborted, operations, rested, runs, seed, variations, virtual_ms, wall_ms } =
     summary
@@ -39,6 +44,7 @@ export const runFacts = (summary: Summary, isVerbose: boolean): ReadonlyArray<Fa
       "Simulated",
       `${duration(virtual_ms)} in ${duration(wall_ms)} of worker time (${count(Math.round(speed(summary)))}x real time)`
     ],
+    ...listed("Work", isVerbose ? workShares(summary) : []),
     ["Operations", ...largest("by outcome", operations, isVerbose)],
     ["Faults", ...largest(`${count(total(faults))} injected`, faults, isVerbose)]
   ]

@@ -1,7 +1,6 @@
 /** The flags of a campaign, of a recorded workload, and of `merge`. */
-import { integer, list, number, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
+import { choice, integer, list, number, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
 import {
-  about,
   failFast,
   minutes,
   properties,
@@ -9,6 +8,8 @@ import {
   selectionFlags,
   shrinkSeconds
 } from "#properties/harness/modes/shared-flags.ts"
+import { componentNames } from "#properties/harness/generators/component-names.ts"
+import { focusAreaAliases, focusAreaNames } from "#properties/harness/generators/focus-area-names.ts"
 
 const planFlags = {
   bug: text("Plant this bug, and search for 5 minutes under a fixed seed; `plimsoll bugs --list` names the bugs"),
@@ -26,7 +27,13 @@ export const campaignFlags = {
   ...planFlags,
   runs: integer("Number of generated runs, not counting the corpus (default without --minutes: 10)", 1),
   jobs: integer("Number of worker processes (default: one per core)", 1),
-  about,
+  about: {
+    ...choice("Generate runs for one component or focus area only (default: all)", [
+      ...componentNames,
+      ...focusAreaNames
+    ]),
+    renamed: focusAreaAliases
+  },
   examples: toggle(
     "Also run the corpus, and variations of runs that reach new states; --no-examples disables it",
     true

@@ -57,7 +57,7 @@ const basePlan = (flags: PlanFlags, { began_ms, out }: ModeContext): Plan => {
   const bug = flags.bug === undefined ? undefined : bugOf(flags.bug)
   const isSelective = properties !== undefined || only.length + skip.length > 0
   return {
-    seed: flags.seed ?? (bug === undefined ? randomSeed() : (bug.seed ?? 1)),
+    seed: flags.seed ?? (bug === undefined ? randomSeed() : 1),
     out: out.path,
     selfCheck,
     failFast,

@@ -1,6 +1,6 @@
 /** Runs the workers of a campaign as child processes. Each takes every n-th run and writes its own results file. */
 import { Effect } from "effect"
-import type { FocusArea } from "#properties/harness/generators/focus-area-names.ts"
+import type { Topic } from "#properties/harness/campaign/run-sources.ts"
 import type { ChoiceFlags } from "#properties/harness/modes/user-properties.ts"
 import { exitOrStop } from "#properties/harness/processes/child.ts"
 import { pool } from "#properties/harness/processes/pool.ts"
@@ -26,7 +26,7 @@ export interface Plan {
   readonly examples: boolean
   /** The directory of --corpus, and the generation that this campaign adds to it. */
   readonly corpus?: { readonly directory: string; readonly generation: number }
-  readonly about: FocusArea | undefined
+  readonly about: Topic | undefined
   readonly bug: string | undefined
   readonly selfCheck: boolean
   readonly failFast?: boolean

@@ -1,6 +1,6 @@
 /** The description of a planted bug. */
 import type { Parts } from "#impl/cluster.ts"
-import type { FocusArea } from "#properties/harness/generators/focus-areas.ts"
+import type { Topic } from "#properties/harness/campaign/run-sources.ts"
 
 export interface Bug {
   /** Its id in the catalogue of real bugs. */
@@ -16,8 +16,7 @@ export interface Bug {
   /** Prefixes of the names of charts whose conformance failures also count. */
   readonly charts?: ReadonlyArray<string>
   readonly parts: Parts
-  /** The focus area in which to search for it, if it shows only there. */
-  readonly about?: FocusArea
-  /** The default seed of `check --bug` (default: 1), chosen so that the manual's example is short. */
-  readonly seed?: number
+  /** The component or focus area in which to search for it, if it shows only there. */
+  readonly about?: Topic
+  
 }

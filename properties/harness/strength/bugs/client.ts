@@ -8,7 +8,7 @@ export const anyCache: InitialList = (client, resource, selectors, atLeast) =>
   client.list(resource, { ...selectors, resourceVersion: atLeast === "" ? "0" : atLeast })
 
 export const bugs: ReadonlyArray<Bug> = [{
-  id: "API-01", seed: 125,
+  id: "API-01", about: "api-server",
   source: "kubernetes/kubernetes#59848",
   mechanism: "a restarted kubelet lists at resourceVersion 0 from a stale API server and starts a pod that was moved",
   violates: ["S-POD1", "S-CACHE-MONO"],

@@ -7,7 +7,7 @@ import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 export const bugs: ReadonlyArray<Bug> = [{
   id: "KLT-02",
-  about: "manifests",
+  about: "static-pods",
   source: "kubernetes/kubernetes#104648",
   mechanism: "a static pod that is removed and restored with the same UID is treated as terminated and never starts "
     + "again",
@@ -17,7 +17,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   parts: { kubelet: { startsAgain: () => false } }
 }, {
   id: "KLT-04",
-  about: "manifests",
+  about: "static-pods",
   source: "kubernetes/kubernetes#109596",
   mechanism: "a static pod whose manifest changed while the kubelet was down waits forever for the old pod to "
     + "terminate",
@@ -27,7 +27,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   parts: { kubelet: { cleansOrphan: () => false } }
 }, {
   id: "KLT-07",
-  about: "endings",
+  about: "termination",
   source: "kubernetes/kubernetes#93925",
   mechanism: "the kubelet drops runtime events while the runtime is slow, so pods that exit then stay Terminating",
   violates: ["L-TERM"],
@@ -54,7 +54,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   }
 }, {
   id: "KLT-10",
-  about: "manifests",
+  about: "static-pods",
   source: "kubernetes/kubernetes#15186",
   mechanism: "a static pod starts while its predecessor with the same name still runs, so one pod has two sandboxes",
   violates: ["S-POD1"],
@@ -102,7 +102,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   parts: { kubelet: { knowsNode: (up_ms) => up_ms > 5_000 } }
 }, {
   id: "SCH-19",
-  about: "manifests",
+  about: "static-pods",
   source: "kubernetes/kubernetes#34772",
   mechanism: "a new node becomes ready before its mirror pods exist, so the scheduler gives the static pods' capacity "
     + "to other pods",

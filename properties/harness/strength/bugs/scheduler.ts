@@ -38,7 +38,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "capacity freed by preemption is not reserved, so the victims' replacements take it before the preemptor",
   violates: ["L-SCHED", "L-NOLOOP"],
   names: [65, 67, 68],
-  about: "room",
+  about: "preemption",
   parts: { scheduler: { nominated: () => () => [] } }
 }, {
   id: "SCH-08",
@@ -46,7 +46,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "a pod stays nominated to a node on which preemption can no longer help it",
   violates: ["L-SCHED", "S-CAP"],
   names: [67, 68],
-  about: "room",
+  about: "preemption",
   parts: { scheduler: { nominate: (state, pod, preemption) => {
     if (preemption?.kind === "chosen") defaultParts.nominate(state, pod, preemption)
   } } }
@@ -56,7 +56,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "a pod that was deleted during preemption stays nominated to a node",
   violates: ["L-SCHED", "L-LEAK"],
   names: [67, 68],
-  about: "room",
+  about: "preemption",
   parts: { scheduler: { nominate: (state, pod, preemption) => {
     if (preemption?.kind === "chosen") state.nominator.nominate(pod, preemption.candidate.node.name)
     else defaultParts.nominate(state, pod, preemption)

@@ -1,0 +1,159 @@
+/**
+ * The etcd rig: members and their clients, without the rest of the cluster. Faults and bursts of requests follow the
+ * members' own events, and aim at the member that recorded the event or at the leader. All numbers are ASSUMED.
+ */
+import * as fc from "fast-check"
+import type { Operation } from "#model/events/operations.ts"
+import type { DirectedRun, Director, Reaction } from "#properties/harness/generators/directed/director.ts"
+import type { Random } from "#properties/harness/generators/directed/random.ts"
+import type { FaultBody } from "#properties/harness/generators/faults/kind.ts"
+import { defined } from "#properties/harness/generators/numbers.ts"
+import { etcdSession, etcdStep } from "#properties/harness/generators/operations/etcd-session.ts"
+import { controlPlane, type Topology } from "#properties/harness/generators/run-input.ts"
+
+const safety_ms = 25_000
+const faults_max = 20
+const faultKinds = [
+  "crash",
+  "crash",
+  "restart",
+  "pause",
+  "pause",
+  "isolate",
+  "isolate",
+  "inbound",
+  "outbound",
+  "link",
+  "slowLink",
+  "slowLinks",
+  "slowLinks",
+  "loss",
+  "slowDisk",
+  "disk",
+  "power"
+] as const
+
+const faultsOf = (
+  random: Random,
+  topology: Topology,
+  kind: (typeof faultKinds)[number],
+  member: number
+): ReadonlyArray<FaultBody> => {
+  const machine = `cp-${member}`
+  const process = `etcd/${member}`
+  const others = controlPlane(topology).filter((other) => other !== machine)
+  const duration_ms = random.logUniform(500, 12_000)
+  const partition = (from: ReadonlyArray<string>, to: ReadonlyArray<string>, oneWay: boolean): FaultBody => ({
+    type: "network.partition",
+    from,
+    to,
+    oneWay,
+    duration_ms
+  })
+  const slow = (to: string): FaultBody => ({
+    type: "network.slow",
+    from: machine,
+    to,
+    latency_ms: random.logUniform(100, 3_000),
+    duration_ms
+  })
+  switch (kind) {
+    case "crash":
+    case "restart":
+      return [{ type: `process.${kind}`, process, restart_ms: random.logUniform(10, 4_000) }]
+    case "pause":
+      return [{ type: "process.pause", process, duration_ms }]
+    case "isolate":
+      return [partition([machine], others, false)]
+    case "inbound":
+      return [partition(others, [machine], true)]
+    case "outbound":
+      return [partition([machine], others, true)]
+    case "link":
+      return [partition([machine], [random.pick(others)], false)]
+    case "slowLink":
+      return [slow(random.pick(others))]
+    case "slowLinks":
+      return others.map(slow)
+    case "loss":
+      return [{ type: "network.loss", from: machine, to: random.pick(others), probability: 0.5, duration_ms }]
+    case "slowDisk":
+      return [{ type: "disk.fail", machine, state: "slow", duration_ms }]
+    case "disk":
+      return [{ type: "disk.fail", machine, state: random.pick(["io", "full"]), duration_ms }]
+    case "power":
+      return [{ type: "machine.powerLoss", machine, duration_ms }]
+  }
+}
+
+const directorOf = (random: Random, topology: Topology): Director => {
+  const possible = topology.etcds > 1 ? faultKinds : (["crash", "pause", "slowDisk", "power"] as const)
+  const kinds = random.several(possible, 1 + random.below(4))
+  const burst = etcdSession["etcd.session"].generate({ on: new Set(), topology })
+  const rate = random.pick([0.03, 0.1, 0.2])
+  const electionRate = random.pick([0, 0.3, 0.8])
+  const gap_ms = random.logUniform(2_000, 15_000)
+  const counts = new Map<string, number>()
+  let next_ms = random.below(gap_ms)
+  let leader = 0
+  let faults = 0
+  return ({ actor, at_ms, event: { type } }) => {
+    if (!actor.startsWith("etcd/") || faults >= faults_max || at_ms === 0) return undefined
+    const member = Number(actor.slice("etcd/".length))
+    const formerLeader = leader
+    if (type === "raft.elected") leader = member
+    const count = (counts.get(type) ?? 0) + 1
+    counts.set(type, count)
+    const isDue = at_ms >= next_ms
+    if (!isDue && !random.chance(type === "raft.elected" ? electionRate : rate / (count + 2))) return undefined
+    if (isDue) next_ms = at_ms + random.below(gap_ms)
+    faults++
+    const target = random.pick([leader, member, isDue ? random.below(topology.etcds) : member])
+    const delay_ms = random.logUniform(1, 50) - 1
+    const reactions: Array<Reaction> = faultsOf(random, topology, random.pick(kinds), target).map((fault) => ({
+      delay_ms,
+      fault
+    }))
+    for (const served of new Set([target, formerLeader])) {
+      if (random.chance(0.4)) reactions.push({ delay_ms: 0, operation: { ...random.sample(burst), member: served } })
+    }
+    return reactions
+  }
+}
+
+export const etcdRig = (random: Random): DirectedRun => {
+  const topology: Topology = defined({
+    etcds: random.pick([1, 3, 3, 3, 3, 3, 3, 5, 5]),
+    apiServers: 0,
+    schedulers: 0,
+    controllerManagers: 0,
+    workers: [],
+    etcdSnapshotCount: random.pick([undefined, 5, 20]),
+    etcdSnapshotCatchUpEntries: 5,
+    etcdWatchBatch: random.pick([undefined, 1, 2, 5])
+  })
+  const length = Math.ceil(random.pick([20, 50, 100]) / topology.etcds)
+  const steps = fc.array(etcdStep(Math.round((4 * safety_ms) / length)), { minLength: length, maxLength: length })
+  const operations = controlPlane(topology).map((_, member): Operation => ({
+    type: "etcd.session",
+    id: random.id(),
+    at_ms: 1_500,
+    member,
+    steps: random.sample(steps)
+  }))
+  return {
+    input: {
+      seed: random.id(),
+      topology,
+      swarm: [],
+      operations,
+      faults: [],
+      choices: [],
+      safety_ms,
+      core_ms: random.chance(0.15) ? 120_000 : 0,
+      healed_ms: 400_000,
+      endsEarly: true
+    },
+    director: directorOf(random, topology)
+  }
+}

@@ -1,0 +1,101 @@
+/** Generates a life-cycle run: the smallest cluster that a profile needs, and its director. All numbers are ASSUMED. */
+import type { Operation } from "#model/events/operations.ts"
+import { phasesOf, topology as generatedTopology } from "#properties/harness/generators.ts"
+import type { DirectedRun } from "#properties/harness/generators/directed/director.ts"
+import { LifeCycleDirector } from "#properties/harness/generators/directed/life-cycle-director.ts"
+import { type FaultPattern, faultPatterns } from "#properties/harness/generators/directed/next-fault.ts"
+import { enabledTypes } from "#properties/harness/generators/directed/next-operation.ts"
+import type { Profile } from "#properties/harness/generators/directed/profiles.ts"
+import type { Random } from "#properties/harness/generators/directed/random.ts"
+import type { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
+import { about, type FocusArea, isFeatureOf } from "#properties/harness/generators/focus-areas.ts"
+import { sequencesOfFocusArea } from "#properties/harness/generators/operation-sequences.ts"
+import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
+import { sessionsIn } from "#properties/harness/generators/sessions.ts"
+import { sizeIn, small } from "#properties/harness/generators/sizes.ts"
+import { features } from "#properties/harness/generators/swarm.ts"
+import { idleComponents } from "#properties/harness/generators/trimmed.ts"
+import * as fc from "fast-check"
+
+const likelihoodOf = (profile: Profile, area: FocusArea | undefined, option: string): number => {
+  const [group, name] = option.split(":") as [string, string]
+  if (area !== undefined && isFeatureOf(area, option)) return 0.9
+  switch (group) {
+    case "operation":
+      if (profile.own.test(name)) return 0.8
+      return profile.around.test(name) || /^(any\.(delete|patch)|api\.session)/.test(name) ? 0.5 : 0
+    case "spec":
+      return profile.specs?.test(name) === true ? 0.45 : 0.05
+    case "program":
+      return profile.component === "kubelet" ? 0.5 : 0.15
+    default:
+      if (name === "openKinds") return profile.own.test("open.") || profile.around.test("open.") ? 0.25 : 0
+      return name === "answers" || name === "compactions" ? 0.2 : 0
+  }
+}
+
+const swarmOf = (random: Random, profile: Profile): Swarm => {
+  const area: FocusArea | undefined = random.pick(profile.areas)
+  const on = new Set([
+    small,
+    ...(area === undefined ? [] : [about(area)]),
+    ...(profile.options ?? []),
+    ...profile.first.map((type) => `operation:${type}`),
+    ...(profile.faults ?? []).map((type) => `fault:${type}`),
+    ...[...features.keys()].filter((option) => random.chance(likelihoodOf(profile, area, option)))
+  ])
+  if (!on.has("program:job") || random.chance(0.5)) on.add("program:server")
+  return on
+}
+
+const topologyOf = (random: Random, profile: Profile, on: Swarm, patterns: ReadonlyArray<FaultPattern>): Topology => {
+  const leaderElect = profile.component === "leader-election"
+  const hasServers =
+    patterns.includes("staleServer") || (profile.processes.includes("api-server") && random.chance(0.6))
+  const size = {
+    ...sizeIn(on),
+    etcds: fc.constant(1),
+    apiServers: fc.constant(hasServers ? 2 : 1),
+    instances: fc.constant(leaderElect ? 2 : 1),
+    workers: profile.hasNodes === true ? fc.constantFrom(2, 2, 2, 3) : fc.constantFrom(1, 1, 1, 2)
+  }
+  return { ...random.sample(generatedTopology(on, size)), store: "abstract", leaderElect }
+}
+
+/** The cluster has started by then. */
+const from_ms = 3_000
+
+export const lifeCycleRun = (random: Random, profile: Profile, earlier: SituationCounts): DirectedRun => {
+  const on = swarmOf(random, profile)
+  const patterns = faultPatterns(random, profile)
+  const isSlow = patterns.includes("lostNode") || random.chance(profile.hasLongTimers === true ? 0.5 : 0.1)
+  const until_ms = isSlow ? random.logUniform(80_000, 300_000) : random.logUniform(20_000, 80_000)
+  const whole = { on, topology: topologyOf(random, profile, on, patterns) }
+  const sequences = random.chance(0.2) ? random.sample(sequencesOfFocusArea(whole, until_ms)) : []
+  const topics = on.has("operation:api.session") ? sessionsIn(whole).map(([topic]) => topic) : []
+  const disabled = idleComponents(
+    [...enabledTypes(whole), ...sequences.map(({ type }) => type), ...topics],
+    whole.topology
+  )
+  const topology = { ...whole.topology, disabled }
+  const director = new LifeCycleDirector(
+    random,
+    { profile, scene: { on, topology }, patterns, from_ms, until_ms },
+    earlier
+  )
+  const first = { ...director.operations.ofType(profile.first[0]!), id: random.id(), at_ms: from_ms } as Operation
+  return {
+    input: {
+      seed: random.id(),
+      topology,
+      swarm: [...on],
+      operations: [first, ...sequences],
+      faults: [],
+      choices: [],
+      safety_ms: until_ms + (isSlow && random.chance(0.3) ? 400_000 : 40_000),
+      ...phasesOf(topology),
+      endsEarly: true
+    },
+    director: (line) => director.onEvent(line)
+  }
+}

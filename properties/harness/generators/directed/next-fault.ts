@@ -1,0 +1,155 @@
+/** Chooses the next fault of a life-cycle run, aimed at its component and its objects. All numbers are ASSUMED. */
+import type { Line } from "#model/events.ts"
+import { requestVerbs } from "#model/events/faults/requests.ts"
+import { nodeMonitorGracePeriod_ms } from "#model/limits.ts"
+import type { Reaction } from "#properties/harness/generators/directed/director.ts"
+import type { Profile } from "#properties/harness/generators/directed/profiles.ts"
+import type { Random } from "#properties/harness/generators/directed/random.ts"
+import { faultKinds } from "#properties/harness/generators/faults.ts"
+import { type FaultBody, type Targets, targetsOf } from "#properties/harness/generators/faults/kind.ts"
+import type { Subject } from "#properties/harness/generators/life-stages.ts"
+import type { Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+import { type Aim, requestFault } from "#properties/harness/generators/request-faults.ts"
+
+const ofEveryComponent = [
+  "crash",
+  "crash",
+  "restart",
+  "pause",
+  "staleWatch",
+  "staleWatch",
+  "staleWatch",
+  "relist",
+  "relist",
+  "staleServer",
+  "request",
+  "request",
+  "request"
+] as const
+export type FaultPattern = (typeof ofEveryComponent)[number] | "environment" | "lostNode"
+
+/** The few patterns of one run. Some runs have none, because many deadlines count only fault-free time. */
+export const faultPatterns = (
+  random: Random,
+  { component, faults, hasNodes }: Profile
+): ReadonlyArray<FaultPattern> => {
+  if (random.chance(0.15)) return []
+  const patterns: Array<FaultPattern> = [...random.several(ofEveryComponent, 1 + random.below(3))]
+  if (faults !== undefined && random.chance(faults.length > 1 ? 0.6 : 0.2)) patterns.push("environment")
+  if (hasNodes === true && random.chance(component === "node-lifecycle" ? 0.8 : 0.35)) patterns.push("lostNode")
+  if (component === "api-server" && random.chance(0.5)) patterns.push("staleServer")
+  return patterns
+}
+
+const now = (fault: FaultBody): Reaction => ({ delay_ms: 0, fault })
+
+export class NextFault {
+  readonly #random: Random
+  readonly #profile: Profile
+  readonly #targets: Targets
+  /** The longest duration of a fault. */
+  readonly #longest_ms: number
+  /** The kinds of requests that the component has sent. */
+  readonly #requests = new Map<string, Aim>()
+
+  constructor(random: Random, profile: Profile, { on, topology }: Scene, longest_ms: number) {
+    this.#random = random
+    this.#profile = profile
+    this.#targets = targetsOf(topology, on)
+    this.#longest_ms = longest_ms
+  }
+
+  onEvent({ actor, event }: Line): void {
+    if (event.type !== "request.sent" || !this.#profile.resources.includes(event.resource)) return
+    const verb = requestVerbs.find((known) => known === event.verb)
+    if (verb === undefined || verb === "list" || verb === "watch") return
+    const resource = event.subresource === undefined ? event.resource : `${event.resource}/${event.subresource}`
+    this.#requests.set(`${actor} ${verb} ${resource}`, { process: actor, verb, resource })
+  }
+
+  of(pattern: FaultPattern, { actor }: Line, focus?: Subject): ReadonlyArray<Reaction> {
+    const random = this.#random
+    const instances = this.#instancesOf(random.pick(this.#profile.processes))
+    if (instances.length === 0) return []
+    const process = instances.includes(actor) ? actor : random.pick(instances)
+    const duration_ms = random.logUniform(this.#longest_ms / 50, this.#longest_ms)
+    switch (pattern) {
+      case "crash":
+      case "restart":
+        return [now({ type: `process.${pattern}`, process, restart_ms: random.pick([100, duration_ms]) })]
+      case "pause":
+        return [now({ type: "process.pause", process, duration_ms })]
+      case "staleWatch":
+        return [this.#hold(process, duration_ms, focus)]
+      case "relist":
+        // The restart empties the watch caches, so the process misses every state in between.
+        return [
+          this.#hold(process, duration_ms + 100, focus),
+          ...this.#crashes(this.#instancesOf("api-server"), duration_ms)
+        ]
+      case "staleServer":
+        return this.#staleServer(process, duration_ms)
+      case "request":
+        return [now(this.#request(process))]
+      case "environment":
+        return [now(this.#environment(duration_ms))]
+      case "lostNode":
+        return [now(this.#lostNode(actor))]
+    }
+  }
+
+  #instancesOf(component: string): ReadonlyArray<string> {
+    return this.#targets.processes.filter((process) => process.startsWith(`${component}/`))
+  }
+
+  #crashes(processes: ReadonlyArray<string>, delay_ms: number): ReadonlyArray<Reaction> {
+    return processes.map((process) => ({ delay_ms, fault: { type: "process.crash", process, restart_ms: 100 } }))
+  }
+
+  #hold(process: string, duration_ms: number, focus?: Subject): Reaction {
+    if (/^(etcd|container-runtime)\//.test(process)) return now({ type: "process.pause", process, duration_ms })
+    if (process.startsWith("api-server/")) return now({ type: "watch.hold", process, duration_ms })
+    const { resources } = this.#profile
+    const isOfFocus = focus !== undefined && resources.includes(focus.resource) && this.#random.chance(0.5)
+    const resource = isOfFocus ? focus.resource : this.#random.pick(resources)
+    return now({ type: "watch.hold", process, resource, duration_ms })
+  }
+
+  /** An API server's cache falls behind, and the process restarts against that server. */
+  #staleServer(process: string, behind_ms: number): ReadonlyArray<Reaction> {
+    const backend = this.#random.pick(this.#instancesOf("api-server"))
+    const duration_ms = this.#random.logUniform(2_000, 20_000)
+    return [
+      now({ type: "watch.hold", process: backend, duration_ms: behind_ms + duration_ms }),
+      { delay_ms: behind_ms, fault: { type: "balancer.pin", backend, duration_ms } },
+      ...this.#crashes([process], behind_ms)
+    ]
+  }
+
+  #request(process: string): FaultBody {
+    const random = this.#random
+    const client = process.replace("container-runtime", "kubelet").replace("etcd", "api-server")
+    const sent = [...this.#requests.values()].filter((aim) => aim.process === client)
+    const aim = sent.length > 0 && random.chance(0.5) ? random.pick(sent) : { process: client }
+    return { ...random.sample(requestFault(aim, 0)), nth: random.pick([1, 1, 1, 2, 3]) } as FaultBody
+  }
+
+  #environment(duration_ms: number): FaultBody {
+    const kind = faultKinds[this.#random.pick(this.#profile.faults!)]
+    const isOfWorkers = this.#profile.component === "kubelet" || this.#profile.hasNodes === true
+    const targets = isOfWorkers ? { ...this.#targets, control: this.#targets.workers } : this.#targets
+    const fault = this.#random.sample<FaultBody>(kind.generate!(targets))
+    return "duration_ms" in fault ? { ...fault, duration_ms: 3 * duration_ms } : fault
+  }
+
+  #lostNode(actor: string): FaultBody {
+    const { control, workers } = this.#targets
+    const machine = workers.find((worker) => actor.endsWith(`/${worker}`)) ?? this.#random.pick(workers)
+    const duration_ms = nodeMonitorGracePeriod_ms + this.#random.logUniform(this.#longest_ms / 10, 4 * this.#longest_ms)
+    return this.#random.pick<FaultBody>([
+      { type: "network.partition", from: [machine], to: control, oneWay: false, duration_ms },
+      { type: "process.crash", process: `kubelet/${machine}`, restart_ms: duration_ms },
+      { type: "machine.powerLoss", machine, duration_ms }
+    ])
+  }
+}

@@ -1,0 +1,121 @@
+/** The objects that exist in a run, and the choice of an operation's target among them. */
+import type { Line } from "#model/events.ts"
+import type { Operation } from "#model/events/operations.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import type { Random } from "#properties/harness/generators/directed/random.ts"
+import { createdBy, type Subject, subjectOf } from "#properties/harness/generators/life-stages.ts"
+import { namespace, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
+import type { OperationBody } from "#properties/harness/generators/operations/operation-kind.ts"
+
+/** The share of operations that keep their generated target, whether or not it exists. */
+export const missingTargetShare = 0.03 // ASSUMED
+
+const creations = Object.keys(createdBy) as ReadonlyArray<Operation["type"]>
+/** The operations whose `name` is that of another kind of object than their type says. */
+const otherTargets: Readonly<Partial<Record<Operation["type"], Operation["type"] | undefined>>> = {
+  "slice.change": "service.create",
+  "account.delete": "namespace.fill",
+  "pod.evict": "replicaSet.create",
+  "autoscaler.restartTarget": undefined,
+  "daemonSet.overcommit": undefined,
+  "quota.crowd": undefined
+}
+
+/** The operation that creates the target of operations of this type. Undefined if they need no target. */
+export const creationFor = (type: Operation["type"]): Operation["type"] | undefined => {
+  if (type in otherTargets) return otherTargets[type]
+  if (type in createdBy) return undefined
+  const family = type.slice(0, type.indexOf(".") + 1)
+  return creations.find((creation) => creation.startsWith(family))
+}
+
+/** These creations also change an object that exists. */
+const upserts = /^(cronJob|autoscaler|settings|source|open|manifest|namespace)\.|^node\.recreate/
+
+const isSystemObject = ({ metadata }: ApiObject): boolean =>
+  /^(kube-|default$|kubernetes)/.test(metadata.name) || metadata.namespace?.startsWith("kube-") === true
+
+interface Target extends Subject {
+  readonly metadata: ApiObject["metadata"]
+}
+
+export class Targets {
+  readonly #random: Random
+  /** By uid, in the order of their last change. */
+  readonly #objects = new Map<string, Target>()
+
+  constructor(random: Random) {
+    this.#random = random
+  }
+
+  /** Returns the object that the event concerns, unless it belongs to the cluster itself. */
+  onEvent({ entity, event }: Line): Subject | undefined {
+    if (event.type !== "object.created" && event.type !== "object.updated" && event.type !== "object.deleted") {
+      return this.#objects.get("podUid" in event ? String(event.podUid) : entity)
+    }
+    if (event.resource === "leases" || isSystemObject(event.object)) return undefined
+    const { metadata } = event.object
+    const target = { resource: event.resource, namespace: metadata.namespace ?? "", name: metadata.name, metadata }
+    this.#objects.delete(entity)
+    if (event.type !== "object.deleted") this.#objects.set(entity, target)
+    return target
+  }
+
+  all(resource: string): ReadonlyArray<Target> {
+    return [...this.#objects.values()].filter(
+      (target) => target.resource === resource && (target.namespace === namespace || target.namespace === "")
+    )
+  }
+
+  /** Prefers the object in focus, and then the one that changed last, because those are in transition. */
+  choose(candidates: ReadonlyArray<Target>, focus?: Subject): Target | undefined {
+    if (this.#random.chance(0.25)) return this.#random.pick(candidates)
+    return candidates.find(({ name }) => name === focus?.name) ?? candidates.at(-1)
+  }
+
+  /** The operation on objects that exist, or undefined if it cannot succeed now. */
+  aim(generated: OperationBody, focus?: Subject): OperationBody | undefined {
+    const body = this.#withReferences(generated, focus)
+    if (body === undefined) return undefined
+    const created = subjectOf(body as Operation)
+    if (created !== undefined) {
+      const isTaken = this.all(created.resource).some(({ name }) => name === created.name)
+      return isTaken && !upserts.test(body.type) ? undefined : body
+    }
+    const creation = creationFor(body.type)
+    if (creation === undefined || !("name" in body)) return body
+    const needsBarePod = /^(pod\.(recreate|ungate|vouch)|writer\.|reader\.)/.test(body.type)
+    const candidates = this.all(createdBy[creation]!).filter(
+      ({ metadata }) => !needsBarePod || metadata.ownerReferences === undefined
+    )
+    const target = this.choose(candidates, focus)
+    if (target === undefined) return undefined
+    return { ...body, name: body.type === "pod.evict" ? body.name.replace(/^[^/]+/, target.name) : target.name }
+  }
+
+  #withReferences(body: OperationBody, focus?: Subject): OperationBody | undefined {
+    const nameOf = (resource: string): string | undefined => this.choose(this.all(resource), focus)?.name
+    switch (body.type) {
+      case "service.create":
+      case "service.change":
+        return this.#random.chance(0.2) ? body : { ...body, set: nameOf("replicasets") ?? body.set }
+      case "traffic.send":
+        return { ...body, service: nameOf("services") ?? body.service }
+      case "writer.create":
+      case "writer.move":
+        return { ...body, claim: nameOf("persistentvolumeclaims") ?? body.claim }
+      case "budget.create": {
+        const set = nameOf("replicasets")
+        return set === undefined
+          ? body
+          : { ...body, spec: { ...body.spec, selector: { matchLabels: { [selectorLabel]: set } } } }
+      }
+      case "dependent.create": {
+        const owners = body.owners.filter(({ set }) => this.all("replicasets").some(({ name }) => name === set))
+        return owners.length === 0 ? undefined : { ...body, owners }
+      }
+      default:
+        return body
+    }
+  }
+}
