@@ -37,11 +37,11 @@ const reject = (status: Status): Response => Effect.fail(new ApiFailed({ status 
 
 export class Authorization {
   readonly #storage: Base["storage"]
-  readonly #policy: Policy
+  readonly policy: Policy
 
   constructor({ cachers, storage }: Base) {
     this.#storage = storage
-    this.#policy = {
+    this.policy = {
       all: (resource) => cachers[resource as Resource].cache.list({ index: undefined, matches: () => true }),
       get: (resource, key) => cachers[resource as Resource].cache.get(keyFor(resource as Resource, "", key))
     }
@@ -53,14 +53,14 @@ export class Authorization {
     const user: Requester | undefined = request.user
     if (user === undefined || isPrivileged(user)) return handle(incoming)
     const action = user.requested ?? actionOf(request)
-    const denial = denialOf(this.#policy, user, action)
+    const denial = denialOf(this.policy, user, action)
     if (denial !== undefined) return reject(denial)
     const { resource, verb } = request
     if ((verb !== "create" && verb !== "update" && verb !== "patch") || action.subresource !== "") {
       return handle(incoming)
     }
     const grants = rbacResources.some((one) => one === resource as string)
-    const creationDenial = verb === "create" ? undefined : denialOf(this.#policy, user, { ...action, verb: "create" })
+    const creationDenial = verb === "create" ? undefined : denialOf(this.policy, user, { ...action, verb: "create" })
     if (!grants && creationDenial === undefined) return handle(incoming)
     return Effect.gen({ self: this }, function*() {
       const existing = verb === "create" ? undefined
@@ -69,7 +69,7 @@ export class Authorization {
       const trial = yield* handle({ ...incoming, request: { ...request, dryRun: true } })
       if (trial?.type !== "object") return trial
       const status = (trial.code === 201 ? creationDenial : undefined) ?? (!grants ? undefined
-        : escalationOf(this.#policy, user, action, trial.object as unknown as Role, existing as Role | undefined))
+        : escalationOf(this.policy, user, action, trial.object as unknown as Role, existing as Role | undefined))
       return yield* status === undefined ? handle(incoming) : reject(status)
     })
   }

@@ -11,7 +11,7 @@ import type { Base } from "#impl/api-server/base.ts"
 import type { Cacher } from "#impl/api-server/cacher.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
 import { builtIn } from "#impl/api-server/registry.ts"
-import { servedBy } from "#impl/api-server/registry/custom.ts"
+import { selectableFieldsOf, servedBy } from "#impl/api-server/registry/custom.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
 import { ApiFailed, forbiddenTo, internalError, noSuchPath } from "#impl/api-server/status.ts"
 import type { Request } from "#impl/ports/api.ts"
@@ -19,6 +19,8 @@ import type { Resource } from "#model/kinds.ts"
 import { definitions, isCustom } from "#model/kinds/catalogue.ts"
 import { establishingPoll_ms } from "#model/limits/api-server.ts"
 import { asDefinition, type Definition, isEstablished } from "#model/objects/custom-resource-definition.ts"
+import { cachedNamed } from "#impl/api-server/admission/cached.ts"
+import type { CustomFields } from "#impl/api-server/selectors.ts"
 
 const missing = (): Effect.Effect<never, ApiFailed> => Effect.fail(new ApiFailed({ status: noSuchPath }))
 
@@ -82,6 +84,20 @@ export class Catalogue {
   /** Of a resource that has been opened; undefined for a built-in one. */
   definitionOf(resource: Resource): Definition | undefined {
     return this.#definitions.get(resource)
+  }
+
+  /** Those of the version in the URL. */
+  warningsFor({ apiVersion, resource }: Request): ReadonlyArray<string> {
+    if (apiVersion === undefined || !this.#definitions.has(resource)) return []
+    return this.of(resource, { apiVersion }).kind.warnings ?? []
+  }
+
+  /** Undefined for a built-in resource. A watch does not register its definition, so this reads the cache. */
+  selectableFields({ apiVersion, resource }: Request): CustomFields | undefined {
+    if (!isCustom(resource)) return undefined
+    const cached = (): Definition | undefined => cachedNamed(this.#base.cachers, definitions, resource)
+    const first = cached() ?? this.definitionOf(resource)
+    return first && selectableFieldsOf(() => cached() ?? first, apiVersion)
   }
 
   /** The kind and strategy of a resource that has been opened, for an object in the version that it declares. */

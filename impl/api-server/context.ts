@@ -12,8 +12,9 @@ import type { Request, ServerFrame } from "#impl/ports/api.ts"
 import type { WebhookPort } from "#impl/ports/webhooks.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import type { Policy } from "#model/objects/rbac.ts"
 
-/** The webhooks of one write; see webhooks.ts. */
+/** The webhooks and admission policies of one write; see webhooks.ts. */
 export interface RequestWebhooks {
   /** That of the request, or "". */
   readonly subresource: string
@@ -35,6 +36,8 @@ export interface ServerContext extends Base {
   readonly gate: Gate
   readonly catalogue: Catalogue
   readonly webhookPort?: WebhookPort | undefined
+  /** In the context of a write, the roles and bindings if RBAC is on. */
+  readonly rbac?: Policy | undefined
   /** Present in the context of a client's write. */
   readonly warn?: Warn | undefined
   /** Present in the context of one request in which webhooks take part. */

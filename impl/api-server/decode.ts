@@ -239,9 +239,19 @@ const sameFields = (a: Fields, b: Fields): boolean => {
   return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key])
 }
 
+/** The `items` and `additionalProperties` of a CRD's schema. Go drops their unknown fields even when it is strict. */
+const nestedSchema = (name: string): Decoder => (value, path, problems) => {
+  if (name.endsWith("OrBool") ? typeof value === "boolean" : Array.isArray(value)) return value
+  const inner = { ...problems, unknown: [] }
+  const decoded = named(name.replace(/Or\w+$/, ""))(value, path, inner)
+  problems.wrong = inner.wrong
+  return decoded
+}
+
 const named = (name: string): Decoder => {
   const cached = byName.get(name)
   if (cached !== undefined) return cached
+  if (/JSONSchemaPropsOr(Array|Bool)$/.test(name)) return nestedSchema(name)
   const decoded = name === quantityName ? quantity : name === timeName ? time : name === microTimeName ? microTime
     : published[name]!.properties !== undefined ? struct(published[name]!, name) : compile(published[name]!)
   byName.set(name, decoded)

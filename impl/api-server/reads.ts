@@ -138,7 +138,7 @@ export const list = (
   context: ServerContext, { agent, deadline_ms, entity, request }: Incoming<List>
 ): Effect.Effect<Listed, ApiFailed> => {
   const mode = modeOf(request)
-  const selector = parseSelector(request)
+  const selector = parseSelector(request, context.catalogue.selectableFields(request))
   const problem = checkListOptions(request)
   if (problem !== undefined) return fail(problem)
   if ("error" in selector) return fail(selector.error)

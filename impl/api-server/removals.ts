@@ -96,6 +96,7 @@ export const removeCollection = (
   if (resource === "namespaces") return fail(methodNotAllowed)
   return Effect.gen(function* () {
     const found = yield* list(context, { agent, deadline_ms, entity, id, request: {
+      ...request.apiVersion && { apiVersion: request.apiVersion },
       verb: "list", resource, ...(namespace === undefined ? {} : { namespace }),
       ...(fieldSelector === undefined ? {} : { fieldSelector }),
       ...(labelSelector === undefined ? {} : { labelSelector })

@@ -31,6 +31,8 @@ export interface Selector {
 }
 
 type Field = (object: ApiObject) => string
+/** The selectableFields of a custom resource, by name. */
+export type CustomFields = ReadonlyMap<string, Field>
 const specOf = (object: ApiObject): Pod["spec"] => (object as Pod).spec
 /** Source: ToSelectableFields of each kind, kubernetes registry/core/{pod,node}/strategy.go. */
 const fields: Readonly<Record<string, Field>> = {
@@ -87,7 +89,7 @@ const requirement = (term: Term, read: (object: ApiObject) => string | undefined
 const noLabels = {}
 
 /** Parses a selection. Returns an error if it is invalid or names a field that the kind does not support. */
-export const parseSelector = (selection: Selection): Selector | { readonly error: Status } => {
+export const parseSelector = (selection: Selection, custom?: CustomFields): Selector | { readonly error: Status } => {
   const { resource, namespace } = selection
   const requirements: Array<(object: ApiObject) => boolean> = []
   let index: string | undefined
@@ -96,11 +98,11 @@ export const parseSelector = (selection: Selection): Selector | { readonly error
     requirements.push((object) => object.metadata.namespace === namespace)
   }
   for (const term of terms(selection.fieldSelector ?? "")) {
-    const field = isSelectable(resource, term.key) ? fieldOf(resource, term.key) : undefined
+    const field = isSelectable(resource, term.key) ? fieldOf(resource, term.key) : custom?.get(term.key)
     if (field === undefined) return { error: badRequest(`"${term.key}" is not a known field selector for ${resource}`) }
     requirements.push(requirement(term, field))
     if (term.negated) continue
-    if (term.key === "spec.nodeName") index = `node/${term.value}`
+    if (term.key === "spec.nodeName" && resource === "pods") index = `node/${term.value}`
     else if (term.key === "metadata.name") {
       index ??= `name/${term.value}`
       const isSingleObject = builtInKind(resource)?.namespaced === false || (namespace ?? "") !== ""

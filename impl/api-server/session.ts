@@ -29,8 +29,11 @@ type Mutation = Extract<Request, { readonly verb: "update" | "patch" | "delete" 
 type Mutated = Effect.Effect<Written<ApiObject | Scale>, ApiFailed>
 
 /** Webhooks get these objects with their types, which a client may leave out. */
-const podActions =
-  { binding: { apiVersion: "v1", kind: "Binding" }, eviction: { apiVersion: "policy/v1", kind: "Eviction" } }
+const actionTypes = {
+  binding: { apiVersion: "v1", kind: "Binding" },
+  eviction: { apiVersion: "policy/v1", kind: "Eviction" },
+  token: { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest" }
+}
 
 export class Session implements Client {
   readonly connection: Connection
@@ -119,7 +122,11 @@ export class Session implements Client {
 
   #route(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
     const opened = this.#context.catalogue.open(incoming.request, incoming.deadline_ms)
-    return opened === undefined ? this.#respond(incoming) : Effect.flatMap(opened, () => this.#respond(incoming))
+    if (opened === undefined) return this.#respond(incoming)
+    return Effect.flatMap(opened, () => {
+      incoming.warnings?.push(...this.#context.catalogue.warningsFor(incoming.request))
+      return this.#respond(incoming)
+    })
   }
 
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
@@ -127,11 +134,12 @@ export class Session implements Client {
     const shared = contextFor(this.#context, incoming)
     const isRead = request.verb === "get" || request.verb === "list" || request.verb === "watch"
     if (isRead) return this.#handle(shared, incoming)
-    const context = { ...shared, warn: (text: string): void => void incoming.warnings?.push(text) }
+    const warn = (text: string): void => void incoming.warnings?.push(text)
+    const context = { ...shared, warn, rbac: this.#authorization?.policy }
     const webhooks = Webhooks.of(context, incoming)
     if (webhooks === undefined) return this.#handle(context, incoming)
     if (request.verb === "create" && "subresource" in request) {
-      const object = { ...request.object, ...podActions[request.subresource] } as unknown as ApiObject
+      const object = { ...request.object, ...actionTypes[request.subresource] } as unknown as ApiObject
       return Effect.andThen(webhooks.check({ object, old: undefined }), () => this.#handle(context, incoming))
     }
     return this.#handle({ ...context, webhooks }, incoming)
@@ -159,6 +167,7 @@ export class Session implements Client {
         }))
       case "create":
         if ("subresource" in request) {
+          if (request.subresource === "token") return Effect.succeed({ type: "status", id, status: success(201) })
           const made = request.subresource === "binding" ? bind(context, request, deadline_ms)
             : evict(context, request, deadline_ms)
           return (made as Effect.Effect<unknown, ApiFailed>).pipe(

@@ -139,7 +139,7 @@ ApiFailed> =>
   const { request } = incoming
   const cacher = context.cachers[request.resource]
   const problem = checkWatchOptions(request)
-  const selector = parseSelector(request)
+  const selector = parseSelector(request, context.catalogue.selectableFields(request))
   if (problem !== undefined) return fail(badRequest(problem))
   if ("error" in selector) return fail(selector.error)
   const revision = parseRevision(request.resourceVersion ?? "")

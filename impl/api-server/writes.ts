@@ -29,6 +29,7 @@ import { isCustom } from "#model/kinds/catalogue.ts"
 import { invalidValue } from "#model/objects/causes.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
+import { asRead } from "#model/objects/custom-resource-definition.ts"
 
 /** scale.ts handles the scale subresource. */
 type RequestOf<V extends Request["verb"]> = Exclude<Extract<Request, { readonly verb: V }>,
@@ -76,6 +77,10 @@ export const create = (context: ServerContext, request: CreateObject, deadline_m
   return insert(context, served, request, given, deadline_ms)
 }
 
+/** A new object as admission sees it. */
+const unstored = ({ metadata: { resourceVersion: _version, ...metadata }, ...object }: ApiObject): ApiObject =>
+  ({ ...object, metadata }) as ApiObject
+
 /** Admits and stores a new, defaulted object. Tries another generated name when the first is taken. */
 const insert = (
   context: ServerContext, served: Served, request: CreateObject | RequestOf<"patch">, given: ApiObject,
@@ -92,9 +97,12 @@ const insert = (
   }
   /** Mutating webhooks get the object before it has a uid or a generated name. */
   const mutate = (object: ApiObject): Effect.Effect<ApiObject, ApiFailed> => {
-    const { creationTimestamp: _created, generation: _generation, name, uid: _uid, ...rest } = object.metadata
-    return webhooks!.mutate({ ...object, metadata: { ...rest, ...metadata.name && { name } } } as ApiObject, undefined)
-      .pipe(Effect.map((mutated) => withIdentity(served, namespace, mutated, context.process.wall_ms(), context.draws)))
+    const { creationTimestamp: _created, generation: _generation, name, uid: _uid, ...rest } = unstored(object).metadata
+    const unnamed = { ...object, metadata: { ...rest, ...metadata.name && { name } } } as ApiObject
+    return Effect.flatMap(webhooks!.mutate(unnamed, undefined), (mutated) => {
+      const named = withIdentity(served, namespace, mutated, context.process.wall_ms(), context.draws)
+      return mutated === unnamed ? Effect.succeed(named) : context.admission.create(resource, named, deadline_ms)
+    })
   }
   const attempts_max = (metadata.name ?? "") === "" ? generateNameAttempts_max : 1
   const attempt = (number: number): Result => Effect.suspend(() => {
@@ -108,7 +116,7 @@ const insert = (
       // Upstream's storage layer rejects this, so every other error comes first.
       if (isVersioned) return fail(plainError("resourceVersion should not be set on objects to be created"))
       return webhooks === undefined ? put(prepared.object)
-        : webhooks.check({ object: prepared.object, old: undefined }, ["validating"]).pipe(
+        : webhooks.check({ object: unstored(prepared.object), old: undefined }, ["validating"]).pipe(
           Effect.andThen(() => webhooks.inStorageVersion(prepared.object)), Effect.flatMap(put))
     }
     const byPlugins = context.admission.create(resource, object, deadline_ms)
@@ -229,8 +237,10 @@ const commit = (context: ServerContext, target: Target, suggestion: ApiObject | 
 }
 
 /** Updates an object. A Service's allocations are made first. */
-export const change = (context: ServerContext, target: Target, make: Make): Result => {
+export const change = (context: ServerContext, target: Target, makeFromRead: Make): Result => {
   const { deadline_ms, dryRun, name, namespace, part, resource } = target
+  const definition = context.catalogue.definitionOf(resource)
+  const make: Make = (stored) => makeFromRead(stored && definition ? asRead(definition, stored) : stored)
   const replace = (existing: ApiObject | undefined, given: ApiObject): Decision =>
     decideReplacement(context, target, existing, given)
   const isOfService = resource === "services" && part === undefined

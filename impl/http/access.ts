@@ -7,7 +7,7 @@
  */
 import type { Http2ServerRequest } from "node:http2"
 import type { TLSSocket } from "node:tls"
-import { methodNotAllowed } from "#impl/api-server/status.ts"
+import { internalError, methodNotAllowed } from "#impl/api-server/status.ts"
 import { actionOf, isPassedOn } from "#impl/http/actions.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { BodyFields } from "#impl/http/body-fields.ts"
@@ -33,7 +33,20 @@ const created = async (call: Call, group: string, kind: string, fill: (body: Bod
     const given = body.text(field) || expected
     if (given !== expected) throw invalidRequest(`${field}: expected "${expected}", not ${JSON.stringify(given)}`)
   }
-  return { code: 201, object: { ...type, ...fill(body) } }
+  return { code: 201, object: { ...type, ...await fill(body) } }
+}
+
+const hasDynamicAdmission = (backend: Backend): boolean => ["mutating", "validating"].some((phase) =>
+  backend.committed(`${phase}webhookconfigurations`).size + backend.committed(`${phase}admissionpolicies`).size > 0)
+
+/** Throws Refusal. */
+const admitToken = async (call: Call, namespace: string, name: string, body: BodyFields): Promise<void> => {
+  const object = { metadata: { name, namespace }, spec: body.object("spec").given }
+  const result = await call.backend.send(call.client,
+    { verb: "create", resource: "serviceaccounts", subresource: "token", namespace, name, object, user: call.user }
+  ).result
+  if (result.type !== "status") throw new Refusal(internalError("the simulated API server did not answer"))
+  if (result.status.status !== "Success") throw new Refusal(result.status)
 }
 
 export class Access {
@@ -43,7 +56,7 @@ export class Access {
   readonly #hasRbac: boolean
   /** By connection, because reading a certificate is slow. */
   readonly #certified = new WeakMap<object, Identity | undefined>()
-  /** A user goes into the trace, and so lacks the uid and the extra fields, which identify a credential. */
+  /** A user goes into the trace, and so has the uid and the extra fields only if admission may read them. */
   readonly #identities = new WeakMap<User, Identity>()
 
   constructor(hasRbac: boolean) {
@@ -59,6 +72,8 @@ export class Access {
     for (const action of impersonation?.needs ?? []) this.#require(backend, { name: username, groups }, action)
     const identity = impersonation?.identity ?? own ?? anonymous
     let user: Requester = { name: identity.username, groups: identity.groups }
+    const { username: _name, ...details } = identity
+    if (hasDynamicAdmission(backend)) user = { ...user, ...details }
     if (own !== undefined && !isPrivileged(user)) {
       const action = actionOf(request.method, path, new URLSearchParams(/\?(.*)/s.exec(request.url)?.[1]))
       if ("path" in action || !isPassedOn(action, backend.resources())) {
@@ -75,8 +90,10 @@ export class Access {
     const { backend, path, user } = call
     const account = tokenPath.exec(path)
     if (account !== null) {
-      return created(call, authenticationGroup, "TokenRequest",
-        (body) => this.#tokens.issue(backend, account[1]!, account[2]!, body))
+      return created(call, authenticationGroup, "TokenRequest", async (body) => {
+        if (hasDynamicAdmission(backend)) await admitToken(call, account[1]!, account[2]!, body)
+        return this.#tokens.issue(backend, account[1]!, account[2]!, body)
+      })
     }
     const [, group, namespace = "", plural] = reviewPath.exec(path) ?? []
     const resource = reviewResources.find((one) =>

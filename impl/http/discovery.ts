@@ -8,6 +8,7 @@
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
 import { reviewResources } from "#impl/http/reviews.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
+import { compareVersions } from "#model/objects/definition/version-order.ts"
 
 export interface GroupVersionKind {
   readonly group: string
@@ -90,19 +91,6 @@ const compareGroups = (a: string, b: string): number => {
   const rank = (group: string): number =>
     builtInGroups.includes(group) ? builtInGroups.indexOf(group) : builtInGroups.length
   return rank(a) - rank(b) || compareText(a, b)
-}
-
-/** Stability, major and minor number; all -1 for a name that does not follow Kubernetes' pattern. */
-const versionRank = (version: string): readonly [stability: number, major: number, minor: number] => {
-  const match = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(version)
-  return match === null ? [-1, -1, -1]
-    : [["alpha", "beta", undefined].indexOf(match[2]), Number(match[1]), Number(match[3] ?? 0)]
-}
-
-/** The preferred version first: v2, v1, v2beta1, v1beta2, v1alpha1, then other names alphabetically. */
-const compareVersions = (a: string, b: string): number => {
-  const [x, y] = [versionRank(a), versionRank(b)]
-  return y[0] - x[0] || y[1] - x[1] || y[2] - x[2] || compareText(a, b)
 }
 
 const groupsIn = (resources: ReadonlyArray<ApiResource>): ReadonlyArray<string> =>

@@ -1,8 +1,7 @@
 /**
  * Chooses the form of a response from the Accept header, and puts objects, lists and watch events into that form.
  *
- * Deviates: A response is in protobuf only if the client accepts neither JSON nor YAML, which cost less here. A custom
- * object that no webhook converts gets the requested apiVersion, but not that version's pruning and defaults.
+ * Deviates: A response is in protobuf only if the client accepts neither JSON nor YAML, which cost less here.
  */
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
 import type { Page } from "#impl/http/pages.ts"
@@ -10,6 +9,7 @@ import { notAcceptable } from "#impl/http/refusals.ts"
 import { tableOf } from "#impl/http/tables.ts"
 import type { WatchFrameEvent } from "#impl/ports/api.ts"
 import { type ApiObject, isKind } from "#model/kinds.ts"
+import { asRead } from "#model/objects/custom-resource-definition.ts"
 
 const conversions = ["Table", "PartialObjectMetadata", "PartialObjectMetadataList", "APIGroupDiscoveryList"] as const
 
@@ -61,7 +61,7 @@ const withNulls = (object: ApiObject): ApiObject => {
 }
 
 const inVersion = ({ resource }: Form, stored: ApiObject): ApiObject => {
-  if (resource.custom !== undefined) return { ...stored, apiVersion: groupVersionOf(resource) } as ApiObject
+  if (resource.custom !== undefined) return asRead(resource.custom.definition, stored, resource.custom.version)
   const object = withNulls(stored)
   return resource.view === undefined ? object
     : { ...resource.view.fromStored({ ...object }), apiVersion: groupVersionOf(resource) } as ApiObject
@@ -69,8 +69,10 @@ const inVersion = ({ resource }: Form, stored: ApiObject): ApiObject => {
 
 const table = (form: Form, objects: ReadonlyArray<ApiObject>, metadata: Page["metadata"]): object => {
   const { resourceVersion, ...rest } = metadata
-  return tableOf(form.resource, objects, {
-    now_ms: form.now_ms(), resourceVersion, rest, inVersion: (object) => inVersion(form, object),
+  const rows = form.resource.custom === undefined ? objects : objects.map((object) => inVersion(form, object))
+  return tableOf(form.resource, rows, {
+    now_ms: form.now_ms(), resourceVersion, rest,
+    inVersion: (object) => form.resource.custom === undefined ? inVersion(form, object) : object,
     includeObject: form.includeObject === "None" || form.includeObject === "Object" ? form.includeObject : "Metadata"
   })
 }

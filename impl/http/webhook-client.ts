@@ -25,7 +25,7 @@ export const callWebhook = async ({ caBundle, review, timeout_ms, url }: Webhook
     sent.on("error", () => {}).on("socket", (socket) => socket.unref()).end(JSON.stringify(review))
     const [response] = await once(sent, "response") as [IncomingMessage]
     const body = await readBody(response)
-    if (response.statusCode !== 200) throw new Error(`the webhook answered with the status ${response.statusCode}`)
+    if (response.statusCode! > 206) throw new Error(`the webhook answered with the status ${response.statusCode}`)
     return { body: decodeBody(body, "application/json") }
   } catch (error) {
     const { code, message, name } = error as NodeJS.ErrnoException

@@ -40,12 +40,14 @@ interface DeleteOptions extends WriteOptions {
 export interface User {
   readonly name: string
   readonly groups: ReadonlyArray<string>
+  readonly uid?: string
+  readonly extra?: Readonly<Record<string, ReadonlyArray<string>>>
 }
 
 /** A request without a user comes from a component of the cluster, and is always authorized. */
 export type Request = {
   readonly user?: User
-  /** The version in the URL of a custom resource. Only webhooks need it. */
+  /** The version in the URL of a custom resource. */
   readonly apiVersion?: string
 } & (
   | { readonly verb: "get"; readonly resource: Resource; readonly namespace: string; readonly name: string
@@ -61,6 +63,9 @@ export type Request = {
       readonly object: GivenObject } & BodyOptions
   | { readonly verb: "create"; readonly resource: "pods"; readonly subresource: "binding"
       readonly namespace: string; readonly name: string; readonly object: Binding } & WriteOptions
+  /** Only admits a TokenRequest. The HTTP server issues the token, which so stays out of the trace. */
+  | { readonly verb: "create"; readonly resource: "serviceaccounts"; readonly subresource: "token"
+      readonly namespace: string; readonly name: string; readonly object: GivenObject } & WriteOptions
   /** Deletes the pod if its PodDisruptionBudget allows it. */
   | { readonly verb: "create"; readonly resource: "pods"; readonly subresource: "eviction"
       readonly namespace: string; readonly name: string; readonly object: Eviction } & WriteOptions

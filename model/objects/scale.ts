@@ -37,7 +37,7 @@ export const builtInScale: ScalePaths =
 
 type Fields = Readonly<Record<string, unknown>>
 const keysOf = (path: string): ReadonlyArray<string> => path.split(".").slice(1)
-const valueAt = (object: unknown, path: string): unknown =>
+export const valueAt = (object: unknown, path: string): unknown =>
   keysOf(path).reduce((value, key) => ownValue((value ?? {}) as Fields, key), object)
 const withValue = (object: unknown, [key, ...rest]: ReadonlyArray<string>, value: unknown): unknown =>
   key === undefined ? value

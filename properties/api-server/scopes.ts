@@ -9,6 +9,9 @@ import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { isObject } from "#properties/api-server/history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
+import { definitions } from "#model/kinds/catalogue.ts"
+import { asDefinition, asRead, type Definition } from "#model/objects/custom-resource-definition.ts"
+import { valueAt } from "#model/objects/scale.ts"
 
 export interface Scope {
   readonly resource: string
@@ -25,6 +28,8 @@ interface Traits {
   /** The other fields of its kind, by their paths. */
   readonly fields: Readonly<Record<string, string | number | boolean | undefined>> | undefined
   readonly labels: Readonly<Record<string, string>>
+  /** Reads a field of a custom object, whose definition may make it selectable at any time. */
+  readonly customField?: (field: string) => string
 }
 const noLabels: Readonly<Record<string, string>> = {}
 const eventTraitsOf = (object: object): Traits["fields"] => {
@@ -73,9 +78,11 @@ export interface Log {
   versions: number
 }
 
+const builtInField = ({ fields = {}, node }: Traits, field: string): string =>
+  field === "spec.nodeName" ? node : String(ownValue(fields, field) ?? "")
 const fieldOf = (traits: Traits, field: string): string | undefined => field === "metadata.name" ? traits.name
   : field === "metadata.namespace" ? traits.namespace
-  : field === "spec.nodeName" ? traits.node : String(ownValue(traits.fields ?? {}, field) ?? "")
+  : traits.customField?.(field) ?? builtInField(traits, field)
 
 type Matches = (traits: Traits) => boolean
 const matching = ({ fieldSelector = "", labelSelector = "", namespace = "" }: Scope): Matches => {
@@ -114,6 +121,7 @@ export class Scopes {
   readonly hears = ["object.created", "object.updated", "object.deleted"] as const
   readonly #moment: Moment
   readonly #current = new Map<string, { readonly revision: number; readonly traits: Traits }>()
+  readonly #definitions = new Map<string, Definition>()
   readonly #logs = new Map<string, Log>()
 
   constructor(moment: Moment) {
@@ -125,7 +133,8 @@ export class Scopes {
     const { key, resource, revision } = event
     const old = this.#current.get(key)
     const before = old?.traits
-    const traits = event.type === "object.deleted" ? undefined : traitsOf(event.object as ApiObject)
+    const traits = event.type === "object.deleted" ? undefined : this.#traitsOf(resource, event.object as ApiObject)
+    if (resource === definitions && traits) this.#definitions.set(traits.name, asDefinition(event.object as object))
     // These fields rarely change, so reuse the previous record.
     const now = equal(traits, before) ? before : traits
     const removed = old?.revision ?? 0
@@ -142,6 +151,13 @@ export class Scopes {
       const wasIn = nodeOf(before) === node
       this.#add(`${resource}@${node}`, change, isIn ? revision : 0, wasIn ? removed : 0)
     }
+  }
+
+  #traitsOf(resource: string, object: ApiObject): Traits {
+    if (!this.#definitions.has(resource)) return traitsOf(object)
+    const customField = (field: string): string =>
+      String(valueAt(asRead(this.#definitions.get(resource)!, object), `.${field}`) ?? "")
+    return { ...traitsOf(object), customField }
   }
 
   #add(name: string, change: Omit<Entry, "count" | "versions">, added: number, removed: number): void {

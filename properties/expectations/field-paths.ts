@@ -1,9 +1,8 @@
 /** Checks the fields that a CEL expression reads against the schema of the selected kind. */
-import type { ASTNode } from "@marcbachmann/cel-js"
+import { literalText, type Node, type NodeOf, unescaped } from "#model/cel/syntax.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Expression } from "#properties/expectations/cel.ts"
 import { type FieldSchema, type KnownKind, resolved } from "#properties/expectations/kinds.ts"
-import { childrenOf, loopMacros } from "#properties/expectations/syntax.ts"
 import { nearestHint } from "#properties/nearest-name.ts"
 
 /** What a subexpression may give. A field exists if one of the schemas allows it, or if there is no schema. */
@@ -33,6 +32,8 @@ const valuesOf = ({ additionalProperties }: FieldSchema): FieldSchema =>
 const itemsOf = (schema: FieldSchema): FieldSchema =>
   schema["x-kubernetes-preserve-unknown-fields"] === true ? {} : resolved(schema.items)
 
+const elementOf = (list: Shape): Shape => ({ ...list, schemas: list.schemas.map(itemsOf) })
+
 /** Undefined if the schema rules the field out. */
 const fieldSchema = (schema: FieldSchema, name: string): FieldSchema | undefined => {
   const declared = ownValue(schema.properties ?? {}, name)
@@ -42,37 +43,25 @@ const fieldSchema = (schema: FieldSchema, name: string): FieldSchema | undefined
   return isFreeForm ? {} : undefined
 }
 
-const literalText = (node: ASTNode): string | undefined =>
-  node.op === "value" && typeof node.args === "string" ? node.args : undefined
-
 class PathChecker {
   /** The first unknown field, with the nearest known one. */
   unknown: string | undefined
 
-  shapeOf(node: ASTNode, variables: Variables): Shape {
-    if (node.op === "id") return variables.get(node.args) ?? anything
-    if (node.op === "rcall") return this.#method(...node.args, variables)
-    const operands = childrenOf(node).map((child) => this.shapeOf(child, variables))
-    switch (node.op) {
-      case ".":
-      case ".?":
-        return this.#field(operands[0]!, node.args[1])
-      case "[]":
-      case "[?]":
-        return this.#index(operands[0]!, node.args[1])
-      case "in":
-        if (operands[1]!.schemas.every(({ type }) => type === "object")) this.#index(operands[1]!, node.args[0])
-        return anything
-      case "?:":
-        return either(operands.slice(1))
-      case "+":
-        return either(operands)
-      case "list":
-        return listOf(either(operands))
+  shapeOf(node: Node, variables: Variables): Shape {
+    const shapeOf = (child: Node): Shape => this.shapeOf(child, variables)
+    switch (node.type) {
+      case "literal": return anything
+      case "name": return variables.get(node.name) ?? anything
+      case "select": return this.#field(shapeOf(node.target), unescaped(node.field))
+      case "index":
+        shapeOf(node.key)
+        return this.#index(shapeOf(node.target), node.key)
+      case "call": return this.#call(node, node.args.map(shapeOf))
+      case "list": return listOf(either(node.entries.map(({ value }) => shapeOf(value))))
       case "map":
-        return operands.length === 0 ? empty : anything
-      default:
-        return anything
+        node.entries.flatMap(({ key, value }) => [key!, value]).forEach(shapeOf)
+        return node.entries.length === 0 ? empty : anything
+      case "macro": return this.#macro(node, variables)
     }
   }
 
@@ -86,25 +75,33 @@ class PathChecker {
     return anything
   }
 
-  #index(parent: Shape, key: ASTNode): Shape {
+  #index(parent: Shape, key: Node): Shape {
     const name = literalText(key)
     if (name !== undefined) return this.#field(parent, name)
     const schemas = parent.schemas.map((schema) => (schema.type === "array" ? itemsOf(schema) : valuesOf(schema)))
     return { ...parent, schemas }
   }
 
-  #method(name: string, receiverNode: ASTNode, args: ReadonlyArray<ASTNode>, variables: Variables): Shape {
-    const receiver = this.shapeOf(receiverNode, variables)
-    const binding = (shape: Shape): Variables => new Map(variables).set(String(args[0]!.args), shape)
-    if (name === "bind") return this.shapeOf(args[2]!, binding(this.shapeOf(args[1]!, variables)))
-    if (!loopMacros.has(name)) {
-      const given = args.map((argument) => this.shapeOf(argument, variables))
-      return ["or", "orValue", "value"].includes(name) ? either([receiver, ...given]) : anything
-    }
-    const element = { ...receiver, schemas: receiver.schemas.map(itemsOf) }
-    const bodies = args.slice(1).map((body) => this.shapeOf(body, binding(element)))
-    if (name === "map") return listOf(bodies.at(-1)!)
-    return name === "filter" ? listOf(element) : anything
+  #call({ args, name }: NodeOf<"call">, operands: ReadonlyArray<Shape>): Shape {
+    const [first = anything, second = anything] = operands
+    if (name === "_in_" && second.schemas.every(({ type }) => type === "object")) this.#index(second, args[0]!)
+    if (name === "_?_:_") return either(operands.slice(1))
+    if (["_+_", ".or", ".orValue"].includes(name)) return either(operands)
+    if ([".value", ".distinct", ".reverse", ".slice"].includes(name)) return first
+    if (name === ".flatten" && args.length === 1) return elementOf(first)
+    return name === ".first" || name === ".last" ? elementOf(first) : anything
+  }
+
+  #macro({ body, filter, name, target, variables: names }: NodeOf<"macro">, outer: Variables): Shape {
+    const receiver = this.shapeOf(target, outer)
+    const isLoop = !["bind", "optMap", "optFlatMap"].includes(name)
+    const element = isLoop ? elementOf(receiver) : receiver
+    const variables = new Map(outer).set(names[0]!, anything).set(names.at(-1)!, element)
+    if (filter !== undefined) this.shapeOf(filter, variables)
+    const result = this.shapeOf(body, variables)
+    if (!isLoop) return result
+    if (name === "map" || name === "transformList") return listOf(result)
+    return name === "filter" || name === "sortBy" ? listOf(element) : anything
   }
 }
 

@@ -1,7 +1,7 @@
 /** Selects the objects of an expectation or a step, and describes them in messages. */
 import type { Selection } from "#model/events/expectation.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { isReady } from "#properties/expectations/cel.ts"
+import { isReady } from "#properties/expectations/functions.ts"
 import { isSecret, withoutValues } from "#properties/expectations/secrets.ts"
 
 /** A kind may be qualified with its group, as in "Service.serving.knative.dev". */

@@ -2,7 +2,7 @@
 import type { StepOf } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { compileCel } from "#properties/expectations/cel.ts"
-import { CostExceeded } from "#properties/expectations/cost.ts"
+import { CostExceeded } from "#model/cel/cost.ts"
 import { expressionText } from "#properties/expectations/secrets.ts"
 import { foundText, selectionText } from "#properties/expectations/selection.ts"
 import { nameOf } from "#properties/property/declaration.ts"
@@ -69,12 +69,22 @@ const ofCel = (step: Claim, source: string): Test => {
   }
 }
 
+interface ObservedStatus {
+  readonly observedGeneration?: unknown
+  readonly conditions?: ReadonlyArray<Readonly<Record<string, unknown>>>
+}
+
+/** Source: kubectl pkg/cmd/wait/condition.go, v1.36. */
 const ofCondition = (step: Claim, type: string, wanted: string): Test => forEach(step, (object) => {
-  const { conditions = [] } =
-    (object as { status?: { conditions?: ReadonlyArray<Readonly<Record<string, unknown>>> } }).status ?? {}
+  const { conditions = [], observedGeneration } = (object as { status?: ObservedStatus }).status ?? {}
   const isSame = (value: unknown, text: string): boolean => String(value).toLowerCase() === text.toLowerCase()
   const found = conditions.find((one) => isSame(one["type"], type))
   if (found === undefined) return `its conditions are ${conditions.map((one) => one["type"]).join(", ") || "empty"}`
+  const observed = found["observedGeneration"] ?? observedGeneration
+  const { generation = 0 } = object.metadata
+  if (typeof observed === "number" && observed < generation) {
+    return `its status is of generation ${observed}, and its spec of generation ${generation}`
+  }
   return isSame(found["status"], wanted) ? undefined
     : [`${String(found["type"])} is ${String(found["status"])}`, found["message"] ?? []].flat().join(": ")
 })

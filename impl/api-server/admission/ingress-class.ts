@@ -16,5 +16,5 @@ export const withDefaultIngressClass = (ingress: ApiObject, cachers: Cachers): A
     .filter(({ metadata }) => metadata.annotations?.["ingressclass.kubernetes.io/is-default-class"] === "true")
     .toSorted((a, b) => createdAt_ms(b.metadata) - createdAt_ms(a.metadata))
   if (newest === undefined) return ingress
-  return { ...ingress, spec: { ...spec, ingressClassName: newest.metadata.name } } as ApiObject
+  return { ...ingress, spec: { ...spec, ingressClassName: newest.metadata.name } } as unknown as ApiObject
 }

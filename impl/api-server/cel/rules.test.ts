@@ -8,20 +8,45 @@ import { definitions } from "#model/kinds/catalogue.ts"
 const [text, int] = [{ type: "string" }, { type: "integer" }]
 const object = (properties, rest) => ({ type: "object", properties, ...rest })
 const list = (items, rest) => ({ type: "array", items, ...rest })
-const ruled = (schema, ...rules) =>
-  ({ ...schema, "x-kubernetes-validations": rules.map((rule) => typeof rule === "string" ? { rule } : rule) })
+const ruled = (schema, ...rules) => ({
+  ...schema,
+  "x-kubernetes-validations": rules.map((rule) => (typeof rule === "string" ? { rule } : rule))
+})
 const textsOf = (causes) => causes.map(({ field, message }) => `${field}: ${message}`)
 const failures = (spec, value, old) =>
   textsOf(withRuleFailures(object({ spec }), [], { spec: value }, old === undefined ? undefined : { spec: old }))
 
 const schema = object({
-  n: int, d: { type: "number" }, s: text, absent: text, "a-b": text, namespace: text, l: list(int),
-  set: list(text, { "x-kubernetes-list-type": "set" }), m: { type: "object", additionalProperties: int },
-  o: list(object({ k: text, v: int })), port: { "x-kubernetes-int-or-string": true },
-  t: { ...text, format: "date-time" }, span: { ...text, format: "duration" }, nothing: { ...text, nullable: true }
+  n: int,
+  d: { type: "number" },
+  s: text,
+  absent: text,
+  "a-b": text,
+  namespace: text,
+  l: list(int),
+  set: list(text, { "x-kubernetes-list-type": "set" }),
+  m: { type: "object", additionalProperties: int },
+  o: list(object({ k: text, v: int })),
+  port: { "x-kubernetes-int-or-string": true },
+  t: { ...text, format: "date-time" },
+  span: { ...text, format: "duration" },
+  nothing: { ...text, nullable: true }
 })
-const value = { n: 3, d: 2, s: "Hello wörld", "a-b": "x", namespace: "y", l: [3, 1, 2], set: ["a", "b"],
-  m: { a: 1, constructor: 2 }, o: [{ k: "a" }], port: "5%", t: "2024-01-02T03:04:05Z", span: "90s", nothing: null }
+const value = {
+  n: 3,
+  d: 2,
+  s: "Hello wörld",
+  "a-b": "x",
+  namespace: "y",
+  l: [3, 1, 2],
+  set: ["a", "b"],
+  m: { a: 1, constructor: 2 },
+  o: [{ k: "a" }],
+  port: "5%",
+  t: "2024-01-02T03:04:05Z",
+  span: "90s",
+  nothing: null
+}
 
 it.each([
   "self.n / 2 == 1 && self.d / 4.0 == 0.5 && self.n > 2.5",
@@ -52,8 +77,10 @@ it.each([
   [{ rule: "false", message: "no" }, "spec: Invalid value: no"],
   [{ rule: "false", message: "no", messageExpression: "'got ' + string(self.n)" }, "spec: Invalid value: got 3"],
   [{ rule: "false", message: "no", messageExpression: "self.absent" }, "spec: Invalid value: no"],
-  [{ rule: "false", message: "no", reason: "FieldValueForbidden", fieldPath: ".m['a.b']" },
-    "spec.m[a.b]: Forbidden: no"],
+  [
+    { rule: "false", message: "no", reason: "FieldValueForbidden", fieldPath: ".m['a.b']" },
+    "spec.m[a.b]: Forbidden: no"
+  ],
   ["self.absent == ''", `spec: Invalid value: "object": no such key: absent evaluating rule: self.absent == ''`],
   ["self.port > 0", expect.stringContaining("'no such overload': call arguments did not match")]
 ])("reports the failure of %j", (rule, message) => {
@@ -61,10 +88,24 @@ it.each([
 })
 
 it("finds oldSelf through map lists, and skips a new item", () => {
-  const items = list(object({ k: text, v: ruled(int, "self >= oldSelf") }),
-    { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] })
-  expect(failures(items, [{ k: "b", v: 4 }, { k: "a", v: 3 }, { k: "c", v: 0 }], [{ k: "a", v: 2 }, { k: "b", v: 5 }]))
-    .toEqual(["spec[0].v: Invalid value: 4: failed rule: self >= oldSelf"])
+  const items = list(object({ k: text, v: ruled(int, "self >= oldSelf") }), {
+    "x-kubernetes-list-type": "map",
+    "x-kubernetes-list-map-keys": ["k"]
+  })
+  expect(
+    failures(
+      items,
+      [
+        { k: "b", v: 4 },
+        { k: "a", v: 3 },
+        { k: "c", v: 0 }
+      ],
+      [
+        { k: "a", v: 2 },
+        { k: "b", v: 5 }
+      ]
+    )
+  ).toEqual(["spec[0].v: Invalid value: 4: failed rule: self >= oldSelf"])
 })
 
 it("evaluates a rule with optionalOldSelf for a new value too", () => {
@@ -82,35 +123,41 @@ it("lets an update keep a value that fails a rule", () => {
 it.each([
   [ruled(int, "self =="), "Syntax error"],
   [ruled(int, "other > 1"), "undeclared reference to 'other'"],
+  [ruled(text, "self.startWith('a')"), "undeclared reference to 'startWith'"],
+  [ruled(text, "self.matches('(')"), "missing closing )"],
+  [ruled(schema, "has(self.o[0].kk)"), "undefined field 'kk'"],
+  [ruled(schema, "self.n == self.s"), "found no matching overload for '_==_'"],
+  [ruled({ ...int, default: 0 }, "self > 0"), "s.default: Invalid value: 0"],
   [ruled(int, "1"), "must evaluate to a bool"],
   [ruled(int, { rule: "true", messageExpression: "(" }), "messageExpression compilation failed"],
   [ruled(schema, { rule: "true", fieldPath: ".z" }), "must be a valid path"],
   [ruled(int, { rule: "true", optionalOldSelf: true }), "may not be set if oldSelf is not used"],
   [list(ruled(int, "self == oldSelf")), "oldSelf cannot be used on the uncorrelatable portion of the schema within s"]
 ])("rejects the rules of %j", (given, message) => {
-  expect(textsOf(checkRules(given, "s"))).toEqual([expect.stringContaining(message)])
+  expect(textsOf(checkRules({ schema: given, field: "s" }))).toEqual([expect.stringContaining(message)])
 })
 
-const definitionOf = (spec) => ({ metadata: { name: "widgets.example.com" }, spec: {
-  group: "example.com", scope: "Cluster", names: { kind: "Widget", plural: "widgets" },
-  versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: object({ spec }) } }] } })
+const definitionOf = (spec) => ({
+  metadata: { name: "widgets.example.com" },
+  spec: {
+    group: "example.com",
+    scope: "Cluster",
+    names: { kind: "Widget", plural: "widgets" },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: object({ spec }) } }]
+  }
+})
 const create = (served, body) => prepareForCreate(served, defaulted(served, bodyOf(served.kind, body).object), 0)
 const metadata = { name: "one", uid: "u", generation: 1, resourceVersion: "1" }
 
 it("checks the rules of a definition, and then of its objects", () => {
   expect(create(builtIn(definitions), definitionOf(ruled(text, "self =="))).status.message).toContain("Syntax error")
-  expect(create(builtIn(definitions), definitionOf(list(ruled(text, null)))).status.message).toContain("list of rules")
+  expect(create(builtIn(definitions), definitionOf(list(ruled(text, null)))).status.message).toContain(
+    "rule is not specified"
+  )
   const widgets = servedBy(definitionOf(ruled(text, { rule: "self == oldSelf", message: "immutable" })))
   const { object: stored } = create(widgets, { metadata, spec: "a" })
-  expect(prepareForUpdate(widgets, stored, { ...stored, spec: "b" }, undefined, 0).status.message)
-    .toBe('Widget.example.com "one" is invalid: spec: Invalid value: "b": immutable')
+  expect(prepareForUpdate(widgets, stored, { ...stored, spec: "b" }, undefined, 0).status.message).toBe(
+    'Widget.example.com "one" is invalid: spec: Invalid value: "b": immutable'
+  )
   expect(create(widgets, { metadata, spec: 1 }).status.message).toContain("some validation rules were not checked")
-})
-
-it.each(["isSemver(self)", "self.unknown()", "sets.unknown(self)", "[?self.?a] == []"])("warns about %s", (rule) => {
-  const { object: definition } = create(builtIn(definitions), definitionOf(ruled(text, rule)))
-  const widgets = servedBy(definition)
-  expect(create(widgets, { metadata, spec: "a" }).type).toBe("ready")
-  expect(bodyOf(widgets.kind, { metadata, spec: "a" }).warnings)
-    .toEqual([expect.stringContaining(`Plimsoll does not evaluate the rule "${rule}"`)])
 })

@@ -4,11 +4,13 @@ import type { Strategy } from "#impl/api-server/registry/strategy.ts"
 import type { ApiObject, Kind } from "#model/kinds.ts"
 import type { Causes } from "#model/objects/causes.ts"
 import {
-  asDefinition, defaultDefinition, type Definition, schemaOf, validateDefinition, withStoredVersion
+  asDefinition, defaultDefinition, type Definition, validateDefinition, withStoredVersion
 } from "#model/objects/custom-resource-definition.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain, pathSegment } from "#model/objects/names.ts"
 import { type Rules, storedRules } from "#model/objects/stored.ts"
+import { admissionRules } from "#impl/api-server/registry/admission-rules.ts"
+import { schemasOf } from "#model/objects/definition/versions.ts"
 
 const isRbac = ({ group }: Kind): boolean => group === "rbac.authorization.k8s.io"
 /** The names of these kinds may be any path segment, such as "system:auth-delegator". */
@@ -20,7 +22,9 @@ export const withoutStatus = (object: ApiObject): ApiObject => {
   return rest as ApiObject
 }
 
-export const storedStrategy = (kind: Kind, rules = storedRules[kind.kind]): Strategy<ApiObject> => {
+export const storedStrategy = (
+  kind: Kind, rules = admissionRules[kind.kind] ?? storedRules[kind.kind]
+): Strategy<ApiObject> => {
   const { defaulted = (object) => object, validate = () => [] } = (rules ?? {}) as Partial<Rules<ApiObject>>
   const validateUpdate = (object: ApiObject, existing: ApiObject): Causes =>
     [...validateMetaUpdate(object.metadata, existing.metadata), ...validate(object, existing)]
@@ -43,12 +47,12 @@ const withVersions = (object: ApiObject): ApiObject => withStoredVersion(asDefin
 
 const validateWithRules = (definition: Definition, existing?: Definition): Causes => {
   const causes = validateDefinition(definition, existing)
-  return causes.length > 0 ? causes : definition.spec.versions.flatMap((version, i) =>
-    checkRules(schemaOf(version), `spec.versions[${i}].schema.openAPIV3Schema`))
+  return causes.length > 0 ? causes : schemasOf(definition.spec.versions).flatMap(checkRules)
 }
 
 export const definitionStrategy = (kind: Kind): Strategy<ApiObject> => ({
   ...storedStrategy(kind, { defaulted: defaultDefinition, validate: validateWithRules }),
+  status: { validate: (object, existing) => validateMetaUpdate(object.metadata, existing.metadata) },
   allowsUnconditionalUpdate: false, prepareForUpdate: withVersions,
   prepareForCreate: (object) =>
     withVersions({ ...object, status: { acceptedNames: { kind: "", plural: "" } } } as unknown as ApiObject)

@@ -2,16 +2,17 @@
  * Finds the admission webhooks whose rules and selectors match a request.
  *
  * Source: apiserver admission/plugin/webhook/{generic,predicates}, v1.36.
- * Deviates: `matchConditions` are not evaluated, so such a webhook is called for every request that its rules match.
  */
+import { cachedList } from "#impl/api-server/admission/cached.ts"
 import type { Cachers } from "#impl/api-server/base.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
-import { parseSelector, type Selector } from "#impl/api-server/selectors.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { selects } from "#model/objects/label-selector.ts"
 import type { Schemas } from "#model/objects/metadata.ts"
 
 export type Webhook = Schemas["io.k8s.api.admissionregistration.v1.MutatingWebhook"]
+/** Admission policies match in the same way. */
+export type Matcher = Pick<Webhook, "matchPolicy" | "namespaceSelector" | "objectSelector" | "rules">
 export type Operation = "CREATE" | "UPDATE" | "DELETE"
 export type Phase = "mutating" | "validating"
 
@@ -26,17 +27,15 @@ export interface Addressed {
   readonly namespace: string
 }
 
-const everything = parseSelector({ resource: "namespaces" }) as Selector
 const has = (list: ReadonlyArray<string> = [], value: string): boolean => list.includes("*") || list.includes(value)
 
 /** In the order of their configurations' names. */
 export const webhooksIn = (cachers: Cachers, phase: Phase): ReadonlyArray<Webhook> =>
-  cachers[`${phase}webhookconfigurations` as Resource].cache.list(everything)
-    .toSorted((a, b) => a.metadata.name < b.metadata.name ? -1 : 1)
-    .flatMap((one) => (one as { readonly webhooks?: ReadonlyArray<Webhook> }).webhooks ?? [])
+  cachedList<{ readonly webhooks?: ReadonlyArray<Webhook> }>(cachers, `${phase}webhookconfigurations`)
+    .flatMap(({ webhooks = [] }) => webhooks)
 
 /** The version in which the webhook wants the objects; undefined if no rule matches. */
-export const versionFor = (webhook: Webhook, addressed: Addressed, operation: Operation): string | undefined => {
+export const versionFor = (webhook: Matcher, addressed: Addressed, operation: Operation): string | undefined => {
   const { group, namespace, plural, subresource, versions } = addressed
   // A webhook must not be able to block changes of the configurations.
   if (group === "admissionregistration.k8s.io") return undefined
@@ -51,7 +50,7 @@ export const versionFor = (webhook: Webhook, addressed: Addressed, operation: Op
 
 /** `objects` are the new and the old object, as far as they exist. */
 export const isSelected = (
-  cachers: Cachers, { namespaceSelector = {}, objectSelector = {} }: Webhook, { group, namespace, plural }: Addressed,
+  cachers: Cachers, { namespaceSelector = {}, objectSelector = {} }: Matcher, { group, namespace, plural }: Addressed,
   objects: ReadonlyArray<ApiObject>
 ): boolean => {
   const scope = group === "" && plural === "namespaces" ? objects[0]

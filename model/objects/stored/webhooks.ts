@@ -22,7 +22,7 @@ export const defaultWebhooks = (given: Configuration): Configuration => given.we
 const nameRule = (name: string): ReadonlyArray<string> => [...dnsSubdomain(name),
   ...name.split(".").length < 3 ? ["should be a domain with at least three segments separated by dots"] : []]
 
-const validateClient = ({ service, url }: Webhook["clientConfig"], field: string): Causes => {
+export const validateClient = ({ service, url }: Webhook["clientConfig"], field: string): Causes => {
   if ((service === undefined) === (url === undefined)) {
     return [required(field, "exactly one of url or service is required")]
   }
@@ -33,7 +33,7 @@ const validateClient = ({ service, url }: Webhook["clientConfig"], field: string
     "'https' is the only allowed URL scheme; desired format: https://host[/path]")]
 }
 
-const validateRule = (rule: NonNullable<Webhook["rules"]>[number], field: string): Causes => [
+export const validateRule = (rule: NonNullable<Webhook["rules"]>[number], field: string): Causes => [
   ...(["operations", "apiGroups", "apiVersions", "resources"] as const)
     .flatMap((key) => rule[key] === undefined ? [required(`${field}.${key}`)] : []),
   ...(rule.operations ?? []).flatMap((operation, i) =>

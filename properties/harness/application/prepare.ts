@@ -1,9 +1,7 @@
 /** Turns manifests into an application that can be run: its objects in order, its cluster, and what was assumed. */
-import { unevaluatedRules } from "#impl/api-server/cel/rules.ts"
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { apiVersionOf, type Kind } from "#model/kinds.ts"
 import { builtInKind, builtInResources, isDefinition, isSimulated, locate, noMatches } from "#model/kinds/catalogue.ts"
-import { asDefinition, schemaOf } from "#model/objects/custom-resource-definition.ts"
 import { notSimulated } from "#model/objects/not-simulated.ts"
 import { validateProgramAnnotations } from "#model/objects/programs/settings.ts"
 import { groupBy } from "#properties/group-by.ts"
@@ -152,8 +150,6 @@ export const prepare = (
       skipped.length > 0
         && `skipped, because the manifests lack their CustomResourceDefinition: ${kindCounts(skipped)}`,
       ...unlessMalformed(() => notSimulated(kept), []),
-      ...unlessMalformed(() => [...new Set(definitions.flatMap((one) =>
-        asDefinition(one).spec.versions.flatMap((version) => unevaluatedRules(schemaOf(version)))))], []),
       uncheckedServices.length > 0
         && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`
     ].filter((one) => one !== false)

@@ -1,0 +1,58 @@
+/** Converts between JSON and the values of CEL. Source: apiserver pkg/cel/common/values.go, v1.36. */
+import { durationOf, parseTimestamp } from "#model/cel/times.ts"
+import { fail, Typed, Uint, unordered } from "#model/cel/values.ts"
+import { type CustomSchema, fieldOf } from "#model/objects/custom-schema.ts"
+import { parseSchemaDuration } from "#model/objects/duration.ts"
+import { ownValue } from "#model/objects/own.ts"
+
+const formats: Readonly<Record<string, (text: string) => unknown>> = {
+  duration: (text) => durationOf(parseSchemaDuration(text) ?? fail("invalid duration")),
+  date: (text) => parseTimestamp(`${text}T00:00:00Z`),
+  "date-time": (text) => parseTimestamp(text.toUpperCase()),
+  byte: (text) => Uint8Array.from(atob(text), (character) => character.charCodeAt(0))
+}
+
+/** A string that does not have its format stays a string, so that only the rules that use it fail. */
+const fromText = (text: string, format = ""): unknown => {
+  try {
+    return ownValue(formats, format)?.(text) ?? text
+  } catch {
+    return text
+  }
+}
+
+/** A declared field that is null counts as absent. */
+const fromContainer = (value: object, schema: CustomSchema = {}): unknown => {
+  if (!Array.isArray(value)) {
+    return new Map(Object.entries(value)
+      .filter(([key, field]) => field !== undefined && (field !== null || !ownValue(schema.properties, key)))
+      .map(([key, field]) => [key, fromJson(field, fieldOf(schema, key))]))
+  }
+  const items = value.map((item) => fromJson(item, schema.items))
+  const type = schema["x-kubernetes-list-type"]
+  if (type === "set" || type === "map") unordered.set(items, schema["x-kubernetes-list-map-keys"] ?? [])
+  return items
+}
+
+/** Objects are immutable, and their versions share most of their parts. */
+const converted = new WeakMap<object, unknown>()
+
+export const fromJson = (value: unknown, schema?: CustomSchema): unknown => {
+  if (typeof value === "string") return fromText(value, schema?.format)
+  if (typeof value === "number") return schema?.type !== "number" && Number.isInteger(value) ? BigInt(value) : value
+  if (typeof value !== "object" || value === null) return value
+  if (schema !== undefined) return fromContainer(value, schema)
+  if (!converted.has(value)) converted.set(value, fromContainer(value))
+  return converted.get(value)
+}
+
+export const base64Of = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
+
+export const toJson = (value: unknown): unknown => {
+  if (typeof value === "bigint") return Number(value)
+  if (value instanceof Uint) return toJson(value.value)
+  if (value instanceof Uint8Array) return base64Of(value)
+  if (Array.isArray(value)) return value.map(toJson)
+  if (value instanceof Map) return Object.fromEntries([...value].map(([key, field]) => [key, toJson(field)]))
+  return value instanceof Typed ? fail(`a value of type ${value.type} has no JSON form`) : value
+}
