@@ -7,7 +7,7 @@
  */
 import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"
-import { type ApiError, hasCause, reasonOf } from "#impl/client/errors.ts"
+import { type ApiError, hasCause, messageOf, reasonOf } from "#impl/client/errors.ts"
 import type { Expectations } from "#impl/controller/expectations.ts"
 import { ownerReference, withOwners } from "#impl/controller/references.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
@@ -119,7 +119,9 @@ export class Sync<R extends Resource> {
       this.#record({ type: "sync.wrote", ...writing, uid: meta?.uid ?? uid!, ...revision }, enters[0])
     })), (error) => Effect.sync(() => {
       const reason = isTerminating(error) ? "NamespaceTerminating" : reasonOf(error)
-      this.#record({ type: "sync.failed", ...writing, ...(uid === undefined ? {} : { uid }), reason }, enters[1])
+      const isRejected = writing.verb === "create" && (reason === "Forbidden" || reason === "Invalid")
+      const details = { ...uid !== undefined && { uid }, reason, ...isRejected && { message: messageOf(error) } }
+      this.#record({ type: "sync.failed", ...writing, ...details }, enters[1])
     }))
   }
 

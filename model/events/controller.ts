@@ -26,9 +26,13 @@ export const SyncEvent = [
   /** `revision` is that of the object in the response. The response to a deletion has none. */
   Schema.Struct({ type: Schema.tag("sync.wrote"), verb: Verb, resource: Schema.String,
     subresource: optional(Schema.String), uid: Schema.String, revision: optional(Schema.Number) }),
-  /** `reason` is the Status reason, "unreachable", or "unknown" if the write may have committed. */
+  /**
+   * `reason` is the Status reason, "unreachable", or "unknown" if the write may have committed. A creation that is
+   * forbidden or invalid has the Status's `message`.
+   */
   Schema.Struct({ type: Schema.tag("sync.failed"), verb: Verb, resource: Schema.String,
-    subresource: optional(Schema.String), uid: optional(Schema.String), reason: Schema.String }),
+    subresource: optional(Schema.String), uid: optional(Schema.String), reason: Schema.String,
+    message: optional(Schema.String) }),
   /** The sync returned. The key of a failed one is retried after a back-off. */
   Schema.Struct({ type: Schema.tag("sync.ended"), outcome: Schema.Literals(["done", "failed"]) }),
 

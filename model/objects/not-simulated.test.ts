@@ -9,7 +9,7 @@ it("lists nothing for fields that are simulated or cannot affect a verdict", () 
   expect(notSimulated([
     object("Deployment", "web", template({ imagePullSecrets: [{ name: "registry" }], readinessGates: [],
       schedulerName: "default-scheduler", volumes: [{ name: "tmp", emptyDir: {} }] })),
-    object("Service", "web", { ports: [{ port: 80 }] }), object("Widget", "w", template({ runtimeClassName: "kata" }))
+    object("Service", "web", { ports: [{ port: 80 }] }), object("Widget", "w", template({ schedulerName: "other" }))
   ])).toEqual([])
 })
 

@@ -1,6 +1,7 @@
 /** Lists the fields that the simulator stores but does not act on, and that may affect a verdict. */
 import type { Schemas } from "#model/objects/metadata.ts"
 import type { GivenContainer, GivenPodSpec } from "#model/objects/pod.ts"
+import { defaultControllers, defaultPlugins } from "#model/default-components.ts"
 
 /** An object that the API server accepts, with or without defaults. */
 export interface Manifest {
@@ -30,8 +31,7 @@ const podRules: ReadonlyArray<Rule<GivenPodSpec>> = [
   ["No controller removes schedulingGates, so the pods stay Pending", (spec) => hasItems(spec.schedulingGates)],
   ["readinessGates become True as soon as the containers are ready", (spec) => hasItems(spec.readinessGates)],
   ["resourceClaims are ignored", (spec) => hasItems(spec.resourceClaims)],
-  ["runtimeClassName adds no overhead and selects no nodes", (spec) => spec.runtimeClassName],
-  ["Pod-level resources do not count as requests", (spec) => Object.keys(spec.resources ?? {}).length > 0],
+  ["Pod-level resources count only in quotas", (spec) => Object.keys(spec.resources ?? {}).length > 0],
   ["The namespaceSelector of pod affinity does not see the labels of namespaces",
     ({ affinity }) => selectsNamespaces(affinity?.podAffinity) || selectsNamespaces(affinity?.podAntiAffinity)],
   ["A regular container's restartPolicy and all restartPolicyRules are ignored", (spec) =>
@@ -77,9 +77,13 @@ const podSpecOf = (object: Manifest): GivenPodSpec | undefined =>
 const ofKind = <Subject>(kind: string) => (object: Manifest): Subject | undefined =>
   object.kind === kind ? object as Subject : undefined
 
+const componentRules = [...new Set([...Object.values(defaultPlugins), ...Object.values(defaultControllers)])]
+  .flatMap((support): ReadonlyArray<Rule<Manifest>> =>
+    "affects" in support ? [[support.missing, support.affects!]] : [])
+
 const names_max = 3
 const namesOf = (objects: ReadonlyArray<Manifest>): string => {
-  const names = objects.map(({ kind, metadata }) => `${kind} ${metadata?.name ?? metadata?.generateName}`)
+  const names = [...new Set(objects.map(({ kind, metadata }) => `${kind} ${metadata?.name ?? metadata?.generateName}`))]
   const more = names.length - names_max
   return names.slice(0, names_max).join(", ") + (more > 0 ? ` and ${more} more` : "")
 }
@@ -92,6 +96,7 @@ export const notSimulated = (objects: ReadonlyArray<Manifest>): ReadonlyArray<st
       return users.length === 0 ? [] : [`${sentence}: ${namesOf(users)}`]
     })
   return [
+    ...sentences(componentRules, (object) => object),
     ...sentences(podRules, podSpecOf), ...sentences(serviceRules, ofKind("Service")),
     ...sentences(autoscalerRules, ofKind("HorizontalPodAutoscaler")),
     ...sentences(storageClassRules, ofKind("StorageClass")), ...sentences(volumeRules, ofKind("PersistentVolume"))

@@ -74,7 +74,8 @@ export class ApplicationState {
       case "probe.failed": return void this.#failedProbes.set(entity, event.why)
       case "probe.succeeded": return void this.#failedProbes.delete(entity)
       case "sync.began": return void this.#failedCreations.delete(entity)
-      case "sync.failed": return void (event.verb === "create" && this.#failedCreations.set(entity, event.reason))
+      case "sync.failed":
+        return void (event.verb === "create" && this.#failedCreations.set(entity, event.message ?? event.reason))
       case "step.began":
         if (event.step.type === "settle") this.lateJobs.clear()
         this.#isWaiting = event.step.type === "settle" || entity === "0"

@@ -25,8 +25,8 @@ export const userOf = ({ agent, request }: Incoming, change: Change): User => {
     groups: [...groups, "system:authenticated"]
   })
   if (agent === "kubectl") return named("plimsoll-admin", "system:masters")
-  if (agent.includes("scheduler")) return named("system:kube-scheduler")
-  if (agent.startsWith("kubelet")) {
+  if (agent === "kube-scheduler") return named("system:kube-scheduler")
+  if (agent === "kubelet") {
     const subject = (change.object ?? change.old)!
     return named(
       `system:node:${isKind(subject, "Pod") ? subject.spec.nodeName : subject.metadata.name}`,

@@ -45,6 +45,7 @@ const builtInGroups: ReadonlySet<string> =
   new Set(["extensions", ...builtInResources.map((resource) => builtInKind(resource)!.group)])
 const builtInKinds: ReadonlySet<string> = new Set(builtInResources.map((resource) => builtInKind(resource)!.kind))
 const groupOf = ({ apiVersion }: ManifestObject): string => apiVersion.includes("/") ? apiVersion.split("/")[0]! : ""
+const configuresAdmission = /^(\w+admissionpolic(ies|ybindings)|ingressclasses|runtimeclasses)$/
 const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"]
 
 /** As Helm does, an object is created after those that it may need. */
@@ -124,7 +125,7 @@ export const prepare = (
       checkAnnotations(manifest)
       kept.push(one)
       sources.set(subjectOf(one), manifest)
-      if (!isSimulated(located.resource)) stored.push(one)
+      if (!isSimulated(located.resource) && !configuresAdmission.test(located.resource)) stored.push(one)
     }
   }
   const named =
@@ -149,7 +150,7 @@ export const prepare = (
       stored.length > 0 && `validated and stored only: ${kindCounts(stored)}`,
       skipped.length > 0
         && `skipped, because the manifests lack their CustomResourceDefinition: ${kindCounts(skipped)}`,
-      ...unlessMalformed(() => notSimulated(kept), []),
+      ...unlessMalformed(() => notSimulated([...kept, ...later]), []),
       uncheckedServices.length > 0
         && `Services whose pods an operator may create are not checked: ${uncheckedServices.join(", ")}`
     ].filter((one) => one !== false)

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { globSync } from "tinyglobby"
 import { packageFile } from "#properties/harness/package-files.ts"
+import { componentsSection } from "#properties/harness/docs/default-components.ts"
 
 const marker = "Deviates:"
 const commentPrefix = /^\s*(?:\*(?!\/)|\/\/)\s*/
@@ -28,7 +29,7 @@ export const notesIn = (source: string): ReadonlyArray<string> => {
 const sections: ReadonlyArray<readonly [string, RegExp]> = [
   ["etcd", /^etcd/],
   ["API server", /^(api-server|limits\/api-server|cluster\.ts)/],
-  ["Objects and validation", /^objects/],
+  ["Objects and validation", /^(objects|cel)/],
   ["Clients, informers and the controller framework", /^(client|informer|work-queue|leader-election|controller[./])/],
   ["Scheduler", /^scheduler/],
   ["Controllers", /^controllers/],
@@ -59,7 +60,7 @@ export const page = (): string => {
     section: sections.find(([, paths]) => paths.test(file.slice(file.indexOf("/") + 1)))![0],
     text: `- ${note} ([${file.split("/").slice(-2).join("/")}](../${file}))\n`
   })))
-  return introduction + sections.map(([title]) => {
+  return introduction + componentsSection + sections.map(([title]) => {
     const own = rows.filter(({ section }) => section === title).map(({ text }) => text)
     return own.length === 0 ? "" : `\n## ${title}\n\n${own.join("")}`
   }).join("")

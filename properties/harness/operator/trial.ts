@@ -16,6 +16,8 @@ import { replaceByNamesake } from "#properties/harness/serve/namesake.ts"
 import type { Condition } from "#properties/harness/application/flags.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { operatorCases } from "#properties/harness/operator/exercise.ts"
+import { notSimulated as notSimulatedIn } from "#model/objects/not-simulated.ts"
+import { unlessMalformed } from "#properties/harness/application/objects.ts"
 
 export interface TrialPlan {
   readonly workload: Workload
@@ -40,6 +42,8 @@ export interface TrialResult {
   readonly log: Stage["log"]
   readonly rejections: Stage["rejections"]
   readonly warnings: Stage["warnings"]
+  /** About the objects of the manifests, and those that the controller wrote. */
+  readonly notSimulated: ReadonlyArray<string>
   readonly exercised: {
     readonly cases: CaseCounts
     readonly conditions: ReadonlyArray<Condition>
@@ -257,6 +261,8 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
   const exercised = {
     cases: { ...cases, ...operatorCases(records, injected) }, conditions: conditionsIn(input.script!.steps), undecided
   }
-  const { log, rejections, warnings } = stage
-  return { plan, broken, step, isCut, injected, records, input, log, rejections, warnings, exercised }
+  const { cluster: { notes }, log, rejections } = stage
+  const warnings = [...stage.warnings, ...notes.warnings]
+  const notSimulated = [...unlessMalformed(() => notSimulatedIn(input.script!.objects), []), ...notes.notSimulated]
+  return { plan, broken, step, isCut, injected, records, input, log, rejections, warnings, notSimulated, exercised }
 }

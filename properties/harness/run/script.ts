@@ -134,18 +134,20 @@ export class ScriptPlayer {
   }
 
   #deploy(stage: Stage): Action<Result> {
-    return Effect.flatMap(this.#applier.apply(stage.script.objects, stage), (isAccepted): Action<Result> => {
+    const applied = this.#applier.apply(stage.script.objects, stage)
+    return Effect.flatMap(applied, ({ isAccepted, warnings }): Action<Result> => {
       this.isRejected = !isAccepted
-      return !isAccepted ? Effect.succeed(failed("the API server refused an object"))
-        : this.#permits === undefined ? this.#settle() : Effect.void
+      if (!isAccepted) return Effect.succeed(failed("the API server refused an object"))
+      if (this.#permits !== undefined) return Effect.succeed(warned(warnings))
+      return Effect.map(this.#settle(), (ending) => ({ ...ending, ...warnings.length > 0 && { warnings } }))
     })
   }
 
   #perform(step: Step, number: number, stage: Stage): Action<Result> {
     const { script, world } = stage
     switch (step.type) {
-      case "apply": return Effect.map(this.#applier.apply(step.objects ?? script.objects, stage), (isAccepted) =>
-        isAccepted ? undefined : failed("the API server refused an object"))
+      case "apply": return Effect.map(this.#applier.apply(step.objects ?? script.objects, stage), (applied) =>
+        applied.isAccepted ? warned(applied.warnings) : failed("the API server refused an object"))
       case "patch": return Effect.map(patchWithWarnings(step), warned)
       case "delete": return remove(step)
       case "deletePod": return Effect.map(deletePod(step, stage), warned)

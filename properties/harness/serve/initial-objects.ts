@@ -33,6 +33,8 @@ export const createObjects = async (
     if (refusal?.reason === "AlreadyExists") {
       refusal = await refusalOf({ verb: "patch", ...target, name, patch: object })
     }
+    // A quota is enforced only after its controller has counted the usage.
+    if (object.kind === "ResourceQuota") await cluster.advance(500)
     if (refusal === undefined) continue
     const place = source === undefined ? subjectOf(object) : `${source.file}:${source.line}`
     throw new BadInput({ message: `${place}: ${refusal.message}` })

@@ -27,6 +27,7 @@ import type { FaultBody } from "#properties/harness/run/script/faults.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { isChange } from "#properties/history.ts"
+import { ClientNotes } from "#properties/harness/serve/client-notes.ts"
 
 /** ASSUMED: by then the nodes have registered and are Ready, or without nodes the API server is. */
 const bootOf = ({ topology }: RunInput): number => topology.workers.length > 0 ? 10_000 : 2_000
@@ -43,6 +44,7 @@ export const startingNow = (input: RunInput): RunInput =>
   ({ ...input, topology: { ...input.topology, epoch_ms: Math.floor(Date.now() / 1_000) * 1_000 - bootOf(input) } })
 
 interface Waiting {
+  readonly request: Request
   readonly resolve: (result: CallResult) => void
   readonly onMail?: ((mail: WatchMail) => void) | undefined
   readonly isOfReplacement: boolean
@@ -66,6 +68,7 @@ export interface Finished extends Pick<Run, "released" | "replacedCases"> {
 }
 
 export class LiveCluster implements Backend {
+  readonly notes = new ClientNotes()
   readonly #options: LiveOptions
   readonly #run: Run
   readonly #builtIn: ReadonlyArray<ApiResource>
@@ -95,7 +98,9 @@ export class LiveCluster implements Backend {
     this.#run = new Run(options.input, { ...options.checks, listen: (line) => this.#onEvent(line) })
     this.#run.external!.listener = {
       answered: (id, result) => this.#outgoing.push(() => {
-        this.#waiting.get(id)?.resolve(result)
+        const waiting = this.#waiting.get(id)
+        if (waiting !== undefined) this.notes.add(waiting.request, result)
+        waiting?.resolve(result)
         if (result.type !== "watching") this.#waiting.delete(id)
         else if (this.#waiting.get(id)?.isOfReplacement === true) this.#noteWatch(id, true)
       }),
@@ -154,7 +159,8 @@ export class LiveCluster implements Backend {
     if (!this.#isOpen) return { result: Promise.resolve({ type: "unsent" }), cancel: () => {} }
     const id = ++this.#requests
     const isOfReplacement = this.#isReplaced && !userAgent.startsWith("kubectl")
-    const result = new Promise<CallResult>((resolve) => this.#waiting.set(id, { resolve, onMail, isOfReplacement }))
+    const result = new Promise<CallResult>((resolve) =>
+      this.#waiting.set(id, { request, resolve, onMail, isOfReplacement }))
     // The cluster must get exactly what a replay will read.
     const stored = JSON.parse(JSON.stringify(request)) as Request
     this.#tick({ type: "request", at_ms: this.#readClock(), id, userAgent, request: stored })

@@ -100,7 +100,10 @@ export const controllerReport = (checked: Checked, context: ModeContext): Report
     only: input.choice.only,
     findings,
     undecided: undecidedOf(checked, context),
-    notChecked: namedFaults.filter((type) => !(type in faults)).map((type) => `the fault ${type} never took place`),
+    notChecked: [
+      ...namedFaults.filter((type) => !(type in faults)).map((type) => `the fault ${type} never took place`),
+      ...campaign.first.notSimulated
+    ],
     warnings: [
       ...placedWarnings(campaign.first.warnings, input),
       ...secretWarnings(findings.length > 0 && !knownSecrets.isEmpty)

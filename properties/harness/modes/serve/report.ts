@@ -8,7 +8,13 @@ import { addedCases, claimsOf, idsOf } from "#properties/harness/report/claims.t
 import { commandText } from "#properties/harness/report/command-text.ts"
 import { conclude, reasonsOf } from "#properties/harness/report/conclude.ts"
 import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
-import { type Conclusion, type Finding, findingOf, type Report } from "#properties/harness/report/report.ts"
+import {
+  type Conclusion,
+  type Finding,
+  findingOf,
+  type Report,
+  type Warning
+} from "#properties/harness/report/report.ts"
 import { countsText, duration } from "#properties/harness/report/terminal.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import type { SessionVerdict } from "#properties/harness/serve/verdict.ts"
@@ -21,6 +27,8 @@ export interface Session extends Omit<SessionVerdict, "verdict"> {
   readonly findings: ReadonlyArray<Finding>
   readonly cases: CaseCounts
   readonly holdsSecrets: boolean
+  readonly warnings: ReadonlyArray<Warning>
+  readonly notSimulated: ReadonlyArray<string>
 }
 
 export const violationJson = ({ at_ms, id, kind, message, says }: Broken): SessionVerdict["violations"][number] => ({
@@ -70,7 +78,11 @@ export const sessionsReport = (
   return {
     claims: claimsOf(all, cases, idsOf(own)).filter(({ isRequested, kind }) => isRequested || kind !== "sometimes"),
     findings: sessions.flatMap((session) => session.findings),
-    warnings: secretWarnings(sessions.some((session) => session.holdsSecrets)),
+    warnings: [
+      ...sessions.flatMap((session) => session.warnings),
+      ...secretWarnings(sessions.some((session) => session.holdsSecrets))
+    ],
+    notChecked: [...new Set(sessions.flatMap((session) => session.notSimulated))],
     knownDefects: knownDefectsIn(cases),
     undecided,
     facts,
@@ -80,7 +92,14 @@ export const sessionsReport = (
 }
 
 const verdictOf = (
-  { cases: _cases, findings: _findings, holdsSecrets: _holdsSecrets, ...session }: Session,
+  {
+    cases: _cases,
+    findings: _findings,
+    holdsSecrets: _holdsSecrets,
+    notSimulated: _notSimulated,
+    warnings: _warnings,
+    ...session
+  }: Session,
   conclusion: Conclusion
 ): SessionVerdict => ({ verdict: conclusion.verdict, ...session, undecided: reasonsOf(conclusion) })
 

@@ -1,15 +1,16 @@
 /**
  * `kubectl apply` with strict field validation.
- * Deviates: The player remembers the last applied manifests itself, instead of in an annotation.
+ * Deviates: The player remembers the last applied manifests itself, instead of in an annotation. So it applies an
+ * object of more than 256 KiB with a warning, where kubectl needs `--server-side`.
  */
 import { Effect } from "effect"
 import { schemaAt } from "#impl/api-server/schema-tree.ts"
 import { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
-import type { ScriptObject } from "#model/events/steps.ts"
+import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import type { GivenObject, Resource } from "#model/kinds.ts"
 import { builtInKind, isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
-import { type Rejection, rejectionOf } from "#properties/harness/run/script/rejection.ts"
+import { decodedField, type Rejection, rejectionOf } from "#properties/harness/run/script/rejection.ts"
 import { type Action, poll_ms, retried, type Stage } from "#properties/harness/run/script/stage.ts"
 import { threeWayPatch } from "#properties/harness/run/script/three-way-patch.ts"
 
@@ -19,30 +20,65 @@ export const subjectOf = ({ kind, metadata: { name, namespace = "" } }: Pick<Scr
 /** A new definition, quota or ServiceAccount takes a moment to be effective. */
 const attempts_max = 5
 const mayPass = (error: ApiError): boolean => "status" in error && [403, 404].includes(error.status.code)
-const strict = { fieldValidation: "Strict" } as const
+
+export interface Applied {
+  /** False if the API server refused an object. */
+  readonly isAccepted: boolean
+  readonly warnings: ReadonlyArray<Warning>
+}
+type OnWarning = (text: string) => void
+
+/** TotalAnnotationSizeLimitB. */
+const annotations_max_bytes = 256 * 1024
+const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
+
+const sizeWarnings = (object: ScriptObject): ReadonlyArray<Warning> => {
+  const { annotations } = object.metadata as { readonly annotations?: object }
+  // Go escapes these characters.
+  const copy = `${JSON.stringify(object).replace(/[<>&]/g, String.raw`\u0000`)}\n`
+  const size_bytes = Buffer.byteLength(Object.entries({ ...annotations, [lastApplied]: copy }).flat().join(""))
+  if (size_bytes <= annotations_max_bytes) return []
+  const message = "kubectl apply needs --server-side for it, because its last-applied annotation would exceed 256 KiB"
+  return [{ id: "manifest.apply-size", subject: subjectOf(object), message }]
+}
+
+/** These act on later objects only once they are counted, or in the cache of every API server. */
+const takesEffectLater = /^(ResourceQuota|LimitRange|IngressClass|(Mutating|Validating)AdmissionPolicy(Binding)?)$/
 
 export class Applier {
   readonly #applied = new Map<string, ScriptObject>()
   readonly #definitions: Array<ScriptObject> = []
 
-  /** Applies every object, and journals those that are refused. Returns false if there was one. */
-  apply(objects: ReadonlyArray<ScriptObject>, { wrote }: Stage): Action<boolean> {
+  /** Applies every object, and journals those that are refused. */
+  apply(objects: ReadonlyArray<ScriptObject>, { wrote }: Stage): Action<Applied> {
     this.#definitions.unshift(...objects.filter(isDefinition))
-    return Effect.map(Effect.forEach(objects, (object) => Effect.map(this.#one(object), (rejection) => {
-      if (rejection !== undefined) wrote({ type: "step.rejected", subject: subjectOf(object), ...rejection })
-      return rejection === undefined
-    })), (results) => results.every(Boolean))
+    return Effect.gen({ self: this }, function*() {
+      const warnings: Array<Warning> = []
+      let isAccepted = true
+      for (const object of objects) {
+        const subject = subjectOf(object)
+        const onWarning: OnWarning = (message) =>
+          void warnings.push({ id: "step.api-warning", subject, message, ...decodedField(message) })
+        const rejection = yield* this.#one(object, onWarning)
+        if (rejection === undefined) warnings.push(...sizeWarnings(object))
+        else wrote({ type: "step.rejected", subject, ...rejection })
+        isAccepted &&= rejection === undefined
+        if (takesEffectLater.test(object.kind)) yield* Effect.sleep(poll_ms)
+      }
+      return { isAccepted, warnings }
+    })
   }
 
-  #one(object: ScriptObject, attempt = 1): Action<Rejection | undefined> {
+  #one(object: ScriptObject, onWarning: OnWarning, attempt = 1): Action<Rejection | undefined> {
     const resource = locate(object.apiVersion, object.kind, this.#definitions)?.resource as Resource | undefined
     if (resource === undefined) return Effect.succeed({ message: noMatches(object.apiVersion, object.kind) })
-    return Effect.catch(Effect.as(retried(this.#write(resource, object)), undefined), (error) =>
+    return Effect.catch(Effect.as(retried(this.#write(resource, object, onWarning)), undefined), (error) =>
       !mayPass(error) || attempt === attempts_max ? Effect.succeed(rejectionOf(error, object.kind))
-        : Effect.andThen(Effect.sleep(poll_ms), this.#one(object, attempt + 1)))
+        : Effect.andThen(Effect.sleep(poll_ms), this.#one(object, onWarning, attempt + 1)))
   }
 
-  #write(resource: Resource, object: ScriptObject): Action {
+  #write(resource: Resource, object: ScriptObject, onWarning: OnWarning): Action {
+    const strict = { fieldValidation: "Strict", onWarning } as const
     const { name, namespace = "" } = object.metadata
     const key = `${resource}/${namespace}/${name}`
     return Effect.flatMap(Client, (client) => {

@@ -1,0 +1,135 @@
+/**
+ * The admission plugins and controllers that Kubernetes enables by default, and which of them the simulator has.
+ *
+ * Source: kubernetes pkg/kubeapiserver/options/plugins.go, cmd/kube-controller-manager/app, v1.36.
+ */
+
+/** An object that the API server accepts. */
+interface Input {
+  readonly apiVersion?: string
+  readonly kind?: string
+  readonly type?: unknown
+}
+
+export type Support =
+  /** Below impl/. */
+  | { readonly file: string; readonly limit?: string }
+  /** The component has no effect in Kubernetes either, since this feature gate is off by default. */
+  | { readonly gate: string }
+  /** Without `affects`, no object of a user depends on the component. */
+  | { readonly missing: string; readonly affects?: (object: Input) => boolean }
+
+const plugin = (name: string): Support => ({ file: `api-server/admission/${name}.ts` })
+const controller = (name: string): Support => ({ file: `controllers/${name}.ts` })
+const ofKinds =
+  (group: string, ...kinds: ReadonlyArray<string>) =>
+  ({ apiVersion = "", kind = "" }: Input): boolean =>
+    apiVersion.startsWith(`${group}.k8s.io/`) && kinds.includes(kind)
+
+const webhooks = { file: "api-server/webhooks.ts", limit: "a served cluster calls a `url` on loopback" }
+const certificates = {
+  missing: "Certificate requests are not restricted, approved, signed or cleaned up",
+  affects: ofKinds("certificates", "CertificateSigningRequest")
+}
+const devices = {
+  missing: "Devices are not claimed or allocated, and their taints evict no pod",
+  affects: ofKinds("resource", "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice")
+}
+const tokens = {
+  missing: "Secrets of the type service-account-token get no token, and are not cleaned up",
+  affects: ({ kind, type }: Input) => kind === "Secret" && type === "kubernetes.io/service-account-token"
+}
+const resize = { missing: "A request to resize a pod is rejected" }
+
+export const defaultPlugins: Readonly<Record<string, Support>> = {
+  CertificateApproval: certificates,
+  CertificateSigning: certificates,
+  CertificateSubjectRestriction: certificates,
+  ClusterTrustBundleAttest: { gate: "ClusterTrustBundle" },
+  DefaultIngressClass: plugin("ingress-class"),
+  DefaultStorageClass: plugin("storage"),
+  DefaultTolerationSeconds: plugin("pods"),
+  JobValidation: { gate: "WorkloadWithJob" },
+  LimitRanger: plugin("limit-ranger"),
+  MutatingAdmissionPolicy: { file: "api-server/policies.ts" },
+  MutatingAdmissionWebhook: webhooks,
+  NamespaceLifecycle: plugin("namespace-lifecycle"),
+  NodeDeclaredFeatureValidator: resize,
+  PersistentVolumeClaimResize: plugin("storage"),
+  PodGroupProtection: { gate: "GenericWorkload" },
+  PodGroupWorkloadExists: { gate: "GenericWorkload" },
+  PodResizeValidator: resize,
+  PodSecurity: plugin("pod-security"),
+  PodTopologyLabels: plugin("topology-labels"),
+  Priority: plugin("pods"),
+  ResourceQuota: plugin("resource-quota"),
+  RuntimeClass: plugin("runtime-class"),
+  ServiceAccount: plugin("service-account"),
+  StorageObjectInUseProtection: plugin("storage"),
+  TaintNodesByCondition: { file: "api-server/admission.ts" },
+  ValidatingAdmissionPolicy: { file: "api-server/policies.ts" },
+  ValidatingAdmissionWebhook: webhooks
+}
+
+/** By name without "-controller". */
+export const defaultControllers: Readonly<Record<string, Support>> = {
+  "certificatesigningrequest-approving": certificates,
+  "certificatesigningrequest-cleaner": certificates,
+  "certificatesigningrequest-signing": certificates,
+  "cloud-node": controller("cloud-node"),
+  "cloud-node-lifecycle": controller("cloud-node-lifecycle"),
+  "clusterrole-aggregation": { file: "api-server/rbac/aggregation.ts", limit: "where RBAC is on" },
+  cronjob: controller("cron-job"),
+  daemonset: controller("daemon-set"),
+  deployment: controller("deployment"),
+  "device-taint-eviction": devices,
+  disruption: controller("disruption"),
+  endpoints: controller("endpoint-slice/core-endpoints"),
+  endpointslice: controller("endpoint-slice"),
+  "endpointslice-mirroring": controller("endpoint-slice-mirroring"),
+  "ephemeral-volume": controller("ephemeral-volume"),
+  "garbage-collector": controller("garbage-collector"),
+  "horizontal-pod-autoscaler": controller("horizontal-pod-autoscaler"),
+  job: controller("job"),
+  "kube-apiserver-serving-clustertrustbundle-publisher": { gate: "ClusterTrustBundle" },
+  "legacy-serviceaccount-token-cleaner": tokens,
+  namespace: controller("namespace"),
+  "node-ipam": controller("node-ipam"),
+  "node-lifecycle": controller("node-lifecycle"),
+  "node-route": controller("route"),
+  "persistentvolume-attach-detach": controller("attach-detach"),
+  "persistentvolume-binder": controller("persistent-volume"),
+  "persistentvolume-expander": { file: "storage/resizer.ts", limit: "as the resizer of a CSI driver" },
+  "persistentvolume-protection": controller("volume-protection"),
+  "persistentvolumeclaim-protection": controller("volume-protection"),
+  "pod-garbage-collector": controller("pod-gc"),
+  "podcertificaterequest-cleaner": { gate: "PodCertificateRequest" },
+  "podgroup-protection": { gate: "GenericWorkload" },
+  replicaset: controller("replica-set"),
+  replicationcontroller: controller("replica-set"),
+  resourceclaim: devices,
+  resourcepoolstatusrequest: { gate: "DRAResourcePoolStatus" },
+  resourcequota: controller("resource-quota"),
+  "root-ca-certificate-publisher": { file: "controller-manager/root-ca-publisher.ts" },
+  "service-cidr": {
+    missing: "A ServiceCIDR gets no Ready condition, and can be deleted while it is in use",
+    affects: ofKinds("networking", "ServiceCIDR")
+  },
+  "service-lb": controller("service"),
+  serviceaccount: controller("service-account"),
+  "serviceaccount-token": tokens,
+  statefulset: controller("stateful-set"),
+  "storage-version-migrator": { gate: "StorageVersionMigrator" },
+  "storageversion-garbage-collector": { gate: "StorageVersionAPI" },
+  "taint-eviction": controller("node-lifecycle/taint-eviction"),
+  ttl: { missing: "Nodes get no annotation node.alpha.kubernetes.io/ttl" },
+  "ttl-after-finished": controller("ttl-after-finished"),
+  "validatingadmissionpolicy-status": {
+    missing: "A ValidatingAdmissionPolicy is enforced, but its status has no typeChecking",
+    affects: ofKinds("admissionregistration", "ValidatingAdmissionPolicy")
+  },
+  "volumeattributesclass-protection": {
+    missing: "A VolumeAttributesClass can be deleted while it is in use",
+    affects: ofKinds("storage", "VolumeAttributesClass")
+  }
+}
