@@ -18,14 +18,18 @@ const int: Type = { name: "int" }
 const plainName = (name: string): string => name.replace(/^\./, "")
 const undeclared = (name: string): never => fail(`undeclared reference to '${plainName(name)}' (in container '')`)
 const mismatch = (name: string, types: Types): never =>
-  fail(`found no matching overload for '${plainName(name)}' applied to '(${types.map((type) => type.name).join(", ")})'`)
-const unexpected = (expected: string, found: Type): never => fail(`expected type '${expected}' but found '${found.name}'`)
+  fail(
+    `found no matching overload for '${plainName(name)}' applied to '(${types.map((type) => type.name).join(", ")})'`
+  )
+const unexpected = (expected: string, found: Type): never =>
+  fail(`expected type '${expected}' but found '${found.name}'`)
 const itemOf = (type: Type): Type => type.item ?? dyn
 const keyTypeOf = (type: Type): Type => (type.name === "list" ? int : (type.key ?? dyn))
 /** What `in` and a macro with one variable range over. */
 const memberOf = (type: Type): Type => (type.name === "map" ? keyTypeOf(type) : itemOf(type))
 const isCollection = (type: Type): boolean => mayBe(type, "list") || type.name === "map"
-const unwrapped = (type: Type): Type => (mayBe(type, "optional_type") ? itemOf(type) : unexpected("optional_type", type))
+const unwrapped = (type: Type): Type =>
+  mayBe(type, "optional_type") ? itemOf(type) : unexpected("optional_type", type)
 const homogeneous = (types: Types): Type =>
   types.reduce((a, b) => commonType(a, b) ?? unexpected(a.name, b), types[0] ?? dyn)
 
@@ -72,8 +76,10 @@ export class Checker {
 
   typeOf(node: Node, locals: Locals): Type {
     switch (node.type) {
-      case "literal": return { name: typeNameOf(node.value) }
-      case "name": return locals.get(node.name) ?? this.#global(node.name)
+      case "literal":
+        return { name: typeNameOf(node.value) }
+      case "name":
+        return locals.get(node.name) ?? this.#global(node.name)
       case "select": {
         const target = this.typeOf(node.target, locals)
         const type = chained(target, node.mode === "optional", (inner) => fieldType(inner, node.field))
@@ -82,12 +88,17 @@ export class Checker {
       case "index": {
         const key = this.typeOf(node.key, locals)
         return chained(this.typeOf(node.target, locals), node.isOptional, (inner) =>
-          isCollection(inner) && commonType(keyTypeOf(inner), key) ? itemOf(inner) : mismatch("_[_]", [inner, key]))
+          isCollection(inner) && commonType(keyTypeOf(inner), key) ? itemOf(inner) : mismatch("_[_]", [inner, key])
+        )
       }
-      case "call": return this.#call(node, locals)
-      case "list": return listOf(this.#common(this.#values(node.entries, locals)))
-      case "map": return this.#map(node, locals)
-      case "macro": return this.#macro(node, locals)
+      case "call":
+        return this.#call(node, locals)
+      case "list":
+        return listOf(this.#common(this.#values(node.entries, locals)))
+      case "map":
+        return this.#map(node, locals)
+      case "macro":
+        return this.#macro(node, locals)
     }
   }
 
@@ -156,12 +167,17 @@ export class Checker {
     switch (node.name) {
       case "bind":
       case "optFlatMap":
-      case "transformMapEntry": return body
-      case "optMap": return optionalOf(body)
+      case "transformMapEntry":
+        return body
+      case "optMap":
+        return optionalOf(body)
       case "map":
-      case "transformList": return listOf(body)
-      case "transformMap": return mapOf(types[0]!, body)
-      case "sortBy": return target
+      case "transformList":
+        return listOf(body)
+      case "transformMap":
+        return mapOf(types[0]!, body)
+      case "sortBy":
+        return target
       default:
         if (!mayBe(body, "bool")) return unexpected("bool", body)
         return node.name === "filter" ? listOf(types[0]!) : bool

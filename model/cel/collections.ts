@@ -7,7 +7,18 @@ import { type Functions, Library } from "#model/cel/library.ts"
 import { operators } from "#model/cel/operators.ts"
 import { times } from "#model/cel/times.ts"
 import {
-  compare, contains, containsAll, equals, fail, type Fields, keyOf, type List, noOverload, Optional, Typed, unordered
+  compare,
+  contains,
+  containsAll,
+  equals,
+  fail,
+  type Fields,
+  keyOf,
+  type List,
+  noOverload,
+  Optional,
+  Typed,
+  unordered
 } from "#model/cel/values.ts"
 
 /** Adding to a set is a union, and adding to a map list replaces the items that have the same keys. */
@@ -30,13 +41,17 @@ const sizeOf = (value: List | Fields | Uint8Array): bigint => BigInt("size" in v
 const arithmetic = new Library([operators, times])
 const sum = (list: List): unknown => (list.length === 0 ? 0n : list.reduce((a, b) => arithmetic.call("_+_", [a, b])))
 
-const extreme = (name: string, sign: number) => (list: List): unknown => {
-  if (list.length === 0) return fail(`${name} called on empty list`)
-  return list.reduce((best, item) => (compare(item, best) === sign ? item : best))
-}
+const extreme =
+  (name: string, sign: number) =>
+  (list: List): unknown => {
+    if (list.length === 0) return fail(`${name} called on empty list`)
+    return list.reduce((best, item) => (compare(item, best) === sign ? item : best))
+  }
 
 const slice = (list: List, start: bigint, end: bigint): List =>
-  start >= 0 && start <= end && end <= list.length ? list.slice(Number(start), Number(end)) : fail(`cannot slice(${start}, ${end})`)
+  start >= 0 && start <= end && end <= list.length
+    ? list.slice(Number(start), Number(end))
+    : fail(`cannot slice(${start}, ${end})`)
 
 const isZero = (value: unknown): boolean => {
   if (value instanceof Typed) return value.value === 0n
@@ -78,5 +93,6 @@ export const collections: Functions = {
   "optional.unwrap(list): list": presentValues,
   ".unwrapOpt(list): list": presentValues,
   ".hasValue(optional_type): bool": ({ value }: Optional) => value !== undefined,
-  ".value(optional_type): item": ({ value }: Optional) => (value === undefined ? fail("optional.none() dereference") : value)
+  ".value(optional_type): item": ({ value }: Optional) =>
+    value === undefined ? fail("optional.none() dereference") : value
 }

@@ -20,15 +20,30 @@ const sizeOf = (value: unknown): number => {
   if (typeof value === "string" || value instanceof Uint8Array) return value.length
   if (value instanceof Typed) return sizeOf(value.value)
   if (!Array.isArray(value) && !(value instanceof Map)) return 0
-  if (!sizes.has(value)) sizes.set(value, [...value.values()].reduce((sum, item) => sum + 1 + sizeOf(item), 0))
+  if (!sizes.has(value))
+    sizes.set(
+      value,
+      [...value.values()].reduce((sum, item) => sum + 1 + sizeOf(item), 0)
+    )
   return sizes.get(value)!
 }
 
 export const traversalCost = (value: unknown): number => sizeOf(value) / elementsPerOperation
 
 /** These do not traverse a list or a map that they receive. */
-const shallow: ReadonlySet<string> = new Set(["condition", "dyn", "optional.of", "ready", "size", "type", ".first",
-  ".hasValue", ".last", ".size", ".value"])
+const shallow: ReadonlySet<string> = new Set([
+  "condition",
+  "dyn",
+  "optional.of",
+  "ready",
+  "size",
+  "type",
+  ".first",
+  ".hasValue",
+  ".last",
+  ".size",
+  ".value"
+])
 /** These may use their last argument once for each element of their first. */
 const quadratic: ReadonlySet<string> = new Set([".distinct", "sets.contains", "sets.equivalent", "sets.intersects"])
 

@@ -70,14 +70,22 @@ export class Evaluation {
   #value(node: Node, scope: Scope): unknown {
     this.#charge(1)
     switch (node.type) {
-      case "literal": return node.value
-      case "name": return this.#variable(node.name, scope)
-      case "select": return select(this.#value(node.target, scope), node)
-      case "index": return index(this.#value(node.target, scope), keyOf(this.#value(node.key, scope)), node.isOptional)
-      case "call": return this.#call(node, scope)
-      case "list": return this.#entries(node.entries, scope).map(([, value]) => value)
-      case "map": return new Map(this.#entries(node.entries, scope))
-      case "macro": return this.#macro(node, scope)
+      case "literal":
+        return node.value
+      case "name":
+        return this.#variable(node.name, scope)
+      case "select":
+        return select(this.#value(node.target, scope), node)
+      case "index":
+        return index(this.#value(node.target, scope), keyOf(this.#value(node.key, scope)), node.isOptional)
+      case "call":
+        return this.#call(node, scope)
+      case "list":
+        return this.#entries(node.entries, scope).map(([, value]) => value)
+      case "map":
+        return new Map(this.#entries(node.entries, scope))
+      case "macro":
+        return this.#macro(node, scope)
     }
   }
 
@@ -97,7 +105,11 @@ export class Evaluation {
   }
 
   /** One operand with the deciding value gives the result, even if others are errors. */
-  #decide<Operand>(deciding: boolean, operands: ReadonlyArray<Operand>, valueOf: (operand: Operand) => unknown): boolean {
+  #decide<Operand>(
+    deciding: boolean,
+    operands: ReadonlyArray<Operand>,
+    valueOf: (operand: Operand) => unknown
+  ): boolean {
     let failure: CelError | undefined
     for (const operand of operands) {
       try {
@@ -139,25 +151,34 @@ export class Evaluation {
   #loop({ body, filter, name, variables }: NodeOf<"macro">, target: unknown, outer: Scope): unknown {
     const [first = "", second] = variables
     const memberOf = ([key, value]: Pair): unknown => (target instanceof Map ? key : value)
-    const scopeOf = (pair: Pair): Scope => second === undefined
-      ? { name: first, value: memberOf(pair), outer }
-      : { name: second, value: pair[1], outer: { name: first, value: pair[0], outer } }
+    const scopeOf = (pair: Pair): Scope =>
+      second === undefined
+        ? { name: first, value: memberOf(pair), outer }
+        : { name: second, value: pair[1], outer: { name: first, value: pair[0], outer } }
     const resultOf = (pair: Pair): unknown => this.#value(body, scopeOf(pair))
     const holds = (pair: Pair): boolean => asBool(resultOf(pair))
     const pairs = pairsOf(target).filter((pair) => filter === undefined || asBool(this.#value(filter, scopeOf(pair))))
     this.#charge(pairs.length)
     switch (name) {
       case "all":
-      case "exists": return this.#decide(name === "exists", pairs, resultOf)
+      case "exists":
+        return this.#decide(name === "exists", pairs, resultOf)
       case "exists_one":
-      case "existsOne": return pairs.filter(holds).length === 1
-      case "filter": return pairs.filter(holds).map(memberOf)
-      case "transformMap": return new Map(pairs.map((pair) => [pair[0], resultOf(pair)]))
-      case "transformMapEntry": return withUniqueKeys(pairs.map(resultOf).flatMap(pairsOf))
+      case "existsOne":
+        return pairs.filter(holds).length === 1
+      case "filter":
+        return pairs.filter(holds).map(memberOf)
+      case "transformMap":
+        return new Map(pairs.map((pair) => [pair[0], resultOf(pair)]))
+      case "transformMapEntry":
+        return withUniqueKeys(pairs.map(resultOf).flatMap(pairsOf))
       case "sortBy":
-        return pairs.map((pair) => ({ key: resultOf(pair), member: memberOf(pair) }))
-          .toSorted((a, b) => compare(a.key, b.key)).map(({ member }) => member)
-      default: return pairs.map(resultOf)
+        return pairs
+          .map((pair) => ({ key: resultOf(pair), member: memberOf(pair) }))
+          .toSorted((a, b) => compare(a.key, b.key))
+          .map(({ member }) => member)
+      default:
+        return pairs.map(resultOf)
     }
   }
 }

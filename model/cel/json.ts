@@ -24,9 +24,11 @@ const fromText = (text: string, format = ""): unknown => {
 /** A declared field that is null counts as absent. */
 const fromContainer = (value: object, schema: CustomSchema = {}): unknown => {
   if (!Array.isArray(value)) {
-    return new Map(Object.entries(value)
-      .filter(([key, field]) => field !== undefined && (field !== null || !ownValue(schema.properties, key)))
-      .map(([key, field]) => [key, fromJson(field, fieldOf(schema, key))]))
+    return new Map(
+      Object.entries(value)
+        .filter(([key, field]) => field !== undefined && (field !== null || !ownValue(schema.properties, key)))
+        .map(([key, field]) => [key, fromJson(field, fieldOf(schema, key))])
+    )
   }
   const items = value.map((item) => fromJson(item, schema.items))
   const type = schema["x-kubernetes-list-type"]
@@ -46,7 +48,8 @@ export const fromJson = (value: unknown, schema?: CustomSchema): unknown => {
   return converted.get(value)
 }
 
-export const base64Of = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
+export const base64Of = (bytes: Uint8Array): string =>
+  btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
 
 export const toJson = (value: unknown): unknown => {
   if (typeof value === "bigint") return Number(value)

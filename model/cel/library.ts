@@ -60,7 +60,8 @@ export class Library {
   /** Undefined if no overload accepts the types. */
   resultType(name: string, types: ReadonlyArray<Type>): Type | undefined {
     const names = types.map((type) => type.name)
-    const results = this.#named(name).filter((overload) => accepts(overload, names))
+    const results = this.#named(name)
+      .filter((overload) => accepts(overload, names))
       .map(({ result }) => resultOf(result, types[0]))
     return results.length === 0 ? undefined : results.reduce((a, b) => commonType(a, b) ?? dyn)
   }

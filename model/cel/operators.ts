@@ -5,8 +5,11 @@ import { compare, equals, fail, int, orderedTypes, Typed, typeNameOf, Uint } fro
 /** The results of `compare` for which each operator is true. */
 const orders = { "<": [-1], "<=": [-1, 0], ">": [1], ">=": [0, 1] }
 const comparisons = Object.entries(orders).flatMap(([symbol, results]) =>
-  ["int|uint|double", ...orderedTypes].map((type) =>
-    [`_${symbol}_(${type}, ${type}): bool`, (a: unknown, b: unknown) => results.includes(compare(a, b))] as const))
+  ["int|uint|double", ...orderedTypes].map(
+    (type) =>
+      [`_${symbol}_(${type}, ${type}): bool`, (a: unknown, b: unknown) => results.includes(compare(a, b))] as const
+  )
+)
 
 const onIntegers = (symbol: string, operation: (a: bigint, b: bigint) => bigint): Functions => ({
   [`_${symbol}_(int, int): int`]: (a: bigint, b: bigint) => int(operation(a, b)),

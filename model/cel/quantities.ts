@@ -37,13 +37,17 @@ export const parseQuantity = (text: string): Quantity => {
   return fail("quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'")
 }
 
-const combining = (operation: typeof addQuantities) => ({ value: a }: Quantity, other: Quantity | bigint): Quantity => {
-  const b = typeof other === "bigint" ? { text: String(other), isInteger: true } : other.value
-  return quantityOf(operation(a.text, b.text), a.isInteger && b.isInteger)
-}
+const combining =
+  (operation: typeof addQuantities) =>
+  ({ value: a }: Quantity, other: Quantity | bigint): Quantity => {
+    const b = typeof other === "bigint" ? { text: String(other), isInteger: true } : other.value
+    return quantityOf(operation(a.text, b.text), a.isInteger && b.isInteger)
+  }
 
 const asInteger = ({ identity, value }: Quantity): bigint =>
-  value.isInteger ? (BigInt(String(identity).slice(0, -1)) - 1n) / 1_000_000_000n : fail("cannot convert value to integer")
+  value.isInteger
+    ? (BigInt(String(identity).slice(0, -1)) - 1n) / 1_000_000_000n
+    : fail("cannot convert value to integer")
 const sign = ({ value }: Quantity): bigint => BigInt(compareQuantities(value.text, "0"))
 
 export const quantities: Functions = {

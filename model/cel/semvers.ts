@@ -20,7 +20,10 @@ const parse = (text: string, normalizes: boolean = false): Semver | undefined =>
   const [, core = "", preRelease] = pattern.exec(normalizes ? normalized(text) : text) ?? []
   const parts = [...core.split("."), ...(preRelease?.split(".") ?? [])]
   if (parts.some((part) => /^(0\d+)?$/.test(part))) return undefined
-  return new Typed("semver", parts.map((part) => (/^\d+$/.test(part) ? BigInt(part) : part)))
+  return new Typed(
+    "semver",
+    parts.map((part) => (/^\d+$/.test(part) ? BigInt(part) : part))
+  )
 }
 
 const compareVersions = ({ value: a }: Semver, { value: b }: Semver): number => {

@@ -18,11 +18,13 @@ const offsetOf = (text: string, position: bigint): number => {
 }
 const positionOf = (text: string, offset: number): bigint => (offset < 0 ? -1n : lengthOf(text.slice(0, offset)))
 
-const search = (method: "indexOf" | "lastIndexOf") => (text: string, part: string, from?: bigint): bigint => {
-  if (from === undefined) return positionOf(text, text[method](part))
-  if (part === "") return from
-  return from >= lengthOf(text) ? -1n : positionOf(text, text[method](part, offsetOf(text, from)))
-}
+const search =
+  (method: "indexOf" | "lastIndexOf") =>
+  (text: string, part: string, from?: bigint): bigint => {
+    if (from === undefined) return positionOf(text, text[method](part))
+    if (part === "") return from
+    return from >= lengthOf(text) ? -1n : positionOf(text, text[method](part, offsetOf(text, from)))
+  }
 
 const substring = (text: string, start: bigint, end: bigint = lengthOf(text)): string => {
   const part = text.slice(offsetOf(text, start), offsetOf(text, end))

@@ -2,7 +2,8 @@
 import { durationText, timestampText } from "#model/cel/times.ts"
 import { fail, keyOf, type List, Typed, typeNameOf, utf8 } from "#model/cel/values.ts"
 
-const withExponent = (value: number, digits?: number): string => value.toExponential(digits).replace(/(?<=e.)\d$/, "0$&")
+const withExponent = (value: number, digits?: number): string =>
+  value.toExponential(digits).replace(/(?<=e.)\d$/, "0$&")
 
 /** Go's %g. */
 const doubleText = (value: number): string => {
@@ -28,13 +29,18 @@ export const textOf = (value: unknown): string => {
   if (typeof value === "number") return doubleText(value)
   if (value instanceof Uint8Array) return decoded(value)
   if (Array.isArray(value)) return `[${value.map(itemText).join(", ")}]`
-  if (value instanceof Map) return `{${[...value].map((entry) => entry.map(itemText).join(":")).sort().join(", ")}}`
+  if (value instanceof Map)
+    return `{${[...value]
+      .map((entry) => entry.map(itemText).join(":"))
+      .sort()
+      .join(", ")}}`
   if (!(value instanceof Typed)) return String(value)
   if (value.type === "duration") return durationText(value)
   return value.type === "timestamp" ? timestampText(value) : String(value.value)
 }
 
-export const hexOf = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")
+export const hexOf = (bytes: Uint8Array): string =>
+  Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")
 
 const radixes: Readonly<Record<string, number>> = { b: 2, o: 8, d: 10, x: 16 }
 /** The limit of Intl.NumberFormat in Node 20. */

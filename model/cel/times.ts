@@ -35,7 +35,8 @@ export const parseTimestamp = (text: string): Time => {
   return timestampOf(BigInt(at_ms) * millisecond_ns + BigInt(fraction.padEnd(9, "0").slice(0, 9)))
 }
 
-const fractionText = (length_ns: bigint): string => `.${String(length_ns % second_ns).padStart(9, "0")}`.replace(/\.?0*$/, "")
+const fractionText = (length_ns: bigint): string =>
+  `.${String(length_ns % second_ns).padStart(9, "0")}`.replace(/\.?0*$/, "")
 
 export const durationText = ({ value }: Time): string => {
   const length_ns = value < 0 ? -value : value
@@ -72,13 +73,19 @@ const calendarFields: Readonly<Record<string, (date: Calendar) => number>> = {
   Seconds: (date) => date.getUTCSeconds(),
   Milliseconds: (date) => date.getUTCMilliseconds()
 }
-const durationUnits = { Hours: 3_600n * second_ns, Minutes: 60n * second_ns, Seconds: second_ns, Milliseconds: millisecond_ns }
+const durationUnits = {
+  Hours: 3_600n * second_ns,
+  Minutes: 60n * second_ns,
+  Seconds: second_ns,
+  Milliseconds: millisecond_ns
+}
 
 export const times: Functions = {
   "timestamp(string): timestamp": parseTimestamp,
   "timestamp(int): timestamp": (seconds: bigint) => timestampOf(seconds * second_ns),
   "timestamp(timestamp): timestamp": (time: Time) => time,
-  "duration(string): duration": (text) => durationOf(parseGoDuration(text) ?? notConvertible("google.protobuf.Duration")),
+  "duration(string): duration": (text) =>
+    durationOf(parseGoDuration(text) ?? notConvertible("google.protobuf.Duration")),
   "duration(duration): duration": (time: Time) => time,
   "int(timestamp): int": (time) => wholeUnits(time, second_ns),
   "int(duration): int": ({ value }: Time) => value,
@@ -88,8 +95,16 @@ export const times: Functions = {
   "_-_(duration, duration): duration": (a: Time, b: Time) => durationOf(a.value - b.value),
   "_-_(timestamp, timestamp): duration": (a: Time, b: Time) => durationOf(a.value - b.value),
   "_-_(timestamp, duration): timestamp": (a: Time, b: Time) => timestampOf(a.value - b.value),
-  ...Object.fromEntries(Object.entries(calendarFields).map(([name, read]) =>
-    [`.get${name}(timestamp, string?): int`, (time: Time, zone?: string) => BigInt(read(calendarOf(time, zone)))])),
-  ...Object.fromEntries(Object.entries(durationUnits).map(([name, unit_ns]) =>
-    [`.get${name}(duration): int`, ({ value }: Time) => value / unit_ns]))
+  ...Object.fromEntries(
+    Object.entries(calendarFields).map(([name, read]) => [
+      `.get${name}(timestamp, string?): int`,
+      (time: Time, zone?: string) => BigInt(read(calendarOf(time, zone)))
+    ])
+  ),
+  ...Object.fromEntries(
+    Object.entries(durationUnits).map(([name, unit_ns]) => [
+      `.get${name}(duration): int`,
+      ({ value }: Time) => value / unit_ns
+    ])
+  )
 }

@@ -27,7 +27,9 @@ const decodeString = (text: string, offset: number): string | Uint8Array => {
   const body = text.slice(opening.length, -quote.length)
   const parts = /r/i.test(prefix) ? [body] : (body.match(stringPart) ?? []).map((part) => decodePart(part, offset))
   if (/b/i.test(prefix)) {
-    return Uint8Array.from(parts.flatMap((part) => (typeof part === "number" ? part : [...new TextEncoder().encode(part)])))
+    return Uint8Array.from(
+      parts.flatMap((part) => (typeof part === "number" ? part : [...new TextEncoder().encode(part)]))
+    )
   }
   return parts.map((part) => (typeof part === "number" ? String.fromCodePoint(part) : part)).join("")
 }

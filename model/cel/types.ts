@@ -19,8 +19,10 @@ export const string: Type = { name: "string" }
 export const listOf = (item: Type): Type => ({ name: "list", item })
 export const mapOf = (key: Type, item: Type): Type => ({ name: "map", key, item })
 export const optionalOf = (item: Type): Type => ({ name: "optional_type", item })
-export const objectOf = (fields: Readonly<Record<string, Type>>): Type =>
-  ({ name: "object", field: (name) => ownValue(fields, name) })
+export const objectOf = (fields: Readonly<Record<string, Type>>): Type => ({
+  name: "object",
+  field: (name) => ownValue(fields, name)
+})
 
 export const mayBe = (type: Type, name: string): boolean => type.name === "dyn" || type.name === name
 
@@ -40,7 +42,11 @@ export const commonType = (a: Type = dyn, b: Type = dyn): Type | undefined => {
 
 const scalars = { boolean: "bool", integer: "int", number: "double" }
 const formats = { byte: "bytes", date: "timestamp", "date-time": "timestamp", duration: "duration" }
-const identity = objectOf({ apiVersion: string, kind: string, metadata: objectOf({ name: string, generateName: string }) })
+const identity = objectOf({
+  apiVersion: string,
+  kind: string,
+  metadata: objectOf({ name: string, generateName: string })
+})
 
 /** `isRoot` says that the schema is that of a whole object. */
 export const typeOfSchema = (schema: CustomSchema = {}, isRoot = false): Type => {
@@ -50,11 +56,16 @@ export const typeOfSchema = (schema: CustomSchema = {}, isRoot = false): Type =>
   if (type === "array") return listOf(typeOfSchema(items))
   if (type !== "object") return { name: ownValue(scalars, type) ?? "dyn" }
   if (typeof additionalProperties === "object") return mapOf(string, typeOfSchema(additionalProperties))
-  const declared: Type = { name: "object", field: (name) => {
-    const property = ownValue(properties, name)
-    return property && typeOfSchema(property)
-  } }
+  const declared: Type = {
+    name: "object",
+    field: (name) => {
+      const property = ownValue(properties, name)
+      return property && typeOfSchema(property)
+    }
+  }
   if (!isRoot && schema["x-kubernetes-embedded-resource"] !== true) return declared
   const declaresIdentity = properties?.["kind"] && properties["metadata"]?.properties?.["generateName"]
-  return declaresIdentity ? declared : { name: "object", field: (name) => identity.field!(name) ?? declared.field!(name) }
+  return declaresIdentity
+    ? declared
+    : { name: "object", field: (name) => identity.field!(name) ?? declared.field!(name) }
 }

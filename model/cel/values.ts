@@ -73,8 +73,9 @@ export const typeNameOf = (value: unknown): string => {
 
 /** The types that an expression can name, as in `type(self) == string`. */
 export const typeValues: ReadonlyMap<string, Typed<string>> = new Map([
-  ...["bool", "bytes", "double", "int", "list", "map", "null_type", "optional_type", "string", "type", "uint"]
-    .map((name) => [name, new Typed("type", name)] as const),
+  ...["bool", "bytes", "double", "int", "list", "map", "null_type", "optional_type", "string", "type", "uint"].map(
+    (name) => [name, new Typed("type", name)] as const
+  ),
   ["google.protobuf.Duration", new Typed("type", "duration")],
   ["google.protobuf.Timestamp", new Typed("type", "timestamp")]
 ])

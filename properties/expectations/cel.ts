@@ -22,8 +22,10 @@ const environment: Environment = {
   extension: "bind"
 }
 
-const absenceClaims: ReadonlySet<string> = new Set(["objects==[]", ...["size(objects)", "objects.size()"]
-  .flatMap((size) => [`${size}==0`, `0==${size}`, `${size}<1`, `${size}<=0`])])
+const absenceClaims: ReadonlySet<string> = new Set([
+  "objects==[]",
+  ...["size(objects)", "objects.size()"].flatMap((size) => [`${size}==0`, `0==${size}`, `${size}<1`, `${size}<=0`])
+])
 
 const messageOf = (error: CelError, subject: object): string => {
   if (error instanceof NoSuchField) {

@@ -50,18 +50,24 @@ class PathChecker {
   shapeOf(node: Node, variables: Variables): Shape {
     const shapeOf = (child: Node): Shape => this.shapeOf(child, variables)
     switch (node.type) {
-      case "literal": return anything
-      case "name": return variables.get(node.name) ?? anything
-      case "select": return this.#field(shapeOf(node.target), unescaped(node.field))
+      case "literal":
+        return anything
+      case "name":
+        return variables.get(node.name) ?? anything
+      case "select":
+        return this.#field(shapeOf(node.target), unescaped(node.field))
       case "index":
         shapeOf(node.key)
         return this.#index(shapeOf(node.target), node.key)
-      case "call": return this.#call(node, node.args.map(shapeOf))
-      case "list": return listOf(either(node.entries.map(({ value }) => shapeOf(value))))
+      case "call":
+        return this.#call(node, node.args.map(shapeOf))
+      case "list":
+        return listOf(either(node.entries.map(({ value }) => shapeOf(value))))
       case "map":
         node.entries.flatMap(({ key, value }) => [key!, value]).forEach(shapeOf)
         return node.entries.length === 0 ? empty : anything
-      case "macro": return this.#macro(node, variables)
+      case "macro":
+        return this.#macro(node, variables)
     }
   }
 

@@ -10,7 +10,8 @@ const at = (value: unknown, ...path: ReadonlyArray<string>): unknown =>
   path.reduce((inner, key) => (inner instanceof Map ? inner.get(key) : undefined), value)
 
 const hasCondition = (object: Fields, type: string): boolean =>
-  [at(object, "status", "conditions")].flat()
+  [at(object, "status", "conditions")]
+    .flat()
     .some((condition) => at(condition, "type") === type && at(condition, "status") === "True")
 
 const byReplicas = { ready: "readyReplicas", desired: ["spec", "replicas"] }
@@ -38,7 +39,8 @@ const quantities: Functions = {
   "quantity(string|int|double): double": (text) => quantity(parseQuantity(String(text)).value.text),
   "sign(double): int": (value) => BigInt(compare(value, 0)),
   ".isInteger(double): bool": Number.isInteger,
-  ".asInteger(double): int": (value) => (Number.isInteger(value) ? BigInt(value) : fail("cannot convert value to integer")),
+  ".asInteger(double): int": (value) =>
+    Number.isInteger(value) ? BigInt(value) : fail("cannot convert value to integer"),
   ".asApproximateFloat(double): double": Number,
   ".add(double, double|int): double": (a, b) => sum(a, Number(b)),
   ".sub(double, double|int): double": (a, b) => sum(a, -Number(b)),

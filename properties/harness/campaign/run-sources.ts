@@ -17,7 +17,7 @@ export interface RunSource {
   readonly generate: (random: Random, earlier: SituationCounts) => DirectedRun
 }
 
-const ofEtcd: RunSource = { component: "etcd", weight: 7, generate: etcdRig } // ASSUMED: the weight.
+const ofEtcd: RunSource = { component: "etcd", weight: 8, generate: etcdRig } // ASSUMED: the weight.
 
 export const sourcesAbout = (topic?: Topic): ReadonlyArray<RunSource> => {
   if (topic === "etcd" || topic === "elections") return [ofEtcd]

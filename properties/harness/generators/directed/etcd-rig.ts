@@ -10,8 +10,10 @@ import type { FaultBody } from "#properties/harness/generators/faults/kind.ts"
 import { defined } from "#properties/harness/generators/numbers.ts"
 import { etcdSession, etcdStep } from "#properties/harness/generators/operations/etcd-session.ts"
 import { controlPlane, type Topology } from "#properties/harness/generators/run-input.ts"
+import type { Fault } from "#model/events/faults.ts"
 
-const safety_ms = 25_000
+/** Clients and new faults stop after this time. */
+const active_ms = 25_000
 const faults_max = 20
 const faultKinds = [
   "crash",
@@ -37,12 +39,12 @@ const faultsOf = (
   random: Random,
   topology: Topology,
   kind: (typeof faultKinds)[number],
-  member: number
+  member: number,
+  duration_ms: number
 ): ReadonlyArray<FaultBody> => {
   const machine = `cp-${member}`
   const process = `etcd/${member}`
   const others = controlPlane(topology).filter((other) => other !== machine)
-  const duration_ms = random.logUniform(500, 12_000)
   const partition = (from: ReadonlyArray<string>, to: ReadonlyArray<string>, oneWay: boolean): FaultBody => ({
     type: "network.partition",
     from,
@@ -60,7 +62,7 @@ const faultsOf = (
   switch (kind) {
     case "crash":
     case "restart":
-      return [{ type: `process.${kind}`, process, restart_ms: random.logUniform(10, 4_000) }]
+      return [{ type: `process.${kind}`, process, restart_ms: random.pick([10, 300, duration_ms]) }]
     case "pause":
       return [{ type: "process.pause", process, duration_ms }]
     case "isolate":
@@ -86,7 +88,7 @@ const faultsOf = (
   }
 }
 
-const directorOf = (random: Random, topology: Topology): Director => {
+const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean): Director => {
   const possible = topology.etcds > 1 ? faultKinds : (["crash", "pause", "slowDisk", "power"] as const)
   const kinds = random.several(possible, 1 + random.below(4))
   const burst = etcdSession["etcd.session"].generate({ on: new Set(), topology })
@@ -97,29 +99,62 @@ const directorOf = (random: Random, topology: Topology): Director => {
   let next_ms = random.below(gap_ms)
   let leader = 0
   let faults = 0
+  const lastingFault = hasLastingFault ? 1 + random.below(3) : Infinity
   return ({ actor, at_ms, event: { type } }) => {
-    if (!actor.startsWith("etcd/") || faults >= faults_max || at_ms === 0) return undefined
+    if (
+      !actor.startsWith("etcd/") ||
+      faults >= Math.min(faults_max, lastingFault + 1) ||
+      at_ms === 0 ||
+      at_ms > active_ms
+    )
+      return undefined
     const member = Number(actor.slice("etcd/".length))
     const formerLeader = leader
     if (type === "raft.elected") leader = member
     const count = (counts.get(type) ?? 0) + 1
     counts.set(type, count)
+    // Clients of the old and the new leader act at the moment of the change.
+    if (leader !== formerLeader && random.chance(0.4)) {
+      return [leader, formerLeader].map((served, index) => ({
+        delay_ms: index * random.logUniform(10, 500),
+        operation: { ...random.sample(burst), member: served }
+      }))
+    }
     const isDue = at_ms >= next_ms
     if (!isDue && !random.chance(type === "raft.elected" ? electionRate : rate / (count + 2))) return undefined
     if (isDue) next_ms = at_ms + random.below(gap_ms)
     faults++
     const target = random.pick([leader, member, isDue ? random.below(topology.etcds) : member])
     const delay_ms = random.logUniform(1, 50) - 1
-    const reactions: Array<Reaction> = faultsOf(random, topology, random.pick(kinds), target).map((fault) => ({
-      delay_ms,
-      fault
-    }))
+    const duration_ms = faults === lastingFault ? 3 * active_ms : random.logUniform(800, 12_000)
+    const reactions: Array<Reaction> = faultsOf(random, topology, random.pick(kinds), target, duration_ms).map(
+      (fault) => ({
+        delay_ms,
+        fault
+      })
+    )
     for (const served of new Set([target, formerLeader])) {
       if (random.chance(0.4)) reactions.push({ delay_ms: 0, operation: { ...random.sample(burst), member: served } })
     }
     return reactions
   }
 }
+
+/** Every link is slow throughout, which lengthens the time in which members disagree. */
+const slowNetwork = (random: Random, topology: Topology): ReadonlyArray<Fault> =>
+  controlPlane(topology).flatMap((from, index, machines) =>
+    machines
+      .slice(index + 1)
+      .map((to): Fault => ({
+        type: "network.slow",
+        id: random.id(),
+        at_ms: 0,
+        duration_ms: active_ms,
+        from,
+        to,
+        latency_ms: random.logUniform(20, 500)
+      }))
+  )
 
 export const etcdRig = (random: Random): DirectedRun => {
   const topology: Topology = defined({
@@ -133,7 +168,7 @@ export const etcdRig = (random: Random): DirectedRun => {
     etcdWatchBatch: random.pick([undefined, 1, 2, 5])
   })
   const length = Math.ceil(random.pick([20, 50, 100]) / topology.etcds)
-  const steps = fc.array(etcdStep(Math.round((4 * safety_ms) / length)), { minLength: length, maxLength: length })
+  const steps = fc.array(etcdStep(Math.round((4 * active_ms) / length)), { minLength: length, maxLength: length })
   const operations = controlPlane(topology).map((_, member): Operation => ({
     type: "etcd.session",
     id: random.id(),
@@ -141,19 +176,21 @@ export const etcdRig = (random: Random): DirectedRun => {
     member,
     steps: random.sample(steps)
   }))
+  // Some runs show whether the other members settle while one fault stays.
+  const hasLastingFault = random.chance(0.25)
   return {
     input: {
       seed: random.id(),
       topology,
       swarm: [],
       operations,
-      faults: [],
+      faults: random.chance(0.25) ? slowNetwork(random, topology) : [],
       choices: [],
-      safety_ms,
+      safety_ms: hasLastingFault ? 3 * active_ms : active_ms,
       core_ms: random.chance(0.15) ? 120_000 : 0,
       healed_ms: 400_000,
       endsEarly: true
     },
-    director: directorOf(random, topology)
+    director: directorOf(random, topology, hasLastingFault)
   }
 }

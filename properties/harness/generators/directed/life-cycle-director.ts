@@ -1,6 +1,6 @@
 /**
- * Takes a few objects through their lives. Operations and faults come while the component is in the middle of its
- * work, directly after each other, or after a pause in which it settles. All numbers are ASSUMED.
+ * Takes a few objects through their lives, in episodes with pauses between them in which the component can settle. An
+ * episode is one change that may be interrupted, or several changes during a fault. All numbers are ASSUMED.
  */
 import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
@@ -23,10 +23,11 @@ export interface LifeCyclePlan {
   readonly until_ms: number
 }
 
-const operations_max = 30
-const faults_max = 8
-/** The number of pauses that fit into a run, if each has the longest length. */
-const pauses = 5
+const operations_max = 45
+const faults_max = 12
+const episodes = 18
+/** A run's last part deletes little, so that its final state has objects to check. */
+const lastPart = 0.7
 
 export class LifeCycleDirector {
   readonly operations: NextOperation
@@ -35,11 +36,14 @@ export class LifeCycleDirector {
   readonly #targets: Targets
   readonly #faults: NextFault
   readonly #situations: Situations
-  /** The probabilities of reacting to a situation of weight 1, and of following one operation with another. */
-  readonly #rate: number
-  readonly #followUpRate: number
   readonly #waiting: Array<Operation["type"]>
-  #pauseEnds_ms: number
+  /** The operations in progress that create their object again themselves. */
+  readonly #replacing = new Set<number>()
+  #nextEpisode_ms: number
+  /** What is left of the current episode. */
+  #interruptions = 1
+  #followUps = 0
+  #followUpWithin_ms = 0
   #operationCount = 0
   #faultCount = 0
 
@@ -49,53 +53,75 @@ export class LifeCycleDirector {
     this.#plan = plan
     this.#targets = new Targets(random)
     this.operations = new NextOperation(random, profile, scene, this.#targets)
-    this.#faults = new NextFault(random, profile, scene, until_ms / 2)
+    this.#faults = new NextFault(random, profile, scene, until_ms / 3)
     this.#situations = new Situations(profile, earlier)
-    this.#rate = random.pick([0.01, 0.02, 0.04])
-    this.#followUpRate = random.pick([0.1, 0.3, 0.5])
     this.#waiting = profile.first.slice(1)
-    this.#pauseEnds_ms = from_ms + random.below(until_ms / pauses)
+    this.#nextEpisode_ms = from_ms + 5_000
   }
 
   onEvent(line: Line): ReadonlyArray<Reaction> | undefined {
     const { at_ms, event } = line
     const { from_ms, until_ms } = this.#plan
-    const random = this.#random
-    if (at_ms > until_ms || this.#operationCount >= operations_max) return undefined
     const focus = this.#targets.onEvent(line)
     if (at_ms < from_ms) return undefined
     this.#faults.onEvent(line)
-    if (event.type === "operation.completed") return this.#followUp()
-    if (event.type === "object.deleted" && focus !== undefined && random.chance(0.5)) {
-      const recreation = this.operations.recreation(focus)
-      if (recreation !== undefined) return [...this.#fault(0.3, line, focus), ...this.#operation(recreation, 1_000)]
+    this.operations.isEnding = at_ms > lastPart * until_ms
+    if (event.type === "operation.invoked" && /\.(recreate|replace|move)$/.test(event.operation.type)) {
+      this.#replacing.add(event.operation.id)
     }
-    if (at_ms >= this.#pauseEnds_ms) {
-      this.#pauseEnds_ms = at_ms + random.below(until_ms / pauses)
-      return [...this.#fault(0.3, line), ...this.#operation(this.operations.any(), 100)]
+    if (event.type === "operation.completed") {
+      this.#replacing.delete(event.operation.id)
+      return this.#followUp(line)
     }
+    if (event.type === "object.deleted" && focus !== undefined && this.#replacing.size === 0) {
+      const recreation = this.#random.chance(0.7) ? this.operations.recreation(focus) : undefined
+      if (recreation !== undefined) return [...this.#fault(0.2, line, focus), ...this.#operation(recreation, 1_000)]
+    }
+    if (at_ms >= this.#nextEpisode_ms && at_ms <= until_ms) return this.#episode(line)
+    return this.#interruption(line, focus)
+  }
+
+  #episode(line: Line): ReadonlyArray<Reaction> {
+    const random = this.#random
+    const faults = this.#fault(0.4, line)
+    this.#nextEpisode_ms = line.at_ms + random.below((2 * this.#plan.until_ms) / episodes)
+    this.#interruptions = random.pick([0, 1, 1, 2])
+    this.#followUps = random.pick(faults.length > 0 ? [0, 1, 1, 2] : [0, 0, 0, 1, 2])
+    this.#followUpWithin_ms = random.pick([100, 3_000])
+    const concurrent = random.chance(0.15) ? this.#operation(this.operations.any(), 20) : []
+    return [...faults, ...this.#operation(this.operations.any(), 20), ...concurrent]
+  }
+
+  /** A rare situation is interrupted even between episodes, because a timer may have caused it. */
+  #interruption(line: Line, focus?: Subject): ReadonlyArray<Reaction> | undefined {
+    const random = this.#random
     const weight = this.#situations.weightOf(line, focus)
-    if (weight === 0 || !random.chance(this.#rate * weight)) return undefined
-    const faults = this.#fault(0.5, line, focus)
-    if (faults.length > 0 && random.chance(0.4)) return faults
+    if (weight === 0) return undefined
+    const probability = Math.max(this.#interruptions > 0 ? 0.05 * weight : 0, 0.006 * weight ** 2)
+    if (!random.chance(Math.min(0.5, probability))) return undefined
+    this.#interruptions--
+    const faults = this.#fault(0.6, line, focus)
+    if (faults.length > 0 && random.chance(0.6)) return faults
     return [...faults, ...this.#operation(this.operations.any(focus), 300)]
   }
 
-  #followUp(): ReadonlyArray<Reaction> | undefined {
+  #followUp(line: Line): ReadonlyArray<Reaction> | undefined {
     const type = this.#waiting.shift()
-    if (type !== undefined) return this.#operation(this.operations.ofType(type), 1_000)
-    return this.#random.chance(this.#followUpRate) ? this.#operation(this.operations.any(), 3_000) : undefined
+    if (type !== undefined) return this.#operation(this.operations.ofType(type), 300)
+    if (this.#followUps-- <= 0) return undefined
+    return [...this.#fault(0.15, line), ...this.#operation(this.operations.any(), this.#followUpWithin_ms)]
   }
 
   #operation(operation: OperationBody | undefined, within_ms: number): ReadonlyArray<Reaction> {
-    if (operation === undefined) return []
-    this.#operationCount++
-    return [{ operation, delay_ms: this.#random.chance(0.3) ? 0 : this.#random.logUniform(1, within_ms) }]
+    if (operation === undefined || this.#operationCount++ >= operations_max) return []
+    return [{ operation, delay_ms: this.#random.chance(0.3) ? 0 : this.#random.logUniform(within_ms / 30, within_ms) }]
   }
 
+  /** The faults are spread over the run, so that some are left for objects that have settled. */
   #fault(probability: number, line: Line, focus?: Subject): ReadonlyArray<Reaction> {
-    const { patterns } = this.#plan
-    if (patterns.length === 0 || this.#faultCount >= faults_max || !this.#random.chance(probability)) return []
+    const { patterns, until_ms } = this.#plan
+    const allowed = faults_max * Math.min(1, 0.1 + line.at_ms / until_ms)
+    if (patterns.length === 0 || this.#faultCount >= allowed || !this.#random.chance(probability)) return []
     this.#faultCount++
     return this.#faults.of(this.#random.pick(patterns), line, focus)
   }

@@ -10,7 +10,7 @@ import type { Random } from "#properties/harness/generators/directed/random.ts"
 import type { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
 import { about, type FocusArea, isFeatureOf } from "#properties/harness/generators/focus-areas.ts"
 import { sequencesOfFocusArea } from "#properties/harness/generators/operation-sequences.ts"
-import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
+import type { RunInput, Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import { sessionsIn } from "#properties/harness/generators/sessions.ts"
 import { sizeIn, small } from "#properties/harness/generators/sizes.ts"
 import { features } from "#properties/harness/generators/swarm.ts"
@@ -19,13 +19,13 @@ import * as fc from "fast-check"
 
 const likelihoodOf = (profile: Profile, area: FocusArea | undefined, option: string): number => {
   const [group, name] = option.split(":") as [string, string]
-  if (area !== undefined && isFeatureOf(area, option)) return 0.9
+  if (area !== undefined && isFeatureOf(area, option)) return 0.95
   switch (group) {
     case "operation":
-      if (profile.own.test(name)) return 0.8
+      if (profile.own.test(name)) return 0.9
       return profile.around.test(name) || /^(any\.(delete|patch)|api\.session)/.test(name) ? 0.5 : 0
     case "spec":
-      return profile.specs?.test(name) === true ? 0.45 : 0.05
+      return profile.specs?.test(name) === true ? 0.5 : 0.05
     case "program":
       return profile.component === "kubelet" ? 0.5 : 0.15
     default:
@@ -51,7 +51,7 @@ const swarmOf = (random: Random, profile: Profile): Swarm => {
 const topologyOf = (random: Random, profile: Profile, on: Swarm, patterns: ReadonlyArray<FaultPattern>): Topology => {
   const leaderElect = profile.component === "leader-election"
   const hasServers =
-    patterns.includes("staleServer") || (profile.processes.includes("api-server") && random.chance(0.6))
+    patterns.includes("staleServer") || random.chance(profile.processes.includes("api-server") ? 0.7 : 0.05)
   const size = {
     ...sizeIn(on),
     etcds: fc.constant(1),
@@ -59,17 +59,39 @@ const topologyOf = (random: Random, profile: Profile, on: Swarm, patterns: Reado
     instances: fc.constant(leaderElect ? 2 : 1),
     workers: profile.hasNodes === true ? fc.constantFrom(2, 2, 2, 3) : fc.constantFrom(1, 1, 1, 2)
   }
-  return { ...random.sample(generatedTopology(on, size)), store: "abstract", leaderElect }
+  // Heartbeats matter only if nodes are lost.
+  const heartbeats = patterns.includes("lostNode") || random.chance(0.2) ? {} : { nodeHeartbeat_s: 60 }
+  return { ...random.sample(generatedTopology(on, size)), ...heartbeats, store: "abstract", leaderElect }
 }
 
 /** The cluster has started by then. */
 const from_ms = 3_000
 
+/** With two API servers, the components connect to the first, and a user connects to each. */
+const connections = ({ apiServers }: Topology): Pick<RunInput, "faults" | "operations"> => {
+  if (apiServers === 1) return { faults: [], operations: [] }
+  return {
+    faults: [
+      { type: "balancer.pin", id: 0, at_ms: 0, duration_ms: from_ms - 300, backend: "api-server/0" },
+      { type: "balancer.pin", id: 1, at_ms: from_ms - 250, duration_ms: 200, backend: "api-server/1" }
+    ],
+    operations: [0, 1].map((user) => ({
+      type: "pods.list",
+      id: user,
+      at_ms: from_ms - 400 + 200 * user,
+      consistent: false
+    }))
+  }
+}
+
+/** Gives a node the label that pods select. */
+const labelling: Operation = { type: "node.label", id: 2, at_ms: from_ms, node: "worker-1", present: true }
+
 export const lifeCycleRun = (random: Random, profile: Profile, earlier: SituationCounts): DirectedRun => {
   const on = swarmOf(random, profile)
   const patterns = faultPatterns(random, profile)
   const isSlow = patterns.includes("lostNode") || random.chance(profile.hasLongTimers === true ? 0.5 : 0.1)
-  const until_ms = isSlow ? random.logUniform(80_000, 300_000) : random.logUniform(20_000, 80_000)
+  const until_ms = isSlow ? random.logUniform(120_000, 300_000) : random.logUniform(40_000, 120_000)
   const whole = { on, topology: topologyOf(random, profile, on, patterns) }
   const sequences = random.chance(0.2) ? random.sample(sequencesOfFocusArea(whole, until_ms)) : []
   const topics = on.has("operation:api.session") ? sessionsIn(whole).map(([topic]) => topic) : []
@@ -84,15 +106,16 @@ export const lifeCycleRun = (random: Random, profile: Profile, earlier: Situatio
     earlier
   )
   const first = { ...director.operations.ofType(profile.first[0]!), id: random.id(), at_ms: from_ms } as Operation
+  const { faults, operations } = connections(topology)
   return {
     input: {
       seed: random.id(),
       topology,
       swarm: [...on],
-      operations: [first, ...sequences],
-      faults: [],
+      operations: [...operations, ...(on.has("spec:selectors") ? [labelling] : []), first, ...sequences],
+      faults,
       choices: [],
-      safety_ms: until_ms + (isSlow && random.chance(0.3) ? 400_000 : 40_000),
+      safety_ms: until_ms + (isSlow && random.chance(0.3) ? 400_000 : 30_000),
       ...phasesOf(topology),
       endsEarly: true
     },

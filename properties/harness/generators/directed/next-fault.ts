@@ -33,13 +33,18 @@ export const faultPatterns = (
   random: Random,
   { component, faults, hasNodes }: Profile
 ): ReadonlyArray<FaultPattern> => {
-  if (random.chance(0.15)) return []
+  if (random.chance(0.12)) return []
   const patterns: Array<FaultPattern> = [...random.several(ofEveryComponent, 1 + random.below(3))]
+  if (random.chance(0.7)) patterns.push("crash")
   if (faults !== undefined && random.chance(faults.length > 1 ? 0.6 : 0.2)) patterns.push("environment")
-  if (hasNodes === true && random.chance(component === "node-lifecycle" ? 0.8 : 0.35)) patterns.push("lostNode")
-  if (component === "api-server" && random.chance(0.5)) patterns.push("staleServer")
+  if (component === "node-lifecycle" || random.chance(hasNodes === true ? 0.35 : 0.1)) patterns.push("lostNode")
+  if (component === "leader-election") patterns.push("pause")
+  if (component === "api-server" && random.chance(0.7)) patterns.push("staleServer")
   return patterns
 }
+
+/** Every component depends on the work of these. */
+const neighbours = ["controller-manager", "kubelet"]
 
 const now = (fault: FaultBody): Reaction => ({ delay_ms: 0, fault })
 
@@ -51,6 +56,10 @@ export class NextFault {
   readonly #longest_ms: number
   /** The kinds of requests that the component has sent. */
   readonly #requests = new Map<string, Aim>()
+
+  /** The times until which API servers were stale, and until which a node is lost. */
+  readonly #staleUntil_ms: Array<number> = []
+  #lostUntil_ms = 0
 
   constructor(random: Random, profile: Profile, { on, topology }: Scene, longest_ms: number) {
     this.#random = random
@@ -67,12 +76,13 @@ export class NextFault {
     this.#requests.set(`${actor} ${verb} ${resource}`, { process: actor, verb, resource })
   }
 
-  of(pattern: FaultPattern, { actor }: Line, focus?: Subject): ReadonlyArray<Reaction> {
+  of(pattern: FaultPattern, { actor, at_ms }: Line, focus?: Subject): ReadonlyArray<Reaction> {
     const random = this.#random
-    const instances = this.#instancesOf(random.pick(this.#profile.processes))
+    const components = random.chance(0.1) ? neighbours : this.#profile.processes
+    const instances = this.#instancesOf(random.pick(components))
     if (instances.length === 0) return []
     const process = instances.includes(actor) ? actor : random.pick(instances)
-    const duration_ms = random.logUniform(this.#longest_ms / 50, this.#longest_ms)
+    const duration_ms = random.logUniform(this.#longest_ms / random.pick([3, 10, 50]), this.#longest_ms)
     switch (pattern) {
       case "crash":
       case "restart":
@@ -88,13 +98,13 @@ export class NextFault {
           ...this.#crashes(this.#instancesOf("api-server"), duration_ms)
         ]
       case "staleServer":
-        return this.#staleServer(process, duration_ms)
+        return this.#staleServer(process, at_ms)
       case "request":
         return [now(this.#request(process))]
       case "environment":
         return [now(this.#environment(duration_ms))]
       case "lostNode":
-        return [now(this.#lostNode(actor))]
+        return at_ms < this.#lostUntil_ms && random.chance(0.8) ? [] : [now(this.#lostNode(actor, at_ms))]
     }
   }
 
@@ -108,21 +118,31 @@ export class NextFault {
 
   #hold(process: string, duration_ms: number, focus?: Subject): Reaction {
     if (/^(etcd|container-runtime)\//.test(process)) return now({ type: "process.pause", process, duration_ms })
-    if (process.startsWith("api-server/")) return now({ type: "watch.hold", process, duration_ms })
+    if (process.startsWith("api-server/") || this.#random.chance(0.25))
+      return now({ type: "watch.hold", process, duration_ms })
     const { resources } = this.#profile
     const isOfFocus = focus !== undefined && resources.includes(focus.resource) && this.#random.chance(0.5)
     const resource = isOfFocus ? focus.resource : this.#random.pick(resources)
     return now({ type: "watch.hold", process, resource, duration_ms })
   }
 
-  /** An API server's cache falls behind, and the process restarts against that server. */
-  #staleServer(process: string, behind_ms: number): ReadonlyArray<Reaction> {
-    const backend = this.#random.pick(this.#instancesOf("api-server"))
-    const duration_ms = this.#random.logUniform(2_000, 20_000)
+  /** The cache of the API server that the component does not use falls behind. Then the component restarts against it. */
+  #staleServer(process: string, at_ms: number): ReadonlyArray<Reaction> {
+    if (at_ms < (this.#staleUntil_ms.at(-1) ?? 0)) return []
+    const behind_ms = this.#random.logUniform(this.#longest_ms / 5, this.#longest_ms)
+    const duration_ms = this.#random.logUniform(2_000, 10_000)
+    const backend = `api-server/${this.#staleUntil_ms.push(at_ms + behind_ms + duration_ms) % 2}`
+    const clients = /^(api-server|etcd)\//.test(process)
+      ? neighbours.flatMap((name) => this.#instancesOf(name))
+      : [process]
     return [
-      now({ type: "watch.hold", process: backend, duration_ms: behind_ms + duration_ms }),
+      // The delay lets the cache receive the current change.
+      {
+        delay_ms: this.#random.pick([0, 2, 5]),
+        fault: { type: "watch.hold", process: backend, duration_ms: behind_ms + duration_ms }
+      },
       { delay_ms: behind_ms, fault: { type: "balancer.pin", backend, duration_ms } },
-      ...this.#crashes([process], behind_ms)
+      ...this.#crashes(clients, behind_ms)
     ]
   }
 
@@ -142,10 +162,11 @@ export class NextFault {
     return "duration_ms" in fault ? { ...fault, duration_ms: 3 * duration_ms } : fault
   }
 
-  #lostNode(actor: string): FaultBody {
+  #lostNode(actor: string, at_ms: number): FaultBody {
     const { control, workers } = this.#targets
     const machine = workers.find((worker) => actor.endsWith(`/${worker}`)) ?? this.#random.pick(workers)
-    const duration_ms = nodeMonitorGracePeriod_ms + this.#random.logUniform(this.#longest_ms / 10, 4 * this.#longest_ms)
+    const duration_ms = nodeMonitorGracePeriod_ms + this.#random.logUniform(this.#longest_ms / 10, 2 * this.#longest_ms)
+    this.#lostUntil_ms = at_ms + duration_ms
     return this.#random.pick<FaultBody>([
       { type: "network.partition", from: [machine], to: control, oneWay: false, duration_ms },
       { type: "process.crash", process: `kubelet/${machine}`, restart_ms: duration_ms },

@@ -15,6 +15,8 @@ const attempts_max = 12
 const usualReplicas_max = 3
 
 export class NextOperation {
+  /** True in the last part of the run. */
+  isEnding = false
   readonly #random: Random
   readonly #profile: Profile
   readonly #scene: Scene
@@ -74,7 +76,7 @@ export class NextOperation {
 
   /** Undoes a recent operation, or repeats it, which undoes those that followed it. */
   #reversal(focus?: Subject): OperationBody | undefined {
-    const body = this.#random.pick(this.#earlier.slice(-3))
+    const body = this.#random.pick(this.#earlier.slice(-4))
     if (body === undefined || /^(api|any)\./.test(body.type)) return undefined
     if (body.type === "node.cordon" || body.type === "node.drain") return { type: "node.uncordon", node: body.node }
     const flags = Object.entries(body).filter(([field]) => ["present", "paused", "suspend", "isReady"].includes(field))
@@ -84,11 +86,14 @@ export class NextOperation {
   /** A creation is likely while there is no such object, so that a run has few objects and changes them often. */
   #weightOf(type: Type): number {
     const isOwn = this.#profile.own.test(type)
-    const weight = Math.sqrt(operationKinds[type].weight) * (isOwn || type === "any.delete" ? 1 : 0.3)
+    const uses = this.#earlier.filter((body) => body.type === type).length
+    const weight = Math.sqrt(operationKinds[type].weight / (1 + uses)) * (isOwn || type === "any.delete" ? 1 : 0.3)
+    if (/\.(delete|replace|recreate|remove)$/.test(type)) return weight * (this.isEnding ? 0.2 : 0.7)
     const resource = createdBy[type]
-    if (resource === undefined || resource === "pods") return weight
+    if (resource === undefined) return weight
     const count = this.#targets.all(resource).length
-    return count === 0 ? 4 * weight : weight / (2 * count)
+    if (count === 0) return 4 * weight
+    return /sets$|jobs$|deployments/.test(resource) ? weight / (2 * count) : weight
   }
 
   #onAnyObject(type: "any.delete" | "any.patch", focus?: Subject): OperationBody | undefined {
@@ -106,7 +111,10 @@ export class NextOperation {
   /** Pods are most of a run's cost, so a workload rarely has many. */
   #generate(type: Type): OperationBody {
     if (!this.#arbitraries.has(type)) this.#arbitraries.set(type, operationKinds[type].generate(this.#scene))
-    const body = this.#random.sample(this.#arbitraries.get(type)!)
+    const arbitrary = this.#arbitraries.get(type)!
+    let body = this.#random.sample(arbitrary)
+    // A pod whose image is never pulled does not get far in its life.
+    if (JSON.stringify(body).includes('"imagePullPolicy":"Never"')) body = this.#random.sample(arbitrary)
     if (!("replicas" in body) || body.replicas <= usualReplicas_max || this.#random.chance(0.1)) return body
     return { ...body, replicas: body.replicas % (usualReplicas_max + 1) }
   }

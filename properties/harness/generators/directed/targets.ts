@@ -1,7 +1,7 @@
 /** The objects that exist in a run, and the choice of an operation's target among them. */
 import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import { createdBy, type Subject, subjectOf } from "#properties/harness/generators/life-stages.ts"
 import { namespace, selectorLabel } from "#properties/harness/generators/operations/objects.ts"
@@ -37,6 +37,8 @@ const isSystemObject = ({ metadata }: ApiObject): boolean =>
 
 interface Target extends Subject {
   readonly metadata: ApiObject["metadata"]
+  /** The node of a bound pod. */
+  readonly node: string | undefined
 }
 
 export class Targets {
@@ -55,7 +57,14 @@ export class Targets {
     }
     if (event.resource === "leases" || isSystemObject(event.object)) return undefined
     const { metadata } = event.object
-    const target = { resource: event.resource, namespace: metadata.namespace ?? "", name: metadata.name, metadata }
+    const node = isKind(event.object, "Pod") ? event.object.spec.nodeName : undefined
+    const target = {
+      resource: event.resource,
+      namespace: metadata.namespace ?? "",
+      name: metadata.name,
+      metadata,
+      node
+    }
     this.#objects.delete(entity)
     if (event.type !== "object.deleted") this.#objects.set(entity, target)
     return target
@@ -70,7 +79,8 @@ export class Targets {
   /** Prefers the object in focus, and then the one that changed last, because those are in transition. */
   choose(candidates: ReadonlyArray<Target>, focus?: Subject): Target | undefined {
     if (this.#random.chance(0.25)) return this.#random.pick(candidates)
-    return candidates.find(({ name }) => name === focus?.name) ?? candidates.at(-1)
+    const live = candidates.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    return candidates.find(({ name }) => name === focus?.name) ?? live.at(-1) ?? candidates.at(-1)
   }
 
   /** The operation on objects that exist, or undefined if it cannot succeed now. */
@@ -90,6 +100,8 @@ export class Targets {
     )
     const target = this.choose(candidates, focus)
     if (target === undefined) return undefined
+    const hasPods = this.all("pods").some(({ metadata }) => metadata.labels?.[selectorLabel] === target.name)
+    if (!hasPods && /\.(deletePod|evict)$/.test(body.type)) return undefined
     return { ...body, name: body.type === "pod.evict" ? body.name.replace(/^[^/]+/, target.name) : target.name }
   }
 
@@ -99,6 +111,9 @@ export class Targets {
       case "service.create":
       case "service.change":
         return this.#random.chance(0.2) ? body : { ...body, set: nameOf("replicasets") ?? body.set }
+      case "node.taint":
+      case "node.drain":
+        return { ...body, node: this.choose(this.all("pods"), focus)?.node ?? body.node }
       case "traffic.send":
         return { ...body, service: nameOf("services") ?? body.service }
       case "writer.create":
