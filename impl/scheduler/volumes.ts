@@ -177,11 +177,15 @@ export class Volumes {
       for (const { claim, volume } of offer.bindings) {
         yield* this.#client.update("persistentvolumes", withClaimRef(volume, claim))
       }
+      /** By claim key: a resourceVersion at which the claim had this node selected. */
+      const selected = new Map<string, number>()
       for (const claim of offer.claimsToProvision) {
+        selected.set(keyOf(claim), Number(claim.metadata.resourceVersion))
         if (annotationOf(claim, selectedNode) === node.name) continue
         const { name, namespace, resourceVersion } = claim.metadata
-        yield* this.#client.patch("persistentvolumeclaims", namespace, name,
+        const patched = yield* this.#client.patch("persistentvolumeclaims", namespace, name,
           { metadata: { resourceVersion, annotations: { [selectedNode]: node.name } } })
+        selected.set(keyOf(claim), Number(patched.metadata.resourceVersion))
       }
       const checkObsolete = (): string | undefined => node.node === undefined ? nodeIsGone
         : claims.some((key) => this.claim(key)?.metadata.uid !== uids.get(key)) ? claimIsGone : undefined
@@ -190,12 +194,21 @@ export class Volumes {
         // Check before the first wait too: the pod may have been deleted while the claims were written.
         const reason = isGone ? "pod does not exist any more" : checkObsolete()
         if (reason !== undefined) return yield* notBound(reason)
+        if (this.#hasLostSelection(selected)) return yield* notBound("provisioning failed for PVC")
         if (this.#process.monotonic_ms() >= until_ms) return yield* notBound("context deadline exceeded")
         yield* this.#awaitChange(until_ms)
       }
       const areReachable = claims.every((key) => isReachable(this.volumeOf(key)!, node))
       const reason = checkObsolete() ?? (areReachable ? undefined : "pv node affinity doesn't match node")
       if (reason !== undefined) return yield* notBound(reason)
+    })
+  }
+
+  /** True if the provisioner has cleared a claim's selected node since that resourceVersion (checkBindings). */
+  #hasLostSelection(selected: ReadonlyMap<string, number>): boolean {
+    return [...selected].some(([key, version]) => {
+      const claim = this.claim(key)!
+      return Number(claim.metadata.resourceVersion) > version && annotationOf(claim, selectedNode) === undefined
     })
   }
 

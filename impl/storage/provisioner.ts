@@ -4,6 +4,8 @@
  * Source: sig-storage-lib-external-provisioner controller.go provisionClaimOperation.
  * Deviates: Every provisioned volume gets the provisioner's finalizer, and a terminating claim gets no volume. The
  * external provisioner keeps the finalizer only with the reclaim policy Delete, and does not check the claim.
+ * Deviates: A claim whose volume is deleted before the binding gets another at once. The external provisioner notices
+ * that only at its next resync.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -32,18 +34,23 @@ const wantsVolume = (claim: PersistentVolumeClaim): boolean => claim.metadata.de
 
 /**
  * The zone of the node that the scheduler selected. CSI drivers record it in the volume's node affinity; the in-tree
- * plugins that preceded them wrote a label.
- * Deviates: If a claim's selected node is gone, its volume is provisioned without a zone. The external provisioner
- * clears the selection instead.
+ * plugins that preceded them wrote a label. Fails with NotFound if the node is gone.
  */
 const zoneFor = (
   claim: PersistentVolumeClaim, { parameters }: StorageClass, client: Client["Service"]
 ): Effect.Effect<string | undefined, ApiError> => {
   const node = annotationOf(claim, selectedNode)
-  return parameters?.[inOneZone] === undefined || node === undefined ? Effect.succeed(undefined)
-    : Effect.catchTag(Effect.map(client.get("nodes", "", node), ({ metadata }) => metadata.labels?.[zoneLabel]),
-      "NotFound", () => Effect.succeed(undefined))
+  if (node === undefined) return Effect.succeed(undefined)
+  return Effect.map(client.get("nodes", "", node), ({ metadata }) =>
+    parameters?.[inOneZone] === undefined ? undefined : metadata.labels?.[zoneLabel])
 }
+
+/** Asks the scheduler for another node (rescheduleProvisioning). */
+const clearSelection = (
+  { metadata: { name, namespace, resourceVersion } }: PersistentVolumeClaim, client: Client["Service"]
+): Effect.Effect<PersistentVolumeClaim, ApiError> => client.patch("persistentvolumeclaims", namespace, name,
+  { metadata: { resourceVersion, annotations: { [selectedNode]: null } } })
+
 const affinityFor = (zone: string): Pick<NonNullable<GivenPersistentVolume["spec"]>, "nodeAffinity"> => ({
   nodeAffinity: { required: { nodeSelectorTerms: [
     { matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] }
@@ -72,7 +79,14 @@ export const provisioner = (storage: Storage["Service"]): Controller =>
   make<"persistentvolumeclaims">("csi-provisioner", {
     queue: "csi-provisioner", of: "persistentvolumeclaims", workers: driverWorkers, limiter, parts: {},
     wakes: wantsVolume,
-    also: { persistentvolumes: () => [], storageclasses: () => [] },
+    also: {
+      persistentvolumes: ({ spec: { claimRef } }, informers, change) => {
+        const key = `${claimRef?.namespace}/${claimRef?.name}`
+        const claim = change === "deleted" ? informers.of("persistentvolumeclaims").get(key) : undefined
+        return claim !== undefined && wantsVolume(claim) ? [key] : []
+      },
+      storageclasses: () => []
+    },
     act: (sync, { object: claim, view }, { client }) => Effect.gen(function*() {
       const storageClass = view.of("storageclasses").get(claim.spec.storageClassName ?? "")
       if (!wantsVolume(claim) || view.of("persistentvolumes").get(nameFor(claim)) !== undefined) return undefined
@@ -81,7 +95,12 @@ export const provisioner = (storage: Storage["Service"]): Controller =>
         && annotationOf(claim, selectedNode) === undefined
       if (waitsForConsumer) return undefined
       sync.acts()
-      const zone = yield* zoneFor(claim, storageClass, client)
+      const zone = yield* Effect.catchTag(zoneFor(claim, storageClass, client), "NotFound", () => Effect.succeed(null))
+      if (zone === null) {
+        yield* sync.write({ verb: "patch", resource: "persistentvolumeclaims", uid: claim.metadata.uid },
+          clearSelection(claim, client))
+        return undefined
+      }
       const handle = yield* orRetry(storage.create(nameFor(claim), claim.spec.resources.requests["storage"]!))
       yield* Effect.catchTag(sync.write({ verb: "create", resource: "persistentvolumes" },
         client.create("persistentvolumes", volumeFor(claim, storageClass, handle, zone))), "AlreadyExists", () =>
