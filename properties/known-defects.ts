@@ -43,6 +43,10 @@ export const staleHeadlessLabel: KnownDefect = {
   name: "stale-headless-label", source: "endpointslice/utils.go setEndpointSliceLabels",
   says: "a Service that gets a cluster IP keeps EndpointSlices that are labelled headless, which no proxy watches"
 }
+export const preemptionWithoutBackoff: KnownDefect = {
+  name: "preemption-without-backoff", source: "pkg/scheduler/framework/preemption/executor.go prepareCandidateAsync",
+  says: "the scheduler retries a preemption without a backoff for as long as the API server rejects its writes"
+}
 /** The simulator has none of the following, so they exempt nothing in a simulated run. */
 export const noActivePodsInBackOff: KnownDefect = {
   name: "no-active-pods-in-backoff", source: "pkg/controller/job/job_controller.go manageJob",
@@ -67,6 +71,6 @@ export const sliceDeletionIgnored: KnownDefect = {
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
-  blockedByHook, staleHeadlessLabel, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice,
-  sliceDeletionIgnored
+  blockedByHook, staleHeadlessLabel, preemptionWithoutBackoff, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake,
+  relabelledSlice, sliceDeletionIgnored
 ]

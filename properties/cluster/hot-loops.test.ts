@@ -1,0 +1,25 @@
+import { expect, it } from "vitest"
+import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+
+/** Thirty preemptions in ten seconds, each with four rejected patches of that pod. */
+const retried = (written: string, hasFailed: boolean): string => {
+  const outcomes = new Outcomes().put(0, "pods", objectOf("Pod", "victim"), objectOf("Pod", "other"))
+  const patch = { type: "request.sent", verb: "patch", resource: "pods", key: `default/${written}` }
+  for (let at_ms = 0; at_ms < 10_000; at_ms += 340) {
+    outcomes.event(
+      at_ms,
+      "scheduler/0",
+      { type: "preemption.began", pod: "default/high", node: "n", victims: ["victim"] },
+      "high"
+    )
+    for (let attempt = 0; attempt < 4; attempt++) outcomes.event(at_ms, "scheduler/0", patch)
+    outcomes.event(at_ms, "scheduler/0", { type: "preemption.ended", hasFailed }, "high")
+  }
+  return outcomes.check("cluster.no-hot-loop")
+}
+
+it("a hot loop of the scheduler is a known defect only on the pods of a preemption that fails", () => {
+  expect(retried("victim", true)).toBe("preemption-without-backoff")
+  expect(retried("victim", false)).toContain("more than 60 times")
+  expect(retried("other", true)).toContain("more than 60 times")
+})
