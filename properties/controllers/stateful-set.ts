@@ -6,7 +6,7 @@
  * Source: pkg/controller/statefulset/{stateful_set_control,stateful_set_utils}.go, v1.36; invariants 84, 86.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { isSelected } from "#model/controller.ts"
+import { controllerOf, isSelected } from "#model/controller.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import {
@@ -29,6 +29,7 @@ import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import {
   always, type Context, eventually, needing, type Property, sharing, sometimes, type Traits
 } from "#properties/property.ts"
+import type { History } from "#properties/history.ts"
 
 const podHasOwner = dependentHasOwner({
   id: "stateful-set.pod-has-owner-and-ordinal",
@@ -145,6 +146,18 @@ const checkRevision = (set: StatefulSet, pods: ReadonlyArray<Pod>): string | und
     : `has currentRevision ${set.status.currentRevision}, expected ${set.status.updateRevision}`
 }
 
+/**
+ * True if a pod that the set cannot adopt has the name of one of its replicas. Every sync then ends with AlreadyExists.
+ * Source: CreateStatefulPod in stateful_pod_control.go, v1.36.
+ */
+const isNameTaken = ({ now }: History, set: StatefulSet): boolean =>
+  Array.from({ length: set.spec.replicas ?? 1 }, (_, i) => nameOf(set, startOf(set) + i)).some((key) => {
+    const pod = now.pods.named(key)
+    if (pod === undefined) return false
+    const owner = controllerOf(pod)
+    return owner === undefined ? !isSelected(set.spec.selector, pod) : owner.uid !== set.metadata.uid
+  })
+
 const converges = eventually({
   id: "stateful-set.converges",
   says: "at quiescence a StatefulSet's status is correct and it has the desired pods at the desired revision",
@@ -155,6 +168,9 @@ const converges = eventually({
     const wrong = checkPods(set, pods) ?? checkRevision(set, pods)
     const isWaiting = pods.some(hasDeletionTimestamp)
       || awaitsAvailability(history, set.metadata.uid, set.spec.minReadySeconds)
+    if (wrong !== undefined && isNameTaken(history, set)) {
+      return checkStatusCounts(set, countsOf(set, pods)) ?? { name: "name-taken" }
+    }
     const exemption = mayBeRejected(history, set) ? creationRejected
       : isWaiting ? { name: "recording-ended" } : undefined
     return checkStatusCounts(set, countsOf(set, pods)) ?? (wrong && (exemption ?? wrong))
