@@ -2,12 +2,13 @@
  * Measures the strength of the properties. Stryker mutates one component's implementation, and the only tests are runs
  * of the cluster, checked by the properties and the charts (code-mutation/). It prints the score, also when
  * interrupted. reports/survivors-COMPONENT.txt lists the surviving mutants, and reports/mutation-COMPONENT.json has all
- * results.
+ * results. With --search it measures the generated runs instead of fixed inputs (code-mutation/search.ts).
  */
 import { globSync, readFileSync } from "node:fs"
 import { Stryker } from "@stryker-mutator/core"
 import { reportName } from "#properties/harness/strength/code-mutation/report-name.ts"
 import { Results } from "#properties/harness/strength/code-mutation/results.ts"
+import { measureSearch, parseSearch, searchUsage } from "#properties/harness/strength/code-mutation/search.ts"
 
 interface Arguments {
   readonly component: string
@@ -28,6 +29,7 @@ const exitWithUsage = (reason: string): never => {
     "  --again     only the mutants of the last run, or sample, that survived, or were not reached\n" +
     "  --sample N  only the mutants on every N-th line: a quick estimate\n" +
     `  --jobs N    processes (default: 2)\nCOMPONENT is one of ${components}, or a file of one, as in kubelet/images`)
+  console.error(`or: ${searchUsage}`)
   process.exit(64)
 }
 
@@ -57,6 +59,18 @@ const rangesOf = ({ files, sample }: Arguments): ReadonlyArray<string> => sample
   const count = readFileSync(file, "utf8").split("\n").length
   return Array.from({ length: Math.floor(count / sample) }, (_, i) => `${file}:${(i + 1) * sample}-${(i + 1) * sample}`)
 })
+
+const searchPlan = (): ReturnType<typeof parseSearch> => {
+  try {
+    return parseSearch(process.argv.slice(2))
+  } catch (error) {
+    return exitWithUsage((error as Error).message)
+  }
+}
+if (process.argv.includes("--search")) {
+  await measureSearch(searchPlan(), console.log)
+  process.exit(0)
+}
 
 const given = parseArguments(process.argv.slice(2))
 const results = new Results(`reports/mutation-${reportName(given.component)}.json`, given.files, given.sample)
