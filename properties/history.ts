@@ -183,6 +183,19 @@ export class History {
     }
   }
 
+  /**
+   * Runs `ask` at the time of the current event, but on the state before it. A deadline is checked this way, because
+   * the event may be a repair that comes too late.
+   */
+  justBefore<T>(ask: () => T): T {
+    this.#now.seq--
+    try {
+      return ask()
+    } finally {
+      this.#now.seq++
+    }
+  }
+
   /** Lets time pass after the current event. A cluster without Leases has no event while it is idle. */
   advanceTo(at_ms: number): void {
     this.#now.at_ms = Math.max(this.#now.at_ms, at_ms)

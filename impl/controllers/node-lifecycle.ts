@@ -8,7 +8,6 @@
  * Deviates: Every monitor pass marks the ready pods of an Unknown node not ready. Kubernetes does so only when it
  * changes Ready from True to Unknown itself, so it skips a node that had posted False, or was Unknown at a failover.
  * Deviates: The labels beta.kubernetes.io/os and beta.kubernetes.io/arch are not reconciled.
- * Deviates: A node stays in the zone that it had when this leader first saw it; Kubernetes reads its labels each pass.
  */
 import { Effect } from "effect"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"
@@ -183,6 +182,7 @@ class NodeLifecycle implements Host {
     const now_ms = this.#process.monotonic_ms()
     const counts = new Map<Zone, Count>()
     for (const health of this.nodes.values()) {
+      this.#zones.followLabels(health)
       this.#observeLease(health)
       this.#noteLateness(health, now_ms)
       const zone = this.#zones.zoneOf(health)

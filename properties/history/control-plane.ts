@@ -17,7 +17,7 @@ export const momentary: ReadonlySet<Fault["type"]> = new Set<Fault["type"]>([
   "process.crash", "process.restart", "machine.kernelPanic", "machine.reboot", "network.reset", "network.halfOpen",
   "disk.lose", "clock.jump", "containers.kill"
 ])
-const isControl = (name: unknown): boolean =>
+export const isControl = (name: unknown): boolean =>
   typeof name === "string" && /^(cp-\d|etcd\/|api-server|controller-manager\/)/.test(name)
 export const concernsControl = (fault: Fault): boolean => fault.type === "balancer.pin"
   || Object.values(fault).some((value) => Array.isArray(value) ? value.some(isControl) : isControl(value))

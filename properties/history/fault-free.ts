@@ -1,6 +1,6 @@
 /** Tracks how long the cluster has been fault-free, and which assumptions no fault has invalidated yet. */
 import type { Line } from "#model/events.ts"
-import { reconnected_ms } from "#properties/history/bounds.ts"
+import { caughtUp_ms, reconnected_ms } from "#properties/history/bounds.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 
@@ -84,6 +84,10 @@ export class FaultFree {
   /** True if the cluster was fault-free at that time and had recovered from earlier faults. */
   wasSettled(at_ms: number): boolean {
     return this.hadLasted(this.isSinceStart ? leads_ms : reconnected_ms, at_ms)
+  }
+  /** Like `wasSettled`, but after a fault it also allows for every informer to catch up. */
+  wasCaughtUp(at_ms: number): boolean {
+    return this.hadLasted(this.isSinceStart ? leads_ms : caughtUp_ms, at_ms)
   }
   /** True if the cluster is fault-free now, and had been for at least `ms` at `at_ms`. */
   hadLasted(ms: number, at_ms: number): boolean {

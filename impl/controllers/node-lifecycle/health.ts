@@ -16,7 +16,7 @@ import type { Node } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
 
 /** GetZoneKey: the region and the zone, each preferably from its label before 1.17. */
-const zoneKeyOf = ({ metadata: { labels = {} } }: Node): string => {
+export const zoneKeyOf = ({ metadata: { labels = {} } }: Node): string => {
   const [region = "", zone = ""] = ["region", "zone"].map((part) =>
     labels[`failure-domain.beta.kubernetes.io/${part}`] ?? labels[`topology.kubernetes.io/${part}`])
   return region === "" ? zone : `${region}/${zone}`
@@ -25,7 +25,8 @@ const zoneKeyOf = ({ metadata: { labels = {} } }: Node): string => {
 export class Health {
   readonly name: string
   readonly leaseKey: string
-  readonly zone: string
+  /** The zone that the Node's labels named at the last monitor pass. */
+  zone: string
   /** The newest version from the informer or from a write's response. */
   node: Node
   ready: Ready

@@ -5,7 +5,7 @@
  * Kubernetes polls the rate limiter ten times a second; here a timer waits for the next token.
  */
 import { Effect } from "effect"
-import type { Health } from "#impl/controllers/node-lifecycle/health.ts"
+import { type Health, zoneKeyOf } from "#impl/controllers/node-lifecycle/health.ts"
 import { reasonOf } from "#impl/client/errors.ts"
 import type { NodeWriter } from "#impl/controllers/node-lifecycle/node-writer.ts"
 import { evictingKeyOf, evictingTaint } from "#impl/controllers/node-lifecycle/taints.ts"
@@ -63,9 +63,30 @@ export class ZoneEvictor {
   }
 
   nodeGone(health: Health): void {
-    const zone = this.zoneOf(health)
-    zone.nodes -= 1
     this.clear(health, "gone")
+    this.#leave(this.zoneOf(health))
+  }
+
+  /**
+   * Moves the node to the zone that its labels name now.
+   * Deviates: A relabelled node that waits for its taint leaves its former zone's queue. Kubernetes keeps it in both.
+   */
+  followLabels(health: Health): void {
+    const name = zoneKeyOf(health.node)
+    if (name === health.zone) return
+    const former = this.zoneOf(health)
+    const wasQueued = former.queue.delete(health)
+    this.#leave(former)
+    health.zone = name
+    this.nodeSeen(health)
+    if (!wasQueued) return
+    const zone = this.zoneOf(health)
+    zone.queue.add(health)
+    this.#arm(zone)
+  }
+
+  #leave(zone: Zone): void {
+    zone.nodes -= 1
     if (zone.nodes > 0) return
     this.#zones.delete(zone.name)
     this.#events.zoneGone(zone)
@@ -143,7 +164,7 @@ export class ZoneEvictor {
       const key = evictingKeyOf(health.ready)
       if (key === undefined) return this.clear(health, "ready")
       const node = yield* this.#writer.changeTaints(health.node, { add: [evictingTaint(key)], remove: [] })
-      zone.queue.delete(health)
+      this.#zones.get(health.zone)?.queue.delete(health)
       this.#host.adopt(health, node)
       this.#events.tainted(health, "nodeTaint.added", key)
       this.#host.reconsider(health)

@@ -24,9 +24,9 @@ export const labelledZone = ({ metadata: { labels } }: Node): string => {
   const region = labels?.["failure-domain.beta.kubernetes.io/region"] ?? labels?.["topology.kubernetes.io/region"] ?? ""
   return region === "" ? zone : `${region}/${zone}`
 }
-/** The zone that the Node had when it was created. */
-export const zoneOf = ({ nodes }: Stored, node: Node): string =>
-  labelledZone(nodes.first(node.metadata.uid)?.object ?? node)
+/** When the Node was created in its zone, or moved to it. */
+export const inZoneSince_ms = ({ nodes }: Stored, { metadata }: Node): number =>
+  nodes.since(metadata.uid, (a, b) => labelledZone(a) === labelledZone(b))?.at_ms ?? -Infinity
 export const hasDisruptionTarget = (pod: Pod): boolean => {
   const condition = conditionOf(pod, "DisruptionTarget")
   return condition?.status === "True" && condition.reason === "DeletionByTaintManager"

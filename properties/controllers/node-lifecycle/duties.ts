@@ -11,7 +11,7 @@ import { noExecuteTaints, notReadyKey, toleratedSeconds, unreachableKey } from "
 import { isOver } from "#model/pod/phase.ts"
 import {
   boundSince_ms, evictingKeys, heartbeats_ms, readyOf, readySince_ms, requiredKeys, requiredSince_ms, runningTimer_ms,
-  unmarkedPods, checkTaints, zoneOf
+  unmarkedPods, checkTaints, inZoneSince_ms, labelledZone
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import type { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import type { History } from "#properties/history.ts"
@@ -81,7 +81,7 @@ export const removeStaleTaint: Duty = {
 export const addNoExecuteTaint: Duty = {
   begins: becomes("False", "Unknown"),
   due: (node, { now }, zones) => {
-    const zone = isUnhealthy(node) && evictingKeys(node).length === 0 ? zones.get(zoneOf(now, node)) : undefined
+    const zone = isUnhealthy(node) && evictingKeys(node).length === 0 ? zones.get(labelledZone(node)) : undefined
     if (zone?.evictingSince_ms === undefined) return []
     const untainted_ms = now.nodes.since(node.metadata.uid, (one) => evictingKeys(one).length === 0)!.at_ms
     return [{ detail: `has Ready=${readyOf(node)}, but no NoExecute taint`, timers_ms: zone.wait_ms,
@@ -94,9 +94,9 @@ export const evictFromUnhealthyNode: Duty = {
   begins: becomes("False", "Unknown"),
   due: (node, history, zones) => {
     const { now } = history
-    const zone = isUnhealthy(node) ? zones.get(zoneOf(now, node)) : undefined
+    const zone = isUnhealthy(node) ? zones.get(labelledZone(node)) : undefined
     if (zone?.evictingSince_ms === undefined) return []
-    const since_ms = Math.max(readySince_ms(now, node), zone.evictingSince_ms)
+    const since_ms = Math.max(readySince_ms(now, node), zone.evictingSince_ms, inZoneSince_ms(now, node))
     return evictablePods(history, node).flatMap((pod) => {
       const seconds = Math.max(...[notReadyKey, unreachableKey].map((key) =>
         toleratedSeconds([{ key, effect: "NoExecute" }], pod.spec.tolerations) ?? Infinity))

@@ -30,6 +30,8 @@ const isRateLimited = (history: History) => {
   const { now } = history
   const controlPlane = history.part(ControlPlane)
   const buckets = new Map<string, { tokens: number; at_ms: number }>()
+  /** By uid: when the Node last changed its zone. */
+  const moved_ms = new Map<string, number>()
   const hasCountedNode = (zone: string): boolean =>
     now.nodes.all().some((node) => isCounted(node) && labelledZone(node) === zone)
   return (line: Line): MonitorResult => {
@@ -41,12 +43,19 @@ const isRateLimited = (history: History) => {
       for (const bucket of buckets.values()) bucket.tokens = Math.max(bucket.tokens, 0) + 1
     }
     const change = committed(line, "nodes")
+    if (change?.type === "object.updated" && labelledZone(change.previous) !== labelledZone(change.object)) {
+      const former = labelledZone(change.previous)
+      if (!hasCountedNode(former)) buckets.delete(former)
+      moved_ms.set(entity, at_ms)
+    }
     const node = change?.type === "object.deleted" ? change.object : taintedBy(line)
     if (node === undefined) return undefined
     const zone = labelledZone(node)
     // Kubernetes replaces the rate limiter of a zone without counted nodes in every monitor pass.
     if (!hasCountedNode(zone)) return void buckets.delete(zone)
     if (change?.type === "object.deleted") return undefined
+    // The token may be one of the Node's former zone.
+    if (at_ms - (moved_ms.get(entity) ?? -Infinity) < inFlight_ms) return writeInFlight
     const isFaultFree = controlPlane.isFaultFree(at_ms)
     const burst = 1.05 + (isFaultFree ? 0 : nodeEvictionRate_per_s * inFlight_ms / 1000)
     const before = buckets.get(zone) ?? { tokens: burst, at_ms }

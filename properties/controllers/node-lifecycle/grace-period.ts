@@ -9,12 +9,14 @@ import type { Line } from "#model/events.ts"
 import { nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
 import type { Node } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { heartbeats_ms, queued_ms, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import {
+  heartbeats_ms, inZoneSince_ms, queued_ms, readyOf
+} from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { controlPlaneFault } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { ControlPlane } from "#properties/history/control-plane.ts"
+import { Disturbances } from "#properties/controllers/node-lifecycle/disturbances.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { alsoKnownAs, always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
@@ -24,30 +26,30 @@ const latency_ms = 3 * request_ms
 /** Bounds how long a node has been silent from its controller's point of view. */
 class Silence {
   readonly #history: History
-  readonly #controlPlane: ControlPlane
+  readonly #disturbances: Disturbances
   readonly #zones: Zones
   /** The end of the last full disruption, if the controller must have noticed that and restarted the grace periods. */
   #restarted_ms = -Infinity
 
   constructor(history: History) {
     this.#history = history
-    this.#controlPlane = history.part(ControlPlane)
+    this.#disturbances = history.part(Disturbances)
     this.#zones = new Zones(history)
   }
 
   onEvent(line: Line): void {
     const before = this.#zones.disrupted
     if (!this.#zones.onEvent(line) || this.#zones.disrupted === before) return
-    const { at_ms, limits, now: { nodes } } = this.#history
+    const { at_ms, limits, now } = this.#history
     if (before === undefined) {
       if (!this.#hasRestarted) this.#restarted_ms = -Infinity
       return
     }
     // A newly added zone was never disrupted, and in that case no grace period restarts.
     const noticed_ms = at_ms - 2 * limits.nodeMonitorPeriod_ms - latency_ms
-    const wasNoticed = Math.max(before.at_ms, this.#leadsSince_ms ?? Infinity) < noticed_ms
-      && nodes.all().every(({ metadata }) => nodes.first(metadata.uid)!.at_ms < noticed_ms)
-    if (wasNoticed && nodes.all().some((node) => readyOf(node) === "True")) this.#restarted_ms = at_ms
+    const wasNoticed = Math.max(before.at_ms, this.#leadsSince_ms ?? Infinity, this.#disturbances.ended_ms) < noticed_ms
+      && now.nodes.all().every((node) => inZoneSince_ms(now, node) < noticed_ms)
+    if (wasNoticed && now.nodes.all().some((node) => readyOf(node) === "True")) this.#restarted_ms = at_ms
   }
 
   /** True if a monitor pass has run since the full disruption ended. */
@@ -62,13 +64,17 @@ class Silence {
   of(node: Node, store: Stored): { readonly least_ms: number; readonly most_ms: number } | undefined {
     const { at_ms, limits } = this.#history
     const leadsSince_ms = this.#leadsSince_ms
-    if (leadsSince_ms === undefined || !this.#controlPlane.isFaultFree(at_ms)) return undefined
+    const { ended_ms } = this.#disturbances
+    if (leadsSince_ms === undefined || at_ms - ended_ms < limits.nodeMonitorPeriod_ms + latency_ms) return undefined
+    // A fast clock may have shortened the part of the silence that fell into the disturbance.
+    if (ended_ms > -Infinity && !this.#history.faultFree.doClocksAgree) return undefined
     const [last_ms, before_ms] = heartbeats_ms(store, node)
     const throttled_ms = queued_ms(store)
     // The controller may not have observed a very recent heartbeat.
     const observed_ms = at_ms - last_ms < latency_ms + throttled_ms ? before_ms : last_ms
-    const since_ms = Math.max(last_ms, leadsSince_ms, this.#zones.recovered_ms)
-    return { most_ms: at_ms - Math.max(observed_ms, this.#hasRestarted ? this.#restarted_ms : -Infinity),
+    const since_ms = Math.max(last_ms, leadsSince_ms, ended_ms, this.#zones.recovered_ms)
+    const hasRestarted = this.#hasRestarted && this.#restarted_ms > ended_ms
+    return { most_ms: at_ms - Math.max(observed_ms, hasRestarted ? this.#restarted_ms : -Infinity),
       least_ms: at_ms - since_ms - limits.nodeMonitorPeriod_ms - throttled_ms }
   }
 }

@@ -12,8 +12,10 @@ import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { controlPlaneFault } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { expiredRelist_ms, retried_ms, slow, sync_ms } from "#properties/history/bounds.ts"
-import { ControlPlane } from "#properties/history/control-plane.ts"
-import { about, always, type Invariants, leadsTo, needing, type Property } from "#properties/property.ts"
+import { Disturbances } from "#properties/controllers/node-lifecycle/disturbances.ts"
+import {
+  about, always, type Invariants, leadsTo, needing, type Property, satisfied, type Violation
+} from "#properties/property.ts"
 
 const begun = (all: ReadonlyArray<duties.Duty>, line: Line): number => {
   const change = committed(line, "nodes")
@@ -88,29 +90,32 @@ const afterFaults = ({ duties: all, id, inCore, invariants = [], reads, says }: 
     }
   }, ["nodes."], inCore))
 
-/** Checked once per monitor period. Lease renewals serve as clock ticks. */
+/** Checked once per monitor period. Lease renewals serve as clock ticks. A disturbance restarts the deadline. */
 const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =>
   always(id, says, invariants, (history) => {
-    const controlPlane = history.part(ControlPlane)
+    const disturbances = history.part(Disturbances)
     const [zones, healthy] = [new Zones(history), new HealthyNodes(history)]
     let checked_ms = 0
-    return (line) => {
-      const { at_ms } = line
-      zones.onEvent(line)
-      const cases = begun(all, line)
-      if (!controlPlane.isFaultFree(at_ms)) return cases > 0 ? controlPlaneFault : undefined
-      if (at_ms - checked_ms < history.limits.nodeMonitorPeriod_ms) return cases
+    const overdue = (): Violation | undefined => {
+      const { at_ms, now } = history
       checked_ms = at_ms
       let throttled_ms: number | undefined
       for (const { detail, entity, objects, since_ms, timers_ms } of dueNow(all, history, zones, healthy)) {
-        const late_ms = at_ms - since_ms - timers_ms - sync_ms
-        if (late_ms > 0 && late_ms > (throttled_ms ??= queued_ms(history.now))) {
+        const late_ms = at_ms - Math.max(since_ms, disturbances.ended_ms) - timers_ms - sync_ms
+        if (late_ms > 0 && late_ms > (throttled_ms ??= queued_ms(now))) {
           return about(objects, `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`)
         }
       }
-      return cases
+      return undefined
     }
-  }, ["nodes.", "leases.updated", "fault.injected"])
+    return (line) => {
+      const isDue = line.at_ms - checked_ms >= history.limits.nodeMonitorPeriod_ms
+      const late = isDue ? history.justBefore(overdue) : undefined
+      zones.onEvent(line)
+      if (late !== undefined || begun(all, line) === 0) return late
+      return disturbances.ended_ms > line.at_ms ? controlPlaneFault : satisfied
+    }
+  }, ["nodes.", "pods.", "leases.updated", "fault.injected"])
 
 export const liveness: ReadonlyArray<Property> = [
   afterFaults({ id: "node-lifecycle.silent-node-marked-unknown", invariants: [71],

@@ -6,7 +6,7 @@ import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { sinceStart, unexpired } from "#properties/controller/expiry.ts"
-import { evictingKeys, labelledZone, readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { evictingKeys, labelledZone, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
 import { refOfKey } from "#properties/object-ref.ts"
@@ -18,8 +18,8 @@ const addsZonesWithNodes = ({ now }: History) => {
   const zones = new ByActor<true>()
   /** By process: the zone whose first node it has just observed. */
   const due = new Map<string, string>()
-  /** The processes that have first observed a Node whose zone has changed, and so may know either zone. */
-  const unsure = new Set<string>()
+  /** The zones that a Node has left or joined. A controller adds such a zone whenever it observes that version. */
+  const relabelled = new Set<string>()
   const hasMoved = ({ metadata: { uid } }: Node): boolean =>
     new Set(now.nodes.versions(uid).flatMap(({ object }) => object ? [labelledZone(object)] : [])).size > 1
   /** The first version of the latest Node with that name, even if deleted. A user-created Node has its given zone. */
@@ -31,23 +31,30 @@ const addsZonesWithNodes = ({ now }: History) => {
     }
     return first
   }
-  return ({ actor, entity, event }: Line): MonitorResult => {
+  return (line: Line): MonitorResult => {
+    const { actor, entity, event } = line
+    const change = committed(line, "nodes")
+    if (change?.type === "object.updated") {
+      const from = labelledZone(change.previous)
+      const to = labelledZone(change.object)
+      if (from !== to) relabelled.add(from).add(to)
+      return undefined
+    }
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       zones.forget(event.process)
-      unsure.delete(event.process)
       return void due.delete(event.process)
     }
-    if (unsure.has(actor)) return undefined
     const expected = due.get(actor)
     if (event.type === "zone.gone") return void zones.take(actor, entity)
     if (event.type === "zone.seen") {
       due.delete(actor)
-      return expected === entity ? satisfied : `${actor} added zone ${entity} without observing a node in it`
+      zones.set(actor, entity, true)
+      if (expected === entity || relabelled.has(entity)) return satisfied
+      return `${actor} added zone ${entity} without observing a node in it`
     }
     if (expected !== undefined) return `${actor} did not add zone ${expected} with its first node`
     const node = event.type === "nodeHealth.seen" ? createdAs(entity) : undefined
-    if (node !== undefined && hasMoved(node)) return void unsure.add(actor)
-    if (node === undefined || zones.get(actor, labelledZone(node)) === true) return undefined
+    if (node === undefined || hasMoved(node) || zones.get(actor, labelledZone(node)) === true) return undefined
     zones.set(actor, labelledZone(node), true)
     return void due.set(actor, labelledZone(node))
   }
@@ -87,20 +94,14 @@ const matchesReports = (
   const objectsOf = (name: string) => noun === "zone" ? [] : [refOfKey("Node", name)]
   const reports = new ByActor<Line>()
   const zones = new Zones(history)
-  let hasZoneChanged = false
   return {
     line: (line: Line): void => {
-      const change = committed(line, "nodes")
-      hasZoneChanged ||= change?.type === "object.updated"
-        && labelledZone(change.object) !== labelledZone(change.previous)
       zones.onEvent(line)
       if (stateOf(line) !== undefined) reports.set(line.actor, line.entity, line)
     },
     holds: (): MonitorResult => {
       const leader = history.able.actor("controller-manager")
       if (leader === undefined) return undefined
-      // `Zones` keeps a Node in its first zone, while a later leader finds it in the zone that its labels name then.
-      if (noun === "zone" && hasZoneChanged) return { name: "zone-changed" }
       const started = history.processes.get(leader)?.started ?? -1
       const reported = new Map([...reports.of(leader)].flatMap(([name, line]) =>
         line.seq > started && stateOf(line) !== null ? [[name, stateOf(line)]] : []))
@@ -142,7 +143,7 @@ export const reports: ReadonlyArray<Property> = [
     first: keyed("zone.tokenTaken", ({ node }) => node), second: keyed("nodeTaint.added") }),
   always("node-lifecycle.zone-added-with-first-node",
     "the node controller adds a zone exactly when it observes the zone's first node", [], addsZonesWithNodes,
-    ["zone.", "nodeHealth.", "process.crashed", "process.stopped"], { trust: "stated" }),
+    ["zone.", "nodeHealth.", "nodes.updated", "process.crashed", "process.stopped"], { trust: "stated" }),
   always({
     id: "node-lifecycle.reported-taint-committed",
     says: "the node controller reports a taint only if a committed version of the Node has it",
@@ -170,7 +171,7 @@ export const reports: ReadonlyArray<Property> = [
   eventually("node-lifecycle.zone-state-converges",
     "at quiescence the node controller's state for each zone matches the zone's nodes", [74],
     matchesReports("zone", ({ now }, zones) => new Map(now.nodes.all().map((node) =>
-      [zoneOf(now, node), zones.get(zoneOf(now, node))?.state ?? "normal"]))), ["nodes.", "zone."], {
+      [labelledZone(node), zones.get(labelledZone(node))?.state ?? "normal"]))), ["nodes.", "zone."], {
         trust: "stated"
       }),
   eventually("node-lifecycle.node-view-converges",

@@ -36,3 +36,15 @@ it("a leader has no obligations while it waits for the initial lists that its co
   expect(broken(mirrors, idles("pods", 39_000))).toBeUndefined()
   expect(broken(mirrors, idles("secrets"))).toContain("should have")
 })
+
+it("a correction that comes too late is a violation", () => {
+  const correctedAt = (at_ms: number): string | undefined => {
+    const commits = new Commits()
+    const unready = nodeOf("n", "False")
+    const tainted = { ...unready, spec: { taints: [{ key: "node.kubernetes.io/not-ready", effect: "NoSchedule" }] } }
+    return broken(mirrors,
+      [commits.put(0, "nodes", unready), ...idles("pods", 1_010).slice(1, -1), commits.put(at_ms, "nodes", tainted)])
+  }
+  expect(correctedAt(20_000)).toBeUndefined()
+  expect(correctedAt(40_000)).toContain("should have")
+})

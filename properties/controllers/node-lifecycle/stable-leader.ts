@@ -54,9 +54,11 @@ class Term {
       if (event.code >= 400) this.#rejected.add(node)
       this.hasFailed ||= at_ms - sent_ms > slowResponse_ms
     } else if (disturbances.includes(event.type)) {
+      // The retries of other controllers do not delay this one.
+      if (event.type === "retry.postponed" && !entity.startsWith(queue)) return
       // A failure that the controller reports for a node counts only if its client saw a rejection.
       const node = event.type === "nodeHealth.writeFailed" ? entity
-        : event.type === "retry.postponed" && entity.startsWith(queue) ? entity.slice(queue.length) : undefined
+        : event.type === "retry.postponed" ? entity.slice(queue.length) : undefined
       this.hasFailed ||= node === undefined || this.#rejected.has(node) || this.#rejected.has(anyNode)
     }
   }
@@ -83,11 +85,11 @@ const underStableLeader = (
     const isFirst = term.checked_ms === leader.since_ms
     const isDisturbed = term.hasFailed || wasInterrupted(history, leader)
     term.checked_ms = isDisturbed ? Infinity : at_ms
-    if (isDisturbed) return isFirst ? disturbedLeader : undefined
     // Check the state before this event, which may be the correction.
     const store = isChange(event) ? history.at(event.revision - 1) : history.now
     const found = store.nodes.all().filter(({ metadata }) =>
       store.nodes.since(metadata.uid, () => false)!.at_ms < leader.since_ms)
+    if (isDisturbed) return isFirst && found.length > 0 ? disturbedLeader : undefined
     for (const node of found) {
       const what = wrong(node, store)
       if (what === undefined) continue

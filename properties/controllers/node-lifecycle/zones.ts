@@ -1,7 +1,7 @@
 /** Each zone's disruption and eviction rate, computed from the committed Nodes (ComputeZoneState, handleDisruption). */
 import type { Line } from "#model/events.ts"
 import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
-import { isCounted, readyOf, zoneOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { isCounted, labelledZone, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 
 export interface Zone {
@@ -43,21 +43,25 @@ export class Zones {
     const before = this.#nodes.get(node.metadata.uid)
     const count = type === "object.deleted" || !isCounted(node) ? undefined
       : readyOf(node) === "True" ? "ready" : "notReady"
-    if (count === before?.count) return false
-    const name = before?.zone ?? zoneOf(this.#history.now, node)
-    const zone = this.#zones.get(name)
-      ?? { ready: 0, notReady: 0, state: "normal", evictingSince_ms: undefined, countedAt_ms: 0, wait_ms: 0 }
-    zone.countedAt_ms = line.at_ms
-    if (before !== undefined) zone[before.count] -= 1
+    const zone = labelledZone(node)
+    if (count === before?.count && (before === undefined || zone === before.zone)) return false
     if (count === undefined) this.#nodes.delete(node.metadata.uid)
     else {
-      zone[count] += 1
-      this.#nodes.set(node.metadata.uid, { zone: name, count })
+      this.#nodes.set(node.metadata.uid, { zone, count })
+      this.#add(zone, count, 1)
     }
-    if (zone.ready + zone.notReady === 0) this.#zones.delete(name)
-    else this.#zones.set(name, zone)
+    if (before !== undefined) this.#add(before.zone, before.count, -1)
     this.#update(line.at_ms, revision)
     return true
+  }
+
+  #add(name: string, count: "ready" | "notReady", nodes: number): void {
+    const zone = this.#zones.get(name)
+      ?? { ready: 0, notReady: 0, state: "normal", evictingSince_ms: undefined, countedAt_ms: 0, wait_ms: 0 }
+    zone.countedAt_ms = this.#history.at_ms
+    zone[count] += nodes
+    if (zone.ready + zone.notReady === 0) this.#zones.delete(name)
+    else this.#zones.set(name, zone)
   }
 
   #update(at_ms: number, revision: number): void {

@@ -3,12 +3,16 @@ import * as fc from "fast-check"
 import { diskLabel } from "#properties/harness/generators/pod-spec.ts"
 import { sendRequest, zoneLabel } from "#properties/harness/generators/operations/objects.ts"
 import { fields, nodeName, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+import { zoneName } from "#properties/harness/generators/operations/zone.ts"
 
 export const labelling: OperationKinds<"node.label"> = {
   "node.label": {
     weight: 2,
-    generate: (scene) => fields("node.label", { node: nodeName(scene), present: fc.constantFrom(true, true, true,
-      false) }),
+    generate: (scene) => {
+      const disk = { node: nodeName(scene), present: fc.constantFrom(true, true, true, false) }
+      return fc.oneof({ weight: 3, arbitrary: fields("node.label", disk) },
+        { weight: 1, arbitrary: fields("node.label", { ...disk, zone: zoneName(scene) }) })
+    },
     act: ({ node, present, zone }) => sendRequest((client) => client.patch("nodes", "", node, { metadata: {
       labels: zone === undefined ? { [diskLabel.key]: present ? diskLabel.value : null } : { [zoneLabel]: zone } } }))
   }

@@ -8,7 +8,8 @@ import {
 } from "#properties/harness/generators/operations/operation-kind.ts"
 
 const manyNodes = 55 // More than --large-cluster-size-threshold, in one zone.
-const zoneName = ({ topology }: Scene) => fc.constantFrom(...topology.workers.map(({ zone }) => zone), "zone-d")
+export const zoneName = ({ topology }: Scene): fc.Arbitrary<string> =>
+  fc.constantFrom(...topology.workers.map(({ zone }) => zone), "zone-d")
 
 const createNodes = (zone: string, count: number): Act => Effect.gen(function*() {
   const client = yield* Client
