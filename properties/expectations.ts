@@ -53,13 +53,17 @@ class Builder {
     return this.#explained("the run or the selected objects ended before the expression was true or overdue",
       leadsTo(this.#id, this.#says(`within ${within}`), [], (history) => {
         const cases = this.#follow(history)
+        const detailOf = (unmet: Case): string => this.#detail(cases, unmet)
         return {
           line: (line) => {
             const changed = cases.onEvent(line)
             return changed?.since === line && changed.isTrue ? 1 : 0
           },
           open: () => cases.all.filter(({ isTrue }) => !isTrue).map((unmet) => ({
-            entity: unmet.entity, objects: unmet.objects, detail: this.#detail(cases, unmet),
+            entity: unmet.entity, objects: unmet.objects,
+            get detail() {
+              return detailOf(unmet)
+            },
             since_ms: unmet.since.at_ms, seq: unmet.since.seq, within_ms: duration_ms(within)
           }))
         }

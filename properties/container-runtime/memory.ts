@@ -45,7 +45,7 @@ const killsPromptly = always({
   each: ["container.started", "container.exited", "leases"],
   while: (_, { history }) => history.part(Runs).memoryUsers().length > 0,
   unless: [clockSkew],
-  check: (_, { at_ms, history }) => {
+  check: (_, { at_ms, history }) => history.justBefore(() => {
     const users = history.part(Runs).memoryUsers().filter(({ exits, started }) => {
       const runtime = history.processes.get(started.actor)
       return exits.length === 0 && runtime?.state === "running" && started.at_ms >= runtime.since_ms
@@ -56,7 +56,7 @@ const killsPromptly = always({
       if (used > capacity) return `finds ${used} of ${capacity} bytes in use on ${machine}; expected an OOM kill`
     }
     return true
-  }
+  })
 })
 
 /** Scores are integers, and the kernel counts in pages. */

@@ -158,7 +158,7 @@ const convergesPromptly = (controller: Controller, Counted: CountsPart) => (hist
     const { at_ms, entity, event } = line
     for (const [uid, { find, objects, since_ms, within_ms }] of mismatches) {
       if (at_ms - since_ms <= sync_ms) break
-      if (at_ms - since_ms <= within_ms || !history.faultFree.hadLasted(caughtUp_ms, since_ms)) continue
+      if (at_ms - since_ms <= within_ms || !history.faultFree.wasCaughtUp(since_ms)) continue
       const found = find()
       if (found !== undefined) return about(objects, `${found}, for ${Math.round(at_ms - since_ms)} ms`)
       mismatches.delete(uid)

@@ -26,7 +26,7 @@ import { recentFault } from "#properties/exemptions.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/endpoint-slice/syncs.ts"
 import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
-import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
 import {
   type KnownDefect, relabelledSlice, sliceDeletionIgnored, staleHeadlessLabel
@@ -191,7 +191,7 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
       wrong.delete(uid)
       const service = now.services.get(uid)
       if (service === undefined || checkCurrentSlices(history, service) !== what) continue
-      const exemption = !faultFree.hadLasted(caughtUp_ms, since_ms) ? recentFault
+      const exemption = !faultFree.wasCaughtUp(since_ms) ? recentFault
         : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
         : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : defectOf(history, service)
       if (exemption === undefined) return about([service],
@@ -205,8 +205,9 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
       const delay_ms = exponentialBackoff_ms(retry_ms, retry_max_ms, event.failures - 1)
       waits.set(entity.slice(queue.length + 1), at_ms + delay_ms)
     }
-    if (!isChange(event) || !relevant.has(event.resource)) return undefined
-    const late = overdue(at_ms)
+    if (!isChange(event)) return undefined
+    const late = history.justBefore(() => overdue(at_ms))
+    if (!relevant.has(event.resource)) return late
     const { namespace } = (event.object as ApiObject).metadata
     let ended = 0
     for (const service of now.services.by("namespace", namespace ?? "")) ended += compare(service, at_ms)
@@ -271,7 +272,8 @@ export const properties: ReadonlyArray<Property> = [
   converges, visibleToProxies,
   needing(["services", "endpointslices", "pods", "nodes", "faults", "times"], always(
     "endpoint-slice.converges-promptly", "while no fault is active, a Service's EndpointSlices are correct within 10 s",
-    [98, 99], convergesPromptly, [...changes, "retry.postponed"], {
+    [98, 99], convergesPromptly, [...changes, "leases.updated", "retry.postponed"], {
+      renewals: "ticks",
       trust: { unchecked: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, "
         + "and no event shows it" }
     })),

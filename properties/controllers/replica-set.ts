@@ -59,8 +59,22 @@ const becomesAvailable = (history: History) => {
   const isOverdue = (pod: Pod, set: ReplicaSet, at_ms: number): boolean => isActiveAndReady(pod)
     && history.epoch_ms + at_ms - availableAt_ms(set, pod) > sync_ms
     && at_ms - now.pods.since(pod.metadata.uid, haveSameController)!.at_ms > sync_ms
+    && at_ms - now.replicasets.since(set.metadata.uid, (a, b) => a.spec.minReadySeconds === b.spec.minReadySeconds)!
+      .at_ms > sync_ms
+  const firstOverdue = (): MonitorResult => {
+    for (const [uid, set] of timed) {
+      const due = now.pods.by("owner", uid).filter((pod) => isOverdue(pod, set, history.at_ms)).length
+      const { availableReplicas = 0 } = set.status
+      if (availableReplicas < due) {
+        return about([set],
+          `${keyOf(set)} has ${availableReplicas} available pods; ${due} have been ready for long enough`)
+      }
+    }
+    return undefined
+  }
   return (line: Line): MonitorResult => {
     if (!faultFree.isSinceStart) return undefined
+    const late = history.justBefore(firstOverdue)
     const change = committed(line, "replicasets")
     if (change !== undefined) {
       const { object, type } = change
@@ -68,15 +82,7 @@ const becomesAvailable = (history: History) => {
         object)
       else timed.delete(line.entity)
     }
-    for (const [uid, set] of timed) {
-      const due = now.pods.by("owner", uid).filter((pod) => isOverdue(pod, set, line.at_ms)).length
-      const { availableReplicas = 0 } = set.status
-      if (availableReplicas < due) {
-        return about([set],
-          `${keyOf(set)} has ${availableReplicas} available pods; ${due} have been ready for long enough`)
-      }
-    }
-    return timed.has(line.entity) ? satisfied : undefined
+    return late ?? (timed.has(line.entity) ? satisfied : undefined)
   }
 }
 

@@ -1,7 +1,7 @@
 /** etcd keeps its leader while no fault is active, and members keep their durable state. latency.ts checks latency. */
 import { noLeaderWatchCancel_ms } from "#model/limits/etcd.ts"
 import { leads_ms } from "#properties/history/fault-free.ts"
-import { always, satisfied, type Property } from "#properties/property.ts"
+import { always, type MonitorResult, satisfied, type Property } from "#properties/property.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 
 export const healthEvents = ["run.started", "phase.began", "fault.injected", "process.", "member.dataLost"]
@@ -79,7 +79,14 @@ export const healthy: ReadonlyArray<Property> = [
   always("etcd.leaderless-watch-cancelled", "an etcd member without a leader cancels its watches within a bounded time",
     [5], () => {
       const leaderless_ms = new Map<string, number>()
-      const openWatches = new Map<string, Set<string>>()
+      /** By member and watch: when it was opened. */
+      const openWatches = new Map<string, Map<string, number>>()
+      const checkDeadline = (actor: string, clock_ms: number): MonitorResult => {
+        const lasts_ms = clock_ms - (leaderless_ms.get(actor) ?? clock_ms)
+        const watches = openWatches.get(actor)?.size ?? 0
+        return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + request_ms ? satisfied
+          : `${actor} has had no leader for ${Math.round(lasts_ms)} ms and still serves ${watches} watches`
+      }
       return ({ actor, clock_ms, entity, event }) => {
         switch (event.type) {
           case "raft.electionTimedOut":
@@ -93,12 +100,17 @@ export const healthy: ReadonlyArray<Property> = [
             if (event.leader !== "") leaderless_ms.delete(actor)
             return undefined
           case "etcdWatch.opened":
-            openWatches.set(actor, (openWatches.get(actor) ?? new Set()).add(entity))
+            openWatches.set(actor, (openWatches.get(actor) ?? new Map()).set(entity, clock_ms))
             return undefined
           case "etcdWatch.canceled":
-          case "etcdWatch.closed":
+          case "etcdWatch.closed": {
+            const isForLeader = event.type === "etcdWatch.canceled" && event.reason === "noLeader"
+            // A member that has long had no leader cancels a new watch at once.
+            const isNew = clock_ms - (openWatches.get(actor)?.get(entity) ?? clock_ms) <= request_ms
+            const result = isForLeader && !isNew ? checkDeadline(actor, clock_ms) : undefined
             openWatches.get(actor)?.delete(entity)
-            return undefined
+            return result
+          }
           case "process.resumed":
             // Its timers were paused with it. It uses its machine's clock.
             if (leaderless_ms.has(event.process)) leaderless_ms.set(event.process, clock_ms)
@@ -111,10 +123,7 @@ export const healthy: ReadonlyArray<Property> = [
             return undefined
         }
         // Only a member that times out certainly has no leader: a new leader acts before its election is recorded.
-        const lasts_ms = clock_ms - (leaderless_ms.get(actor) ?? clock_ms)
-        const watches = openWatches.get(actor)?.size ?? 0
-        return watches === 0 || lasts_ms <= noLeaderWatchCancel_ms + request_ms ? satisfied
-          : `${actor} has had no leader for ${Math.round(lasts_ms)} ms and still serves ${watches} watches`
+        return checkDeadline(actor, clock_ms)
       }
     }, ["raft.", "etcdWatch.", "process."], {
       trust: { unchecked: "that it has no leader: heartbeats emit no events, so a partitioned member that never "

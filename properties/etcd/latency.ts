@@ -212,7 +212,8 @@ const bounded: ReadonlyArray<Property> = [
         else if (event.type === "raft.followed" || event.type === "raft.quorumLost") leading.delete(actor)
         else if (event.type === "process.crashed" || event.type === "process.stopped") leading.delete(event.process)
         const isOwed = leading.size === 0 && survivors.since_ms.size * 2 > survivors.size && survivors.isElseWell(at_ms)
-        if (!isOwed || event.type === "raft.recovered" || event.type.startsWith("process.")) {
+        const isElectedLate = event.type === "raft.elected" && at_ms - (since_ms ?? at_ms) > elects_ms
+        if ((!isOwed && !isElectedLate) || event.type === "raft.recovered" || event.type.startsWith("process.")) {
           since_ms = isOwed ? at_ms : undefined
           return undefined
         }

@@ -28,7 +28,7 @@ class Majorities {
   readonly #running = new Map<string, Member>()
   #size = 0
 
-  /** Returns true if the event ends a member's time with a leader, or shows that it still has none. */
+  /** Returns true if the event shows whether a member has a leader. */
   onEvent(line: Line): boolean {
     this.#links.onEvent(line)
     const { actor, at_ms, event } = line
@@ -42,7 +42,7 @@ class Majorities {
       if (at_ms - member.led_ms >= lasts_ms) member.settled_ms = at_ms
       const hasLeader = event.type === "raft.elected" || (event.type === "raft.followed" && event.leader !== "")
       member.led_ms = hasLeader ? at_ms : Infinity
-      return !hasLeader
+      return true
     }
     return false
   }

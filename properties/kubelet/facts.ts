@@ -10,7 +10,7 @@ import { quantity } from "#model/objects/quantity.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
 import type { History } from "#properties/history.ts"
-import { caughtUp_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
+import { retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
 import {
   always, type Always, type Checked, type EventContext, type Exemption, type LineOf
@@ -54,8 +54,7 @@ export const postedPod = ({ now }: History, { entity, event }: Line): Pod | unde
  * True if no fault was active at that time and the kubelets' informers had caught up. After a fault a kubelet may have
  * to wait for its connection, and twice for its next list.
  */
-export const wasInformed = ({ faultFree }: History, at_ms: number): boolean =>
-  faultFree.isSinceStart ? faultFree.wasSettled(at_ms) : faultFree.hadLasted(caughtUp_ms, at_ms)
+export const wasInformed = ({ faultFree }: History, at_ms: number): boolean => faultFree.wasCaughtUp(at_ms)
 
 /** The events with which a machine loses its memory. */
 export const memoryLost: ReadonlyArray<string> = ["machine.powerLost", "machine.panicked", "machine.reset",

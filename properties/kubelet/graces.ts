@@ -69,20 +69,25 @@ const enforced = (id: string, says: string, cancelsStops: boolean): Property =>
       history.part(Runs)
       /** The terminating pods that may be running. */
       const terminating = new Set<string>()
+      const firstOverdue = (): Violation | undefined => {
+        for (const uid of terminating) {
+          const [running] = history.containers.ofUid(uid)
+          const wrong = running && checkGracePeriods(history, uid, running.node, cancelsStops)
+          if (wrong !== undefined) return wrong
+        }
+        return undefined
+      }
       return (line) => {
         const { entity, event } = line
         const uid = "podUid" in event ? event.podUid : entity
+        const late = terminating.size === 0 ? undefined : history.justBefore(firstOverdue)
+        if (late !== undefined) return late
         if (history.now.pods.get(uid)?.metadata.deletionTimestamp !== undefined) terminating.add(uid)
         let stopped = 0
-        for (const one of terminating) {
-          const [running] = history.containers.ofUid(one)
-          if (running === undefined) {
-            terminating.delete(one)
-            stopped += Number(event.type === "container.exited")
-          } else {
-            const wrong = checkGracePeriods(history, one, running.node, cancelsStops)
-            if (wrong !== undefined) return wrong
-          }
+        for (const pod of terminating) {
+          if (history.containers.ofUid(pod).length > 0) continue
+          terminating.delete(pod)
+          stopped += Number(event.type === "container.exited")
         }
         return stopped || undefined
       }

@@ -12,7 +12,7 @@ import { sync_ms } from "#properties/history/bounds.ts"
 import { podKey, using, wasInformed } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
-import { about, always, type Property, satisfied, sometimes } from "#properties/property.ts"
+import { about, always, type MonitorResult, type Property, satisfied, sometimes } from "#properties/property.ts"
 
 /** Omits volumeMounts, because the API server adds one for the service account token. */
 const plain = ({ containers, restartPolicy, terminationGracePeriodSeconds }: Pod["spec"]): object =>
@@ -49,9 +49,8 @@ const mirroredWithin = (
   const [kubelets, manifests] = [history.part(Kubelets), history.part(Manifests)]
   /** By uid: the last time at which the kubelet had nothing to do, or could not do it. */
   const idle_ms = new Map<string, number>()
-  return ({ at_ms, entity, event }) => {
-    const isStarted = event.type === "podWorker.started" && event.isStatic === true
-    if (isStarted) idle_ms.set(entity, at_ms)
+  const firstOverdue = (): MonitorResult => {
+    const { at_ms } = history
     for (const [uid, since_ms] of idle_ms) {
       const pod = manifests.get(uid)
       if (pod === undefined || kubelets.worker(pod.spec.nodeName!, uid)?.state !== "syncing") idle_ms.delete(uid)
@@ -63,7 +62,13 @@ const mirroredWithin = (
           `static pod ${pod.metadata.name} ${found} since ${since_ms} ms`)
       }
     }
-    return isStarted ? satisfied : undefined
+    return undefined
+  }
+  return ({ at_ms, entity, event }) => {
+    const late = history.justBefore(firstOverdue)
+    if (event.type !== "podWorker.started" || event.isStatic !== true) return late
+    idle_ms.set(entity, at_ms)
+    return late ?? satisfied
   }
 }, ["podWorker.started", "container.started", "pods.", "nodes.", "leases."], {
   renewals: "ticks",

@@ -194,12 +194,10 @@ const collectsUnusedImages = always("kubelet.unused-images-collected",
       if (event.type === "image.pulled") {
         images.set(machineOf(actor), entity,
           { users: image?.users ?? new Set(), idleSince_ms: at_ms + imageDetectionPeriod_ms + imageMinimumGcAge_ms })
-      } else if (event.type === "image.removed") return images.take(machineOf(actor), entity) && satisfied
-      else if (event.type === "container.created") image?.users.add(entity)
+      } else if (event.type === "container.created") image?.users.add(entity)
       else if (image?.users.delete(entity) === true) image.idleSince_ms = Math.max(image.idleSince_ms, at_ms)
       // Without an injected fault no disk is short, which `onlyUnderPressure` checks.
-      if (faults.areOnly()) return undefined
-      for (const [machine, name, { idleSince_ms, users }] of images) {
+      for (const [machine, name, { idleSince_ms, users }] of faults.areOnly() ? [] : images) {
         // The kubelet handles memory pressure first, and its pass may wait for an evicted pod to terminate.
         const { disk, memory } = kubelets.get(machine).shortages
         if (users.size > 0 || disk?.state !== "short" || memory?.state === "short") continue
@@ -208,7 +206,7 @@ const collectsUnusedImages = always("kubelet.unused-images-collected",
             `${machine} has had disk pressure since ${disk.at_ms} ms but still has unused image ${name}`)
         }
       }
-      return undefined
+      return event.type === "image.removed" ? images.take(machineOf(actor), entity) && satisfied : undefined
     }
   }, ["image.pulled", "image.removed", "container.created", "container.removed", "leases."], {
     renewals: "ticks",

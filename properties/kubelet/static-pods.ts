@@ -99,7 +99,8 @@ const startsWithoutApi = (history: History) => {
     || kubelets.workers(nodeName).some((worker) => isHeld(worker) && worker.evictions.length > 0)
   /** By uid: the last time at which the kubelet had nothing to do for the pod. */
   const idle_ms = new Map<string, number>()
-  return ({ at_ms, event }: Line): MonitorResult => {
+  const firstOverdue = (): MonitorResult => {
+    const { at_ms } = history
     for (const [name, { pod, since }] of manifests.current) {
       const { metadata: { uid }, spec: { nodeName = "", nodeSelector } } = pod
       if (nodeSelector !== undefined || kubelets.worker(nodeName, uid) || mustWait(pod)) idle_ms.set(uid, at_ms)
@@ -109,8 +110,10 @@ const startsWithoutApi = (history: History) => {
           `${nodeName} has not started static pod ${name} (${uid}), although it could since ${since_ms} ms`)
       }
     }
-    return event.type === "podWorker.started" && event.isStatic === true ? satisfied : undefined
+    return undefined
   }
+  return ({ event }: Line): MonitorResult => history.justBefore(firstOverdue)
+    ?? (event.type === "podWorker.started" && event.isStatic === true ? satisfied : undefined)
 }
 
 /** This holds regardless of changes to the mirror pod or to other manifests. */

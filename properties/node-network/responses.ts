@@ -13,7 +13,7 @@ import { staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-ca
 import type { History } from "#properties/history.ts"
 import { Endpoints, endpointEvents } from "#properties/node-network/endpoints.ts"
 import { refOfKey } from "#properties/object-ref.ts"
-import { leadsTo, type Obligation, sometimes } from "#properties/property.ts"
+import { leadsTo, type Obligation, satisfied, sometimes } from "#properties/property.ts"
 
 /** How often a generated client sends a request, at the least. */
 const requestPeriod_ms = 10_000 // ASSUMED
@@ -121,8 +121,8 @@ const areAnswered = (history: History) => {
           return undefined
         }
         case "connection.answered":
-          lastRequests.delete(client)
-          return failing.delete(client) ? 1 : undefined
+          failing.delete(client)
+          return lastRequests.delete(client) ? satisfied : undefined
         case "connection.refused":
         case "connection.reset":
         case "connection.timedOut": {

@@ -9,7 +9,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { healthEvents } from "#properties/etcd/health.ts"
 import { recentFault } from "#properties/exemptions.ts"
-import { caughtUp_ms, sync_ms } from "#properties/history/bounds.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
 import { type Referent, refOfKey } from "#properties/object-ref.ts"
 import { about, type MonitorResult } from "#properties/property.ts"
@@ -196,17 +196,13 @@ export const cacheConverges = (history: History) => {
 export const cacheIsFresh = (history: History): (line: Line) => MonitorResult => {
   const { faultFree } = history
   const schedulers = new Schedulers(history)
-  return (line) => {
-    const { at_ms } = line
-    schedulers.resolved = 0
-    schedulers.line(line)
-    let result: MonitorResult = schedulers.resolved
+  const checkDeadlines = (): MonitorResult => {
+    const { at_ms } = history
+    let result: MonitorResult
     for (const [what, mismatch] of schedulers.mismatches) {
       const { since_ms } = mismatch
       if (at_ms - since_ms <= watchLatency_ms) break
-      const wasFaultFree = faultFree.isSinceStart ? faultFree.wasSettled(since_ms)
-        : faultFree.hadLasted(caughtUp_ms, since_ms)
-      const reason = wasFaultFree ? overdue(history, what, mismatch, at_ms) : undefined
+      const reason = faultFree.wasCaughtUp(since_ms) ? overdue(history, what, mismatch, at_ms) : undefined
       if (reason !== undefined) return reason
       // The deadline starts again.
       schedulers.mismatches.delete(what)
@@ -214,5 +210,11 @@ export const cacheIsFresh = (history: History): (line: Line) => MonitorResult =>
       result = recentFault
     }
     return result
+  }
+  return (line) => {
+    const late = history.justBefore(checkDeadlines)
+    schedulers.resolved = 0
+    schedulers.line(line)
+    return late ?? schedulers.resolved
   }
 }

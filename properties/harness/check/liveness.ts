@@ -70,6 +70,7 @@ export class Liveness {
   checkDeadlines(now_ms: number, core?: ReadonlySet<string>): boolean {
     const isDown = [...this.noted.down].some((machine) => core === undefined || core.has(machine))
     if (isDown && now_ms <= this.#began_ms + longestBoot_ms) return true
+    if (core === undefined) this.#checks.monitors.countDeadlinesFrom(this.healed_ms)
     const overdue = this.#checks.monitors.overdue(now_ms, this.healed_ms, core === undefined ? "healed" : "core")
     if (overdue !== undefined) this.#checks.add(overdue)
     return overdue === undefined

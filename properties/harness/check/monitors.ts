@@ -32,6 +32,8 @@ interface Monitor {
   open: () => Iterable<Obligation>
   holds: () => MonitorResult
   isDone: boolean
+  /** For a user's `leadsTo`: when its deadlines were last checked before an event. */
+  checked_ms?: number
   /** The cases that held; for `leadsTo`, the obligations that were opened. */
   cases: number
   readonly exempted: Map<string, number>
@@ -40,6 +42,9 @@ interface Monitor {
 }
 
 type Phase = "core" | "healed"
+
+/** A user's deadline may be shorter than the time between two polls. Events check it too, at most this often. */
+const deadlineResolution_ms = 100 // ASSUMED
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
@@ -56,6 +61,12 @@ const firstObligation = ({ cases, open }: Monitor): number => {
     // It may rely on a cluster that has started. `overdue` reports an exception that persists.
     return 0
   }
+}
+
+/** Those of the overdue obligations that are no longer open, so that no poll would find them. */
+const closedOf = ({ open }: Monitor, overdue: ReadonlyArray<Broken>): ReadonlyArray<Broken> => {
+  const stillOpen = new Set(Array.from(open(), ({ entity, since_ms }) => `${since_ms} ${entity}`))
+  return overdue.filter(({ obligation }) => !stillOpen.has(`${obligation!.since_ms} ${obligation!.entity}`))
 }
 
 const brokenOf = (kind: Broken["kind"], property: Property, violation: Violation, at_ms: number): Broken => {
@@ -82,6 +93,8 @@ export class Monitors {
   #eventually: ReadonlyArray<Monitor>
   #leftOut: ReadonlySet<string> = new Set()
   readonly #subscriptions = new Subscriptions<Monitor>()
+  /** The period without faults in which events check users' deadlines. */
+  #faultFree = { from_ms: Infinity, to_ms: Infinity }
   readonly #keepsGoing: boolean
   readonly #isReplacement: boolean
 
@@ -108,6 +121,7 @@ export class Monitors {
     const onEvent = typeof instance === "function" ? instance : instance.line?.bind(instance)
     if (property.kind === "leadsTo" && !isBuiltIn(property)) {
       monitor.onEvent = (line) => onEvent?.(line) ?? firstObligation(monitor)
+      monitor.checked_ms = -Infinity
       const hears = onEvent === undefined ? [...property.hears ?? [], "object."] : property.hears
       this.#subscriptions.add(monitor, hears, property.renewals)
     } else if (onEvent !== undefined) {
@@ -126,6 +140,7 @@ export class Monitors {
     for (let i = 0; i < lines.length; i++) {
       const { event } = lines[i]!
       if (event.type === "run.started" && !this.#isReplacement) this.#leaveOut(leftOutBy(event))
+      if (event.type === "fault.injected") this.#faultFree.to_ms = Math.min(this.#faultFree.to_ms, lines[i]!.at_ms)
       this.#history.onEvent(lines[i]!)
       this.released.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!, i)
@@ -156,7 +171,11 @@ export class Monitors {
       const line = lines[group.indexes[i]!]!
       try {
         this.#history.asOf(line)
+        const overdue = this.#overdueBefore(monitor, line)
         const result = monitor.onEvent(line)
+        if (overdue !== undefined) {
+          for (const broken of closedOf(monitor, overdue)) into.push([index, { ...broken, line }])
+        }
         if (result === undefined || result === false) continue
         if (typeof result === "number") monitor.cases += result
         else if (typeof result === "string" || isViolation(result)) {
@@ -178,6 +197,23 @@ export class Monitors {
         into.push([index, { ...exceptionFailure(monitor, error, line.at_ms), line }])
       }
     }
+  }
+
+  /** Until the next fault, an event that closes a user's obligation after its deadline is a violation. */
+  countDeadlinesFrom(healed_ms: number): void {
+    this.#faultFree = { from_ms: healed_ms, to_ms: Infinity }
+  }
+
+  #overdueBefore(monitor: Monitor, { at_ms }: Line): ReadonlyArray<Broken> | undefined {
+    if (monitor.checked_ms === undefined || at_ms - monitor.checked_ms < deadlineResolution_ms) return undefined
+    const { from_ms, to_ms } = this.#faultFree
+    if (at_ms <= from_ms || at_ms >= to_ms) return undefined
+    // An obligation that is exactly as old as its bound is met in time.
+    const overdue = this.#history.justBefore(() => [...this.#overdue(monitor, at_ms - 1, from_ms)])
+      .filter(({ kind }) => kind === "liveness").map((broken) => ({ ...broken, at_ms }))
+    if (overdue.length > 0) return overdue
+    monitor.checked_ms = at_ms
+    return undefined
   }
 
   /** Fills in the objects and the actor that a monitor has left to their defaults. */

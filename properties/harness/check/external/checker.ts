@@ -137,7 +137,7 @@ export class ExternalChecker implements Sink {
     this.#conformance = new Conformance({ charts, ...(given === undefined ? {} : { limits: chartLimits(given) }) })
     this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given, { keepsGoing: true })
     this.#hasMalformed = false
-    this.#faultFreeSince_ms = at_ms
+    this.disturbed(at_ms)
     this.#quiescentSince_ms = at_ms
     for (const checked of this.#checked) {
       const lacked = resources && checked.needs.find((need) => !isSource(need) && !resources.has(need))
@@ -185,6 +185,10 @@ export class ExternalChecker implements Sink {
 
   disturbed(at_ms: number): void {
     this.#faultFreeSince_ms = at_ms
+    // The phases of a simulated run decide when its deadlines count.
+    if (this.#options.isOwn === true) return
+    if (this.#lines.length > 0) this.#flushBatch()
+    this.#monitors.countDeadlinesFrom(at_ms)
   }
   forget(resource: string, uid: string): void {
     this.#conformance.forget("etcd", chartOf(resource), uid)

@@ -1,0 +1,154 @@
+/**
+ * A property with a deadline fails when the repair comes too late, even if no event lies between the deadline and the
+ * repair. Each test delays one event of a correct run, and expects the violation at that very event.
+ */
+import { describe, expect, it } from "vitest"
+import type { Line } from "#model/events.ts"
+import { properties } from "#properties/all.ts"
+import { Monitors } from "#properties/harness/check/monitors.ts"
+import { run } from "#properties/harness/run.ts"
+import { isChange } from "#properties/history.ts"
+import { leadsTo, type Property } from "#properties/property.ts"
+import { eventsOf, type RepairRun } from "#properties/testing/repair-runs.ts"
+import { smallRun } from "#properties/testing/small-run.ts"
+
+/** By run and property: the type of the event that meets the deadline. */
+const repairs: Readonly<Record<RepairRun, Readonly<Record<string, string>>>> = {
+  workloads: {
+    "api-server.write-handled-on-arrival": "kv.invoked",
+    "client.request-ends-by-timeout": "request.answered",
+    "cluster.spec-observed-promptly": "deployments.updated",
+    "container-runtime.exit-reported-promptly": "container.exited",
+    "container-runtime.node-oom-kill-prompt": "container.exited",
+    "endpoint-slice.converges-promptly": "endpointslices.created",
+    "kubelet.admission-prompt": "podWorker.started",
+    "kubelet.container-started-promptly": "container.started",
+    "kubelet.grace-period-enforced": "container.exited",
+    "kubelet.image-pulled-promptly": "image.",
+    "kubelet.mirror-pod-created-promptly": "pods.created",
+    "kubelet.mirror-pod-running-promptly": "pods.updated",
+    "kubelet.pod-handled-promptly": "container.started",
+    "kubelet.shortened-grace-period-enforced": "container.exited",
+    "kubelet.sidecar-stopped-promptly": "container.stopping",
+    "kubelet.static-pods-start-without-api": "podWorker.started",
+    "kubelet.volumes-mounted-promptly": "volume.mounted",
+    "replica-set.converges-promptly": "replicasets.updated",
+    "replica-set.ready-pod-becomes-available": "replicasets.updated",
+    "scheduler.cache-fresh": "schedulingQueue.added",
+    "service-account.converges-promptly": "serviceaccounts.created"
+  },
+  pressure: {
+    "kubelet.unused-images-collected": "image.removed",
+    "scheduler.unschedulable-pod-flushed": "schedulingQueue.",
+    "scheduler.unschedulable-pod-requeued": "schedulingQueue.returned"
+  },
+  nodes: {
+    "kubelet.shutdown-prompt-and-complete": "shutdown.allowed",
+    "node-lifecycle.grace-period-respected": "nodes.updated",
+    "node-lifecycle.pods-marked-not-ready-promptly": "pods.updated",
+    "node-lifecycle.silent-node-marked-promptly": "nodes.updated",
+    "node-lifecycle.stale-taint-removed-promptly": "nodes.updated",
+    "node-lifecycle.taints-synced-promptly": "nodes.updated",
+    "node-lifecycle.unready-node-tainted-promptly": "nodes.updated",
+    "node-lifecycle.untolerated-taint-evicts-promptly": "pods.updated",
+    "scheduler.backoff-ends-on-time": "schedulingQueue."
+  },
+  etcd: {
+    "controller-manager.starts-as-standby": "controllerManager.started",
+    "etcd.apply-prompt": "entry.applied",
+    "etcd.connected-majority-keeps-leader": "raft.elected",
+    "etcd.consistent-read-prompt": "read.served",
+    "etcd.dead-leader-replaced": "raft.elected",
+    "etcd.healthy-response-prompt": "kv.returned",
+    "etcd.leaderless-watch-cancelled": "etcdWatch.canceled",
+    "etcd.uncommitted-write-times-out": "kv.returned",
+    "etcd.wal-recovered-at-start": "raft.recovered",
+    "leader-election.deposed-leader-stops": "elector.lost",
+    "leader-election.standby-competes": "elector.started",
+    "scheduler.starts-as-standby": "schedulerProcess.started"
+  }
+}
+
+const ownTest = "a delay of all events also disturbs the leader; stable-leader.test.ts delays only the repair"
+/** The properties that read like a deadline, and why no delay is tested. */
+const untested: Readonly<Record<string, string>> = {
+  "kubelet.lease-renewed": "it compares the times in two renewals, so it has no case that a repair could close",
+  "node-lifecycle.stable-leader-clears-taints": ownTest,
+  "node-lifecycle.stable-leader-marks-pods-not-ready": ownTest,
+  "node-lifecycle.stable-leader-syncs-taints": ownTest,
+  "kubelet.node-labels-registered": "it checks the content of one write, and has no deadline"
+}
+
+const delay_ms = 600_000
+const typeOf = ({ event }: Line): string =>
+  isChange(event) ? event.type.replace("object", event.resource) : event.type
+
+const delayed = (line: Line): Line => ({ ...line, at_ms: line.at_ms + delay_ms, clock_ms: line.clock_ms + delay_ms })
+
+/** Delays the event alone, or else together with the request that led to it. */
+const failsIfDelayed = (property: Property, lines: ReadonlyArray<Line>, index: number): boolean => {
+  const request = lines.slice(0, index).findLastIndex(({ event }) => event.type === "request.sent")
+  return (isChange(lines[index]!.event) ? [index, request] : [index]).some((first) => {
+    const late = lines.slice(first, index + 1).map(delayed)
+    const [broken] = new Monitors([property]).onEvent([...lines.slice(0, first), ...late])
+    return broken?.kind === "safety" && broken.line === late.at(-1)
+  })
+}
+
+describe.each(Object.keys(repairs) as Array<RepairRun>)("in the run about %s", (name) => {
+  it.each(Object.entries(repairs[name]))("%s holds, and fails at a late %s", (id, type) => {
+    const property = properties.find((candidate) => candidate.id === id)!
+    const lines = eventsOf(name)
+    expect(new Monitors([property]).onEvent(lines)).toEqual([])
+    const candidates = [...lines.keys()].filter((index) => typeOf(lines[index]!).startsWith(type))
+    expect(candidates.length).toBeGreaterThan(0)
+    expect(candidates.toReversed().some((index) => failsIfDelayed(property, lines, index))).toBe(true)
+  })
+})
+
+it("covers every safety property that states a deadline", () => {
+  const deadline = /prompt|\bsoon\b|immediately|\bon time\b|within (\d|a bounded)/
+  const listed = new Set([untested, ...Object.values(repairs)].flatMap((table) => Object.keys(table)))
+  const timed = properties.filter(({ id, kind, says }) => kind === "always" && deadline.test(`${id} ${says}`))
+  expect(
+    timed
+      .map(({ id }) => id)
+      .filter((id) => !listed.has(id))
+      .join()
+  ).toBe("")
+})
+
+/** These monitors only list their open obligations. The harness decides for all of them which one is late. */
+describe("a leadsTo property", () => {
+  const availableWithin = (within_ms: number): Property =>
+    leadsTo({
+      id: "test.available",
+      says: "a ReplicaSet becomes available",
+      each: "replicasets",
+      within_ms,
+      while: ({ status }) => (status.availableReplicas ?? 0) < 2
+    })
+  const small = smallRun([])
+  const input = {
+    ...small,
+    safety_ms: 5_500,
+    operations: small.operations.map((operation) => ({ ...operation, minReadySeconds: 20 }))
+  }
+
+  it("fails at a poll, or at a late repair between two polls", () => {
+    let took_ms = 0
+    const record = (line: Line): void => {
+      if (typeOf(line) === "replicasets.updated") took_ms = line.at_ms - input.safety_ms
+    }
+    expect(run(input, { properties: [availableWithin(60_000)], record }).verdict).toBe("held")
+    expect(run(input, { properties: [availableWithin(took_ms)] }).verdict).toBe("held")
+    expect(run(input, { properties: [availableWithin(10_000)] }).broken).toMatchObject({
+      kind: "liveness",
+      at_ms: 15_500
+    })
+    expect(run(input, { properties: [availableWithin(took_ms - 200)] }).broken).toMatchObject({
+      kind: "liveness",
+      at_ms: input.safety_ms + took_ms
+    })
+  })
+})
