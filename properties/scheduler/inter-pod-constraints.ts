@@ -208,5 +208,5 @@ export const changesAffinity = ({ spec: { affinity } }: Pod, before: Node | unde
   return near.some(({ topologyKey: key }) => domainOf(after, key) !== undefined && was(key) !== domainOf(after, key))
     || away.some(({ topologyKey: key }) => before === undefined
       || was(key) !== undefined && was(key) !== domainOf(after, key))
-    || near.length === 0 && !equal(before?.metadata.labels, after.metadata.labels)
+    || near.length === 0 && (before === undefined || !equal(before.metadata.labels, after.metadata.labels))
 }
