@@ -6,7 +6,8 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process"
 import { generateKeyPairSync } from "node:crypto"
 import { once } from "node:events"
 import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs"
-import { request } from "node:https"
+import type { IncomingMessage } from "node:http"
+import { Agent, request } from "node:https"
 import { type AddressInfo, createServer } from "node:net"
 import { join } from "node:path"
 import { text } from "node:stream/consumers"
@@ -35,12 +36,19 @@ const freePorts = async (count: number): Promise<ReadonlyArray<number>> => {
 
 type Certificates = Readonly<Record<"serving" | "admin" | "tenant", TestCertificate>>
 
+interface Exchange {
+  readonly code: number
+  readonly warning: string
+  readonly content: string
+}
+
 export class ControlPlane {
   readonly #directory: string
   readonly #certificates: Certificates
   /** The API server's port, then the client and peer port of each etcd. */
   readonly #ports: ReadonlyArray<number>
   readonly #processes = new Map<string, ChildProcess>()
+  readonly #agent = new Agent({ keepAlive: true })
 
   constructor(directory: string, certificates: Certificates, ports: ReadonlyArray<number>) {
     this.#directory = directory
@@ -56,6 +64,12 @@ export class ControlPlane {
   }
 
   async start(): Promise<void> {
+    await this.startWithoutControllers()
+    this.#spawn("controllers", "kube-controller-manager",
+      [`kubeconfig=${this.kubeconfig("admin")}`, "secure-port=0", ...leaseFlags])
+  }
+
+  async startWithoutControllers(apiServerFlags: ReadonlyArray<string> = []): Promise<void> {
     for (const [name, client, peer] of [["etcd", 1, 2], ["etcd-events", 3, 4]] as const) {
       const [clientUrl, peerUrl] = [this.#etcdUrl(client), this.#etcdUrl(peer)]
       this.#spawn(name, "etcd", [`data-dir=${join(this.#directory, name)}`, `listen-client-urls=${clientUrl}`,
@@ -64,9 +78,7 @@ export class ControlPlane {
     }
     const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 })
     this.#write("accounts.key", privateKey.export({ type: "pkcs1", format: "pem" }).toString())
-    await this.#startApiServer()
-    this.#spawn("controllers", "kube-controller-manager",
-      [`kubeconfig=${this.kubeconfig("admin")}`, "secure-port=0", ...leaseFlags])
+    await this.#startApiServer(apiServerFlags)
   }
 
   /** Kills the API server and starts another on the same port. */
@@ -92,15 +104,21 @@ export class ControlPlane {
   }
 
   /** Sends a request as the administrator, with a client that shares no code with the recorder. */
-  send(method: string, path: string, body?: object): Promise<string> {
+  async exchange(method: string, path: string, body?: object): Promise<Exchange> {
     const { admin, serving } = this.#certificates
-    const headers = { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" }
+    const patchType = Array.isArray(body) ? "application/json-patch+json" : "application/merge-patch+json"
+    const headers = { "content-type": method === "PATCH" ? patchType : "application/json" }
     const options = { host: "127.0.0.1", port: this.#ports[0], method, path, headers, ca: serving.cert, ...admin }
-    return new Promise((resolve, reject) => {
-      request({ ...options, agent: false }, (response) => void text(response).then((content) =>
-        response.statusCode! < 300 ? resolve(content) : reject(new Error(`${method} ${path}: ${content}`)), reject))
-        .on("error", reject).end(JSON.stringify(body))
-    })
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
+      request({ ...options, agent: this.#agent }, resolve).on("error", reject).end(JSON.stringify(body)))
+    return { code: response.statusCode!, warning: response.headers.warning ?? "", content: await text(response) }
+  }
+
+  /** Returns the body of the response. Rejects unless the request succeeds. */
+  async send(method: string, path: string, body?: object): Promise<string> {
+    const { code, content } = await this.exchange(method, path, body)
+    if (code >= 300) throw new Error(`${method} ${path}: ${content}`)
+    return content
   }
 
   /** Polls until the condition is true. Fails with a process's log if that process exits. */
@@ -115,7 +133,7 @@ export class ControlPlane {
     throw new Error(`timed out waiting until ${what}`)
   }
 
-  async #startApiServer(): Promise<void> {
+  async #startApiServer(flags: ReadonlyArray<string> = []): Promise<void> {
     const { admin, serving, tenant } = this.#certificates
     const accountKey = join(this.#directory, "accounts.key")
     this.#spawn("api", "kube-apiserver", [
@@ -125,7 +143,7 @@ export class ControlPlane {
       `tls-cert-file=${this.#write("api.crt", serving.cert)}`,
       `tls-private-key-file=${this.#write("api.key", serving.key)}`,
       `client-ca-file=${this.#write("clients.crt", `${admin.cert}\n${tenant.cert}`)}`, "service-account-issuer=test",
-      `service-account-key-file=${accountKey}`, `service-account-signing-key-file=${accountKey}`
+      `service-account-key-file=${accountKey}`, `service-account-signing-key-file=${accountKey}`, ...flags
     ])
     await this.until("the API server is ready", async () => await this.send("GET", "/readyz") === "ok")
   }
@@ -148,6 +166,7 @@ export class ControlPlane {
   }
 
   async #kill(name: string): Promise<void> {
+    this.#agent.destroy()
     const child = this.#processes.get(name)
     this.#processes.delete(name)
     if (child?.pid !== undefined && child.kill("SIGKILL")) await once(child, "exit")
