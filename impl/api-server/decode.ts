@@ -7,8 +7,9 @@
  * is already canonical keeps its identity and is cached, so that the pods of one template keep sharing their parts.
  * Source: encoding/json as sigs.k8s.io/json has it; k8s.io/api types.go at v1.36 (omitempty, pointers).
  */
+import zeroFields from "#impl/api-server/zero-fields.json" with { type: "json" }
 import schemas from "#model/objects/schemas.json" with { type: "json" }
-import { canonical } from "#model/objects/quantity.ts"
+import { canonical, roundedToMilli } from "#model/objects/quantity.ts"
 import { microTimeOf, millisOf, timeOf } from "#model/objects/time.ts"
 
 export interface Problems {
@@ -55,13 +56,31 @@ const nulls: Readonly<Record<string, ReadonlyArray<string>>> = {
   "io.k8s.api.core.v1.ContainerStateTerminated": ["startedAt", "finishedAt"],
   "io.k8s.api.discovery.v1.EndpointSlice": ["endpoints", "ports"]
 }
+/** Besides pointers, these fields differ from absent ones when they are empty. */
+const keptWhenEmpty: ReadonlySet<string> = new Set(["ObjectMeta.managedFields", "JSONSchemaProps.default",
+  "JSONSchemaProps.example", "HPAScalingRules.policies"])
+/** The API server drops these fields, because their feature gates are off by default. */
+const disabledFields: ReadonlySet<string> = new Set(["PodSpec.schedulingGroup", "Lifecycle.stopSignal",
+  "VolumeProjection.clusterTrustBundle", "VolumeProjection.podCertificate",
+    "CSIDriverSpec.preventPodSchedulingIfMissing"])
+
+const goFields: Readonly<Record<string, Readonly<Record<"kept" | "omitted", ReadonlyArray<string>>>>> = zeroFields
+
 /**
- * String fields that are pointers, so that "" is kept. A name is qualified if it is not a pointer in other schemas.
- * An empty managedFields is kept too, because it clears the entries.
+ * Returns the test for the values of a field that count as absent.
+ * Deviates: A 0 or false that a client writes in a status is stored, also where Go would omit it.
  */
-const pointers: ReadonlySet<string> = new Set(["holderIdentity", "volumeName", "storageClassName", "runtimeClassName",
-  "default", "managedFields",
-  "failedIndexes", "io.k8s.api.discovery.v1.EndpointPort.name", "io.k8s.api.core.v1.HostPathVolumeSource.type"])
+const absenceTest = (schemaName: string, name: string, schema: Schema): ((value: unknown) => boolean) => {
+  const parts = schemaName.split(".")
+  const qualified = `${parts.at(-1)}.${name}`
+  const go = goFields[parts.slice(-3).join("_")]
+  if (disabledFields.has(qualified)) return () => true
+  if (keptWhenEmpty.has(qualified) || go?.kept.includes(name)) return () => false
+  if (go?.omitted.includes(name) && !/(Status|Condition|Terminated)$/.test(schemaName)) return (value) => !value
+  if (schema.type === "array") return (value) => (value as ReadonlyArray<unknown>).length === 0
+  if (schema.additionalProperties !== undefined) return (value) => Object.keys(value as Fields).length === 0
+  return schema.type === "string" ? (value) => value === "" : () => false
+}
 
 const reportWrongType = (problems: Problems, path: string, value: unknown, expected: string): undefined => {
   const given = value === null ? "null" : Array.isArray(value) ? "array" : typeof value
@@ -74,7 +93,8 @@ const scalar = (is: (value: unknown) => boolean, expected: string): Decoder => (
 
 const text = scalar((value) => typeof value === "string", "string")
 const int64 = scalar((value) => Number.isSafeInteger(value), "int64")
-const int32 = scalar((value) => Number.isInteger(value) && Math.abs(value as number) <= 2 ** 31 - 1, "int32")
+const isInt32 = (value: unknown): boolean => typeof value === "number" && (value | 0) === value
+const int32 = scalar(isInt32, "int32")
 const number = scalar((value) => typeof value === "number", "float64")
 const flag = scalar((value) => typeof value === "boolean", "bool")
 /** Base64-encoded bytes. Source: encoding/base64 decodeQuantum. */
@@ -85,7 +105,7 @@ const bytes: Decoder = (value, path, problems) => {
   problems.wrong ??= `illegal base64 data at input byte ${invalidAt < 0 ? value.length - value.length % 4 : invalidAt}`
   return undefined
 }
-const intOrString = scalar((value) => typeof value === "string" || Number.isInteger(value), "intstr.IntOrString")
+const intOrString = scalar((value) => typeof value === "string" || isInt32(value), "intstr.IntOrString")
 const anything: Decoder = (value) => value
 /** Converts a timestamp to UTC and truncates it to its resolution, as Go writes it. */
 const timestampDecoder =
@@ -113,16 +133,16 @@ const microTime =
   timestampDecoder(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d\d:\d\d)$/, (value) =>
     value[26] === "Z", microTimeOf)
 const quantity: Decoder = (value, path, problems) => {
-  const decoded = typeof value === "string" || typeof value === "number" ? canonical(String(value)) : undefined
+  const decoded = typeof value === "string" || typeof value === "number" ? canonical(String(value).trim()) : undefined
   return decoded ?? reportWrongType(problems, path, value, "resource.Quantity")
+}
+const listedQuantity: Decoder = (value, path, problems) => {
+  const decoded = quantity(value, path, problems) as string | undefined
+  return decoded && roundedToMilli(decoded)
 }
 
 const isRecord = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value)
-const isEmpty = (value: unknown, { isPointer, schema }: Field): boolean => isPointer ? false
-  : Array.isArray(value) ? value.length === 0
-  : schema.additionalProperties !== undefined ? isRecord(value) && Object.keys(value).length === 0
-  : value === ""
 
 /** The schemas whose values are worth caching. For smaller ones the cache costs more than decoding again. */
 const isLarge = (schemaName: string): boolean => /\.Pod(Template)?Spec$/.test(schemaName)
@@ -175,10 +195,8 @@ const record = (item: Decoder, zero: unknown): Decoder => (value, path, problems
 
 interface Field {
   readonly name: string
-  readonly schema: Schema
   readonly clean: Decoder
-  readonly isKept: boolean
-  readonly isPointer: boolean
+  readonly isAbsent: (value: unknown) => boolean
   /** Creates Go's zero value, for a field that is always written. */
   readonly zero: (() => unknown) | undefined
 }
@@ -197,8 +215,10 @@ const struct = (schema: Schema, schemaName: string): Decoder => {
     const zero = nullable.includes(name) ? () => null : isRequired && one.type === "array" ? () => []
       : isRequired && decoder === intOrString ? () => 0 : one.default === undefined ? undefined
       : isStruct ? () => decoder({}, "", { unknown: [], wrong: undefined, withPaths: false }) : () => one.default
-    const isPointer = pointers.has(name) || pointers.has(`${schemaName}.${name}`)
-    return [name, { name, schema: one, clean: decoder, isKept: zero !== undefined, isPointer, zero }]
+    // An empty string gives way to a default such as "TCP".
+    const isKept = zero !== undefined && (typeof one.default !== "string" || one.default === "")
+    const isAbsent = isKept ? () => false : absenceTest(schemaName, name, one)
+    return [name, { name, clean: decoder, isAbsent, zero }]
   }))
   const clean: Decoder = (value, path, problems, base) => {
     if (!isRecord(value)) return reportWrongType(problems, path, value, "struct")
@@ -219,9 +239,10 @@ const struct = (schema: Schema, schemaName: string): Decoder => {
       const given = value[key]
       const decoded = given === null || given === undefined ? undefined
         : field.clean(given, childPath(path, key, problems), problems, baseFields?.[key])
-      if (decoded === given && (field.isKept || !isEmpty(decoded, field))) continue
+      const isAbsent = decoded !== undefined && field.isAbsent(decoded)
+      if (decoded === given && !isAbsent) continue
       changed ??= { ...value }
-      if (decoded === undefined || (!field.isKept && isEmpty(decoded, field))) delete changed[key]
+      if (decoded === undefined || isAbsent) delete changed[key]
       else changed[key] = decoded
     }
     for (const field of kept) {
@@ -264,7 +285,10 @@ const compile = (schema: Schema): Decoder => {
   if (schema.format === "int-or-string") return intOrString
   if (schema.properties !== undefined) return struct(schema, "")
   const values = schema.additionalProperties
-  if (values !== undefined) return record(compile(values), zeroElementOf(values))
+  if (values !== undefined) {
+    const item = compile(values)
+    return record(item === quantity ? listedQuantity : item, zeroElementOf(values))
+  }
   switch (schema.type) {
     case "array": return list(compile(schema.items ?? {}), zeroElementOf(schema.items ?? {}))
     case "string": return schema.format === "byte" ? bytes : text

@@ -3,9 +3,9 @@
  *
  * Source: apiserver endpoints/handlers/patch.go applyJSPatch, strategicPatchObject, v1.36.
  */
-import { applyPatch, type Operation, Pointer } from "rfc6902"
 import { type Form, inServedVersion } from "#impl/api-server/body.ts"
 import { decodeBody } from "#impl/api-server/decode.ts"
+import { applyJsonPatch } from "#impl/api-server/json-patch.ts"
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
 import { badRequest, invalidKind, unprocessable } from "#impl/api-server/status.ts"
 import { BadPatch, strategicMerge } from "#impl/api-server/strategic-merge.ts"
@@ -21,25 +21,6 @@ export type Patched<O> =
 const reject = (status: Status): Patched<never> => ({ type: "refused", status })
 const inapplicableMessage = "the server rejected our request due to an error in our request"
 
-/** A test for null also passes if the object lacks the field. Source: evanphx/json-patch v4 Patch.test. */
-const testsAbsence = (target: object, operation: Operation): boolean => {
-  if (operation.op !== "test" || operation.value !== null) return false
-  const { parent, value } = Pointer.fromJSON(operation.path).evaluate(target)
-  return value === undefined && typeof parent === "object" && parent !== null && !Array.isArray(parent)
-}
-
-const isPointer = (value: unknown): boolean => typeof value === "string" && (value === "" || value.startsWith("/"))
-/** The library throws for any other operation. */
-const isWellFormed = (operation: Operation | null): boolean => operation !== null && isPointer(operation.path)
-  && ((operation.op !== "move" && operation.op !== "copy") || isPointer(operation.from))
-
-/** The library mutates its arguments, so it gets copies. */
-const applyJson = (target: object, operations: ReadonlyArray<Operation>): object | undefined => {
-  const copy = structuredClone(target)
-  const applies = (one: Operation): boolean => applyPatch(copy, [one])[0] === null || testsAbsence(copy, one)
-  return operations.every(isWellFormed) && structuredClone(operations).every(applies) ? copy : undefined
-}
-
 /** apply/apply.ts handles server-side apply. */
 type PlainType = Exclude<PatchType, "apply">
 
@@ -47,7 +28,7 @@ const apply = (schema: string, existing: object, patch: object, type: PlainType)
   switch (type) {
     case "merge": return mergePatch(existing, patch)
     case "strategic": return strategicMerge(schema, existing as never, patch as never)
-    case "json": return applyJson(existing, patch as ReadonlyArray<Operation>)
+    case "json": return applyJsonPatch(existing, patch as ReadonlyArray<unknown>)
   }
 }
 

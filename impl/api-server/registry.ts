@@ -41,6 +41,7 @@ import type { Draws } from "#impl/ports.ts"
 import { type ApiObject, type GivenObject, isResource, type Objects, type Resource } from "#model/kinds.ts"
 import { builtInKind, builtInResources, definitions } from "#model/kinds/catalogue.ts"
 import type { Causes } from "#model/objects/causes.ts"
+import { optionalText } from "#model/objects/field-rules.ts"
 import { validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { pathSegment } from "#model/objects/names.ts"
 import { builtInScale } from "#model/objects/scale.ts"
@@ -141,6 +142,13 @@ const partOf = (existing: ApiObject, given: ApiObject, part: Part): ApiObject =>
   } as ApiObject
 }
 
+/** The finalizers that an update adds follow the kind's rules for a new object. */
+const validateAddedFinalizers = (strategy: Strategy<ApiObject>, next: ApiObject, existing: ApiObject): Causes => {
+  const isAdded = (finalizer: string): boolean => !existing.metadata.finalizers?.includes(finalizer)
+  if (!next.metadata.finalizers?.some(isAdded)) return []
+  return strategy.validate(next).filter(({ field }) => field.startsWith("metadata.finalizers"))
+}
+
 /** Prepares and validates an update of the main resource or of a subresource. `given` must be defaulted. */
 export const prepareForUpdate = (
   resource: Subject, existing: ApiObject, given: ApiObject, part: Part, now_ms: number
@@ -149,7 +157,11 @@ export const prepareForUpdate = (
   const next = strategy.isWhole !== true ? partOf(existing, given, part)
     : { ...given, metadata: metaForUpdate(existing.metadata, given.metadata) } as ApiObject
   // Kubernetes validates metadata generically and again per kind, so clients see these causes twice.
-  const common = validateMetaUpdate(next.metadata, existing.metadata)
+  const common = [
+    ...optionalText("metadata.generateName", next.metadata.generateName, (prefix) => pathSegment(`${prefix}a`)),
+    ...validateAddedFinalizers(strategy, next, existing),
+    ...validateMetaUpdate(next.metadata, existing.metadata)
+  ]
   if (part === "status") {
     const { prepare, validate } = strategy.status!
     const prepared = prepare === undefined ? next : prepare(next, existing, now_ms)

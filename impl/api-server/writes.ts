@@ -4,6 +4,8 @@
  *
  * Source: apiserver registry/generic/registry/store.go; endpoints/handlers/{create,update,patch}.go.
  */
+import { invalidValue } from "#model/objects/causes.ts"
+import { warningsAbout } from "#model/objects/warnings.ts"
 import { Effect } from "effect"
 import { applyConfiguration } from "#impl/api-server/apply/apply.ts"
 import { entriesOf, withEntries, withFinalEntries } from "#impl/api-server/apply/entries.ts"
@@ -26,7 +28,6 @@ import type { Preconditions, Request } from "#impl/ports/api.ts"
 import { generateNameAttempts_max } from "#model/limits/api-server.ts"
 import { apiVersionOf, type ApiObject, type Kind, type Resource, isKind } from "#model/kinds.ts"
 import { isCustom } from "#model/kinds/catalogue.ts"
-import { invalidValue } from "#model/objects/causes.ts"
 import type { Binding, Pod } from "#model/objects/pod.ts"
 import { isStatus, type Status } from "#model/objects/status.ts"
 import { asRead } from "#model/objects/custom-resource-definition.ts"
@@ -111,6 +112,7 @@ const insert = (
     const store = (candidate: ApiObject): Result => {
       const prepared = prepareForCreate(served, candidate, now_ms)
       if (prepared.type === "refused") return fail(prepared.status)
+      warnAll(context, warningsAbout(served.resource, prepared.object))
       const rejection = context.admission.validate(resource, prepared.object, undefined, context.warn)
       if (rejection !== undefined) return fail(rejection)
       // Upstream's storage layer rejects this, so every other error comes first.
@@ -206,6 +208,7 @@ const decideReplacement = (
   const admitted = part === undefined ? context.admission.update(given, existing) : given
   const prepared = prepareForUpdate(served, existing, admitted, part, context.process.wall_ms())
   if (prepared.type === "refused") return refuse(prepared.status)
+  if (part === undefined) warnAll(context, warningsAbout(resource, prepared.object, existing))
   const rejection = part === "status" || isScale ? undefined
     : context.admission.validate(resource, prepared.object, existing, context.warn)
   if (rejection !== undefined) return refuse(rejection)

@@ -46,7 +46,8 @@ const validateSpec = (spec: CronJob["spec"]): Causes => {
   return [
     ...validateSchedule(schedule),
     ...timeZone === undefined || isTimeZone(timeZone) ? []
-      : [invalidValue("spec.timeZone", timeZone, `unknown time zone ${timeZone}`)],
+      : [invalidValue("spec.timeZone", timeZone, 
+        timeZone === "" ? "timeZone must be nil or non-empty string" : `unknown time zone ${timeZone}`)],
     ...oneOf("spec.concurrencyPolicy", concurrencyPolicy, ["Allow", "Forbid", "Replace"]),
     ...validateJobSpec({ ...defaulted, selector: {} })
       .map((cause) => ({ ...cause, field: `spec.jobTemplate.${cause.field}` })),

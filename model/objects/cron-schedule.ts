@@ -1,12 +1,12 @@
 /**
  * Parses a CronJob's schedule. croner's syntax differs from Kubernetes', so it gets only lists of numbers, and always a
  * time zone, so that the host's has no effect. Source: robfig/cron v3 parser.go ParseStandard, constantdelay.go.
- * Deviates: A CronJob's schedule follows croner in the hour that daylight saving time skips or repeats, and the names
- * of time zones are not case-sensitive.
+ * Deviates: A CronJob's schedule follows croner in the hour that daylight saving time skips or repeats.
  */
 import { Cron } from "croner"
 import { ownValue } from "#model/objects/own.ts"
 import { dateOf } from "#model/objects/time.ts"
+import timeZones from "#model/objects/time-zones.json" with { type: "json" }
 
 /** Returns the first scheduled time after the given one; Infinity if there is none. */
 export type Schedule = (wall_ms: number) => number
@@ -78,9 +78,10 @@ export const scheduleOf = (text: string, timeZone = "UTC"): Schedule | string =>
   }
 }
 
+/** Go knows the names of the IANA database. Intl also takes abbreviations, offsets and any letter case. */
 export const isTimeZone = (timeZone: string): boolean => {
   try {
-    return /^[A-Za-z]/.test(new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone)
+    return timeZones.includes(timeZone) && new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone !== ""
   } catch {
     return false
   }

@@ -84,7 +84,7 @@ const validateSpec = (spec: DeploymentSpec): Causes => {
 }
 
 export const validateDeployment = ({ metadata, spec }: Deployment): Causes =>
-  [...validateMeta(metadata, true, dnsSubdomain), ...validateSpec(spec)]
+  [...validateMeta(metadata, true, dnsSubdomain, true), ...validateSpec(spec)]
 
 export const validateDeploymentUpdate = (deployment: Deployment, existing: Deployment): Causes => [
   ...validateMetaUpdate(deployment.metadata, existing.metadata), ...validateSpec(deployment.spec),

@@ -1,9 +1,10 @@
 /**
  * The type, defaults and validation of a stored HorizontalPodAutoscaler.
  * Source: kubernetes apis/autoscaling/v2/defaults.go, apis/autoscaling/validation, v1.36.
- * Deviates: Of a HorizontalPodAutoscaler's Pods, Object and External metrics only the presence is validated.
  */
-import { type Causes, forbidden, invalidValue, notNegative, oneOf, positive, required } from "#model/objects/causes.ts"
+import { type Causes, forbidden, invalidValue, notNegative, oneOf, required } from "#model/objects/causes.ts"
+import { eachItem, requiredIf } from "#model/objects/field-rules.ts"
+import { validateMetric, validateObjectReference } from "#model/objects/horizontal-pod-autoscaler/metrics.ts"
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
@@ -61,41 +62,12 @@ const inRange = (field: string, value: number, least: 0 | 1, most = Infinity): C
 const validateRules = (field: string, rules: ScalingRules = {}): Causes => [
   ...inRange(`${field}.stabilizationWindowSeconds`, rules.stabilizationWindowSeconds ?? 0, 0, stabilization_max_s),
   ...oneOf(`${field}.selectPolicy`, rules.selectPolicy, ["Disabled", "Max", "Min"]),
+  ...requiredIf(rules.policies?.length === 0, `${field}.policies`, "must specify at least one Policy"),
   ...(rules.policies ?? []).flatMap(({ periodSeconds, type, value }, i) => [
     ...oneOf(`${field}.policies[${i}].type`, type, ["Percent", "Pods"]),
     ...inRange(`${field}.policies[${i}].value`, value, 1),
     ...inRange(`${field}.policies[${i}].periodSeconds`, periodSeconds, 1, period_max_s)]),
   ...notNegative(`${field}.tolerance`, quantity(`${rules.tolerance ?? 0}`))
-]
-
-const validateResource = (field: string, { name, target }: NonNullable<MetricSpec["resource"]>): Causes => {
-  const { averageUtilization, averageValue, type } = target
-  return [
-    ...name === "" ? [required(`${field}.name`, "must specify a resource name")] : [],
-    ...["Utilization", "Value", "AverageValue"].includes(type) ? []
-      : [invalidValue(`${field}.target.type`, type, "must be either Utilization, Value, or AverageValue")],
-    ...quantity(`${averageValue ?? 1}`) > 0 ? []
-      : [invalidValue(`${field}.target.averageValue`, averageValue, "must be positive")],
-    ...positive(`${field}.target.averageUtilization`, averageUtilization),
-    ...(averageUtilization ?? averageValue) !== undefined ? []
-      : [required(`${field}.target.averageUtilization`, "must set either a target raw value or a target utilization")],
-    ...averageUtilization === undefined || averageValue === undefined ? []
-      : [forbidden(`${field}.target.averageValue`, "may not set both a target raw value and a target utilization")]
-  ]
-}
-
-const sources = { ContainerResource: "containerResource", External: "external", Object: "object", Pods: "pods",
-  Resource: "resource" } as const
-const validateMetric = (metric: MetricSpec, i: number): Causes => [
-  ...oneOf(`spec.metrics[${i}].type`, metric.type, Object.keys(sources)),
-  ...Object.entries(sources).flatMap(([type, key]) => {
-    const field = `spec.metrics[${i}].${key}`
-    if (metric[key] === undefined) {
-      return type === metric.type ? [required(field, "must populate information for the given metric source")] : []
-    }
-    if (type !== metric.type) return [forbidden(field, "must populate the given metric source only")]
-    return key === "resource" || key === "containerResource" ? validateResource(field, metric[key]) : []
-  })
 ]
 
 const validateSpec = ({ behavior, maxReplicas, metrics = [], minReplicas = 1, scaleTargetRef }: Spec): Causes => [
@@ -105,11 +77,11 @@ const validateSpec = ({ behavior, maxReplicas, metrics = [], minReplicas = 1, sc
   ...maxReplicas === 0 ? [required("spec.maxReplicas", "must be set and greater than 0")] : [],
   ...maxReplicas >= minReplicas ? []
     : [invalidValue("spec.maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`")],
-  ...(["kind", "name"] as const).flatMap((key) => scaleTargetRef[key] ? [] : [required(`spec.scaleTargetRef.${key}`)]),
-  ...scaleTargetRef.apiVersion?.includes("/") === true || scaleTargetRef.kind === "ReplicationController" ? []
+  ...validateObjectReference(scaleTargetRef, "spec.scaleTargetRef"),
+  .../^.+\//.test(scaleTargetRef.apiVersion ?? "") || scaleTargetRef.kind === "ReplicationController" ? []
     : [invalidValue("spec.scaleTargetRef.apiVersion", scaleTargetRef.apiVersion ?? "",
       "apiVersion must specify API group")],
-  ...metrics.flatMap(validateMetric), ...validateRules("spec.behavior.scaleUp", behavior?.scaleUp),
+  ...eachItem(metrics, "spec.metrics", validateMetric), ...validateRules("spec.behavior.scaleUp", behavior?.scaleUp),
   ...validateRules("spec.behavior.scaleDown", behavior?.scaleDown)
 ]
 

@@ -108,7 +108,8 @@ export const validateAddress = (text: string, field: string): Causes => {
   return text === canonical ? [] : [invalidValue(field, text, `must be in canonical form ("${canonical}")`)]
 }
 
-export const validateRange = (text: string, field: string): Causes => {
+/** Validates a legacy field, which does not require the canonical form. */
+export const validateOldRange = (text: string, field: string): Causes => {
   const range = parseRange(text)
   if (range === undefined) {
     return [invalidValue(field, text, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")]
@@ -116,7 +117,12 @@ export const validateRange = (text: string, field: string): Causes => {
   if (parseAddress(text.split("/")[0]!)!.value !== range.first) {
     return [invalidValue(field, text, "must not have bits set beyond the prefix length")]
   }
-  const canonical = showRange(range)
+  return []
+}
+export const validateRange = (text: string, field: string): Causes => {
+  const causes = validateOldRange(text, field)
+  if (causes.length > 0) return causes
+  const canonical = showRange(parseRange(text)!)
   return text === canonical ? [] : [invalidValue(field, text, `must be in canonical form ("${canonical}")`)]
 }
 

@@ -94,3 +94,12 @@ export const asPrefix = (complain: (text: string) => Complaints) => (prefix: str
 /** Validates a name as a path segment. Source: ValidatePathSegmentName. */
 export const pathSegment = (text: string): Complaints => text === "." || text === ".." ? [`may not be '${text}'`]
   : ["/", "%"].filter((one) => text.includes(one)).map((one) => `may not contain '${one}'`)
+
+/** Source: IsDomainPrefixedPath. */
+export const domainPrefixedPath = (text: string): Complaints => {
+  const [, host, path = ""] = /^([^/]+)\/(.+)$/s.exec(text) ?? []
+  if (host === undefined) return ["must be a domain-prefixed path (such as \"acme.io/foo\")"]
+  const format = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+"
+  const ofPath = anchored(format).test(path) ? [] : [`Invalid path (regex used for validation is '${format}')`]
+  return [...dnsSubdomain(host), ...ofPath]
+}

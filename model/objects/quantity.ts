@@ -17,7 +17,7 @@ const parse = (text: string): Parsed | undefined => {
   const match = /^([+-]?)(\d*)(?:\.(\d*))?(?:([eE])([+-]?\d+)|([a-zA-Z]*))$/.exec(text)
   if (match === null) return undefined
   const [, sign = "", whole = "", fraction = "", exponent, power = "0", suffix = ""] = match
-  if (whole === "" && fraction === "") return undefined
+  if (text === "") return undefined
   const digits = BigInt(`${whole}${fraction}` || "0")
   const scaled = (times: bigint, over: bigint): bigint => {
     const value = digits * times * nanoPerUnit
@@ -106,6 +106,13 @@ export const canonical = (text: string): string | undefined => {
   const result = parsed === undefined ? undefined : write(parsed)
   canonicals.set(text, result)
   return result
+}
+
+/** Rounds a canonical quantity away from zero to thousandths. Source: SetDefaults_ResourceList. */
+export const roundedToMilli = (text: string): string => {
+  const { form, nano } = parsedOf(text)!
+  const nanoPerMilli = nano < 0n ? -1_000_000n : 1_000_000n
+  return nano % nanoPerMilli === 0n ? text : write({ form, nano: (nano / nanoPerMilli + 1n) * nanoPerMilli })
 }
 
 const zero: Parsed = { nano: 0n, form: "decimal" }

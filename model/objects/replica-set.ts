@@ -4,16 +4,15 @@
  * Source: kubernetes apis/apps/v1/defaults.go (SetDefaults_ReplicaSet), registry/apps/replicaset/strategy.go,
  * apis/apps/validation ValidateReplicaSet and related, v1.36.
  */
-import {
-  type Causes, forbidden, immutable, invalidValue, notNegative, notSupported, required
-} from "#model/objects/causes.ts"
+import { type Causes, immutable, invalidValue, notNegative } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
-import { isEmptySelector, selects, validateLabelSelector } from "#model/objects/label-selector.ts"
+import { requiredIf } from "#model/objects/field-rules.ts"
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
 import { guaranteedPodSpec, type PodTemplate } from "#model/objects/pod.ts"
-import { defaultTemplate, validateTemplate } from "#model/objects/pod/template.ts"
+import { defaultTemplate } from "#model/objects/pod/template.ts"
+import { validateSelectedTemplate } from "#model/objects/workload.ts"
 
 export type GivenReplicaSet = Schemas["io.k8s.api.apps.v1.ReplicaSet"]
 export type ReplicaSetSpec = Replace<With<Schemas["io.k8s.api.apps.v1.ReplicaSetSpec"], "replicas">,
@@ -38,30 +37,16 @@ export const defaultReplicaSet = (given: ReplicaSet): ReplicaSet => ({
   spec: { ...given.spec, replicas: given.spec.replicas ?? 1, template: defaultTemplate(given.spec.template) }
 })
 
-const noMatch = "`selector` does not match template `labels`"
-
 /** Validates the fields that ReplicaSets and Deployments share. */
 export const validateReplicated = (
   { minReadySeconds, replicas, selector, template }: Omit<ReplicaSetSpec, "strategy">
-): Causes => {
-  const { labels = {} } = template.metadata
-  return [
-    ...notNegative("spec.replicas", replicas), ...notNegative("spec.minReadySeconds", minReadySeconds),
-    ...validateLabelSelector(selector, "spec.selector"),
-    // The type requires a selector, but decoding does not enforce that.
-    ...((selector as typeof selector | undefined) === undefined
-      ? [required("spec.selector"), invalidValue("spec.template.metadata.labels", labels, noMatch)]
-      : isEmptySelector(selector)
-        ? [invalidValue("spec.selector", selector, "empty selector is invalid for deployment")]
-      : selects(selector, labels) ? []
-      : [invalidValue("spec.template.metadata.labels", labels, noMatch)]),
-    ...validateTemplate(template, "spec.template"),
-    ...(template.spec.restartPolicy === "Always" ? []
-      : [notSupported("spec.template.spec.restartPolicy", template.spec.restartPolicy, ["Always"])]),
-    ...(template.spec.activeDeadlineSeconds === undefined ? []
-      : [forbidden("spec.template.spec.activeDeadlineSeconds", "activeDeadlineSeconds in ReplicaSet is not Supported")])
-  ]
-}
+): Causes => [
+  ...notNegative("spec.replicas", replicas),
+  ...notNegative("spec.minReadySeconds", minReadySeconds),
+  // The type requires a selector, but decoding does not enforce that.
+  ...requiredIf(selector === undefined, "spec.selector"),
+  ...validateSelectedTemplate("ReplicaSet", selector, template)
+]
 
 export const validateReplicaSet = ({ metadata, spec }: ReplicaSet): Causes =>
   [...validateMeta(metadata, true, dnsSubdomain, true), ...validateReplicated(spec)]

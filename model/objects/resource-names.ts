@@ -15,7 +15,7 @@ const ofQuotas: ReadonlySet<string> = new Set([...counted, ...ofContainers, "req
   ...ofContainers.flatMap((name) => [`requests.${name}`, `limits.${name}`])])
 
 const hugePages = "hugepages-"
-const isHugePages = (name: string): boolean => name.startsWith(hugePages)
+export const isHugePages = (name: string): boolean => name.startsWith(hugePages)
 const isOfContainers = (name: string): boolean => ofContainers.includes(name) || isHugePages(name)
 const isOfQuotas = (name: string): boolean =>
   ofQuotas.has(name) || isHugePages(name) || name.startsWith(`requests.${hugePages}`)

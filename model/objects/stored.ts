@@ -1,17 +1,19 @@
 /**
  * The defaults and validation of the built-in kinds that are only stored, by kind.
- * Deviates: Of the built-in kinds that are only stored, Events, Ingresses, NetworkPolicies, ReplicationControllers,
- * RBAC and webhook configurations have defaults and the most common validation rules. Of the others, the API server
- * checks field types and metadata.
+ * Deviates: Events, RBAC and webhook configurations have only the most common validation rules. Of the stored kinds
+ * that this file does not list, the API server checks only field types and metadata.
  */
 import type { Causes } from "#model/objects/causes.ts"
+import type { PodTemplate } from "#model/objects/pod.ts"
+import { defaultTemplate, validateTemplate } from "#model/objects/pod/template.ts"
 import { validateEvent } from "#model/objects/stored/event.ts"
-import { validateIngress } from "#model/objects/stored/ingress.ts"
+import { defaultIngressClass, validateIngress, validateIngressClass } from "#model/objects/stored/ingress.ts"
 import { defaultNetworkPolicy, validateNetworkPolicy } from "#model/objects/stored/network-policy.ts"
 import { defaultBinding, validateBinding, validateRole } from "#model/objects/stored/rbac.ts"
 import {
   defaultReplicationController, validateReplicationController
 } from "#model/objects/stored/replication-controller.ts"
+import { defaultCsiDriver, validateAttributesClass, validateCsiDriver } from "#model/objects/stored/storage.ts"
 import { defaultWebhooks, validateWebhooks } from "#model/objects/stored/webhooks.ts"
 
 export interface Rules<O> {
@@ -20,11 +22,19 @@ export interface Rules<O> {
   readonly validate: (object: O, existing?: O) => Causes
 }
 
+const podTemplate: Rules<{ readonly template: PodTemplate }> = {
+  defaulted: (given) => ({ ...given, template: defaultTemplate(given.template) }),
+  validate: ({ template }) => validateTemplate(template, "template")
+}
 const binding = { defaulted: defaultBinding, validate: validateBinding }
 const webhooks = { defaulted: defaultWebhooks, validate: validateWebhooks }
 
 export const storedRules: Readonly<Record<string, Rules<never>>> = {
   Event: { validate: validateEvent },
+  CSIDriver: { defaulted: defaultCsiDriver, validate: validateCsiDriver },
+  VolumeAttributesClass: { validate: validateAttributesClass },
+  PodTemplate: podTemplate,
+  IngressClass: { defaulted: defaultIngressClass, validate: validateIngressClass },
   Ingress: { validate: validateIngress },
   NetworkPolicy: { defaulted: defaultNetworkPolicy, validate: validateNetworkPolicy },
   ReplicationController: { defaulted: defaultReplicationController, validate: validateReplicationController },

@@ -2,7 +2,7 @@
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"
 import {
   defaultPersistentVolumeClaim, type PersistentVolumeClaim, validatePersistentVolumeClaim,
-  validatePersistentVolumeClaimStatusUpdate, validatePersistentVolumeClaimUpdate
+  validatePersistentVolumeClaimStatusUpdate, validatePersistentVolumeClaimUpdate, withDataSources
 } from "#model/objects/persistent-volume-claim.ts"
 
 export const persistentvolumeclaims: Strategy<PersistentVolumeClaim> = {
@@ -10,7 +10,8 @@ export const persistentvolumeclaims: Strategy<PersistentVolumeClaim> = {
   allowsUnconditionalUpdate: true,
   returnsDeleted: true,
   defaulted: defaultPersistentVolumeClaim,
-  prepareForCreate: (claim) => ({ ...claim, status: { phase: "Pending" } }),
+  prepareForCreate: (claim) => ({ ...withDataSources(claim), status: { phase: "Pending" } }),
+  prepareForUpdate: withDataSources,
   validate: validatePersistentVolumeClaim,
   validateUpdate: validatePersistentVolumeClaimUpdate,
   status: { validate: validatePersistentVolumeClaimStatusUpdate }

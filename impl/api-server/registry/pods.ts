@@ -1,12 +1,15 @@
 /** api-server/registry/pods. Spec: model/pod.ts. Source: kubernetes registry/core/pod/strategy.go. */
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"
-import { type Causes, forbidden } from "#model/objects/causes.ts"
+import type { Causes } from "#model/objects/causes.ts"
+import { forbiddenIf } from "#model/objects/field-rules.ts"
 import { validateMeta } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
 import type { Pod, PodStatus } from "#model/objects/pod.ts"
+import { validatePodAnnotations } from "#model/objects/pod/annotations.ts"
 import { defaultPod, qosClassOf } from "#model/objects/pod/defaults.ts"
 import { validateEphemeral, withEphemeral } from "#model/objects/pod/ephemeral.ts"
-import { validatePodSpec } from "#model/objects/pod/spec.ts"
+import { withLabelKeys } from "#model/objects/pod/label-keys.ts"
+import { validateSpecOfPod } from "#model/objects/pod/spec.ts"
 import { validatePodStatusUpdate, validatePodUpdate } from "#model/objects/pod/update.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -22,12 +25,13 @@ const newStatus = ({ spec }: Pod, now_ms: number): PodStatus => {
     : status
 }
 
-const validateNew = ({ metadata, spec }: Pod): Causes => [
-  ...validateMeta(metadata, true, dnsSubdomain, true), ...validatePodSpec(spec, "spec"),
-  ...((spec.ephemeralContainers ?? []).length === 0 ? []
-    : [forbidden("spec.ephemeralContainers", "cannot be set on create")]),
-  ...((spec.schedulingGates ?? []).length > 0 && (spec.nodeName ?? "") !== ""
-    ? [forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared")] : [])
+const validateNew = (pod: Pod): Causes => [
+  ...validateMeta(pod.metadata, true, dnsSubdomain, true),
+  ...validatePodAnnotations(pod, "metadata.annotations"),
+  ...validateSpecOfPod(pod),
+  ...forbiddenIf(Boolean(pod.spec.ephemeralContainers?.length), "spec.ephemeralContainers", "cannot be set on create"),
+  ...forbiddenIf(Boolean(pod.spec.schedulingGates?.length && pod.spec.nodeName), "spec.nodeName",
+    "cannot be set until all schedulingGates have been cleared")
 ]
 
 /** Keeps podIP equal to the first of podIPs. Source: conversion.go in apis/core/v1. */
@@ -44,7 +48,7 @@ export const pods: Strategy<Pod> = {
   allowsUnconditionalUpdate: true,
   returnsDeleted: true,
   defaulted: defaultPod,
-  prepareForCreate: (pod, now_ms) => ({ ...pod, status: newStatus(pod, now_ms) }),
+  prepareForCreate: (pod, now_ms) => ({ ...withLabelKeys(pod), status: newStatus(pod, now_ms) }),
   validate: validateNew,
   validateUpdate: validatePodUpdate,
   status: {

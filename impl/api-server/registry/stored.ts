@@ -16,6 +16,8 @@ const isRbac = ({ group }: Kind): boolean => group === "rbac.authorization.k8s.i
 /** The names of these kinds may be any path segment, such as "system:auth-delegator". */
 const hasFreeNames = (kind: Kind): boolean =>
   isRbac(kind) || ["APIService", "CertificateSigningRequest", "Event"].includes(kind.kind)
+const hasCoreFinalizers = (kind: Kind): boolean =>
+  isRbac(kind) || (["", "networking.k8s.io", "storage.k8s.io"].includes(kind.group) && kind.kind !== "Event")
 
 export const withoutStatus = (object: ApiObject): ApiObject => {
   const { status: _status, ...rest } = object as { readonly status?: unknown }
@@ -36,7 +38,8 @@ export const storedStrategy = (
     defaulted: (object) => defaulted(object) as ApiObject,
     prepareForCreate: (object) => hasStatus ? { ...object, status: {} } as ApiObject : object,
     validate: (object) => [
-      ...validateMeta(object.metadata, kind.namespaced, hasFreeNames(kind) ? pathSegment : dnsSubdomain, isRbac(kind)),
+      ...validateMeta(object.metadata, kind.namespaced, hasFreeNames(kind) ? pathSegment : dnsSubdomain,
+        hasCoreFinalizers(kind)),
       ...validate(object)
     ],
     ...(hasStatus ? { status: { validate: validateUpdate } } : {})

@@ -4,17 +4,18 @@
  * validationOptionsForJob, v1.36.
  */
 import {
-  type Causes, each, immutable, invalidValue, notNegative, notSupported, oneOf, required, tooLong
+  type Causes, immutable, invalidValue, notNegative, notSupported, oneOf, required, tooLong
 } from "#model/objects/causes.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { equal } from "#model/objects/equality.ts"
+import { invalidIf, requiredIf, requiredText } from "#model/objects/field-rules.ts"
 import {
   isIndexed, type Job, type JobSpec, legacyNameLabel, legacyUidLabel, nameLabel, uidLabel
 } from "#model/objects/job.ts"
 import { validateFailurePolicy, validateSuccessPolicy } from "#model/objects/job/policies.ts"
 import { selects, validateLabelSelector } from "#model/objects/label-selector.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
-import { dnsLabel, dnsSubdomain } from "#model/objects/names.ts"
+import { dnsLabel, dnsSubdomain, domainPrefixedPath } from "#model/objects/names.ts"
 import type { PodSpec, PodTemplate } from "#model/objects/pod.ts"
 import { validateTemplate } from "#model/objects/pod/template.ts"
 
@@ -24,6 +25,10 @@ const failedIndexes_max = 100_000 // maxFailedIndexesForIndexedJob
 const manyCompletions = 100_000 // completionsSoftLimit
 const parallelismOfMany_max = 10_000 // parallelismLimitForHighCompletions
 const failedIndexesOfMany_max = 10_000 // maxFailedIndexesLimitForHighCompletions
+
+/** An invalid selector has errors of its own. */
+const excludes = (selector: JobSpec["selector"] | undefined, labels: Readonly<Record<string, string>> = {}): boolean =>
+  selector === undefined || (!selects(selector, labels) && validateLabelSelector(selector, "").length === 0)
 
 /** Validates the generated selector and labels. */
 const validateGenerated = ({ metadata: { name, uid }, spec }: Job): Causes => {
@@ -38,18 +43,15 @@ const validateGenerated = ({ metadata: { name, uid }, spec }: Job): Causes => {
           : invalidValue(field, labels, `must be '${value}'`)]
     }),
     // A missing selector is reported as required.
-    ...(spec.selector === undefined || selects(spec.selector, expected) ? []
+    ...(spec.selector === undefined || !excludes(spec.selector, expected) ? []
       : [invalidValue("spec.selector", spec.selector, "`selector` not auto-generated")])
   ]
 }
 
 const validateManager = (managedBy: string): Causes => {
   const field = "spec.managedBy"
-  const [host = "", ...path] = managedBy.split("/")
   return [
-    ...(managedBy === "" ? [required(field)] : host === "" || path.join("/") === ""
-      ? [invalidValue(field, managedBy, "must be a domain-prefixed path (such as \"acme.io/foo\")")]
-      : each(field, host, dnsSubdomain(host))),
+    ...requiredText(field, managedBy, domainPrefixedPath),
     ...(managedBy.length > managedBy_max ? [tooLong(field, managedBy_max)] : [])
   ]
 }
@@ -115,12 +117,10 @@ export const validateJobSpec = (spec: JobSpec): Causes => {
     ...oneOf("spec.podReplacementPolicy", spec.podReplacementPolicy,
       podFailurePolicy === undefined ? ["Failed", "TerminatingOrFailed"] : ["Failed"]),
     ...validateTemplate(spec.template, "spec.template"), ...validateRestarts(spec),
-    ...((spec.selector as JobSpec["selector"] | undefined) === undefined ? [required("spec.selector")] : [
-      ...validateLabelSelector(spec.selector, "spec.selector"),
-      ...(selects(spec.selector, spec.template.metadata.labels ?? {}) ? []
-        : [invalidValue("spec.template.metadata.labels", spec.template.metadata.labels,
-          "`selector` does not match template `labels`")])
-    ])
+    ...requiredIf(spec.selector === undefined, "spec.selector"),
+    ...validateLabelSelector(spec.selector, "spec.selector"),
+    ...invalidIf(excludes(spec.selector, spec.template.metadata.labels), "spec.template.metadata.labels",
+      spec.template.metadata.labels, "`selector` does not match template `labels`")
   ]
 }
 
@@ -131,7 +131,7 @@ export const validateJob = (job: Job): Causes => {
   const meta = labels === spec.template.metadata.labels ? unlabelled : metadata
   const hostname = `${metadata.name}-${(spec.completions ?? 0) - 1}`
   return [
-    ...validateMeta(meta, true, dnsSubdomain), ...validateGenerated(job), ...validateJobSpec(spec),
+    ...validateMeta(meta, true, dnsSubdomain, true), ...validateGenerated(job), ...validateJobSpec(spec),
     ...(isIndexed(job) && (spec.completions ?? 0) > 0 && dnsLabel(hostname).length > 0 ? [invalidValue("metadata.name",
       metadata.name, `will not able to create pod with invalid DNS label: ${hostname}`)] : [])
   ]

@@ -8,6 +8,8 @@
  */
 import { terminationGracePeriod_s } from "#model/limits.ts"
 import type { Container, GivenContainer, GivenPodSpec, Pod, PodSpec, PodStatus } from "#model/objects/pod.ts"
+import { containerTotals, isPodLevelResource } from "#model/objects/pod/resources.ts"
+import { mayOvercommit } from "#model/objects/resource-names.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -60,11 +62,13 @@ const lifecycle = (given: Lifecycle | undefined): Lifecycle | undefined => given
   : withParts(given, { postStart: hook(given.postStart), preStop: hook(given.preStop) })
 
 type EnvVar = NonNullable<GivenContainer["env"]>[number]
-const envVar = (given: EnvVar): EnvVar => {
-  const fieldRef = given.valueFrom?.fieldRef
-  return fieldRef === undefined || fieldRef.apiVersion !== undefined ? given
-    : { ...given, valueFrom: { ...given.valueFrom, fieldRef: { ...fieldRef, apiVersion: "v1" } } }
-}
+type EnvSource = NonNullable<EnvVar["valueFrom"]>
+const withSelectors = <T extends Pick<EnvSource, "fieldRef" | "resourceFieldRef">>(given: T): T => withParts(given, {
+  fieldRef: given.fieldRef && withFields(given.fieldRef, { apiVersion: "v1" }),
+  resourceFieldRef: given.resourceFieldRef && withFields(given.resourceFieldRef, { divisor: "0" })
+})
+const envVar = (given: EnvVar): EnvVar =>
+  withParts(given, { valueFrom: given.valueFrom && withSelectors(given.valueFrom) })
 
 const isLatest = (image: string): boolean =>
   image.endsWith(":latest") || (!image.slice(image.lastIndexOf("/") + 1).includes(":") && !image.includes("@"))
@@ -86,16 +90,26 @@ type Volume = NonNullable<GivenPodSpec["volumes"]>[number]
 /** Octal 0644: readable by all. */
 const fileMode = 0o644
 const tokenLifetime_s = 3_600
+const downward = (given: Volume["downwardAPI"]): Volume["downwardAPI"] =>
+  given && withParts(given, { items: eachOf(given.items, withSelectors) })
+const ephemeralSource = (given: Volume["ephemeral"]): Volume["ephemeral"] => {
+  const template = given?.volumeClaimTemplate
+  if (template === undefined || template.spec.volumeMode !== undefined) return given
+  return { volumeClaimTemplate: { ...template, spec: { ...template.spec, volumeMode: "Filesystem" } } }
+}
 const volume = (given: Volume): Volume => {
   if (Object.keys(given).length === 1) return { ...given, emptyDir: {} }
-  const { configMap, downwardAPI, hostPath, projected, secret } = given
+  const { configMap, downwardAPI, hostPath, image, projected, secret } = given
   const moded = <T extends object>(source: T | undefined): T | undefined =>
     source === undefined ? undefined : withFields(source, { defaultMode: fileMode })
-  const sources = eachOf(projected?.sources, (source) => source.serviceAccountToken === undefined ? source
+  const sources = eachOf(projected?.sources, (source) => source.serviceAccountToken === undefined
+    ? withParts(source, { downwardAPI: downward(source.downwardAPI) })
     : withParts(source, { serviceAccountToken: withFields(source.serviceAccountToken,
       { expirationSeconds: tokenLifetime_s }) }))
   return withParts(given, {
-    configMap: moded(configMap), downwardAPI: moded(downwardAPI), secret: moded(secret),
+    configMap: moded(configMap), downwardAPI: moded(downward(downwardAPI)), secret: moded(secret),
+    ephemeral: ephemeralSource(given.ephemeral),
+    image: image && withFields(image, { pullPolicy: isLatest(image.reference ?? "") ? "Always" : "IfNotPresent" }),
     hostPath: hostPath === undefined ? undefined : withFields(hostPath, { type: "" }),
     projected: projected === undefined ? undefined : moded(withParts(projected, { sources }))
   })
@@ -135,6 +149,15 @@ const withHostPorts = (one: Container): Container => withParts(one, {
   ports: eachOf(one.ports, (port) => (port.hostPort ?? 0) === 0 ? { ...port, hostPort: port.containerPort } : port)
 })
 
+/** A pod with limits of its own requests what its containers do, or else its limits. Source: defaultPodRequests. */
+const withPodRequests = <S extends PodSpec>(spec: S): S => {
+  const { resources } = spec
+  if (resources?.limits === undefined) return spec
+  const ofContainers = Object.entries(containerTotals(spec, "requests")).filter(([name]) => mayOvercommit(name))
+  const defaults = [...Object.entries(resources.limits), ...ofContainers].filter(([name]) => isPodLevelResource(name))
+  return { ...spec, resources: { ...resources, requests: { ...Object.fromEntries(defaults), ...resources.requests } } }
+}
+
 const filledPods = new WeakMap<object, Pod["spec"]>()
 
 export const defaultPod = (given: Pod): Pod => {
@@ -143,10 +166,10 @@ export const defaultPod = (given: Pod): Pod => {
   const spec = defaultPodSpec(given.spec)
   const complete = (one: Container): Container =>
     spec.hostNetwork === true ? withHostPorts(withDefaultRequests(one)) : withDefaultRequests(one)
-  const result = withFields(withParts(spec, {
+  const result = withPodRequests(withFields(withParts(spec, {
     containers: eachOf(spec.containers, complete), initContainers: eachOf(spec.initContainers, complete),
     terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds < 0 ? 1 : spec.terminationGracePeriodSeconds
-  }), { enableServiceLinks: true }) as Pod["spec"]
+  }), { enableServiceLinks: true }) as Pod["spec"])
   filledPods.set(given.spec, result)
   filledPods.set(result, result)
   return { ...given, spec: result }

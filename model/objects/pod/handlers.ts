@@ -1,8 +1,6 @@
 /**
  * Validates probes and lifecycle hooks. Source: validateProbe, validateLifecycle, validateHandler and their callees in
  * kubernetes apis/core/validation/validation.go, v1.36.
- *
- * Deviates: Stop signals are not validated.
  */
 import { type Causes, each, forbidden, invalidValue, notNegative, oneOf, positive, required }
   from "#model/objects/causes.ts"

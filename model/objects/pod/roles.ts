@@ -2,6 +2,7 @@
  * The roles of a pod's containers. Init containers run in order before the regular ones, and a sidecar is an init
  * container with restartPolicy Always. Source: core/v1 types.go Container, PodSpec, v1.36.
  */
+import { eachItem } from "#model/objects/field-rules.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"
 
 const none: ReadonlyArray<Container> = []
@@ -29,3 +30,9 @@ export const containerNamed = (
   for (const container of ephemeralContainers) if (container.name === name) return container
   return undefined
 }
+
+/** Checks each container. `field` is the path of the pod's spec. */
+export const eachContainer = <R>(
+  spec: PodSpec, field: string, check: (container: Container, field: string) => ReadonlyArray<R>
+): ReadonlyArray<R> => (["initContainers", "containers", "ephemeralContainers"] as const)
+  .flatMap((list) => eachItem(spec[list], `${field}.${list}`, check))

@@ -1,93 +1,126 @@
 /**
  * Validates the spec of a pod or a template. Source: ValidatePodSpec and its callees in kubernetes
  * apis/core/validation/validation.go, v1.36.
- *
- * Deviates: A pod's security context, resource claims, host aliases, overhead and Windows fields are not validated. Of
- * a volume's sources only the number is checked.
  */
-import {
-  between, type Causes, duplicate, each, forbidden, notSupported, oneOf, required
-} from "#model/objects/causes.ts"
+import { between, type Causes, each, oneOf } from "#model/objects/causes.ts"
+import { equal } from "#model/objects/equality.ts"
+import { eachItem, ifPresent, invalidIf, optionalText, requiredFields } from "#model/objects/field-rules.ts"
 import { validateLabels } from "#model/objects/metadata-rules.ts"
 import { dnsLabel, dnsSubdomain, qualifiedName } from "#model/objects/names.ts"
-import type { PodSpec } from "#model/objects/pod.ts"
+import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { validateContainers, validateInitContainers } from "#model/objects/pod/containers.ts"
+import { validatePodNetwork } from "#model/objects/pod/network.ts"
+import { validateHostProcesses, validateOperatingSystem } from "#model/objects/pod/operating-system.ts"
 import { validateAffinity, validateGates, validateSpread, validateTolerations } from "#model/objects/pod/placement.ts"
-
-type Volume = NonNullable<PodSpec["volumes"]>[number]
-
-const sourcesOf = ({ name: _name, ...sources }: Volume): ReadonlyArray<string> => Object.keys(sources)
-/** Kubernetes' order of validation. The first source that is set is accepted, and any further one is an error. */
-const sourceOrder = ["emptyDir", "hostPath", "gitRepo", "gcePersistentDisk", "awsElasticBlockStore", "secret", "nfs",
-  "iscsi", "glusterfs", "persistentVolumeClaim", "rbd", "flexVolume", "cinder", "cephfs", "flocker", "downwardAPI",
-  "fc", "azureFile", "configMap", "projected", "csi", "ephemeral", "image"]
-
-const validateVolume = (volume: Volume, earlier: ReadonlyArray<Volume>, field: string): Causes => {
-  const sources = sourcesOf(volume).toSorted((a, b) => sourceOrder.indexOf(a) - sourceOrder.indexOf(b))
-  return [
-    ...sources.slice(1).map((one) => forbidden(`${field}.${one}`, "may not specify more than 1 volume type")),
-    ...(sources.length === 0 ? [required(field, "must specify a volume type")] : []),
-    ...(volume.name === "" ? [required(`${field}.name`)] : each(`${field}.name`, volume.name, dnsLabel(volume.name))),
-    ...(earlier.some(({ name }) => name === volume.name) ? [duplicate(`${field}.name`, volume.name)] : [])
-  ]
-}
-
-/** Caches valid specs by the lists that the pods of one template share. */
-const validSpecs = new WeakMap<object, PodSpec["volumes"]>()
-const noVolumes: NonNullable<PodSpec["volumes"]> = []
+import { validatePodResources, validateResourceClaims, validateResources } from "#model/objects/pod/resources.ts"
+import { eachContainer } from "#model/objects/pod/roles.ts"
+import { validatePodSecurity } from "#model/objects/pod/security.ts"
+import { validateVolumes } from "#model/objects/pod/volumes.ts"
 
 const validateParts = (spec: PodSpec, field: string): Causes => {
-  const volumes = spec.volumes ?? noVolumes
-  // A hook's validity depends on the pod's grace period, so it is not cached.
-  const isPlain = spec.initContainers === undefined && spec.containers.every((one) => one.lifecycle === undefined)
-  if (isPlain && validSpecs.get(spec.containers) === volumes) return []
-  const names = new Set(volumes.map(({ name }) => name))
-  const causes = [
-    ...volumes.flatMap((volume, i) => validateVolume(volume, volumes.slice(0, i), `${field}.volumes[${i}]`)),
-    ...validateContainers(spec, names, `${field}.containers`),
-    ...validateInitContainers(spec, names, `${field}.initContainers`)
+  const { causes, validNames } = validateVolumes(spec.volumes, `${field}.volumes`)
+  return [
+    ...causes,
+    ...validateResourceClaims(spec, `${field}.resourceClaims`),
+    ...validateContainers(spec, validNames, `${field}.containers`),
+    ...validateInitContainers(spec, validNames, `${field}.initContainers`)
   ]
-  if (isPlain && causes.length === 0) validSpecs.set(spec.containers, volumes)
-  return causes
 }
-
-/** Pod-level resources. Source: validatePodResources; IsSupportedPodLevelResource. */
-const podResources = ["cpu", "hugepages-", "memory"]
-const validatePodResources = (resources: NonNullable<PodSpec["resources"]>, field: string): Causes =>
-  (["limits", "requests"] as const).flatMap((part) => Object.keys(resources[part] ?? {})
-    .filter((name) => !podResources.some((one) => name === one || (one.endsWith("-") && name.startsWith(one))))
-    .map((name) => notSupported(`${field}.${part}[${name}]`, name, podResources)))
 
 const int32_max = 2_147_483_647
 const restartPolicies = ["Always", "OnFailure", "Never"]
 const dnsPolicies = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"]
 
-export const validatePodSpec = (spec: PodSpec, field: string): Causes => {
-  const { activeDeadlineSeconds, affinity, dnsConfig, dnsPolicy, hostname = "", nodeName = "", nodeSelector,
-    preemptionPolicy, priorityClassName = "", readinessGates = [], resources, restartPolicy, schedulingGates,
-    serviceAccountName = "", subdomain = "", tolerations, topologySpreadConstraints } = spec
+const validateSpec = (spec: PodSpec, field: string): Causes => {
+  const {
+    activeDeadlineSeconds,
+    affinity,
+    dnsPolicy,
+    hostname = "",
+    nodeName = "",
+    nodeSelector,
+    preemptionPolicy,
+    priorityClassName = "",
+    readinessGates = [],
+    restartPolicy,
+    schedulingGates,
+    serviceAccountName = "",
+    subdomain = "",
+    tolerations,
+    topologySpreadConstraints
+  } = spec
   const named = (name: string, value: string, rule: (text: string) => ReadonlyArray<string>): Causes =>
     value === "" ? [] : each(`${field}.${name}`, value, rule(value))
   return [
     ...validateParts(spec, field),
-    ...(resources === undefined ? [] : validatePodResources(resources, `${field}.resources`)),
+    ...validatePodResources(spec, `${field}.resources`),
     ...oneOf(`${field}.restartPolicy`, restartPolicy, restartPolicies),
     ...oneOf(`${field}.dnsPolicy`, dnsPolicy, dnsPolicies),
     ...(nodeSelector === undefined ? [] : validateLabels(nodeSelector, `${field}.nodeSelector`)),
     ...(affinity === undefined ? [] : validateAffinity(affinity, `${field}.affinity`)),
-    ...(dnsPolicy === "None" && dnsConfig === undefined
-      ? [required(`${field}.dnsConfig`, "must provide `dnsConfig` when `dnsPolicy` is None")] : []),
+    ...validatePodSecurity(spec, field),
+    ...validatePodNetwork(spec, field),
+    ...validateHostProcesses(spec, field),
     ...readinessGates.flatMap(({ conditionType }, i) =>
-      each(`${field}.readinessGates[${i}].conditionType`, conditionType, qualifiedName(conditionType))),
+      each(`${field}.readinessGates[${i}].conditionType`, conditionType, qualifiedName(conditionType))
+    ),
     ...(schedulingGates === undefined ? [] : validateGates(schedulingGates, `${field}.schedulingGates`)),
-    ...(topologySpreadConstraints === undefined ? []
+    ...(topologySpreadConstraints === undefined
+      ? []
       : validateSpread(topologySpreadConstraints, `${field}.topologySpreadConstraints`)),
-    ...named("serviceAccountName", serviceAccountName, dnsSubdomain), ...named("nodeName", nodeName, dnsSubdomain),
-    ...(activeDeadlineSeconds === undefined ? []
+    ...named("serviceAccountName", serviceAccountName, dnsSubdomain),
+    ...named("nodeName", nodeName, dnsSubdomain),
+    ...(activeDeadlineSeconds === undefined
+      ? []
       : between(`${field}.activeDeadlineSeconds`, activeDeadlineSeconds, 1, int32_max)),
-    ...named("hostname", hostname, dnsLabel), ...named("subdomain", subdomain, dnsLabel),
+    ...named("hostname", hostname, dnsLabel),
+    ...named("subdomain", subdomain, dnsLabel),
     ...(tolerations === undefined ? [] : validateTolerations(tolerations, `${field}.tolerations`)),
     ...named("priorityClassName", priorityClassName, dnsSubdomain),
-    ...oneOf(`${field}.preemptionPolicy`, preemptionPolicy, ["PreemptLowerPriority", "Never"])
+    ...oneOf(`${field}.preemptionPolicy`, preemptionPolicy, ["PreemptLowerPriority", "Never"]),
+    ...optionalText(`${field}.runtimeClassName`, spec.runtimeClassName, dnsSubdomain),
+    ...ifPresent(spec.overhead, `${field}.overhead`, (limits, at) => validateResources({ limits }, spec, at)),
+    ...validateOperatingSystem(spec, field)
   ]
 }
+
+/** The last valid spec with each list of containers, which the pods and the versions of one template share. */
+const validSpecs = new WeakMap<object, PodSpec>()
+
+export const validatePodSpec = (spec: PodSpec, field: string): Causes => {
+  if (equal(validSpecs.get(spec.containers), spec)) return []
+  const causes = validateSpec(spec, field)
+  if (causes.length === 0) validSpecs.set(spec.containers, spec)
+  return causes
+}
+
+const validateVolumesOfPod = ({ metadata, spec: { volumes = [] } }: Pod): Causes => {
+  const claims = volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => `${metadata.name}-${name}`)
+  return eachItem(volumes, "spec.volumes", ({ ephemeral, image, name, persistentVolumeClaim }, at) => {
+    if (image !== undefined) return requiredFields(image, `${at}.image`, "reference")
+    if (ephemeral !== undefined) {
+      const claim = `${metadata.name}-${name}`
+      return each(
+        `${at}.name`,
+        name,
+        dnsSubdomain(claim).map((message) => `PVC name "${claim}": ${message}`)
+      )
+    }
+    const claimName = persistentVolumeClaim?.claimName ?? ""
+    return invalidIf(
+      claims.includes(claimName),
+      `${at}.persistentVolumeClaim.claimName`,
+      claimName,
+      "must not reference a PVC that gets created for an ephemeral volume"
+    )
+  })
+}
+
+/** Validates the spec, including the rules that do not apply to templates. */
+export const validateSpecOfPod = (pod: Pod): Causes => [
+  ...validatePodSpec(pod.spec, "spec"),
+  ...validateVolumesOfPod(pod),
+  ...eachContainer(pod.spec, "spec", ({ image }, at) =>
+    invalidIf(image !== image.trim(), `${at}.image`, image, "must not have leading or trailing whitespace")
+  )
+]

@@ -7,8 +7,9 @@ import { equal } from "#model/objects/equality.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsSubdomain, qualifiedName } from "#model/objects/names.ts"
 import type { ContainerStatus, NodeSelectorTerm, Pod, PodSpec, Toleration } from "#model/objects/pod.ts"
+import { validatePodAnnotations, validatePodAnnotationsUpdate } from "#model/objects/pod/annotations.ts"
 import { validateTolerations } from "#model/objects/pod/placement.ts"
-import { validatePodSpec } from "#model/objects/pod/spec.ts"
+import { validateSpecOfPod } from "#model/objects/pod/spec.ts"
 
 const updatable = ["`spec.containers[*].image`", "`spec.initContainers[*].image`", "`spec.activeDeadlineSeconds`",
   "`spec.tolerations` (only additions to existing tolerations)", "`spec.terminationGracePeriodSeconds` (allow it to be "
@@ -53,7 +54,8 @@ const validateAffinityGrowth = (after: NodeAffinity, before: NodeAffinity): Caus
   const grew = (wanted: ReadonlyArray<unknown> = [], given: ReadonlyArray<unknown> = []): boolean =>
     wanted.every((one, i) => equal(one, given[i]))
   if (now === undefined || now.length !== old.length) {
-    return [invalidValue(field, now, "no additions/deletions to non-empty NodeSelectorTerms list are allowed")]
+    return [invalidValue(`${field}.nodeSelectorTerms`, now,
+      "no additions/deletions to non-empty NodeSelectorTerms list are allowed")]
   }
   return old.flatMap((term, i): Causes => {
     const isEmpty = (term.matchExpressions ?? []).length + (term.matchFields ?? []).length === 0
@@ -116,9 +118,10 @@ const validateSpecUpdate = (after: PodSpec, before: PodSpec): Causes => {
 export const validatePodUpdate = (pod: Pod, existing: Pod): Causes => [
   ...validateMetaUpdate(pod.metadata, existing.metadata),
   ...(pod.spec === existing.spec && pod.metadata === existing.metadata ? []
-    : validateMeta(pod.metadata, true, dnsSubdomain, true)),
+    : [...validateMeta(pod.metadata, true, dnsSubdomain, true), ...validatePodAnnotations(pod, "metadata.annotations"),
+      ...validatePodAnnotationsUpdate(pod, existing)]),
   ...(pod.spec === existing.spec ? []
-    : [...validatePodSpec(pod.spec, "spec"), ...validateSpecUpdate(pod.spec, existing.spec)])
+    : [...validateSpecOfPod(pod), ...validateSpecUpdate(pod.spec, existing.spec)])
 ]
 
 /** A container that has terminated and may not restart must stay terminated. */

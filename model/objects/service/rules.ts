@@ -2,7 +2,8 @@
 import {
   type Causes, duplicate, each, forbidden, immutable, invalidValue, notSupported, oneOf, required
 } from "#model/objects/causes.ts"
-import { parseAddress, validateEndpoint, validateOldAddress, validateRange } from "#model/objects/ip.ts"
+import { forbiddenIf, ifPresent, invalidIf } from "#model/objects/field-rules.ts"
+import { parseAddress, validateEndpoint, validateOldAddress, validateOldRange } from "#model/objects/ip.ts"
 import { validateLabels, validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsLabel, dnsSubdomain, qualifiedName } from "#model/objects/names.ts"
 import { portNum, portNumOrName, protocols } from "#model/objects/ports.ts"
@@ -94,7 +95,7 @@ const validateBalancer = (spec: ServiceSpec, known: ReadonlyArray<string>): Caus
   const field = "spec.LoadBalancerSourceRanges"
   return [
     ...(ranges.length > 0 && !isBalanced ? [forbidden(field, onlyBalanced)] : []),
-    ...ranges.flatMap((one, i) => known.includes(one) ? [] : validateRange(one.trim(), `${field}[${i}]`)),
+    ...ranges.flatMap((one, i) => known.includes(one) ? [] : validateOldRange(one.trim(), `${field}[${i}]`)),
     ...(allocateLoadBalancerNodePorts !== undefined && !isBalanced
       ? [forbidden("spec.allocateLoadBalancerNodePorts", onlyBalanced)] : []),
     ...(loadBalancerClass === undefined ? [] : isBalanced
@@ -130,8 +131,28 @@ const validateSpec = (spec: ServiceSpec, existing: ServiceSpec | undefined): Cau
   ]
 }
 
+const sourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges"
+export const topologyHintsAnnotation = "service.kubernetes.io/topology-aware-hints"
+export const topologyModeAnnotation = "service.kubernetes.io/topology-mode"
+
+const validateServiceAnnotations = ({ annotations = {} }: Service["metadata"], spec: ServiceSpec): Causes => {
+  const hints = annotations[topologyHintsAnnotation]
+  const mode = annotations[topologyModeAnnotation]
+  const ranges = spec.loadBalancerSourceRanges === undefined ? annotations[sourceRangesAnnotation] : undefined
+  return [
+    ...invalidIf(hints !== undefined && mode !== undefined && hints !== mode,
+      `metadata.annotations[${topologyModeAnnotation}]`, mode,
+      `must match annotations[${topologyHintsAnnotation}] when both are specified`),
+    ...ifPresent(ranges?.trim(), `metadata.annotations[${sourceRangesAnnotation}]`, (list, at) => [
+      ...forbiddenIf(spec.type !== "LoadBalancer", at, onlyBalanced),
+      ...list === "" ? [] : list.split(",").flatMap((range) => validateOldRange(range.trim(), at))
+    ])
+  ]
+}
+
 export const validateService = ({ metadata, spec }: Service): Causes =>
-  [...validateMeta(metadata, true, dnsLabel, true), ...validateSpec(spec, undefined)]
+  [...validateMeta(metadata, true, dnsLabel, true), ...validateServiceAnnotations(metadata, spec),
+    ...validateSpec(spec, undefined)]
 
 export const validateServiceUpdate = ({ metadata, spec }: Service, existing: Service): Causes => {
   const before = existing.spec
@@ -143,6 +164,7 @@ export const validateServiceUpdate = ({ metadata, spec }: Service, existing: Ser
       ? [invalidValue("spec.loadBalancerClass", spec.loadBalancerClass, "may not change once set")] : []),
     ...(areChecked && spec.healthCheckNodePort !== before.healthCheckNodePort
       ? [forbidden("spec.healthCheckNodePort", immutable)] : []),
+    ...validateServiceAnnotations(metadata, spec),
     ...validateSpec(spec, before)
   ]
 }

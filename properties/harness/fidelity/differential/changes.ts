@@ -37,7 +37,9 @@ const stepsFrom = (field: FieldSchema, value: unknown): Path => {
   if (additionalProperties !== undefined) {
     return Object.keys(value ?? {}).map((key) => ({ key, schema: additionalProperties }))
   }
-  return Object.entries(properties).filter(([key]) => isChanged(field, key)).map(([key, schema]) => ({ key, schema }))
+  return Object.entries(properties)
+    .filter(([key]) => isChanged(field, key))
+    .map(([key, schema]) => ({ key, schema }))
 }
 
 const pathsFrom = (field: FieldSchema, value: unknown): ReadonlyArray<Path> =>
@@ -50,11 +52,13 @@ const changesAt = (subject: Subject, paths: ReadonlyArray<Path>): fc.Arbitrary<C
   fc.constantFrom(...paths).chain((path) => {
     const name = String(path.findLast(({ key }) => key !== 0)!.key)
     const verbs = fc.constantFrom<Change["verb"]>("create", "create", "update")
-    return fc.tuple(verbs, changedValues(name, path.at(-1)!.schema))
+    return fc
+      .tuple(verbs, changedValues(name, path.at(-1)!.schema))
       .map(([verb, value]) => ({ subject, verb, path, value }))
   })
 
-const isBelow = (type: string, path: Path): boolean => path.slice(0, -1).some(({ schema }) => typeNameOf(schema) === type)
+const isBelow = (type: string, path: Path): boolean =>
+  path.slice(0, -1).some(({ schema }) => typeNameOf(schema) === type)
 
 /** A pod's spec has far more fields than the object around it, so the two are weighted separately. */
 const changesOf = (subject: Subject): ReadonlyArray<fc.WeightedArbitrary<Change>> => {
@@ -69,8 +73,15 @@ export const generateChanges = (seed: number, count: number): ReadonlyArray<Chan
 
 /** For each type with alternatives, the one that valid objects have. A change inside another one replaces it. */
 const alternatives: Readonly<Record<string, string>> = {
-  Volume: "emptyDir", Probe: "exec", LifecycleHandler: "exec", EnvVarSource: "fieldRef", EnvFromSource: "secretRef",
-  DownwardAPIVolumeFile: "fieldRef", PersistentVolumeSpec: "csi", IngressBackend: "service", MetricSpec: "resource",
+  Volume: "emptyDir",
+  Probe: "exec",
+  LifecycleHandler: "exec",
+  EnvVarSource: "fieldRef",
+  EnvFromSource: "secretRef",
+  DownwardAPIVolumeFile: "fieldRef",
+  PersistentVolumeSpec: "csi",
+  IngressBackend: "service",
+  MetricSpec: "resource",
   PodFailurePolicyRule: "onExitCodes"
 }
 
@@ -80,7 +91,7 @@ const withAlternative = (fields: Fields, type: string, step: Step): Fields => {
     return fields
   }
   const metricType = String(step.key).replace(/^./, (letter) => letter.toUpperCase())
-  return { ...fields, [usual]: undefined, ...type === "MetricSpec" && { type: metricType } }
+  return { ...fields, [usual]: undefined, ...(type === "MetricSpec" && { type: metricType }) }
 }
 
 const replaced = (current: unknown, schema: FieldSchema, [step, ...rest]: Path, value: unknown): unknown => {
@@ -88,7 +99,7 @@ const replaced = (current: unknown, schema: FieldSchema, [step, ...rest]: Path, 
   const parent = (current ?? validValue(schema)) as Fields
   const child = replaced(parent[step.key], step.schema, rest, value)
   if (Array.isArray(parent)) return child === undefined ? parent.slice(1) : [child, ...parent.slice(1)]
-  return { ...rest.length === 0 ? parent : withAlternative(parent, typeNameOf(schema), step), [step.key]: child }
+  return { ...(rest.length === 0 ? parent : withAlternative(parent, typeNameOf(schema), step)), [step.key]: child }
 }
 
 export const applyChange = (object: object, { path, value }: Change): object =>

@@ -7,8 +7,16 @@ import type { Answered } from "#properties/harness/fidelity/stepped-server.ts"
 export type Send = (method: string, path: string, body?: object) => Promise<Answered>
 
 /** These gates are off by default in 1.34 and on in 1.36. Source: pkg/features/kube_features.go, v1.36. */
-const gates = ["ContainerRestartRules", "EnvFiles", "HostnameOverride", "HPAConfigurableTolerance", "ImageVolume",
-  "MutableCSINodeAllocatableCount", "RelaxedServiceNameValidation", "StrictIPCIDRValidation"]
+const gates = [
+  "ContainerRestartRules",
+  "EnvFiles",
+  "HostnameOverride",
+  "HPAConfigurableTolerance",
+  "ImageVolume",
+  "MutableCSINodeAllocatableCount",
+  "RelaxedServiceNameValidation",
+  "StrictIPCIDRValidation"
+]
 export const realServerFlags = ["allow-privileged=true", `feature-gates=${gates.map((gate) => `${gate}=true`).join()}`]
 
 const create = async (send: Send, collection: string, object: object): Promise<void> => {
@@ -44,6 +52,6 @@ export const responsesTo = async (changes: ReadonlyArray<Change>, send: Send): P
 
 /** The status code, and the set of fields that a rejection names. */
 export const decisionOf = ({ answer, code }: Answered): string => {
-  const causes = code < 400 ? [] : (answer as Status).details?.causes ?? []
+  const causes = code < 400 ? [] : ((answer as Status).details?.causes ?? [])
   return [code, ...new Set(causes.map(({ field }) => field).toSorted())].join(" ")
 }

@@ -1,0 +1,165 @@
+/**
+ * The warnings with which the API server accepts an object of a built-in kind.
+ * Source: WarningsOnCreate and WarningsOnUpdate of the strategies in kubernetes pkg/registry, v1.36.
+ * Deviates: Of the built-in kinds, only pods, workloads, Services, Ingresses, volumes, claims and StorageClasses get
+ * warnings about their fields. A CIDR or a loadBalancerIP in a non-standard form gets none.
+ */
+import { type CronJob } from "#model/objects/cron-job.ts"
+import { eachItem } from "#model/objects/field-rules.ts"
+import type { GivenMeta } from "#model/objects/metadata.ts"
+import { dnsLabel } from "#model/objects/names.ts"
+import { ownValue } from "#model/objects/own.ts"
+import { betaClassAnnotation, type PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
+import { type PersistentVolume } from "#model/objects/persistent-volume.ts"
+import type { PodTemplate } from "#model/objects/pod.ts"
+import { type Service } from "#model/objects/service.ts"
+import { isHeadless } from "#model/objects/service/addresses.ts"
+import { topologyHintsAnnotation, topologyModeAnnotation } from "#model/objects/service/rules.ts"
+import { type StatefulSet } from "#model/objects/stateful-set.ts"
+import { type StorageClass } from "#model/objects/storage-class.ts"
+import { ingressClassAnnotation } from "#model/objects/stored/ingress.ts"
+import {
+  addressWarnings,
+  claimSpecWarnings,
+  deprecatedNodeLabels,
+  keyWarnings,
+  nodeTermWarnings,
+  sourceWarnings,
+  warnIf,
+  type Warnings
+} from "#model/objects/warnings/fields.ts"
+import { podWarnings } from "#model/objects/warnings/pod.ts"
+
+interface Written {
+  readonly metadata: GivenMeta
+}
+type Rule<O> = (object: O, existing: Written | undefined) => Warnings
+interface Workload extends Written {
+  readonly spec: { readonly template: PodTemplate }
+}
+
+const nameWarnings = ({ name = "" }: GivenMeta, usedIn: string): Warnings => {
+  const messages = dnsLabel(name)
+  return warnIf(
+    messages.length > 0,
+    `metadata.name: this is used in ${usedIn}, which can result in surprising ` +
+      `behavior; a DNS label is recommended: [${messages.join(" ")}]`
+  )
+}
+
+const templateWarnings = ({ metadata, spec }: Workload, existing: Written | undefined, prefix = "spec."): Warnings =>
+  existing !== undefined && metadata.generation === existing.metadata.generation
+    ? []
+    : podWarnings(spec.template, `${prefix}template.`)
+
+const workloadWarnings = (workload: Workload, existing: Written | undefined, prefix = "spec."): Warnings => [
+  ...(existing === undefined ? nameWarnings(workload.metadata, "Pod names and hostnames") : []),
+  ...templateWarnings(workload, existing, prefix)
+]
+
+const statefulSetWarnings: Rule<StatefulSet> = (set, existing) => [
+  ...templateWarnings(set, existing),
+  ...eachItem(set.spec.volumeClaimTemplates, "spec.volumeClaimTemplates", ({ spec = {} }, at) =>
+    claimSpecWarnings(spec, at)
+  ),
+  ...warnIf(
+    set.spec.revisionHistoryLimit < 0,
+    "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended"
+  )
+]
+
+const externalIpsWarning = ({ spec }: Service): string => {
+  if (isHeadless(spec)) return "spec.externalIPs is ignored for headless services"
+  if (spec.type === "ExternalName") return 'spec.externalIPs is ignored when spec.type is "ExternalName"'
+  return "spec.externalIPs is deprecated and may no longer be implemented in some clusters"
+}
+
+const serviceWarnings: Rule<Service> = (service) => {
+  const { metadata, spec } = service
+  return [
+    ...warnIf(
+      metadata.annotations?.[topologyHintsAnnotation] !== undefined,
+      `annotation ${topologyHintsAnnotation} is deprecated, please use ${topologyModeAnnotation} instead`
+    ),
+    ...warnIf(isHeadless(spec) && spec.loadBalancerIP, "spec.loadBalancerIP is ignored for headless services"),
+    ...warnIf(spec.externalIPs, externalIpsWarning(service)),
+    ...warnIf(
+      isHeadless(spec) && spec.sessionAffinity !== "None",
+      "spec.SessionAffinity is ignored for headless services"
+    ),
+    ...eachItem(spec.externalIPs, "spec.externalIPs", addressWarnings),
+    ...warnIf(
+      spec.type !== "ExternalName" && spec.externalName,
+      'spec.externalName is ignored when spec.type is not "ExternalName"'
+    ),
+    ...warnIf(
+      spec.trafficDistribution === "PreferClose",
+      'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"'
+    )
+  ]
+}
+
+const ingressWarnings: Rule<Written & { readonly spec: { readonly ingressClassName?: string } }> = (
+  { metadata, spec },
+  existing
+) =>
+  warnIf(
+    !existing && metadata.annotations?.[ingressClassAnnotation] !== undefined && !spec.ingressClassName,
+    `annotation "${ingressClassAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`
+  )
+
+const claimAnnotations = new Map([
+  [betaClassAnnotation, 'deprecated since v1.8; use "storageClassName" attribute instead']
+])
+const volumeAnnotations = new Map([
+  ...claimAnnotations,
+  ["volume.beta.kubernetes.io/mount-options", 'deprecated since v1.31; use "mountOptions" attribute instead']
+])
+
+const volumeWarnings: Rule<PersistentVolume> = ({ metadata, spec }) => [
+  ...keyWarnings(metadata.annotations, "metadata.annotations", volumeAnnotations),
+  ...warnIf(
+    spec.persistentVolumeReclaimPolicy === "Recycle",
+    "spec.persistentVolumeReclaimPolicy: The Recycle reclaim " +
+      "policy is deprecated. Instead, the recommended approach is to use dynamic provisioning."
+  ),
+  ...eachItem(
+    spec.nodeAffinity?.required?.nodeSelectorTerms,
+    "spec.nodeAffinity.required.nodeSelectorTerms",
+    nodeTermWarnings
+  ),
+  ...(spec.flocker || spec.quobyte ? [] : sourceWarnings(spec, "spec"))
+]
+
+const storageClassWarnings: Rule<StorageClass> = ({ allowedTopologies }) =>
+  eachItem(allowedTopologies, "allowedTopologies", ({ matchLabelExpressions }, term) =>
+    eachItem(matchLabelExpressions, `${term}.matchLabelExpressions`, ({ key }, at) =>
+      warnIf(deprecatedNodeLabels.has(key), `${at}.key: ${deprecatedNodeLabels.get(key)}`)
+    )
+  )
+
+const rules: Readonly<Record<string, Rule<never>>> = {
+  pods: (pod: PodTemplate, existing) =>
+    existing ? [] : [...nameWarnings(pod.metadata, "the Pod's hostname"), ...podWarnings(pod, "")],
+  podtemplates: ({ template }: Workload["spec"]) => podWarnings(template, "template."),
+  replicationcontrollers: workloadWarnings,
+  replicasets: workloadWarnings,
+  deployments: workloadWarnings,
+  jobs: workloadWarnings,
+  cronjobs: ({ metadata, spec }: CronJob, existing) =>
+    workloadWarnings({ metadata, spec: spec.jobTemplate.spec } as Workload, existing, "spec.jobTemplate.spec."),
+  daemonsets: templateWarnings,
+  statefulsets: statefulSetWarnings,
+  services: serviceWarnings,
+  ingresses: ingressWarnings,
+  persistentvolumeclaims: ({ metadata, spec }: PersistentVolumeClaim) => [
+    ...keyWarnings(metadata.annotations, "metadata.annotations", claimAnnotations),
+    ...claimSpecWarnings(spec, "spec")
+  ],
+  persistentvolumes: volumeWarnings,
+  storageclasses: storageClassWarnings
+}
+
+/** `object` must be valid. `existing` is the object that an update replaces. */
+export const warningsAbout = (resource: string, object: Written, existing?: Written): Warnings =>
+  ownValue(rules, resource)?.(object as never, existing) ?? []
