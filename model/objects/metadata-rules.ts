@@ -33,7 +33,7 @@ const validateOwner = (owner: OwnerReference, field: string): Causes => {
     owner[name] === "" ? [invalidValue(`${field}.${name}`, "", "must not be empty")] : []
   const isBanned = owner.apiVersion === "v1" && owner.kind === "Event"
   return [
-    ...(owner.apiVersion.split("/").at(-1) === "" ? [invalidValue(`${field}.apiVersion`, owner.apiVersion,
+    ...(!/^([^/]*\/)?[^/]+$/.test(owner.apiVersion) ? [invalidValue(`${field}.apiVersion`, owner.apiVersion,
       "version must not be empty")] : []),
     ...demand("kind"), ...demand("name"), ...demand("uid"),
     ...(isBanned ? [invalidValue(field, owner, "/v1, Kind=Event is disallowed from being an owner")] : [])

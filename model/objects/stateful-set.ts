@@ -5,8 +5,9 @@
  * apis/apps/validation ValidateStatefulSet and related, v1.36. The feature gate MaxUnavailableStatefulSet is off by
  * default, so `maxUnavailable` is dropped.
  */
-import { type Causes, each, forbidden, invalidValue, notNegative, oneOf, required } from "#model/objects/causes.ts"
+import { type Causes, forbidden, invalidValue, notNegative, oneOf, required } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
+import { eachItem, optionalText } from "#model/objects/field-rules.ts"
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 import { validateMeta, validateMetaUpdate } from "#model/objects/metadata-rules.ts"
 import { dnsLabel } from "#model/objects/names.ts"
@@ -70,7 +71,7 @@ const validateStrategy = (strategy: Strategy): Causes => {
 }
 
 const validateSpec = (spec: StatefulSetSpec): Causes => {
-  const { persistentVolumeClaimRetentionPolicy: retention = {}, podManagementPolicy, selector, serviceName } = spec
+  const { persistentVolumeClaimRetentionPolicy: retention = {}, podManagementPolicy, selector } = spec
   // The controller sets the hostname and the subdomain.
   const { hostname: _hostname, subdomain: _subdomain, ...pod } = spec.template.spec
   return [
@@ -79,18 +80,22 @@ const validateSpec = (spec: StatefulSetSpec): Causes => {
     ...validateStrategy(spec.updateStrategy),
     ...(["whenDeleted", "whenScaled"] as const).flatMap((when) =>
       oneOf(`spec.persistentVolumeClaimRetentionPolicy.${when}`, retention[when], ["Retain", "Delete"])),
-    ...(spec.volumeClaimTemplates ?? []).flatMap((claim, i) => validateClaimSpec((claim as PersistentVolumeClaim).spec)
-      .map((cause) => ({ ...cause, field: `spec.volumeClaimTemplates[${i}].${cause.field}` }))),
     ...notNegative("spec.replicas", spec.replicas), ...notNegative("spec.minReadySeconds", spec.minReadySeconds),
     ...notNegative("spec.ordinals.start", spec.ordinals?.start),
-    ...(serviceName ? each("spec.serviceName", serviceName, dnsLabel(serviceName)) : []),
     ...((selector as typeof selector | undefined) === undefined ? [required("spec.selector")] : []),
     ...validateSelectedTemplate("StatefulSet", selector, { ...spec.template, spec: withClaimVolumes(pod, spec, "") })
   ]
 }
 
-export const validateStatefulSet = ({ metadata, spec }: StatefulSet): Causes =>
-  [...validateMeta(metadata, true, dnsLabel, true), ...validateSpec(spec)]
+export const validateStatefulSet = ({ metadata, spec }: StatefulSet): Causes => [
+  ...validateMeta(metadata, true, dnsLabel, true),
+  // These two fields are immutable, and an update does not validate them again.
+  ...eachItem(spec.volumeClaimTemplates, "spec.volumeClaimTemplates", (claim, at) =>
+    validateClaimSpec((claim as PersistentVolumeClaim).spec)
+      .map((cause) => ({ ...cause, field: `${at}.${cause.field}` }))),
+  ...optionalText("spec.serviceName", spec.serviceName || undefined, dnsLabel),
+  ...validateSpec(spec)
+]
 
 const mutable = ["replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit",
   "persistentVolumeClaimRetentionPolicy", "minReadySeconds"]

@@ -2,10 +2,10 @@
  * The warnings with which the API server accepts an object of a built-in kind.
  * Source: WarningsOnCreate and WarningsOnUpdate of the strategies in kubernetes pkg/registry, v1.36.
  * Deviates: Of the built-in kinds, only pods, workloads, Services, Ingresses, volumes, claims and StorageClasses get
- * warnings about their fields. A CIDR or a loadBalancerIP in a non-standard form gets none.
+ * warnings about their fields. A CIDR in a non-standard form gets none.
  */
 import { type CronJob } from "#model/objects/cron-job.ts"
-import { eachItem } from "#model/objects/field-rules.ts"
+import { eachItem, ifPresent } from "#model/objects/field-rules.ts"
 import type { GivenMeta } from "#model/objects/metadata.ts"
 import { dnsLabel } from "#model/objects/names.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -87,6 +87,7 @@ const serviceWarnings: Rule<Service> = (service) => {
       isHeadless(spec) && spec.sessionAffinity !== "None",
       "spec.SessionAffinity is ignored for headless services"
     ),
+    ...ifPresent(spec.loadBalancerIP, "spec.loadBalancerIP", addressWarnings),
     ...eachItem(spec.externalIPs, "spec.externalIPs", addressWarnings),
     ...warnIf(
       spec.type !== "ExternalName" && spec.externalName,
@@ -142,7 +143,6 @@ const rules: Readonly<Record<string, Rule<never>>> = {
   pods: (pod: PodTemplate, existing) =>
     existing ? [] : [...nameWarnings(pod.metadata, "the Pod's hostname"), ...podWarnings(pod, "")],
   podtemplates: ({ template }: Workload["spec"]) => podWarnings(template, "template."),
-  replicationcontrollers: workloadWarnings,
   replicasets: workloadWarnings,
   deployments: workloadWarnings,
   jobs: workloadWarnings,

@@ -18,6 +18,8 @@ const hasFreeNames = (kind: Kind): boolean =>
   isRbac(kind) || ["APIService", "CertificateSigningRequest", "Event"].includes(kind.kind)
 const hasCoreFinalizers = (kind: Kind): boolean =>
   isRbac(kind) || (["", "networking.k8s.io", "storage.k8s.io"].includes(kind.group) && kind.kind !== "Event")
+/** An update of these kinds validates the metadata as a creation does. */
+const revalidatedKinds = ["Ingress", "IngressClass", "NetworkPolicy", "VolumeAttributesClass"]
 
 export const withoutStatus = (object: ApiObject): ApiObject => {
   const { status: _status, ...rest } = object as { readonly status?: unknown }
@@ -29,7 +31,9 @@ export const storedStrategy = (
 ): Strategy<ApiObject> => {
   const { defaulted = (object) => object, validate = () => [] } = (rules ?? {}) as Partial<Rules<ApiObject>>
   const validateUpdate = (object: ApiObject, existing: ApiObject): Causes =>
-    [...validateMetaUpdate(object.metadata, existing.metadata), ...validate(object, existing)]
+    [...validateMetaUpdate(object.metadata, existing.metadata),
+      ...revalidatedKinds.includes(kind.kind) ? validateMeta(object.metadata, kind.namespaced, dnsSubdomain) : [],
+      ...validate(object, existing)]
   const [hasStatus, isEvent] = [kind.subresources.includes("status"), kind.kind === "Event"]
   return {
     allowsCreateOnUpdate: isRbac(kind) || isEvent, allowsUnconditionalUpdate: true, returnsDeleted: false,

@@ -32,7 +32,8 @@ const excludes = (selector: JobSpec["selector"] | undefined, labels: Readonly<Re
 
 /** Validates the generated selector and labels. */
 const validateGenerated = ({ metadata: { name, uid }, spec }: Job): Causes => {
-  if (spec.manualSelector) return []
+  // A missing selector is reported as required.
+  if (spec.manualSelector || spec.selector === undefined) return []
   const expected = { [legacyUidLabel]: uid, [legacyNameLabel]: name, [uidLabel]: uid, [nameLabel]: name }
   const { labels = {} } = spec.template.metadata
   return [
@@ -42,8 +43,7 @@ const validateGenerated = ({ metadata: { name, uid }, spec }: Job): Causes => {
         : [labels[label] === undefined ? required(field, `must be '${value}'`)
           : invalidValue(field, labels, `must be '${value}'`)]
     }),
-    // A missing selector is reported as required.
-    ...(spec.selector === undefined || !excludes(spec.selector, expected) ? []
+    ...(!excludes(spec.selector, expected) ? []
       : [invalidValue("spec.selector", spec.selector, "`selector` not auto-generated")])
   ]
 }
@@ -126,9 +126,11 @@ export const validateJobSpec = (spec: JobSpec): Causes => {
 
 export const validateJob = (job: Job): Causes => {
   const { metadata, spec } = job
-  // Labels that came from the template are reported at the template's path.
+  // If the template had no labels, Kubernetes copies the generated ones to the Job only after validation.
   const { labels, ...unlabelled } = metadata
-  const meta = labels === spec.template.metadata.labels ? unlabelled : metadata
+  const generated = [legacyNameLabel, nameLabel, legacyUidLabel, uidLabel]
+  const meta = labels === spec.template.metadata.labels && equal(Object.keys(labels ?? {}), generated)
+    ? unlabelled : metadata
   const hostname = `${metadata.name}-${(spec.completions ?? 0) - 1}`
   return [
     ...validateMeta(meta, true, dnsSubdomain, true), ...validateGenerated(job), ...validateJobSpec(spec),

@@ -56,12 +56,12 @@ const validateResizePolicy = ({ resizePolicy = [] }: Container, spec: PodSpec, f
 const validateRestartRules = ({ restartPolicy, restartPolicyRules: rules = [] }: Container, field: string): Causes => [
   ...oneOf(`${field}.restartPolicy`, restartPolicy, ["Always", "Never", "OnFailure"]),
   ...(rules.length > 20 ? [tooMany(`${field}.restartPolicyRules`, rules.length, 20)] : []),
-  ...eachItem(rules, `${field}.restartPolicyRules`, ({ action, exitCodes }, at) => {
+  ...eachItem(rules, `${field}.restartPolicyRules`, ({ action = "", exitCodes }, at) => {
     const count = exitCodes?.values?.length ?? 0
     return [
       ...oneOf(`${at}.action`, action, ["Restart", "RestartAllContainers"]),
       ...requiredIf(exitCodes === undefined, `${at}.exitCodes`, "must be specified"),
-      ...oneOf(`${at}.exitCodes.operator`, exitCodes?.operator, ["In", "NotIn"]),
+      ...oneOf(`${at}.exitCodes.operator`, exitCodes && (exitCodes.operator ?? ""), ["In", "NotIn"]),
       ...(count > 255 ? [tooMany(`${at}.exitCodes.values`, count, 255)] : [])
     ]
   })
