@@ -84,7 +84,7 @@ const nothingIn = (names: ReadonlyArray<string>, notes: ReadonlyArray<string> = 
 
 /** The manifests of YAML or JSON text. `file` names it in messages. Throws BadInput. */
 export const parseManifests = (text: string, file = "manifests"): ReadonlyArray<Manifest> => {
-  const manifests = forApply(parseDocuments(text, file).flatMap(objectsIn))
+  const manifests = forApply(parseDocuments(text, file, "kubectl").flatMap(objectsIn))
   if (manifests.length === 0) throw nothingIn([file])
   return manifests
 }
@@ -103,7 +103,7 @@ export const readManifestsSync = (
     // `check -f` writes these, by default below the current directory.
     if (isInDirectory && /\.scenario\.ya?ml$/.test(path)) return []
     if (!/^kustomization\.ya?ml$/.test(basename(path))) {
-      return parseDocuments(readText(path), nameOf(path)).flatMap(objectsIn)
+      return parseDocuments(readText(path), nameOf(path), "kubectl").flatMap(objectsIn)
     }
     if (!isInDirectory) throw new BadInput({ message: `${path} is not a manifest; use ${kustomizeHint(path)}` })
     notes.push(`${path} was skipped; to apply it, use ${kustomizeHint(path)}`)

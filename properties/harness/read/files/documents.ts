@@ -1,11 +1,15 @@
 /** Parses YAML or JSON text as kubectl does, into documents that know the line of each field. */
 import { type Document, isMap, isNode, isScalar, isSeq, type Scalar, type YAMLMap } from "yaml"
+import { toStandardYaml, YamlDialectError } from "#impl/http/yaml-dialect.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { inputLimits, isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
 import { describeYamlError, YamlTrees } from "#properties/harness/read/files/yaml-tree.ts"
 
 /** The keys and indexes that lead to a value. */
 export type Path = ReadonlyArray<string | number>
+
+/** Manifests have kubectl's syntax. Plimsoll's own files have that of YAML 1.2, and the same values. */
+export type Syntax = "kubectl" | "standard"
 
 /** A value in a file. */
 export interface Located {
@@ -53,7 +57,7 @@ const countLines = (text: string): number => text.split("\n").length - 1
 
 /** The text of one document. Its syntax tree is large, so it is parsed again when a line is first asked for. */
 class Source {
-  readonly #text: string
+  #text: string
   readonly #file: string
   readonly #firstLine: number
   #kept: Document | undefined
@@ -66,8 +70,9 @@ class Source {
   located(value: unknown): Located {
     return { value, file: this.#file, lineAt: (path) => this.#lineAt(path) }
   }
-  yamlValue(trees: YamlTrees): unknown {
+  yamlValue(trees: YamlTrees, syntax: Syntax): unknown {
     if (this.#text.length > inputLimits.yamlDocument) throw overLimit("yamlDocument", this.#where(0))
+    if (syntax === "kubectl") this.#translate()
     const document = this.#parse(trees)
     // go-yaml accepts a comment directly after a quote or a bracket.
     const error = document.errors.find(({ message }) => !message.startsWith("Comments must be separated"))
@@ -75,6 +80,14 @@ class Source {
     return this.#convert(document.contents, 0)
   }
 
+  #translate(): void {
+    if (/^---[ \t]*[^\s#]/.test(this.#text)) throw this.#invalid(0, "only a comment may follow --- on its line")
+    try {
+      this.#text = toStandardYaml(this.#text)
+    } catch (error) {
+      throw error instanceof YamlDialectError ? this.#invalid(error.offset, error.message) : error
+    }
+  }
   #parse(trees = new YamlTrees()): Document {
     const options = { schema: "failsafe", uniqueKeys: false, logLevel: "error" } as const
     return trees.parse(this.#text, options, (offset) => this.#where(offset))
@@ -140,7 +153,7 @@ class Source {
 }
 
 /** Splits concatenated JSON objects. Returns undefined for any other text, which is then read as YAML. */
-const jsonDocuments = (text: string, file: string): ReadonlyArray<Located> | undefined => {
+const jsonDocuments = (text: string, file: string, syntax: Syntax): ReadonlyArray<Located> | undefined => {
   if (!/^\s*\{/.test(text)) return undefined
   const documents: Array<Located> = []
   let [depth, from, line] = [0, 0, 1]
@@ -157,22 +170,24 @@ const jsonDocuments = (text: string, file: string): ReadonlyArray<Located> | und
     line += countLines(part)
     from = index + 1
   }
-  return documents.length === 0 ? undefined : [...documents, ...yamlDocuments(text.slice(from), file, line)]
+  return documents.length === 0 ? undefined : [...documents, ...yamlDocuments(text.slice(from), file, line, syntax)]
 }
 
-const yamlDocuments = (text: string, file: string, firstLine: number): ReadonlyArray<Located> => {
+const yamlDocuments = (text: string, file: string, firstLine: number, syntax: Syntax): ReadonlyArray<Located> => {
   const trees = new YamlTrees()
   let line = firstLine
-  return text.replace(/^%YAML.*/gm, "").split(/^(?=---(?:\s|$))/m).flatMap((part) => {
+  const parts = syntax === "kubectl" ? text.replace(/^---#/gm, "--- #").split(/^(?=---)/m)
+    : text.replace(/^%YAML.*/gm, "").split(/^(?=---(?:\s|$))/m)
+  return parts.flatMap((part) => {
     const source = new Source(part, file, line)
-    const value = source.yamlValue(trees)
+    const value = source.yamlValue(trees, syntax)
     line += countLines(part)
     return value === null ? [] : [source.located(value)]
   })
 }
 
 /** The documents of a text that are not empty. `file` names it in messages. Throws BadInput. */
-export const parseDocuments = (text: string, file: string): ReadonlyArray<Located> => {
+export const parseDocuments = (text: string, file: string, syntax: Syntax = "standard"): ReadonlyArray<Located> => {
   const plain = text.replace(/^\ufeff/gm, "").replace(/\r\n?/g, "\n")
-  return jsonDocuments(plain, file) ?? yamlDocuments(plain, file, 1)
+  return jsonDocuments(plain, file, syntax) ?? yamlDocuments(plain, file, 1, syntax)
 }
