@@ -8,6 +8,7 @@
  * Source: encoding/json as sigs.k8s.io/json has it; k8s.io/api types.go at v1.36 (omitempty, pointers).
  */
 import zeroFields from "#impl/api-server/zero-fields.json" with { type: "json" }
+import { approximated, bigintOf, isLargeInteger } from "#model/objects/large-integers.ts"
 import schemas from "#model/objects/schemas.json" with { type: "json" }
 import { canonical, roundedToMilli } from "#model/objects/quantity.ts"
 import { microTimeOf, millisOf, timeOf } from "#model/objects/time.ts"
@@ -83,16 +84,23 @@ const absenceTest = (schemaName: string, name: string, schema: Schema): ((value:
 }
 
 const reportWrongType = (problems: Problems, path: string, value: unknown, expected: string): undefined => {
-  const given = value === null ? "null" : Array.isArray(value) ? "array" : typeof value
+  const given = value === null ? "null" : Array.isArray(value) ? "array" : typeof approximated(value)
   problems.wrong ??= `json: cannot unmarshal ${given} into Go struct field ${path} of type ${expected}`
   return undefined
 }
 
 const scalar = (is: (value: unknown) => boolean, expected: string): Decoder => (value, path, problems) =>
-  is(value) ? value : reportWrongType(problems, path, value, expected)
+  is(approximated(value)) ? approximated(value) : reportWrongType(problems, path, value, expected)
 
 const text = scalar((value) => typeof value === "string", "string")
-const int64 = scalar((value) => Number.isSafeInteger(value), "int64")
+/** The largest number within int64. */
+const int64_max = 2 ** 63 - 1024
+/** Deviates: An int64 field of a built-in kind is rounded beyond 2^53, and stays within int64. */
+const int64: Decoder = (value, path, problems) => {
+  if (isLargeInteger(value)) return Math.max(-int64_max, Math.min(int64_max, Number(bigintOf(value))))
+  return Number.isInteger(value) && Math.abs(value as number) <= int64_max ? value
+    : reportWrongType(problems, path, value, "int64")
+}
 const isInt32 = (value: unknown): boolean => typeof value === "number" && (value | 0) === value
 const int32 = scalar(isInt32, "int32")
 const number = scalar((value) => typeof value === "number", "float64")
@@ -133,6 +141,7 @@ const microTime =
   timestampDecoder(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d\d:\d\d)$/, (value) =>
     value[26] === "Z", microTimeOf)
 const quantity: Decoder = (value, path, problems) => {
+  if (isLargeInteger(value)) return canonical(String(bigintOf(value)))
   const decoded = typeof value === "string" || typeof value === "number" ? canonical(String(value).trim()) : undefined
   return decoded ?? reportWrongType(problems, path, value, "resource.Quantity")
 }

@@ -3,6 +3,8 @@ import type { Readable } from "node:stream"
 import { parse } from "yaml"
 import { decodeProtobuf } from "#impl/http/protobuf.ts"
 import { invalidRequest, tooLarge, unsupportedMediaType } from "#impl/http/refusals.ts"
+import { toStandardYaml } from "#impl/http/yaml-dialect.ts"
+import { integerValue, parseExactJson } from "#model/objects/large-integers.ts"
 
 /** kube-apiserver's MaxRequestBodyBytes. */
 const body_max_bytes = 3 * 1024 * 1024
@@ -20,12 +22,21 @@ export const readBody = async (stream: Readable): Promise<Buffer> => {
   return Buffer.concat(chunks)
 }
 
-const fromJson = (body: Buffer): unknown => JSON.parse(body.toString())
+const fromJson = (body: Buffer): unknown => parseExactJson(body.toString())
+
+export const standardYamlOf = (body: Buffer): string => toStandardYaml(body.toString().replace(/\r\n?/g, "\n"))
+
+/** As in Go's decoder, 0644 is octal, yes is true and the last of equal keys counts. Times stay text. */
+const fromYaml = (body: Buffer): unknown =>
+  parse(standardYamlOf(body), (_key, value) => typeof value === "bigint" ? integerValue(value) : value, {
+    version: "1.1", logLevel: "error", intAsBigInt: true, uniqueKeys: false,
+    customTags: (tags) => tags.filter((tag) =>
+      typeof tag === "string" || !(tag.format === "TIME" || /:(timestamp|binary)$/.test(tag.tag)))
+  })
+
 const decoders = new Map<string, (body: Buffer) => unknown>([
   ["application/json", fromJson],
-  // As in Go's decoder, 0644 is octal and yes is true. A timestamp stays text.
-  ["application/yaml", (body): unknown => parse(body.toString(), { version: "1.1", logLevel: "error",
-    customTags: (tags) => tags.filter((tag) => typeof tag === "string" || !/:(timestamp|binary)$/.test(tag.tag)) })],
+  ["application/yaml", fromYaml],
   ["application/vnd.kubernetes.protobuf", decodeProtobuf]
 ])
 

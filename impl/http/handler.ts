@@ -11,6 +11,7 @@ import type { Call, Reply } from "#impl/http/call.ts"
 import { componentStatusAt } from "#impl/http/component-statuses.ts"
 import { converted, hasConversionWebhook } from "#impl/http/conversion.ts"
 import { discoveryAt } from "#impl/http/discovery.ts"
+import { checkDuplicateFields } from "#impl/http/duplicate-fields.ts"
 import { logAt } from "#impl/http/logs.ts"
 import { openApiAt } from "#impl/http/openapi.ts"
 import { gnosticOf } from "#impl/http/openapi/gnostic.ts"
@@ -24,6 +25,7 @@ import { type Accepted, eventIn, type Form, listIn, negotiate, objectIn, protobu
 import { podBindingPath, storedRequest, withViews } from "#impl/http/views.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import { bigintOf, exactJson, isLargeInteger } from "#model/objects/large-integers.ts"
 import type { Status } from "#model/objects/status.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -88,6 +90,7 @@ class Exchange {
     const received = { method, query: withoutToken(query), body, client, mediaType }
     const request = { ...storedRequest(target, requestOf(target, received)), user,
       ...resource.custom && { apiVersion: groupVersionOf(resource) } }
+    this.#warn(checkDuplicateFields(request, body, mediaType))
     const form: Form = { resource, as, includeObject: query.get("includeObject"), now_ms: () => this.#backend.now_ms() }
     if (request.verb === "watch") return this.#watch(client, request, form)
     const paging = request.verb === "list" ? new Paging(request, query) : undefined
@@ -148,7 +151,7 @@ class Exchange {
         open()
         if (mail === "closed") return void response.end()
         const event = eventIn(form, mail)
-        response.write(isBinary ? encodeWatchEvent(event.type, event.object) : `${JSON.stringify(event)}\n`)
+        response.write(isBinary ? encodeWatchEvent(event.type, event.object) : `${exactJson(event)}\n`)
         if (response.writableLength > unread_max_bytes) response.destroy()
       } catch (error) {
         this.fail(error)
@@ -198,7 +201,8 @@ class Exchange {
     const binary = mediaType === protobufType ? encodeProtobuf(body) : undefined
     if (mediaType === protobufType && binary === undefined) return this.#send(code, body, "application/json")
     const encoded = binary ?? (mediaType === "application/yaml"
-      ? stringify(body, { version: "1.1", aliasDuplicateObjects: false }) : `${JSON.stringify(body)}\n`)
+      ? stringify(body, (_key, value) => isLargeInteger(value) ? bigintOf(value) : value,
+        { version: "1.1", aliasDuplicateObjects: false }) : `${exactJson(body)}\n`)
     this.#response.writeHead(code, { "content-type": mediaType }).end(encoded)
   }
 }

@@ -5,11 +5,12 @@
  * descriptors carry those tags; .toolchain/protobuf-messages.js generates them and explains their options.
  *
  * Source: apimachinery pkg/runtime/serializer/protobuf, and MarshalJSON of the types in `ownFormats`, v1.36.
- * Deviates: an int64 beyond 2^53 is rounded, and embedded documents (RawExtension, FieldsV1) must be JSON, not CBOR.
+ * Deviates: In protobuf, embedded documents (RawExtension, FieldsV1) must be JSON, not CBOR.
  */
 import type { Field, Type } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"
 import { type GoField, magic, messageNamed, messageOfKind } from "#impl/http/protobuf/descriptors.ts"
+import { integerValue, parseExactJson } from "#model/objects/large-integers.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 /** As protobufjs decodes it: the fields that were sent are own properties, and the others inherit their zero value. */
@@ -40,7 +41,7 @@ const microTimeFrom = (time: Message): string | null => {
 const embeddedJson = (raw: unknown): unknown => {
   const text = bufferOf(raw).toString("utf8")
   try {
-    return text === "" ? null : JSON.parse(text)
+    return text === "" ? null : parseExactJson(text)
   } catch {
     throw new Error("an embedded document is not JSON")
   }
@@ -68,7 +69,8 @@ const valueToJson = ({ name, resolvedType, type }: Field, value: unknown): unkno
     return messageToJson(resolvedType, (value ?? resolvedType.create()) as Message)
   }
   if (type === "double" && !Number.isFinite(value)) throw new Error(`${name} is not a finite number`)
-  return type === "bytes" ? bufferOf(value).toString("base64") : type.endsWith("64") ? numberOf(value) : value
+  if (type.endsWith("64")) return integerValue(BigInt(String(value)))
+  return type === "bytes" ? bufferOf(value).toString("base64") : value
 }
 
 /** Null for a nil pointer, and for an empty list or map, which protobuf does not distinguish from nil. */

@@ -166,9 +166,14 @@ describe("a custom resource", () => {
     [".spec.max-size", "number", 3],
     [".spec.size", "integer", 2], [".spec.size", "string", "2.5"], [".spec.size", "boolean", null],
     [".spec.on", "boolean", false], [".spec.absent.too", "string", null], [".spec.constructor", "string", null],
-    [".spec.list[?(@.a==", "string", null], [".spec.list[?(@.a ==== )]", "string", null],
+    [".spec.list[?(@.a ==== )]", "string", null],
     [".spec.list[?(process.pid)]", "string", null]
   ])("shows %s in a %s column as %j", (jsonPath, type, cell) => {
     expect(cellsOf(widgets([{ name: "A", type, jsonPath }]), widget)).toEqual(["x", cell])
+  })
+  it("drops a column whose path does not parse, and those after it", () => {
+    const columns = [".spec.on", ".spec.list[?(@.a==", ".spec.size"]
+      .map((jsonPath) => ({ name: "A", type: "string", jsonPath }))
+    expect(cellsOf(widgets(columns), widget)).toEqual(["x", "false"])
   })
 })

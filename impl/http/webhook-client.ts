@@ -5,6 +5,7 @@ import { request } from "node:https"
 import { posix } from "node:path"
 import { decodeBody, readBody } from "#impl/http/bodies.ts"
 import type { WebhookAnswer, WebhookCall } from "#impl/ports/webhooks.ts"
+import { exactJson } from "#model/objects/large-integers.ts"
 
 /** `hostname` is normalized by `URL`. */
 export const isLoopback = (hostname: string): boolean => /^(localhost|\[::1\]|127(\.\d+){3})$/.test(hostname)
@@ -22,7 +23,7 @@ export const callWebhook = async ({ caBundle, review, timeout_ms, url }: Webhook
       // Go trusts any certificate of the bundle, and envtest puts the webhook's own certificate there.
       ...caBundle === undefined ? {} : { ca: Buffer.from(caBundle, "base64"), allowPartialTrustChain: true } })
     // An error after the response has begun also ends the reading of its body.
-    sent.on("error", () => {}).on("socket", (socket) => socket.unref()).end(JSON.stringify(review))
+    sent.on("error", () => {}).on("socket", (socket) => socket.unref()).end(exactJson(review))
     const [response] = await once(sent, "response") as [IncomingMessage]
     const body = await readBody(response)
     if (response.statusCode! > 206) throw new Error(`the webhook answered with the status ${response.statusCode}`)

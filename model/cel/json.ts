@@ -3,6 +3,7 @@ import { durationOf, parseTimestamp } from "#model/cel/times.ts"
 import { fail, Typed, Uint, unordered } from "#model/cel/values.ts"
 import { type CustomSchema, fieldOf } from "#model/objects/custom-schema.ts"
 import { parseSchemaDuration } from "#model/objects/duration.ts"
+import { approximated, bigintOf, integerValue, isLargeInteger } from "#model/objects/large-integers.ts"
 import { ownValue } from "#model/objects/own.ts"
 
 const formats: Readonly<Record<string, (text: string) => unknown>> = {
@@ -40,6 +41,7 @@ const fromContainer = (value: object, schema: CustomSchema = {}): unknown => {
 const converted = new WeakMap<object, unknown>()
 
 export const fromJson = (value: unknown, schema?: CustomSchema): unknown => {
+  if (isLargeInteger(value)) return schema?.type === "number" ? approximated(value) : bigintOf(value)
   if (typeof value === "string") return fromText(value, schema?.format)
   if (typeof value === "number") return schema?.type !== "number" && Number.isInteger(value) ? BigInt(value) : value
   if (typeof value !== "object" || value === null) return value
@@ -52,7 +54,7 @@ export const base64Of = (bytes: Uint8Array): string =>
   btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
 
 export const toJson = (value: unknown): unknown => {
-  if (typeof value === "bigint") return Number(value)
+  if (typeof value === "bigint") return integerValue(value)
   if (value instanceof Uint) return toJson(value.value)
   if (value instanceof Uint8Array) return base64Of(value)
   if (Array.isArray(value)) return value.map(toJson)

@@ -1,4 +1,6 @@
-/** CEL's comparisons, arithmetic and conversions to numbers. Source: cel-spec doc/langdef.md, "Standard Definitions". */
+/**
+ * CEL's comparisons, arithmetic and conversions to numbers. Source: cel-spec doc/langdef.md, "Standard Definitions".
+ */
 import type { Functions } from "#model/cel/library.ts"
 import { compare, equals, fail, int, orderedTypes, Typed, typeNameOf, Uint } from "#model/cel/values.ts"
 

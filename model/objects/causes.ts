@@ -2,6 +2,8 @@
  * Validation errors: one cause per field, with Kubernetes' messages.
  * Source: apimachinery util/validation/field errors.go, v1.36.
  */
+import { exactJson } from "#model/objects/large-integers.ts"
+
 export interface Cause {
   readonly reason: string
   readonly message: string
@@ -10,7 +12,7 @@ export interface Cause {
 export type Causes = ReadonlyArray<Cause>
 
 /** Formats a value as JSON. */
-const formatValue = (value: unknown): string => value === undefined ? "null" : JSON.stringify(value)
+const formatValue = (value: unknown): string => value === undefined ? "null" : exactJson(value)
 const withDetail = (text: string, detail: string): string => detail === "" ? text : `${text}: ${detail}`
 
 export const required = (field: string, detail = ""): Cause =>

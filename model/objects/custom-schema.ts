@@ -7,6 +7,7 @@
 import { RE2JS } from "re2js"
 import { type Cause, type Causes, duplicate, invalidValue, required, tooLong, tooMany } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
+import { approximated } from "#model/objects/large-integers.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { hasFormat } from "#model/objects/string-formats.ts"
 import { checkKind } from "#model/objects/definition/names.ts"
@@ -239,7 +240,7 @@ const validateByType = (schema: CustomSchema, value: unknown, path: string, old:
 /** Checks OpenAPI's keywords. An update may keep an invalid value (ratcheting); `old` is the stored one. */
 export const validateKeywords = (schema: CustomSchema, value: unknown, path: string, old?: unknown): Causes => {
   if ((value === null && schema.nullable === true) || equal(value, old)) return []
-  const actual = typeOf(value)
+  const actual = typeOf(approximated(value))
   const types = schema["x-kubernetes-int-or-string"] === true ? ["integer", "string"] : [schema.type ?? actual]
   if (!types.includes(actual) && !(actual === "integer" && schema.type === "number")) {
     return notOfType(path, types.join(","), actual)
@@ -254,7 +255,7 @@ export const validateKeywords = (schema: CustomSchema, value: unknown, path: str
       }
     ]
   }
-  return [...validateJunctors(schema, value, path), ...validateByType(schema, value, path, old)]
+  return [...validateJunctors(schema, value, path), ...validateByType(schema, approximated(value), path, old)]
 }
 
 type Check = (schema: CustomSchema, value: unknown, path: string) => Causes

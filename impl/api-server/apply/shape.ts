@@ -6,6 +6,7 @@
 import { elementText, sortedJson } from "#impl/api-server/apply/field-set.ts"
 import type { Form } from "#impl/api-server/body.ts"
 import { type CustomSchema, isRecord } from "#model/objects/custom-schema.ts"
+import { approximated } from "#model/objects/large-integers.ts"
 import { ownValue } from "#model/objects/own.ts"
 import schemas from "#model/objects/schemas.json" with { type: "json" }
 
@@ -126,7 +127,7 @@ export const shapeErrors = (shape: Shape, value: unknown, path = ""): ReadonlyAr
       shape.allows(name) ? shapeErrors(shape.field(name), one, `${path}.${name}`)
         : [`${path}.${name}: field not declared in schema`])
     case "integer":
-    case "number": return typeof value === "number" ? [] : expected("numeric (int or float)")
+    case "number": return typeof approximated(value) === "number" ? [] : expected("numeric (int or float)")
     default: return typeof value === shape.type ? [] : expected(shape.type)
   }
 }

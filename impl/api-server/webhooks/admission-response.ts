@@ -6,6 +6,7 @@
 import { failure } from "#impl/api-server/status.ts"
 import type { WebhookAnswer } from "#impl/ports/webhooks.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
+import { parseExactJson } from "#model/objects/large-integers.ts"
 import type { Status } from "#model/objects/status.ts"
 import type { Phase } from "#impl/api-server/webhooks/matching.ts"
 
@@ -27,7 +28,7 @@ const denial = (name: string, given: unknown): Status => {
 const patchIn = (encoded: unknown): ReadonlyArray<object> | undefined => {
   try {
     const bytes = Uint8Array.from(atob(encoded as string), (character) => character.charCodeAt(0))
-    const patch: unknown = JSON.parse(new TextDecoder().decode(bytes)) ?? []
+    const patch: unknown = parseExactJson(new TextDecoder().decode(bytes)) ?? []
     return Array.isArray(patch) ? patch as ReadonlyArray<object> : undefined
   } catch {
     return undefined

@@ -6,6 +6,7 @@
 import type { Writer } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"
 import type { Document, Operation, Parameter, PathItem, Schema } from "#impl/http/openapi/v2.ts"
+import { exactJson } from "#model/objects/large-integers.ts"
 
 /** A message is a list of its fields by number. A bigint is an int64, a number is a double, undefined is not sent. */
 type Message = ReadonlyArray<readonly [id: number, value: string | boolean | number | bigint | Message | undefined]>
@@ -25,7 +26,7 @@ const repeated = (id: number, values: ReadonlyArray<string | Message> = []): Mes
 const named = <T>(id: number, object: Readonly<Record<string, T>>, convert: (value: T) => Message): Message =>
   Object.entries(object).map(([name, value]) => [id, [[1, name], [2, convert(value)]]])
 /** Any value is sent as YAML, which includes JSON. */
-const any = (value: unknown): Message => [[2, JSON.stringify(value)]]
+const any = (value: unknown): Message => [[2, exactJson(value)]]
 const extensions = (id: number, object: object): Message =>
   named(id, Object.fromEntries(Object.entries(object).filter(([key]) => key.startsWith("x-"))), any)
 

@@ -7,13 +7,14 @@
 import type { Field, Type } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"
 import { type GoField, magic, messageNamed, messageOfKind } from "#impl/http/protobuf/descriptors.ts"
+import { exactJson } from "#model/objects/large-integers.ts"
 import { millisOf } from "#model/objects/time.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
 const secondsOf = (time: unknown): number => Math.floor(millisOf(time as string) / 1_000)
 const nanosOf = (time: unknown): number => Number((/\.(\d{1,9})/.exec(time as string)?.[1] ?? "").padEnd(9, "0"))
-const embedded = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
+const embedded = (value: unknown): Buffer => Buffer.from(exactJson(value))
 const schemaOf = (value: unknown): object => messageOf(messageNamed("apiextensions_v1_JSONSchemaProps"), value)
 
 /** The types that do not appear in JSON as an object of their fields. */

@@ -8,6 +8,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import type { Version } from "#model/objects/custom-resource-definition.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
 import { compileJsonPath } from "#model/objects/json-path.ts"
+import { exactJson, isLargeInteger } from "#model/objects/large-integers.ts"
 
 type PrinterColumns = NonNullable<Version["additionalPrinterColumns"]>
 
@@ -34,9 +35,13 @@ const withSortedKeys = (_key: string, value: unknown): unknown =>
 /** A string column shows any value; the others show only values of their type. */
 const cellOf = (type: string, value: unknown, now_ms: number): Cell => {
   if (value === undefined) return null
+  if (isLargeInteger(value)) {
+    if (type === "string") return exactJson(value)
+    return type === "integer" || type === "number" ? value : null
+  }
   switch (type) {
     case "string":
-      return value === null ? "<no value>" : typeof value === "string" ? value : JSON.stringify(value, withSortedKeys)
+      return value === null ? "<no value>" : typeof value === "string" ? value : exactJson(value, withSortedKeys)
     case "integer": return typeof value === "number" ? Math.trunc(value) : null
     case "number": return typeof value === "number" ? value : null
     case "boolean": return typeof value === "boolean" ? value : null

@@ -1,6 +1,7 @@
 /** Parses YAML or JSON text as kubectl does, into documents that know the line of each field. */
 import { type Document, isMap, isNode, isScalar, isSeq, type Scalar, type YAMLMap } from "yaml"
 import { toStandardYaml, YamlDialectError } from "#impl/http/yaml-dialect.ts"
+import { bigintOf, integerValue, isLargeInteger, parseExactJson } from "#model/objects/large-integers.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { inputLimits, isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
 import { describeYamlError, YamlTrees } from "#properties/harness/read/files/yaml-tree.ts"
@@ -41,6 +42,7 @@ const resolvePlain = (text: string): unknown => {
   const digits = text.replaceAll("_", "").replace(/^[-+]/, "")
   const sign = text.startsWith("-") ? -1 : 1
   if (/^0[0-7]+$/.test(digits)) return sign * parseInt(digits, 8) + 0
+  if (/^(?:[1-9]\d{15,18}|0x[\da-f]{14,16})$/i.test(digits)) return integerValue(BigInt(sign) * BigInt(digits))
   const isNumber = /^(?:0x[\da-f]+|0o[0-7]+|0b[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i.test(digits)
   return isNumber && Number.isFinite(Number(digits)) ? sign * Number(digits) + 0 : text
 }
@@ -125,7 +127,7 @@ class Source {
         throw this.#invalid(offsetOf(pair.key), "a merge key takes a mapping or a list of mappings")
       }
       const key = this.#convert(pair.key, depth)
-      if (typeof key !== "object") return [[String(key), value]]
+      if (typeof key !== "object") return [[String(isLargeInteger(key) ? bigintOf(key) : key), value]]
       throw this.#invalid(offsetOf(pair.key), "a key must be a string, a number or a boolean")
     })
   }
@@ -162,7 +164,7 @@ const jsonDocuments = (text: string, file: string, syntax: Syntax): ReadonlyArra
     if (token !== "}" || --depth > 0) continue
     const part = text.slice(from, index + 1)
     try {
-      documents.push(new Source(part, file, line).located(JSON.parse(part)))
+      documents.push(new Source(part, file, line).located(parseExactJson(part)))
     } catch {
       break
     }
