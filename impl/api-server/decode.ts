@@ -59,7 +59,7 @@ const nulls: Readonly<Record<string, ReadonlyArray<string>>> = {
 }
 /** Besides pointers, these fields differ from absent ones when they are empty. */
 const keptWhenEmpty: ReadonlySet<string> = new Set(["ObjectMeta.managedFields", "JSONSchemaProps.default",
-  "JSONSchemaProps.example", "HPAScalingRules.policies"])
+  "JSONSchemaProps.example", "JSONSchemaProps.dependencies", "HPAScalingRules.policies"])
 /** The API server drops these fields, because their feature gates are off by default. */
 const disabledFields: ReadonlySet<string> = new Set(["PodSpec.schedulingGroup", "Lifecycle.stopSignal",
   "VolumeProjection.clusterTrustBundle", "VolumeProjection.podCertificate",

@@ -93,7 +93,7 @@ class Translation {
     while (this.#indent > column) this.#indents.pop()
     if (this.#peek(/[-?:](?=[ \t\n]|$)/y) !== "") {
       if (character === ":" && this.#keyColumn === undefined && column > this.#indent) {
-        this.#fail("a key and its colon must be on one line")
+        this.#fail("a key cannot span lines; check the indentation")
       }
       const start = this.#keyColumn ?? column
       if (start > this.#indent) this.#indents.push(start)

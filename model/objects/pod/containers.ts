@@ -67,7 +67,13 @@ const validateRestartRules = ({ restartPolicy, restartPolicyRules: rules = [] }:
   })
 ]
 
-const validateCommon = (container: Container, spec: PodSpec, volumes: ReadonlySet<string>, field: string): Causes => {
+/** The rules for containers of every role. */
+export const validateCommon = (
+  container: Container,
+  spec: PodSpec,
+  volumes: ReadonlySet<string>,
+  field: string
+): Causes => {
   const { image, imagePullPolicy, name, ports = [], resources, terminationMessagePolicy } = container
   return [
     ...requiredText(`${field}.name`, name, dnsLabel),

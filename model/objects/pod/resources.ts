@@ -7,6 +7,7 @@ import {
   duplicateIf,
   eachItem,
   forbiddenIf,
+  type Format,
   invalidIf,
   isRepeated,
   notFound,
@@ -20,7 +21,13 @@ import { ownValue } from "#model/objects/own.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"
 import { addQuantities, canonical, compareQuantities, quantity } from "#model/objects/quantity.ts"
 import { totalOf } from "#model/objects/requests.ts"
-import { containerResource, isExtended, isHugePages, mayOvercommit } from "#model/objects/resource-names.ts"
+import {
+  anyResource,
+  containerResource,
+  isExtended,
+  isHugePages,
+  mayOvercommit
+} from "#model/objects/resource-names.ts"
 
 type Claims = ReadonlyArray<Schemas["io.k8s.api.core.v1.ResourceClaim"]>
 type Resources = Container["resources"] & { readonly claims?: Claims }
@@ -30,11 +37,11 @@ const isWholePages = (name: string, text: string): boolean => {
   return size !== undefined && Math.ceil(quantity(text)) % quantity(size) === 0
 }
 
-const validateAmounts = (amounts: Quantities, field: string): Causes =>
+const validateAmounts = (amounts: Quantities, field: string, nameFormat: Format): Causes =>
   Object.entries(amounts).flatMap(([name, text]) => {
     const at = `${field}[${name}]`
     return [
-      ...each(at, name, containerResource(name)),
+      ...each(at, name, nameFormat(name)),
       ...invalidIf(quantity(text) < 0, at, text, "must be greater than or equal to 0"),
       ...invalidIf(isExtended(name) && !Number.isInteger(quantity(text)), at, text, "must be an integer"),
       ...invalidIf(
@@ -78,12 +85,13 @@ const isCompute = (name: string): boolean => name === "cpu" || name === "memory"
 export const validateResources = (
   { claims = [], limits = {}, requests = {} }: Resources,
   spec: PodSpec,
-  field: string
+  field: string,
+  nameFormat: Format = containerResource
 ): Causes => {
   const names = [...Object.keys(limits), ...Object.keys(requests)]
   return [
-    ...validateAmounts(limits, `${field}.limits`),
-    ...validateAmounts(requests, `${field}.requests`),
+    ...validateAmounts(limits, `${field}.limits`, nameFormat),
+    ...validateAmounts(requests, `${field}.requests`, nameFormat),
     ...Object.entries(requests).flatMap(([name, text]) => validateRequest(name, text, ownValue(limits, name), field)),
     ...forbiddenIf(names.some(isHugePages) && !names.some(isCompute), field, "HugePages require cpu or memory"),
     ...validateClaimNames(claims, spec, `${field}.claims`)
@@ -103,6 +111,7 @@ export const containerTotals = (spec: PodSpec, part: "limits" | "requests"): Qua
 const validatePodAmounts = (spec: PodSpec, part: "limits" | "requests", field: string): Causes =>
   Object.entries(spec.resources?.[part] ?? {}).flatMap(([name, amount]) => {
     const at = `${field}.${part}[${name}]`
+    if (anyResource(name).length > 0) return []
     if (!isPodLevelResource(name)) return [notSupported(at, name, ["cpu", "hugepages-", "memory"])]
     const total = containerTotals(spec, part)[name]
     if (total === undefined || (part === "limits" && !isHugePages(name))) return []
@@ -124,7 +133,7 @@ export const validatePodResources = (spec: PodSpec, field: string): Causes => {
       `${field}.claims`,
       "claims may not be set for Resources at pod-level"
     ),
-    ...validateResources(resources, spec, field),
+    ...validateResources(resources, spec, field, anyResource),
     ...validatePodAmounts(spec, "limits", field),
     ...validatePodAmounts(spec, "requests", field),
     ...eachItem(spec.containers, `${field}.containers`, (container, at) =>

@@ -56,7 +56,9 @@ class SteppedBackend implements Backend {
     return resources
   }
 
-  committed(resource: string): never {
+  committed(resource: string): ReturnType<Backend["committed"]> {
+    // These only decide whether a request carries its user for admission.
+    if (/webhookconfigurations$|admissionpolicies$/.test(resource)) return new Map()
     throw this.failure = new Error(`a replay does not follow the commits of ${resource}`)
   }
 

@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { parseManifests, readManifests } from "#properties/harness/read/manifests.ts"
+import { manifestEndingIn, yamlCases } from "#properties/testing/kubectl-yaml.ts"
 
 const map = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n`
 const places = (text: string) => parseManifests(text).map(({ object, line }) => `${object.metadata.name}:${line}`)
@@ -18,6 +19,14 @@ describe("YAML", () => {
     ["{ <<: [{ a: 1 }, { a: 2 }] }", { a: 1 }]
   ])("reads %s as kubectl does", (text, value) => {
     expect(parseDocuments(`key: ${text}\n`, "f")[0]!.value).toEqual({ key: value })
+  })
+  it.each(yamlCases)("has kubectl's syntax in a manifest: %j", (text, value) => {
+    const read = () => parseManifests(manifestEndingIn(text), "f")[0]!.object
+    if (value === undefined) expect(read).toThrow(/^f:[56]: invalid YAML/)
+    else expect(read()).toHaveProperty("a", value)
+  })
+  it("has the standard syntax in other files", () => {
+    expect(parseDocuments("a: { that: b.?c }", "f")[0]!.value).toEqual({ a: { that: "b.?c" } })
   })
 })
 
@@ -47,7 +56,7 @@ describe("manifests", () => {
       .toEqual([{ apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec: {} }])
   })
   it.each([
-    [`${map("a")}---\na: b\n c: d\n`, "f:6: invalid YAML"],
+    [`${map("a")}---\na: b\n c: d\n`, "f:7: invalid YAML"],
     [map("{{ .Release.Name }}"), "f:4: this is a template"],
     [`{{- if .Values.on }}\n${map("a")}{{- end }}\n`, "f:1: this is a template"],
     ["\nmetadata: {}\n", "f:2: the object has no kind"],
