@@ -17,7 +17,7 @@ const preserves = "x-kubernetes-preserve-unknown-fields"
 
 /** With one of these errors, Kubernetes does not check the structure. */
 const checkSupport = ({ field, schema }: Part): Causes => {
-  const causes = ["id", "$schema", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"]
+  const causes = ["id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"]
     .filter((keyword) => isSet(schema, keyword))
     .map((keyword) => forbidden(`${field}.${keyword}`, `${keyword} is not supported`))
   if (Array.isArray(schema.items))
@@ -155,6 +155,9 @@ const checkRoot = ({ field, schema }: Part, hasStatus: boolean): Causes => {
 export const validateSchema = (root: Part, hasStatus: boolean): Causes => {
   const parts = allParts(root)
   let causes: Causes = parts.flatMap(checkSupport)
+  if (causes.length === 0 && parts.some(({ schema }) => isSet(schema, "$schema"))) {
+    causes = [invalidValue(root.field, "", "OpenAPIV3Schema 'schema' is not supported")]
+  }
   if (causes.length === 0) causes = checkStructure(root)
   if (causes.length === 0) causes = defaultedParts(root).flatMap(checkDefault)
   return [...checkRoot(root, hasStatus), ...causes, ...parts.flatMap(checkKeywords)]
