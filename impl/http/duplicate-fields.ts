@@ -3,11 +3,12 @@
  * Source: apimachinery runtime/serializer/json; apiserver endpoints/handlers/patch.go, v1.36.
  */
 import { isScalar, LineCounter, parseDocument, visit } from "yaml"
-import { decodeBody } from "#impl/api-server/decode.ts"
 import { standardYamlOf } from "#impl/http/bodies.ts"
 import { invalidRequest } from "#impl/http/refusals.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
+import { ownValue } from "#model/objects/own.ts"
+import { resolved, type Schema } from "#model/objects/zero-values.ts"
 
 /** An open object with its keys, or an open array. */
 interface Level {
@@ -67,11 +68,22 @@ const isJson = (text: string): boolean => {
   }
 }
 
+const unknownIn = (value: unknown, schema: Schema, path: string): ReadonlyArray<string> => {
+  const { items = {}, properties } = resolved(schema)
+  if (Array.isArray(value)) return value.flatMap((item, i) => unknownIn(item, items, `${path}[${i}]`))
+  if (properties === undefined || typeof value !== "object" || value === null) return []
+  return Object.entries(value).flatMap(([key, child]) => {
+    const field = ownValue(properties, key)
+    const at = path === "" ? key : `${path}.${key}`
+    return field === undefined ? [`unknown field "${at}"`] : unknownIn(child, field, at)
+  })
+}
+
 /** A strict error names the unknown fields too. */
 const unknownFields = (request: Request): ReadonlyArray<string> => {
   const schema = builtInKind(request.resource)?.schema
   if (schema === undefined || !("object" in request) || ("subresource" in request && request.subresource)) return []
-  return decodeBody(schema, request.object).unknown.map((path) => `unknown field "${path}"`)
+  return unknownIn(request.object, { $ref: schema }, "")
 }
 
 /** Returns the warnings about the body from which the request was decoded. Throws Refusal if the request is strict. */

@@ -143,17 +143,15 @@ const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean
 /** Every link is slow throughout, which lengthens the time in which members disagree. */
 const slowNetwork = (random: Random, topology: Topology): ReadonlyArray<Fault> =>
   controlPlane(topology).flatMap((from, index, machines) =>
-    machines
-      .slice(index + 1)
-      .map((to): Fault => ({
-        type: "network.slow",
-        id: random.id(),
-        at_ms: 0,
-        duration_ms: active_ms,
-        from,
-        to,
-        latency_ms: random.logUniform(20, 500)
-      }))
+    machines.slice(index + 1).map((to): Fault => ({
+      type: "network.slow",
+      id: random.id(),
+      at_ms: 0,
+      duration_ms: active_ms,
+      from,
+      to,
+      latency_ms: random.logUniform(20, 500)
+    }))
   )
 
 export const etcdRig = (random: Random): DirectedRun => {
