@@ -13,6 +13,7 @@ import { type SituationCounts, Situations } from "#properties/harness/generators
 import { Targets } from "#properties/harness/generators/directed/targets.ts"
 import type { Subject } from "#properties/harness/generators/life-stages.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+import { WriteSweep } from "#properties/harness/generators/directed/write-sweep.ts"
 
 export interface LifeCyclePlan {
   readonly profile: Profile
@@ -29,6 +30,23 @@ const episodes = 18
 /** A run's last part deletes little, so that its final state has objects to check. */
 const lastPart = 0.7
 
+/** Undoes an operation that would keep pods from running for the rest of the run. */
+const repairOf = (operation: Operation): Reaction | undefined => {
+  switch (operation.type) {
+    case "node.cordon":
+    case "node.drain":
+      return { delay_ms: 0, operation: { type: "node.uncordon", node: operation.node } }
+    case "node.taint":
+      return operation.present ? { delay_ms: 0, operation: { ...operation, present: false } } : undefined
+    case "node.delete":
+      return { delay_ms: 0, fault: { type: "process.restart", process: `kubelet/${operation.node}`, restart_ms: 100 } }
+    case "pod.update":
+      return { delay_ms: 0, operation: { type: "pod.delete", name: operation.name } }
+    default:
+      return undefined
+  }
+}
+
 export class LifeCycleDirector {
   readonly operations: NextOperation
   readonly #random: Random
@@ -39,6 +57,9 @@ export class LifeCycleDirector {
   readonly #waiting: Array<Operation["type"]>
   /** The operations in progress that create their object again themselves. */
   readonly #replacing = new Set<number>()
+  readonly #repairs: Array<Reaction> = []
+  readonly #sweep: WriteSweep | undefined
+  #mustLoseNode: boolean
   #nextEpisode_ms: number
   /** What is left of the current episode. */
   #interruptions = 1
@@ -55,6 +76,8 @@ export class LifeCycleDirector {
     this.operations = new NextOperation(random, profile, scene, this.#targets)
     this.#faults = new NextFault(random, profile, scene, until_ms / 3)
     this.#situations = new Situations(profile, earlier)
+    this.#sweep = plan.patterns.length > 0 && random.chance(0.3) ? new WriteSweep(random, profile) : undefined
+    this.#mustLoseNode = plan.patterns.includes("lostNode")
     this.#waiting = profile.first.slice(1)
     this.#nextEpisode_ms = from_ms + 5_000
   }
@@ -71,8 +94,12 @@ export class LifeCycleDirector {
     }
     if (event.type === "operation.completed") {
       this.#replacing.delete(event.operation.id)
+      const repair = event.outcome === "ok" ? repairOf(event.operation) : undefined
+      if (repair !== undefined && this.#random.chance(0.8)) this.#repairs.push(repair)
       return this.#followUp(line)
     }
+    const swept = this.#sweep?.onEvent(line)
+    if (swept !== undefined) return [{ delay_ms: 0, fault: swept }]
     if (event.type === "object.deleted" && focus !== undefined && this.#replacing.size === 0) {
       const recreation = this.#random.chance(0.7) ? this.operations.recreation(focus) : undefined
       if (recreation !== undefined) return [...this.#fault(0.2, line, focus), ...this.#operation(recreation, 1_000)]
@@ -83,13 +110,18 @@ export class LifeCycleDirector {
 
   #episode(line: Line): ReadonlyArray<Reaction> {
     const random = this.#random
+    if (this.#mustLoseNode && random.chance(0.3)) {
+      this.#mustLoseNode = false
+      return this.#faults.of("lostNode", line)
+    }
+    const repairs = random.chance(0.6) ? this.#repairs.splice(0, 1) : []
     const faults = this.#fault(0.4, line)
     this.#nextEpisode_ms = line.at_ms + random.below((2 * this.#plan.until_ms) / episodes)
     this.#interruptions = random.pick([0, 1, 1, 2])
     this.#followUps = random.pick(faults.length > 0 ? [0, 1, 1, 2] : [0, 0, 0, 1, 2])
     this.#followUpWithin_ms = random.pick([100, 3_000])
     const concurrent = random.chance(0.15) ? this.#operation(this.operations.any(), 20) : []
-    return [...faults, ...this.#operation(this.operations.any(), 20), ...concurrent]
+    return [...repairs, ...faults, ...this.#operation(this.operations.any(), 20), ...concurrent]
   }
 
   /** A rare situation is interrupted even between episodes, because a timer may have caused it. */
@@ -120,7 +152,7 @@ export class LifeCycleDirector {
   /** The faults are spread over the run, so that some are left for objects that have settled. */
   #fault(probability: number, line: Line, focus?: Subject): ReadonlyArray<Reaction> {
     const { patterns, until_ms } = this.#plan
-    const allowed = faults_max * Math.min(1, 0.1 + line.at_ms / until_ms)
+    const allowed = (this.#sweep === undefined ? faults_max : faults_max / 4) * Math.min(1, 0.1 + line.at_ms / until_ms)
     if (patterns.length === 0 || this.#faultCount >= allowed || !this.#random.chance(probability)) return []
     this.#faultCount++
     return this.#faults.of(this.#random.pick(patterns), line, focus)

@@ -23,7 +23,8 @@ const likelihoodOf = (profile: Profile, area: FocusArea | undefined, option: str
   switch (group) {
     case "operation":
       if (profile.own.test(name)) return 0.9
-      return profile.around.test(name) || /^(any\.(delete|patch)|api\.session)/.test(name) ? 0.5 : 0
+      if (name === "api.session") return 0.3
+      return profile.around.test(name) || name === "any.delete" || name === "any.patch" ? 0.6 : 0
     case "spec":
       return profile.specs?.test(name) === true ? 0.5 : 0.05
     case "program":

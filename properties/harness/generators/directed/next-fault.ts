@@ -83,12 +83,14 @@ export class NextFault {
     if (instances.length === 0) return []
     const process = instances.includes(actor) ? actor : random.pick(instances)
     const duration_ms = random.logUniform(this.#longest_ms / random.pick([3, 10, 50]), this.#longest_ms)
+    // No operation succeeds while a server is away.
+    const away_ms = /^(api-server|etcd)\//.test(process) ? Math.ceil(duration_ms / 10) : duration_ms
     switch (pattern) {
       case "crash":
       case "restart":
-        return [now({ type: `process.${pattern}`, process, restart_ms: random.pick([100, duration_ms]) })]
+        return [now({ type: `process.${pattern}`, process, restart_ms: random.pick([100, away_ms]) })]
       case "pause":
-        return [now({ type: "process.pause", process, duration_ms })]
+        return [now({ type: "process.pause", process, duration_ms: away_ms })]
       case "staleWatch":
         return [this.#hold(process, duration_ms, focus)]
       case "relist":

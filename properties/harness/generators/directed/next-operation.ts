@@ -78,7 +78,6 @@ export class NextOperation {
   #reversal(focus?: Subject): OperationBody | undefined {
     const body = this.#random.pick(this.#earlier.slice(-4))
     if (body === undefined || /^(api|any)\./.test(body.type)) return undefined
-    if (body.type === "node.cordon" || body.type === "node.drain") return { type: "node.uncordon", node: body.node }
     const flags = Object.entries(body).filter(([field]) => ["present", "paused", "suspend", "isReady"].includes(field))
     return this.#targets.aim({ ...body, ...Object.fromEntries(flags.map(([field, isSet]) => [field, !isSet])) }, focus)
   }
@@ -88,6 +87,8 @@ export class NextOperation {
     const isOwn = this.#profile.own.test(type)
     const uses = this.#earlier.filter((body) => body.type === type).length
     const weight = Math.sqrt(operationKinds[type].weight / (1 + uses)) * (isOwn || type === "any.delete" ? 1 : 0.3)
+    // A deleted Node takes the pods of the run with it.
+    if (/^nodes?\.(delete|recreate)$/.test(type)) return 0.3 * weight
     if (/\.(delete|replace|recreate|remove)$/.test(type)) return weight * (this.isEnding ? 0.2 : 0.7)
     const resource = createdBy[type]
     if (resource === undefined) return weight

@@ -261,7 +261,8 @@ export const profiles: ReadonlyArray<Profile> = [
     around: /^(nodes?\.|pod\.delete|replicaSet\.create)/,
     processes: manager,
     resources: ["nodes", "nodes", "pods", "leases"],
-    specs: /tolerations|nodeNames/,
+    options: ["spec:tolerations"],
+    specs: /nodeNames|graces/,
     hasNodes: true,
     hasLongTimers: true
   },

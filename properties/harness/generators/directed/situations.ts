@@ -41,7 +41,7 @@ export class Situations {
     const { processes, resources } = this.#profile
     if (actor === "etcd") {
       if (focus === undefined || !resources.includes(focus.resource)) return undefined
-      return `${event.type} ${"writer" in event ? event.writer?.split("/")[0] : ""} ${focus.resource} ${JSON.stringify(state)}`
+      return `${event.type} ${"writer" in event ? event.writer : ""} ${focus.resource} ${JSON.stringify(state)}`
     }
     if (!processes.some((component) => actor.startsWith(component)) || routine.test(event.type)) return undefined
     return `${event.type} ${chart}`

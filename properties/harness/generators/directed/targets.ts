@@ -35,10 +35,13 @@ const upserts = /^(cronJob|autoscaler|settings|source|open|manifest|namespace)\.
 const isSystemObject = ({ metadata }: ApiObject): boolean =>
   /^(kube-|default$|kubernetes)/.test(metadata.name) || metadata.namespace?.startsWith("kube-") === true
 
+const isCordoned = (object: ApiObject): boolean => isKind(object, "Node") && object.spec.unschedulable === true
+const isReleased = (object: ApiObject): boolean =>
+  isKind(object, "PersistentVolume") && object.status.phase === "Released"
+
 interface Target extends Subject {
   readonly metadata: ApiObject["metadata"]
-  /** The node of a bound pod. */
-  readonly node: string | undefined
+  readonly object: ApiObject
 }
 
 export class Targets {
@@ -57,13 +60,12 @@ export class Targets {
     }
     if (event.resource === "leases" || isSystemObject(event.object)) return undefined
     const { metadata } = event.object
-    const node = isKind(event.object, "Pod") ? event.object.spec.nodeName : undefined
     const target = {
       resource: event.resource,
       namespace: metadata.namespace ?? "",
       name: metadata.name,
       metadata,
-      node
+      object: event.object
     }
     this.#objects.delete(entity)
     if (event.type !== "object.deleted") this.#objects.set(entity, target)
@@ -87,6 +89,8 @@ export class Targets {
   aim(generated: OperationBody, focus?: Subject): OperationBody | undefined {
     const body = this.#withReferences(generated, focus)
     if (body === undefined) return undefined
+    const needsNode = "node" in body && /^node\.(?!create)/.test(body.type)
+    if (needsNode && !this.all("nodes").some(({ name }) => name === body.node)) return undefined
     const created = subjectOf(body as Operation)
     if (created !== undefined) {
       const isTaken = this.all(created.resource).some(({ name }) => name === created.name)
@@ -112,8 +116,14 @@ export class Targets {
       case "service.change":
         return this.#random.chance(0.2) ? body : { ...body, set: nameOf("replicasets") ?? body.set }
       case "node.taint":
-      case "node.drain":
-        return { ...body, node: this.choose(this.all("pods"), focus)?.node ?? body.node }
+      case "node.drain": {
+        const pod = this.choose(this.all("pods"), focus)?.object
+        return pod !== undefined && isKind(pod, "Pod") ? { ...body, node: pod.spec.nodeName ?? body.node } : body
+      }
+      case "node.uncordon":
+        return this.all("nodes").some(({ name, object }) => name === body.node && isCordoned(object)) ? body : undefined
+      case "volumes.reuse":
+        return this.all("persistentvolumes").some(({ object }) => isReleased(object)) ? body : undefined
       case "traffic.send":
         return { ...body, service: nameOf("services") ?? body.service }
       case "writer.create":
