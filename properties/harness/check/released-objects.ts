@@ -12,6 +12,7 @@ import { type OwnedPart, ownedParts, type PartName, partNames } from "#propertie
 import type { Stored } from "#properties/history/store.ts"
 import { type ObjectRef, type Referent, refOf, refOfKey, refsOf, refText } from "#properties/object-ref.ts"
 import type { Exemption, Property } from "#properties/property.ts"
+import { CustomAdmission } from "#properties/custom-admission.ts"
 
 export const foreignWrite: Exemption = { name: "foreign-write" }
 
@@ -39,7 +40,9 @@ const representedBy = (object: ApiObject): ObjectRef | undefined => {
 /** A component acts on an object according to the state of its controller, a pod's node, or a claim's volume. */
 const governorsOf = (object: ApiObject | undefined): ReadonlyArray<ObjectRef> => {
   if (object === undefined) return []
-  const owners = refsOf(object.metadata.ownerReferences?.filter(({ controller }) => controller === true) ?? [])
+  const owners = refsOf(object.metadata.ownerReferences?.filter(({ controller }) => controller === true) ?? []).map(
+    (owner) => ({ ...refOf(object), ...owner })
+  )
   if (object.kind === "Pod" && object.spec.nodeName) return [...owners, { kind: "Node", name: object.spec.nodeName }]
   if (object.kind === "PersistentVolumeClaim") return refsOf([...owners, representedBy(object)])
   return owners
@@ -57,6 +60,9 @@ export class ReleasedObjects {
   readonly #byName = new Map<string, Releases>()
   /** By `refText` of what a released object stands for. */
   readonly #represented = new Map<string, Releases>()
+  readonly #admission = new CustomAdmission()
+  /** By `refText`. */
+  readonly #overruled = new Map<string, Releases>()
   #releasingWriter = externalWriter
   /** The number of commits that changed a part which a component owns. */
   writes = 0
@@ -66,7 +72,16 @@ export class ReleasedObjects {
     return this.#byUid.size
   }
 
-  onEvent({ event, seq }: Line): void {
+  /** The number of objects whose components the user's admission has overruled. */
+  get overruled(): number {
+    return this.#overruled.size
+  }
+
+  onEvent(line: Line): void {
+    const { event, seq } = line
+    for (const ref of this.#admission.onEvent(line)) {
+      record(this.#overruled, refText(ref), partNames, seq)
+    }
     if (event.type === "run.started" && event.replaced !== undefined) this.#releasingWriter = `${externalWriter}kubectl`
     if (!("writer" in event) || !event.writer.startsWith(this.#releasingWriter)) return
     const parts = partNames.filter((name) => overwrites(event, ownedParts[name]))
@@ -81,7 +96,11 @@ export class ReleasedObjects {
 
   #partsOf(ref: ObjectRef, seq: number): ReadonlyArray<PartName> {
     const own = ref.uid === undefined ? this.#byName.get(refText(ref)) : this.#byUid.get(ref.uid)
-    const releases = [...(own ?? []), ...(this.#represented.get(refText(ref)) ?? [])]
+    const releases = [
+      ...(own ?? []),
+      ...(this.#represented.get(refText(ref)) ?? []),
+      ...(this.#overruled.get(refText(ref)) ?? [])
+    ]
     return releases.filter(([, since]) => since <= seq).map(([part]) => part)
   }
 
@@ -92,7 +111,7 @@ export class ReleasedObjects {
     store: Stored,
     seq = Infinity
   ): boolean {
-    if (this.size === 0 || releasedBy === undefined) return false
+    if (this.size + this.overruled === 0 || releasedBy === undefined) return false
     const refs = refsOf(objects)
     const governors = refs.flatMap(({ uid }) => (uid === undefined ? [] : governorsOf(objectWithUid(store, uid))))
     return [...refs, ...governors].some((ref) => this.#partsOf(ref, seq).some((part) => releasedBy.includes(part)))
@@ -100,7 +119,7 @@ export class ReleasedObjects {
 
   /** Whether the object of this instance is released from its chart. */
   coversInstance(instance: Instance): boolean {
-    if (this.size === 0) return false
+    if (this.size + this.overruled === 0) return false
     const address = addressOf(instance)
     const parts =
       "uid" in address

@@ -22,6 +22,8 @@ export interface SessionVerdict {
   /** The writes of clients to what a component owns, and the objects that these released from its properties. */
   readonly foreignWrites: number
   readonly releasedObjects: number
+  /** The objects that the user's admission released, by rejecting or changing the writes of their components. */
+  readonly overruledObjects: number
   /** With --faults: how many of each type were injected. */
   readonly faults?: Readonly<Record<string, number>>
   readonly session_ms: number

@@ -76,6 +76,25 @@ it("refuses what a validating webhook denies, and passes its warnings on", async
   await holdsAndReplays()
 })
 
+it("calls a webhook by its matchConditions, and checks its response", async () => {
+  const answers = {
+    denied: { allowed: false, warnings: ["why"] }, typed: { allowed: true, patchType: "JSONPatch" },
+    moved: patchOf({ op: "replace", path: "/metadata/namespace", value: "other" }), patched: patchOf()
+  }
+  const { register, seen, send } = await started(({ name }) => answers[name])
+  const matchConditions =
+    [{ name: "named", expression: "request.name != 'skipped' && size(request.name.substring(2)) > 0" }]
+  for (const phase of ["mutating", "validating"]) await register(phase, ["configmaps"], { matchConditions })
+  const headers = { "impersonate-user": "ann", "impersonate-uid": "7", "impersonate-group": "system:masters" }
+  const post = (name) => send("POST", `${configMaps}?fieldManager=me`, { body: { metadata: { name } }, headers })
+  expect(await post("denied")).toMatchObject({ code: 400, headers: { warning: '299 - "why"' } })
+  expect(seen[0]).toMatchObject({ userInfo: { uid: "7" }, options: { fieldManager: "me" } })
+  for (const [name, code] of Object.entries({ skipped: 201, x: 403, typed: 500, moved: 400, patched: 500 })) {
+    expect((await post(name)).code, name).toBe(code)
+  }
+  expect(seen.filter(({ object }) => "resourceVersion" in object.metadata)).toEqual([])
+})
+
 it("starts an update again if the object changed while the webhook was called", async () => {
   const { holdsAndReplays, register, seen, send } = await started(async ({ object, oldObject }, session) => {
     if (object.data?.outer && !oldObject.data?.inner) {

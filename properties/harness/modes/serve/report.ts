@@ -75,6 +75,10 @@ export const sessionsReport = (
       `${objects} from the properties of their components, by ${plural(writes, "write")} of clients`
     ])
   }
+  const overruled = sumOf(sessions, (session) => session.overruledObjects)
+  if (overruled > 0) {
+    facts.push(["Released", `${plural(overruled, "object")} from the properties of their components, by admission`])
+  }
   return {
     claims: claimsOf(all, cases, idsOf(own)).filter(({ isRequested, kind }) => isRequested || kind !== "sometimes"),
     findings: sessions.flatMap((session) => session.findings),

@@ -88,6 +88,7 @@ const finish = async (
     warnings: cluster.notes.warnings.map(({ id, message, subject }) => ({ id, message: `${subject}: ${message}` })),
     // Nothing runs in a cluster without nodes, as under envtest.
     notSimulated: input.topology.workers.length > 0 ? cluster.notes.notSimulated : [],
+    overruledObjects: released.overruled,
     holdsSecrets: !knownSecrets.isEmpty,
     foreignWrites: released.writes, releasedObjects: released.size, session_ms: input.safety_ms,
     after_ms: result.counts.virtual_ms - input.safety_ms, lines: result.counts.lines, trace: files.trace,
