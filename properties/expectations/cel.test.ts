@@ -27,6 +27,8 @@ it.each([
   ["Pod", "image", "objects[0].spec.containers[0].FIELD == ''"],
   ["Pod", "image", "(object.spec.containers + object.spec.?initContainers.orValue([])).all(c, has(c.FIELD))"],
   ["Pod", "image", "objects.filter(p, ready(p)).map(p, p.spec).exists(p, p.containers.exists_one(p, has(p.FIELD)))"],
+  ["Pod", "image", "object.spec.containers.all(i, c, has(c.FIELD))"],
+  ["Pod", "image", "object.spec.containers.sortBy(c, c.name).first().optMap(c, c.FIELD).hasValue()"],
   ["Kettle", "size", "object.spec.pools.all(name, object.spec.pools[name].FIELD > 0)"],
   ["Kettle.shop.example", "labels", "has(object.metadata.FIELD)"],
   ["Kettle", "name", "has(object.spec.inner.metadata.FIELD)"]
@@ -59,4 +61,13 @@ it.each([
 it("lets an expression compare all pairs of 400 objects", () => {
   const { test } = compileCel("objects.all(p, objects.exists_one(q, p.metadata.name == q.metadata.name))")
   expect(test(Array.from({ length: 400 }, (_, index) => ({ metadata: { name: `web-${index}` } })))).toBe(true)
+})
+
+it.each([
+  ["StatefulSet", { observedGeneration: 1, readyReplicas: 2 }, true],
+  ["StatefulSet", { observedGeneration: 1, readyReplicas: 1 }, false],
+  ["DaemonSet", { observedGeneration: 1, desiredNumberScheduled: 1, numberReady: 1 }, true],
+  ["DaemonSet", { desiredNumberScheduled: 0, numberReady: 0 }, false]
+])("decides whether a %s with %j is ready", (kind, status, isReady) => {
+  expect(compileCel("ready(object)").test({ apiVersion: "apps/v1", kind, spec: { replicas: 2 }, status })).toBe(isReady)
 })

@@ -32,7 +32,7 @@ type OnWarning = (text: string) => void
 const annotations_max_bytes = 256 * 1024
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
-const sizeWarnings = (object: ScriptObject): ReadonlyArray<Warning> => {
+export const sizeWarnings = (object: ScriptObject): ReadonlyArray<Warning> => {
   const { annotations } = object.metadata as { readonly annotations?: object }
   // Go escapes these characters.
   const copy = `${JSON.stringify(object).replace(/[<>&]/g, String.raw`\u0000`)}\n`
