@@ -33,9 +33,12 @@ export interface Ran {
   readonly input?: RunInput
 }
 
-/** A run's work, in events. Start-up, heartbeats and checks take time without an event; their factors are ASSUMED. */
+/**
+ * A run's work, in events. Start-up and checks of deadlines take time without an event, and an event of the etcd rig
+ * has few properties to pass. The factors are ASSUMED.
+ */
 export const costOf = ({ component, lines, virtual_ms }: Ran): number =>
-  lines + Math.round(virtual_ms / 500) + (component === "etcd" ? 0 : 300)
+  Math.round(virtual_ms / 500 + (component === "etcd" ? 0.4 * lines : lines + 300))
 
 const partNames = { numbered: "whole cluster", example: "corpus", variation: "variations" } as const
 

@@ -94,7 +94,7 @@ export const lifeCycleRun = (random: Random, profile: Profile, earlier: Situatio
   const isSlow = patterns.includes("lostNode") || random.chance(profile.hasLongTimers === true ? 0.5 : 0.1)
   const until_ms = isSlow ? random.logUniform(120_000, 300_000) : random.logUniform(40_000, 120_000)
   const whole = { on, topology: topologyOf(random, profile, on, patterns) }
-  const sequences = random.chance(0.2) ? random.sample(sequencesOfFocusArea(whole, until_ms)) : []
+  const sequences = random.chance(0.35) ? random.sample(sequencesOfFocusArea(whole, until_ms)) : []
   const topics = on.has("operation:api.session") ? sessionsIn(whole).map(([topic]) => topic) : []
   const disabled = idleComponents(
     [...enabledTypes(whole), ...sequences.map(({ type }) => type), ...topics],

@@ -34,9 +34,9 @@ export const faultPatterns = (
   { component, faults, hasNodes }: Profile
 ): ReadonlyArray<FaultPattern> => {
   if (random.chance(0.12)) return []
-  const patterns: Array<FaultPattern> = [...random.several(ofEveryComponent, 1 + random.below(3))]
+  const patterns: Array<FaultPattern> = [...random.several(ofEveryComponent, 2 + random.below(3))]
   if (random.chance(0.7)) patterns.push("crash")
-  if (faults !== undefined && random.chance(faults.length > 1 ? 0.6 : 0.2)) patterns.push("environment")
+  if (faults !== undefined && random.chance(faults.length > 1 ? 0.75 : 0.2)) patterns.push("environment")
   if (component === "node-lifecycle" || random.chance(hasNodes === true ? 0.35 : 0.1)) patterns.push("lostNode")
   if (component === "leader-election") patterns.push("pause")
   if (component === "api-server" && random.chance(0.7)) patterns.push("staleServer")

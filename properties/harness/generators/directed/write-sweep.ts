@@ -7,7 +7,7 @@ import type { Profile } from "#properties/harness/generators/directed/profiles.t
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import type { FaultBody } from "#properties/harness/generators/faults/kind.ts"
 
-const faults_max = 20 // ASSUMED
+const faults_max = 14 // ASSUMED
 
 export class WriteSweep {
   readonly #random: Random
