@@ -3,7 +3,7 @@ import type { GivenContainer, GivenPodSpec } from "#model/objects/pod.ts"
 import {
   annotatedSettings, durationOf, imageSettings, type ProgramRules, type ProgramSettings
 } from "#model/objects/programs/settings.ts"
-import { sleepOf } from "#model/objects/programs/sleep.ts"
+import { predictContainer } from "#model/objects/programs/shell.ts"
 
 export interface Template {
   readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> }
@@ -36,7 +36,7 @@ export const replacement_ms = (template: Template, rules: ProgramRules): number 
     // A pod that always restarts is ready while its regular containers sleep.
     const { containers, restartPolicy = "Always" } = template.spec!
     const sleep = restartPolicy === "Always" && containers?.includes(container) ? 0
-      : sleepOf([...container.command ?? [], ...container.args ?? []])?.sleep_ms ?? 0
+      : predictContainer(container, template.metadata?.annotations).sleep_ms ?? 0
     return sum + durationOf(settings.startup ?? "") + durationOf(settings["run-time"] ?? "")
       + (Number.isFinite(sleep) ? sleep : 0)
       + 1000 * Math.max(...[container.readinessProbe, container.startupProbe]

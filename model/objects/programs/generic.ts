@@ -11,7 +11,7 @@ import { anyPort, isMissing, type Program, programOf } from "#model/objects/prog
 import {
   annotatedSettings, durationOf, imageSettings, type ProgramRules, type ProgramSettings
 } from "#model/objects/programs/settings.ts"
-import { sleepOf } from "#model/objects/programs/sleep.ts"
+import { predictContainer, type Prediction } from "#model/objects/programs/shell.ts"
 import { quantity } from "#model/objects/quantity.ts"
 
 /** A pod or a pod template. */
@@ -22,7 +22,8 @@ export interface PodLike {
 
 const isIn = (containers: ReadonlyArray<Container> | undefined, { name }: Container): boolean =>
   containers?.some((one) => one.name === name) === true
-const mainSleepOf = ({ args = [], command = [] }: Container) => sleepOf([...command, ...args])
+const predictionOf = ({ metadata }: PodLike, container: Container): Prediction =>
+  predictContainer(container, metadata?.annotations)
 
 /** The pod's `run-time` and `exit-code` apply only to its regular containers. */
 const settingsOf = (rules: ProgramRules, { metadata, spec }: PodLike, container: Container): ProgramSettings => {
@@ -43,14 +44,13 @@ export const toleratedStart_ms = ({ livenessProbe, startupProbe }: Container): n
 }
 
 /** Infinity if the program runs until it is stopped. */
-const runTime_ms = ({ spec }: PodLike, container: Container, settings: ProgramSettings): number => {
+const runTime_ms = ({ spec }: PodLike, container: Container, settings: ProgramSettings, script: Prediction): number => {
   const { "exit-code": code = 0, "run-time": time } = settings
   if (time !== undefined) return time === "forever" ? Infinity : durationOf(time)
-  const sleep = mainSleepOf(container)
-  if (sleep?.isAll === true) return sleep.sleep_ms
+  if (script.isPlain) return script.sleep_ms ?? genericRun_ms
   const isOneShot = isIn(spec.containers, container) ? spec.restartPolicy !== "Always"
     : isIn(spec.initContainers, container) && container.restartPolicy !== "Always"
-  return isOneShot ? genericRun_ms + (sleep?.sleep_ms ?? 0) : code === 0 ? Infinity : genericRun_ms
+  return isOneShot ? genericRun_ms + (script.sleep_ms ?? 0) : code === 0 ? Infinity : genericRun_ms
 }
 
 const declaredPorts = ({ ports = [] }: Container): ReadonlyArray<number> =>
@@ -65,7 +65,7 @@ const portsIn = (rules: ProgramRules, pod: PodLike, container: Container): Reado
   if (!isIn(lastingOf(pod.spec), container)) return []
   const all = [...pod.spec.containers, ...sidecarsOf(pod.spec)]
     .map((one) => ({ one, settings: settingsOf(rules, pod, one) }))
-  const open = all.filter(({ one, settings }) => settings.ports === undefined && mainSleepOf(one)?.isAll !== true)
+  const open = all.filter(({ one, settings }) => settings.ports === undefined && !predictionOf(pod, one).isPlain)
   const claims = [
     ...all.map(({ one, settings }) => ({ one, ports: settings.ports ?? [] })),
     ...open.map(({ one }) => ({ one, ports: declaredPorts(one) })),
@@ -80,18 +80,20 @@ const portsIn = (rules: ProgramRules, pod: PodLike, container: Container): Reado
 const genericProgram = (rules: ProgramRules, pod: PodLike, container: Container): Program => {
   const settings = settingsOf(rules, pod, container)
   const { "exit-code": exitCode = 0, memory, shutdown = "immediate", startup } = settings
-  const run_ms = runTime_ms(pod, container, settings)
-  const onlySleeps = mainSleepOf(container)?.isAll === true
+  const script = predictionOf(pod, container)
+  const run_ms = runTime_ms(pod, container, settings, script)
   // An HTTP postStart hook is sent at once, so a container that works with one starts at once.
-  const isUpAtOnce = onlySleeps || container.lifecycle?.postStart?.httpGet !== undefined
+  const isUpAtOnce = script.isPlain || container.lifecycle?.postStart?.httpGet !== undefined
   const start_ms = startup !== undefined ? durationOf(startup)
     : isUpAtOnce ? 0 : Math.min(genericStart_ms, toleratedStart_ms(container))
   const common = {
     isGeneric: true as const, ports: portsIn(rules, pod, container), ...start_ms === 0 ? {} : { start_ms },
     ...memory === undefined ? {} : { memory_mib: quantity(memory) / 2 ** 20 }
   }
-  if (run_ms < Infinity) return { kind: "job", ...common, run_ms, exitCode }
-  if (shutdown === "ignore" || (onlySleeps && settings.shutdown === undefined)) return { kind: "stubborn", ...common }
+  if (run_ms < Infinity) {
+    return { kind: "job", ...common, run_ms, exitCode: settings["exit-code"] ?? script.exitCode ?? 0 }
+  }
+  if (shutdown === "ignore" || (script.isPlain && !settings.shutdown)) return { kind: "stubborn", ...common }
   const drain_ms = shutdown === "immediate" ? 0 : durationOf(shutdown)
   return { kind: "server", ...common, exitCode, drain_ms, stop_ms: drain_ms + serverStop_ms }
 }

@@ -1,0 +1,288 @@
+/**
+ * Predicts how a command line ends, alone or as the script of `sh -c`. Nothing is executed.
+ *
+ * Source: POSIX.1-2024, "Shell Command Language".
+ * Deviates: A script has no files, and a command of the image is assumed to succeed. The prediction stops at a
+ * condition that depends on either, and at a function, a subshell, `case` or a background job.
+ */
+import { type AndOr, type Command, type For, type If, parse, type Statement, type While } from "unbash"
+import { valueOf, type Variables, wordsOf } from "#model/objects/programs/shell/expansion.ts"
+import { integerOf, sleepTime_ms, tested, type Words } from "#model/objects/programs/shell/utilities.ts"
+
+export interface Prediction {
+  /** The sum of the sleeps; Infinity if the command never ends, and undefined if it does not sleep. */
+  readonly sleep_ms: number | undefined
+  /** Undefined if it depends on the image. */
+  readonly exitCode: number | undefined
+  /** True if the command runs no program of the image, so that it serves nothing. */
+  readonly isPlain: boolean
+}
+
+const unpredictable: Prediction = { sleep_ms: undefined, exitCode: undefined, isPlain: false }
+const commands_max = 2_000 // ASSUMED: enough for a loop that counts the seconds of ten minutes.
+const succeeding: ReadonlySet<string> = new Set([":", "true", "echo", "printf", "date"])
+const settingVariables = /^(\.|source|eval|export|read|readonly|unset|let|declare|typeset|getopts)$/
+const leavingLoop = /\b(break|exit|exec|return|kill|pkill|killall|eval|source)\b/
+
+const utilityOf = (path = ""): string => path.replace(/^(\/usr)?(\/local)?\/(bin|busybox)\//, "")
+const isShell = (path = ""): boolean => /(^|\/)(ba|da|a|z)?sh$/.test(path)
+
+/** What follows a command: the next one, the end of its loop, the end of the script, or something unknown. */
+type Flow = "next" | "break" | "end" | "unknown"
+type List = { readonly commands: ReadonlyArray<Statement> }
+
+class Interpreter {
+  readonly #source: string
+  readonly #variables: Map<string, string | undefined>
+  #sleep_ms: number | undefined
+  /** The status of the last command; undefined if it depends on the image. */
+  #status: number | undefined = 0
+  #isPlain = true
+  /** True once the path through the script rests on the assumed success of a command. */
+  #isAssumed = false
+  #exitsOnError = false
+  #commands = 0
+
+  constructor(source: string, variables: Variables) {
+    this.#source = source
+    this.#variables = new Map(variables)
+  }
+
+  predictionAfter(flow: Flow): Prediction {
+    const sleep_ms = this.#sleep_ms
+    if (flow === "unknown" || flow === "break") return { ...unpredictable, sleep_ms }
+    return { sleep_ms, exitCode: this.#isAssumed ? undefined : this.#status, isPlain: this.#isPlain }
+  }
+
+  /** `isTested`: the list is a condition, in which `set -e` has no effect. */
+  list({ commands }: List, isTested: boolean): Flow {
+    for (const { background, command } of commands) {
+      const flow = background === true ? "unknown" : this.#node(command, isTested)
+      if (flow !== "next") return flow
+    }
+    return "next"
+  }
+
+  #node(node: Statement["command"], isTested: boolean): Flow {
+    if (++this.#commands > commands_max) return "unknown"
+    switch (node.type) {
+      case "Command":
+        return this.#checked(this.#command(node), isTested)
+      case "TestCommand": {
+        const test = node.expression
+        if (test.type !== "TestBinary") return this.#external()
+        const words = [valueOf(test.left, this.#variables), test.operator, valueOf(test.right, this.#variables)]
+        return this.#checked(this.#test(words), isTested)
+      }
+      case "Pipeline":
+        return node.commands.every(({ type }) => type === "Command") ? this.#external() : "unknown"
+      case "AndOr":
+        return this.#andOr(node, isTested)
+      case "If":
+        return this.#if(node, isTested)
+      case "While":
+      case "For":
+        return this.#loop(node, isTested)
+      case "BraceGroup":
+        return this.list(node.body, isTested)
+      case "Redirected":
+        return this.#node(node.command, isTested)
+      default:
+        return "unknown"
+    }
+  }
+
+  #checked(flow: Flow, isTested: boolean): Flow {
+    const hasFailed = (this.#status ?? 0) !== 0
+    return flow === "next" && hasFailed && this.#exitsOnError && !isTested ? "end" : flow
+  }
+
+  #andOr({ commands, operators }: AndOr, isTested: boolean): Flow {
+    for (const [index, command] of commands.entries()) {
+      if (index > 0) {
+        this.#isAssumed ||= this.#status === undefined
+        const hasSucceeded = (this.#status ?? 0) === 0
+        if (hasSucceeded !== (operators[index - 1] === "&&")) continue
+      }
+      const flow = this.#node(command, isTested || index < operators.length)
+      if (flow !== "next") return flow
+    }
+    return "next"
+  }
+
+  #condition(clause: List): boolean | undefined {
+    const flow = this.list(clause, true)
+    return flow !== "next" || this.#status === undefined ? undefined : this.#status === 0
+  }
+
+  #if(node: If, isTested: boolean): Flow {
+    for (const branch of [node, ...node.elif]) {
+      const isTaken = this.#condition(branch.clause)
+      if (isTaken === undefined) return "unknown"
+      if (isTaken) return this.list(branch.then, isTested)
+    }
+    return node.else === undefined ? this.#returns(0) : this.list(node.else, isTested)
+  }
+
+  /** The sleeps of a loop count only if the number of its rounds is known. */
+  #loop(node: For | While, isTested: boolean): Flow {
+    const before_ms = this.#sleep_ms
+    const flow = node.type === "For" ? this.#for(node, isTested) : this.#while(node, isTested)
+    if (flow === "unknown") this.#sleep_ms = before_ms
+    return flow === "break" ? this.#returns(0) : flow
+  }
+
+  #for({ body, name, wordlist }: For, isTested: boolean): Flow {
+    const values = wordlist?.map((word) => valueOf(word, this.#variables))
+    if (values === undefined || values.includes(undefined)) return "unknown"
+    for (const value of values) {
+      this.#variables.set(name.value, value)
+      const flow = this.list(body, isTested)
+      if (flow !== "next") return flow
+    }
+    return "next"
+  }
+
+  #while({ body, clause, kind }: While, isTested: boolean): Flow {
+    const isConstant = !/[$`]/.test(this.#textOf(clause))
+    const isEndless = isConstant && !leavingLoop.test(this.#textOf(body))
+    for (let status: number | undefined = 0; ; status = this.#status) {
+      const isTrue = this.#condition(clause)
+      if (isTrue === undefined) return "unknown"
+      if (isTrue !== (kind === "while")) return this.#returns(status)
+      const flow = this.list(body, isTested)
+      if (isEndless && flow !== "end") {
+        this.#isPlain &&= flow === "next"
+        return this.#sleep(Infinity)
+      }
+      if (flow !== "next") return flow
+    }
+  }
+
+  #textOf({ end, pos }: { readonly pos: number; readonly end: number }): string {
+    return this.#source.slice(pos, end)
+  }
+
+  #command(command: Command): Flow {
+    this.#variables.set("?", this.#status?.toString())
+    // A command substitution may run a server, and decides the status of an assignment.
+    const runsProgram = /\$\((?!\(|expr |date\b)|[<>]\(|`/.test(this.#textOf(command))
+    if (runsProgram) this.#isPlain = false
+    if (command.name !== undefined) return this.run(wordsOf(command, this.#variables))
+    for (const assignment of command.prefix) {
+      if (assignment.type !== "Assignment") continue
+      const { append, index, name, value } = assignment
+      const isSimple = value.type === "Word" && append !== true && index === undefined
+      this.#variables.set(name, isSimple ? valueOf(value, this.#variables) : undefined)
+    }
+    return this.#returns(runsProgram ? undefined : 0)
+  }
+
+  run([path, ...operands]: Words): Flow {
+    const name = utilityOf(path)
+    if (succeeding.has(name)) return this.#returns(0)
+    if (settingVariables.test(name)) this.#variables.clear()
+    switch (name) {
+      case "false":
+        return this.#returns(1)
+      case "sleep":
+        return this.#sleep(sleepTime_ms(operands))
+      case "tail":
+        return /^-[fF] \/dev\/null$/.test(operands.join(" ")) ? this.#sleep(Infinity) : this.#external()
+      case "test":
+        return this.#test(operands)
+      case "[":
+        return this.#test(operands.slice(0, -1))
+      case "set":
+        return this.#set(operands)
+      case "exit":
+        return this.#exit(operands)
+      case "exec":
+        if (operands.length === 0) return this.#returns(0)
+        return this.run(operands) === "unknown" ? "unknown" : "end"
+      case "break":
+        return operands.length === 0 ? "break" : "unknown"
+      case "continue":
+      case "return":
+        return "unknown"
+      case "trap":
+        this.#isAssumed = true
+        return this.#external()
+      default:
+        return this.#external()
+    }
+  }
+
+  #set(options: Words): Flow {
+    const text = options.join(" ")
+    if (/(^| )-([a-z]*e|o errexit)/.test(text)) this.#exitsOnError = true
+    if (/(^| )\+([a-z]*e|o errexit)/.test(text)) this.#exitsOnError = false
+    return this.#returns(0)
+  }
+
+  #exit(operands: Words): Flow {
+    const code = operands.length === 0 ? this.#status : integerOf(operands[0])
+    this.#status = code === undefined ? undefined : code & 255
+    return "end"
+  }
+
+  #test(operands: Words): Flow {
+    const isTrue = tested(operands)
+    return isTrue === undefined ? this.#external() : this.#returns(Number(!isTrue))
+  }
+
+  #sleep(time_ms: number | undefined): Flow {
+    if (time_ms === undefined) return this.#external()
+    this.#sleep_ms = (this.#sleep_ms ?? 0) + time_ms
+    this.#status = 0
+    return time_ms === Infinity ? "end" : "next"
+  }
+
+  #external(): Flow {
+    this.#isPlain = false
+    return this.#returns(undefined)
+  }
+
+  #returns(status: number | undefined): Flow {
+    this.#status = status
+    return "next"
+  }
+}
+
+/** `variables` are those of the environment whose values are known. */
+export const predict = (command: ReadonlyArray<string>, variables: Variables = new Map()): Prediction => {
+  if (!isShell(command[0])) {
+    const interpreter = new Interpreter("", variables)
+    return interpreter.predictionAfter(interpreter.run(command))
+  }
+  const start = command.findIndex((word, i) => i > 0 && !word.startsWith("-") && !/^-[a-z]*o$/.test(command[i - 1]!))
+  const options = command.slice(1, start)
+  const source = command[start]
+  if (source === undefined || !options.some((option) => /^-[a-z]*c[a-z]*$/.test(option))) return unpredictable
+  const script = parse(source)
+  if ((script.errors?.length ?? 0) > 0) return unpredictable
+  const interpreter = new Interpreter(source, variables)
+  interpreter.run(["set", ...options])
+  return interpreter.predictionAfter(interpreter.list(script, false))
+}
+
+interface Invocation {
+  readonly command?: ReadonlyArray<string>
+  readonly args?: ReadonlyArray<string>
+  readonly env?: ReadonlyArray<{ readonly name: string; readonly value?: string }>
+}
+
+/**
+ * The prediction for a container of a pod with these annotations. Without `command`, the arguments go to the image's
+ * entrypoint, which is assumed to run them only if they begin with a shell or `sleep`.
+ */
+export const predictContainer = (
+  { args = [], command = [], env = [] }: Invocation,
+  annotations: Readonly<Record<string, string>> = {}
+): Prediction => {
+  if (command.length === 0 && !isShell(args[0]) && utilityOf(args[0]) !== "sleep") return unpredictable
+  const variables = new Map(env.map(({ name, value }) => [name, value?.includes("$") === true ? undefined : value]))
+  const index = variables.get("JOB_COMPLETION_INDEX") ?? annotations["batch.kubernetes.io/job-completion-index"]
+  variables.set("JOB_COMPLETION_INDEX", index)
+  return predict([...command, ...args], variables)
+}
