@@ -13,7 +13,7 @@ import { converted, hasConversionWebhook } from "#impl/http/conversion.ts"
 import { discoveryAt } from "#impl/http/discovery.ts"
 import { checkDuplicateFields } from "#impl/http/duplicate-fields.ts"
 import { logAt } from "#impl/http/logs.ts"
-import { openApiAt } from "#impl/http/openapi.ts"
+import { entityTagOf, openApiAt } from "#impl/http/openapi.ts"
 import { gnosticOf } from "#impl/http/openapi/gnostic.ts"
 import { openApiV2 } from "#impl/http/openapi/v2.ts"
 import { inKeyOrder, Paging, withoutToken } from "#impl/http/pages.ts"
@@ -115,7 +115,11 @@ class Exchange {
 
   async #reply(reply: Reply): Promise<void> {
     const { accept } = this.#request.headers
-    if ("object" in reply) return this.#send(reply.code, reply.object, negotiate(accept).mediaType)
+    if ("object" in reply) {
+      // A review has no table.
+      const hasTable = "kind" in reply.object && reply.object.kind === "Table"
+      return this.#send(reply.code, reply.object, negotiate(accept, hasTable).mediaType)
+    }
     this.#response.writeHead(200, { "content-type": "text/plain" }).write("")
     for await (const text of reply.text) this.#response.write(text)
     this.#response.end()
@@ -124,7 +128,12 @@ class Exchange {
   #openApiV2(): void {
     const { headers: { accept = "" }, method } = this.#request
     if (method !== "GET") throw new Refusal(methodNotAllowed)
-    const document = openApiV2(withViews(this.#backend.resources()))
+    const resources = withViews(this.#backend.resources())
+    const tag = entityTagOf(resources)
+    this.#response.setHeader("etag", tag)
+    this.#response.setHeader("vary", "Accept")
+    if (this.#request.headers["if-none-match"] === tag) return void this.#response.writeHead(304).end()
+    const document = openApiV2(resources)
     if (!accept.replaceAll("@", ".").includes(gnostic)) return this.#send(200, document, negotiate(accept).mediaType)
     this.#response.writeHead(200, { "content-type": gnostic }).end(gnosticOf(document))
   }

@@ -3,11 +3,13 @@
  * server validates fields, how lists merge in a strategic merge patch, and the fields that `explain` prints.
  *
  * Source: /openapi/v3 of a kube-apiserver 1.36.3.
- * Deviates: built-in schemas have no descriptions. Operations have no operationId and list only their main parameters,
- * media types and responses. An embedded resource in a custom schema is not given apiVersion, kind and metadata.
+ * Deviates: Of the built-in descriptions, the documents have only the first sentence for the fields of ObjectMeta and
+ * for a custom object's apiVersion, kind and metadata. Operations have no operationId and list only their main
+ * parameters, media types and responses. An embedded resource in a custom schema is not given those three fields.
  */
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import { type GroupVersionKind, pathOf, resourcesAt, subresourcesOf, verbsOf } from "#impl/http/discovery.ts"
+import descriptions from "#impl/http/openapi/descriptions.json" with { type: "json" }
 import schemas from "#model/objects/schemas.json" with { type: "json" }
 
 type Entries = ReadonlyArray<readonly [name: string, value: object]>
@@ -29,7 +31,12 @@ interface Subject {
 const root = "/openapi/v3"
 export const refPrefix = "#/components/schemas/"
 const meta = "io.k8s.apimachinery.pkg.apis.meta.v1"
-const published: ReadonlyMap<string, object> = new Map(Object.entries(schemas))
+
+const described = (properties: object, texts: Readonly<Record<string, string>>): object => Object.fromEntries(
+  Object.entries(properties).map(([name, schema]) => [name, { ...schema as object, description: texts[name] }]))
+const objectMeta = schemas[`${meta}.ObjectMeta`]
+const published: ReadonlyMap<string, object> = new Map(Object.entries({ ...schemas,
+  [`${meta}.ObjectMeta`]: { ...objectMeta, properties: described(objectMeta.properties, descriptions.metadata) } }))
 const subresourceSchemas: ReadonlyMap<string, string> = new Map([
   ["Binding", "io.k8s.api.core.v1.Binding"], ["Eviction", "io.k8s.api.policy.v1.Eviction"],
   ["Scale", "io.k8s.api.autoscaling.v1.Scale"], ["TokenRequest", "io.k8s.api.authentication.v1.TokenRequest"]
@@ -150,7 +157,8 @@ const customSchemasOf = (resource: ApiResource): Entries => {
   const header = (metadata: string): object =>
     ({ apiVersion: { type: "string" }, kind: { type: "string" }, metadata: { allOf: [refTo(`${meta}.${metadata}`)] } })
   return [
-    [name, { type: "object", ...given, properties: { ...given?.properties, ...header("ObjectMeta") },
+    [name, { type: "object", ...given,
+      properties: { ...given?.properties, ...described(header("ObjectMeta"), descriptions.object) },
       "x-kubernetes-group-version-kind": [{ group, version, kind }] }],
     [listName, { type: "object", required: ["items"],
       properties: { ...header("ListMeta"), items: { type: "array", items: refTo(name) } },
@@ -185,6 +193,10 @@ const indexOf = (resources: ReadonlyArray<ApiResource>): object => ({
     return [path.slice(1), { serverRelativeURL: `${root}${path}?hash=${hash}` }]
   }))
 })
+
+/** Changes whenever a document of these resources does. */
+export const entityTagOf = (resources: ReadonlyArray<ApiResource>): string =>
+  `"${hashOf(resources.map((resource) => partOf(resource).hash).join())}"`
 
 /** The document at a path without trailing slash or query, or undefined if there is none. Its parts are shared. */
 export const openApiAt = (path: string, resources: ReadonlyArray<ApiResource>): object | undefined => {

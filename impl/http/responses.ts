@@ -21,7 +21,7 @@ export interface Accepted {
 }
 
 /** The first media range that can be served as text, or else the first in protobuf. Throws Refusal. */
-export const negotiate = (header: string | undefined): Accepted => {
+export const negotiate = (header: string | undefined, hasTable = true): Accepted => {
   let binary: Accepted | undefined
   for (const range of (header || "*/*").split(",")) {
     const [type, ...parameters] = range.split(";").map((part) => part.trim())
@@ -29,6 +29,7 @@ export const negotiate = (header: string | undefined): Accepted => {
       parameters.find((one) => one.startsWith(`${key}=`))?.slice(key.length + 1)
     const as = conversions.find((one) => one === valueOf("as"))
     if (valueOf("as") !== undefined && (as === undefined || !/^v[12]$/.test(valueOf("v") ?? ""))) continue
+    if (as === "Table" && !hasTable) continue
     if (type === "application/yaml") return { mediaType: type, as }
     if (type === "application/json" || type === "application/*" || type === "*/*") {
       return { mediaType: "application/json", as }
