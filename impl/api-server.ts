@@ -24,6 +24,7 @@ import { Session } from "#impl/api-server/session.ts"
 import { Storage } from "#impl/api-server/storage.ts"
 import { keepSystemNamespaces, makeSystemNamespaces } from "#impl/api-server/system-namespaces.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
+import { NodeNetwork } from "#impl/ports/node-network.ts"
 import type { WebhookPort } from "#impl/ports/webhooks.ts"
 import { Draws, Network, Process } from "#impl/ports.ts"
 import type { charts } from "#model/api-server.ts"
@@ -65,7 +66,7 @@ const startRbac = (context: ServerContext): Effect.Effect<Authorization> =>
 
 export const program = (
   config: Config, parts: Partial<Parts> = {}
-): Effect.Effect<never, never, Process | Network | Journal | Draws> => Effect.gen(function* () {
+): Effect.Effect<never, never, Process | Network | NodeNetwork | Journal | Draws> => Effect.gen(function* () {
   const process = yield* Process
   const network = yield* Network
   const journal = yield* Journal
@@ -98,7 +99,7 @@ export const program = (
 
   yield* makeSystemNamespaces(context)
   const authorization = config.rbac === true ? yield* startRbac(context) : undefined
-  yield* Effect.forkChild(keepSystemServices(context, config))
+  yield* Effect.forkChild(keepSystemServices(context, config, (yield* NodeNetwork).ip))
   yield* Effect.forkChild(keepSystemNamespaces(context))
   yield* Effect.forkChild(compactor(process, etcd, config.etcdCompaction_ms ?? etcdCompaction_ms))
   const sessions = new Set<Session>()

@@ -35,6 +35,8 @@ import * as job from "#impl/controllers/job.ts"
 import * as namespace from "#impl/controllers/namespace.ts"
 import * as endpointSlice from "#impl/controllers/endpoint-slice.ts"
 import { endpointsController } from "#impl/controllers/endpoint-slice/core-endpoints.ts"
+import * as mirroring from "#impl/controllers/endpoint-slice-mirroring.ts"
+import * as ephemeralVolume from "#impl/controllers/ephemeral-volume.ts"
 import * as nodeIpam from "#impl/controllers/node-ipam.ts"
 import * as nodeLifecycle from "#impl/controllers/node-lifecycle.ts"
 import * as podGc from "#impl/controllers/pod-gc.ts"
@@ -143,6 +145,8 @@ export interface Parts {
   readonly nodeLifecycle?: Partial<nodeLifecycle.Parts>
   readonly persistentVolume?: Partial<persistentVolume.Parts>
   readonly volumeProtection?: Partial<volumeProtection.Parts>
+  readonly ephemeralVolume?: Parameters<typeof ephemeralVolume.controller>[0]
+  readonly endpointSliceMirroring?: Parameters<typeof mirroring.controller>[0]
   readonly attachDetach?: Partial<attachDetach.Parts>
   readonly storage?: Partial<storage.Parts>
   readonly kubelet?: Partial<kubelet.Parts>
@@ -212,8 +216,10 @@ const controllersOf = (world: World, topology: Topology, parts: Parts): Readonly
   if (served.includes("daemonsets")) controllers.push(daemonSet.controller(parts.daemonSet))
   if (hasStorage) {
     controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),
-      volumeProtection.controller(parts.volumeProtection))
+      volumeProtection.controller(parts.volumeProtection), ephemeralVolume.controller(parts.ephemeralVolume))
   }
+  if (served.includes("replicationcontrollers")) controllers.push(replicaSet.replicationController(parts.replicaSet))
+  if (served.includes("endpoints")) controllers.push(mirroring.controller(parts.endpointSliceMirroring))
   if (topology.resources?.includes("cronjobs") === true) controllers.push(cronJob.controller(parts.cronJob))
   if (topology.resources?.includes("horizontalpodautoscalers") === true) {
     controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler, served))

@@ -2,9 +2,9 @@
  * storage: the network storage driver. It provisions volumes for claims, attaches and detaches them according to
  * VolumeAttachments, and deletes released volumes. Spec: model/storage.ts.
  *
- * It corresponds to a CSI driver with external-provisioner and external-attacher, here combined in one leader-elected
- * process.
- * Deviates: The storage backend is reachable from every zone. Only the volumes of one StorageClass declare a zone.
+ * It corresponds to a CSI driver with external-provisioner, external-attacher and external-resizer, here combined in
+ * one leader-elected process.
+ * Deviates: The storage backend is reachable from every zone, whichever zone a volume declares.
  * Source: kubernetes-csi/sig-storage-lib-external-provisioner controller.go, external-attacher csi_handler.go, v4.
  */
 import { Effect } from "effect"
@@ -17,8 +17,10 @@ import { attacher } from "#impl/storage/attacher.ts"
 import { classes } from "#impl/storage/classes.ts"
 import { deleter, type Parts as DeleterParts } from "#impl/storage/deleter.ts"
 import { provisioner } from "#impl/storage/provisioner.ts"
+import { resizer } from "#impl/storage/resizer.ts"
 
 export interface Parts extends DeleterParts {
+  readonly resizer: Parameters<typeof resizer>[1]
   /** The name of the Lease. A different name for each process disables the mutual exclusion. */
   readonly lease: (process: string) => string
 }
@@ -32,7 +34,7 @@ export const program = (
   return yield* runManager({
     name: (replaced.lease ?? lease)(process.name), informers: makeInformers(),
     controllers: [...installsClasses ? [classes] : [], provisioner(storage),
-      deleter(storage, replaced), attacher(storage)],
+      deleter(storage, replaced), attacher(storage), resizer(storage, replaced.resizer)],
     onStartedLeading: () => {}, onControllerStarted: () => {}
   })
 })

@@ -53,6 +53,7 @@ import { type GivenCronJob, guaranteedCronJob, type CronJob } from "#model/objec
 import {
   type GivenHorizontalPodAutoscaler, guaranteedHorizontalPodAutoscaler, type HorizontalPodAutoscaler
 } from "#model/objects/horizontal-pod-autoscaler.ts"
+import type { GivenReplicationController, ReplicationController } from "#model/objects/replication-controller.ts"
 
 /** The type of each resource's objects, as the API server stores them. */
 export interface Objects {
@@ -84,6 +85,7 @@ export interface Objects {
   readonly controllerrevisions: ControllerRevision
   readonly cronjobs: CronJob
   readonly horizontalpodautoscalers: HorizontalPodAutoscaler
+  readonly replicationcontrollers: ReplicationController
 }
 /** As a client sends them: the published schema, before defaulting. */
 export interface GivenObjects {
@@ -115,6 +117,7 @@ export interface GivenObjects {
   readonly controllerrevisions: GivenControllerRevision
   readonly cronjobs: GivenCronJob
   readonly horizontalpodautoscalers: GivenHorizontalPodAutoscaler
+  readonly replicationcontrollers: GivenReplicationController
 }
 export type Resource = keyof Objects
 export type ApiObject = Objects[Resource]
@@ -314,6 +317,12 @@ export const kinds: { readonly [R in Resource]: Kind } = {
     isOptional: true, chart: "horizontal-pod-autoscaler.autoscaler",
     schema: "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler",
     guaranteed: guaranteed(guaranteedHorizontalPodAutoscaler)
+  },
+  replicationcontrollers: {
+    group: "", version: "v1", kind: "ReplicationController", singular: "replicationcontroller", shortNames: ["rc"],
+    namespaced: true, subresources: ["scale", "status"], generations: "spec", selectableFields: ["status.replicas"],
+    isOptional: true, chart: "api-server.object", schema: "io.k8s.api.core.v1.ReplicationController",
+    guaranteed: guaranteed(["metadata.namespace", "metadata.generation", "spec.replicas", "spec.selector", "status"])
   }
 }
 

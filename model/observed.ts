@@ -37,7 +37,7 @@ export interface ObservedObjects {
   readonly cronjobs: Objects["cronjobs"]
   readonly endpoints: Namespaced<"io.k8s.api.core.v1.Endpoints">
   readonly events: Namespaced<"io.k8s.api.events.v1.Event">
-  readonly replicationcontrollers: Counted<"io.k8s.api.core.v1.ReplicationController">
+  readonly replicationcontrollers: Objects["replicationcontrollers"]
   readonly horizontalpodautoscalers: Objects["horizontalpodautoscalers"]
   readonly ingresses: Counted<"io.k8s.api.networking.v1.Ingress">
   readonly networkpolicies: Counted<"io.k8s.api.networking.v1.NetworkPolicy">

@@ -15,6 +15,7 @@ import { always, leadsTo, type Property, satisfied, sharing, sometimes, type Tra
 import { dialTimeout_ms } from "#model/limits/hardware.ts"
 import { customResourceProperties } from "#properties/api-server/custom-resources.ts"
 import { slack_ms } from "#properties/history/bounds.ts"
+import { ownEndpointsPublished } from "#properties/api-server/own-endpoints.ts"
 
 const readiness = leadsTo({ id: "api-server.becomes-ready",
   says: "an API server that has started, or has lost etcd, eventually becomes ready",
@@ -75,5 +76,5 @@ const traits: Traits = { checkedWith: "api-server" }
 export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
   ...servingProperties, ...customResourceProperties, ...order, closed, readiness, priorityFollowsClass,
-  ...requestProperties, resetNeedsCompaction, ...reached
+  ...requestProperties, resetNeedsCompaction, ownEndpointsPublished, ...reached
 ])

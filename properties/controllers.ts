@@ -18,6 +18,9 @@ import { properties as resourceQuota, situations as quotas } from "#properties/c
 import { properties as serviceAccount } from "#properties/controllers/service-account.ts"
 import { properties as ttlAfterFinished } from "#properties/controllers/ttl-after-finished.ts"
 import type { Property } from "#properties/property.ts"
+import { properties as ephemeralVolume } from "#properties/controllers/ephemeral-volume.ts"
+import { properties as mirroring } from "#properties/controllers/endpoint-slice-mirroring.ts"
+import { properties as replicationController } from "#properties/controllers/replication-controller.ts"
 
 export const controllers: Readonly<Record<string, ReadonlyArray<Property>>> = {
   "replicaset-controller": replicaSet,
@@ -39,11 +42,14 @@ export const controllers: Readonly<Record<string, ReadonlyArray<Property>>> = {
 export const controllersOfStorage: Readonly<Record<string, ReadonlyArray<Property>>> = {
   "persistentvolume-binder-controller": persistentVolume,
   "persistentvolume-attach-detach-controller": attachDetach,
-  "persistentvolumeclaim-protection": volumeProtection
+  "persistentvolumeclaim-protection": volumeProtection,
+  "ephemeral-volume-controller": ephemeralVolume
 }
 
-/** The controllers that run only in clusters that serve StatefulSets or DaemonSets. */
+/** The controllers that run only in clusters that serve their kinds. */
 export const controllersOfSets: Readonly<Record<string, ReadonlyArray<Property>>> = {
   "statefulset-controller": [...statefulSet, ...statefulSets],
-  "daemonset-controller": [...daemonSet, ...daemonSets]
+  "daemonset-controller": [...daemonSet, ...daemonSets],
+  "replicationcontroller-controller": replicationController,
+  "endpointslice-mirroring-controller": mirroring
 }

@@ -7,19 +7,21 @@ import { resourcesIn, type Stored } from "#properties/history/store.ts"
 import { type ObjectRef, refOf, refOfKey, refsOf, refText } from "#properties/object-ref.ts"
 
 /** The work queues whose keys are those of a resource. */
-const queuesOf: { readonly [R in Resource]?: ReadonlyArray<string> } = {
+const queuesOf: { readonly [R in Resource | "endpoints"]?: ReadonlyArray<string> } = {
   cronjobs: ["cronjob"],
   daemonsets: ["daemonset"],
   deployments: ["deployment"],
+  endpoints: ["endpoint_slice_mirroring"],
   horizontalpodautoscalers: ["horizontalpodautoscaler"],
   jobs: ["job", "ttl_jobs_to_delete"],
   namespaces: ["namespace", "serviceaccount"],
   nodes: ["cidrallocator_node", "cloud_node"],
-  persistentvolumeclaims: ["claims", "pvcprotection", "csi-provisioner"],
+  persistentvolumeclaims: ["claims", "pvcprotection", "csi-provisioner", "csi-resizer"],
   persistentvolumes: ["volumes", "pvprotection", "attach-detach", "csi-deleter"],
   poddisruptionbudgets: ["disruption"],
-  pods: ["stale_pod_disruption", "job_orphan_pod"],
+  pods: ["stale_pod_disruption", "job_orphan_pod", "ephemeral_volume"],
   replicasets: ["replicaset"],
+  replicationcontrollers: ["replicationmanager"],
   resourcequotas: ["resourcequota_primary"],
   services: ["service_lb", "endpoint_slice", "endpoint"],
   statefulsets: ["statefulset"],

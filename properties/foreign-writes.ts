@@ -92,6 +92,7 @@ export const ownedParts = {
   "namespaces/status": status("namespaces", ["namespace."]),
   "namespaces/finalizers": part("namespaces", ({ spec }) => spec.finalizers, ["namespace."]),
   "replicasets/status": status("replicasets", ["replica-set.", "controller."]),
+  "replicationcontrollers/status": status("replicationcontrollers", ["controller."]),
   "deployments/status": status("deployments", ["deployment.", "controller."]),
   "statefulsets/status": status("statefulsets", ["stateful-set.", "controller."]),
   "daemonsets/status": status("daemonsets", ["daemon-set.", "controller."]),
@@ -114,6 +115,7 @@ export const partNames = Object.keys(ownedParts) as ReadonlyArray<PartName>
 export const anyStatus: ReadonlyArray<PartName> = partNames.filter((name) => name.endsWith("/status"))
 export const workloadStatus: ReadonlyArray<PartName> = [
   "replicasets/status",
+  "replicationcontrollers/status",
   "deployments/status",
   "statefulsets/status",
   "daemonsets/status",

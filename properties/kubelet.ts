@@ -36,6 +36,7 @@ import { status } from "#properties/kubelet/status.ts"
 import { terminationReasons } from "#properties/kubelet/termination-reasons.ts"
 import { volumes } from "#properties/kubelet/volumes.ts"
 import { type Property, sharing, type Traits } from "#properties/property.ts"
+import { refusals } from "#properties/kubelet/refusals.ts"
 
 const traits: Traits = { releasedBy: ["pods/status"] }
 
@@ -44,5 +45,5 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...probes, ...probeRequests, ...staticPods, ...mirrors, ...evictions, ...pressure, ...preemption, ...shutdown,
   ...containerStatuses, ...containerSpec, ...conditions, ...reasons, ...terminationReasons, ...nodeStatus,
   ...nodeImages, ...registration, ...promptness, ...imageWaits, ...quiescence, ...records, ...volumes, ...mounts,
-  ...patches, ...references
+  ...patches, ...references, ...refusals
 ])

@@ -9,11 +9,13 @@ import { local } from "#properties/storage/local.ts"
 import { liveness } from "#properties/storage/liveness.ts"
 import { writers } from "#properties/storage/writers.ts"
 import { zones } from "#properties/storage/zones.ts"
+import { volumeInAllowedTopology } from "#properties/storage/allowed-topologies.ts"
+import { expansion } from "#properties/storage/expansion.ts"
 
 const traits: Traits = { releasedBy: [...volumeFinalizers, "volumeattachments/status"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  ...writers, ...durability, ...liveness, ...local, ...zones,
+  ...writers, ...durability, ...liveness, ...local, ...zones, ...expansion, volumeInAllowedTopology,
   sometimes("storage.data-read-on-other-node", "a pod reads data that was written on another node", () => {
     const last = new Map<string, string>()
     return ({ entity, event }) => {

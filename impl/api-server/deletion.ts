@@ -32,8 +32,8 @@ const withMarks = (object: ApiObject, marks: Marks, finalizers: ReadonlyArray<st
 }
 
 const propagationFinalizers = [orphanFinalizer, foregroundFinalizer]
-/** A Job's default propagation policy is Orphan. Source: DefaultGarbageCollectionPolicy of batch. */
-const isOrphaningKind = (object: ApiObject): boolean => isKind(object, "Job")
+/** The default propagation policy of these kinds is Orphan. Source: their DefaultGarbageCollectionPolicy. */
+const isOrphaningKind = (object: ApiObject): boolean => isKind(object, "Job") || isKind(object, "ReplicationController")
 
 /** Translates the propagation policy to a finalizer for the garbage collector. */
 const finalizersFor = (object: ApiObject, policy: PropagationPolicy | undefined): ReadonlyArray<string> => {

@@ -47,12 +47,13 @@ import { pathSegment } from "#model/objects/names.ts"
 import { builtInScale } from "#model/objects/scale.ts"
 import type { Status } from "#model/objects/status.ts"
 import { timeOf } from "#model/objects/time.ts"
+import { replicationcontrollers } from "#impl/api-server/registry/replication-controllers.ts"
 
 const strategies: { readonly [R in Resource]: Strategy<Objects[R]> } = {
   pods, nodes, replicasets, leases, namespaces, serviceaccounts, services, endpointslices, ipaddresses, servicecidrs,
   jobs, deployments, poddisruptionbudgets, priorityclasses, resourcequotas, limitranges,
   persistentvolumes, persistentvolumeclaims, storageclasses, volumeattachments, csinodes, configmaps, secrets,
-  statefulsets, daemonsets, controllerrevisions, cronjobs, horizontalpodautoscalers
+  statefulsets, daemonsets, controllerrevisions, cronjobs, horizontalpodautoscalers, replicationcontrollers
 }
 
 const builtIns = new Map(builtInResources.map((name): [string, Served] => {

@@ -134,6 +134,7 @@ const nodes: Recording = (client, emit, view) => {
 const recordings = new Map<string, Recording>([
   ["replicaset-controller", dependents("pods", ofPods)], ["daemonset-controller", dependents("pods", ofPods)],
   ["statefulset-controller", dependents("pods", ofStatefulPods)], ["cronjob-controller", dependents("jobs", ofJobs)],
+  ["replicationcontroller-controller", dependents("pods", ofPods)],
   ["deployment-controller", deployments], ["job-controller", jobs], ["node-lifecycle", nodes]
 ])
 

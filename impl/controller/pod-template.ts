@@ -3,7 +3,7 @@ import { ownerReference } from "#impl/controller/references.ts"
 import type { Objects } from "#model/kinds.ts"
 import type { GivenPod, PodTemplate } from "#model/objects/pod.ts"
 
-type Owner = "replicasets" | "statefulsets" | "daemonsets"
+type Owner = "replicasets" | "replicationcontrollers" | "statefulsets" | "daemonsets"
 
 export const podFromTemplate = (resource: Owner, owner: Objects[Owner], template: PodTemplate): GivenPod => {
   const { name, namespace } = owner.metadata

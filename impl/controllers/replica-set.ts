@@ -1,5 +1,6 @@
 /**
  * replica-set: keeps the number of a ReplicaSet's active pods at spec.replicas. Spec: model/controllers/replica-set.ts.
+ * The same code serves ReplicationControllers.
  *
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, replica_set_utils.go calculateStatus, v1.36.
  */
@@ -17,6 +18,7 @@ import { timeOf } from "#model/objects/time.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isTerminating } from "#model/objects/pod/phase.ts"
 import type { ReplicaSet, ReplicaSetStatus } from "#model/objects/replica-set.ts"
+import { asReplicaSet } from "#model/objects/replication-controller.ts"
 
 export interface Parts extends framework.Parts {
   readonly victims: typeof victims
@@ -80,7 +82,8 @@ const isSame = (a: ReplicaSetStatus, b: ReplicaSetStatus): boolean =>
     countFields.every((field) => (a[field] ?? 0) === (b[field] ?? 0))
 
 export const plan = (
-  { expectationsSatisfied, object, owned, parts, view, wall_ms }: Seen<"replicasets", "pods", Pick<Parts, "victims">>
+  { expectationsSatisfied, object, owned, parts, view, wall_ms }: Seen<"replicasets", "pods", Pick<Parts, "victims">>,
+  resource: "replicasets" | "replicationcontrollers" = "replicasets"
 ): Plan<"replicasets"> => {
   const { nextAvailableIn_ms, status } = countsOf(object, owned, wall_ms)
   const difference = status.replicas - object.spec.replicas
@@ -88,7 +91,7 @@ export const plan = (
   let writes: ReadonlyArray<Write> = []
   if (expectationsSatisfied && object.metadata.deletionTimestamp === undefined) {
     if (difference < 0) {
-      const pod = podFromTemplate("replicasets", object, object.spec.template)
+      const pod = podFromTemplate(resource, object, object.spec.template)
       writes = Array.from({ length: count }, () => ({ verb: "create", resource: "pods", object: pod }))
     } else if (difference > 0) {
       writes = parts.victims(owned.filter(isActive), relatedPods(object, view), count, wall_ms)
@@ -100,7 +103,9 @@ export const plan = (
     status: (failure) => {
       const after = { ...object.status, ...status,
         observedGeneration: object.metadata.generation, ...conditionsOf(object, difference, wall_ms, failure) }
-      return isSame(object.status, after) ? undefined : after
+      const { terminatingReplicas: _, ...withoutTerminating } = after
+      const reported = resource === "replicasets" ? after : withoutTerminating
+      return isSame(object.status, reported) ? undefined : reported
     },
     ...(nextAvailableIn_ms === Infinity ? {} : { again_ms: nextAvailableIn_ms })
   }
@@ -112,3 +117,18 @@ export const controller = make<"replicasets", "pods", Pick<Parts, "victims">>("r
   workers: limits.workers, expects: true, isConsistent: true,
   parts: { victims }, plan
 })
+
+/**
+ * Source: pkg/controller/replication/replication_controller.go, v1.36.
+ * Deviates: When a ReplicationController scales down, it ignores the pods of others that have the same owner.
+ */
+export const replicationController = make<"replicationcontrollers", "pods", Pick<Parts, "victims">>(
+  "replicationcontroller-controller", {
+    queue: "replicationmanager", of: "replicationcontrollers", owns: "pods",
+    selector: ({ spec }) => ({ matchLabels: spec.selector }), counts: isActive,
+    workers: limits.workers, expects: true, isConsistent: true, parts: { victims },
+    plan: (seen) => {
+      const ofSet = plan({ ...seen, object: asReplicaSet(seen.object) }, "replicationcontrollers")
+      return { ...ofSet }
+    }
+  })

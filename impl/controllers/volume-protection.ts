@@ -16,7 +16,9 @@ import { protectionWorkers as workers } from "#model/limits/controllers/persiste
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { claimProtection, claimsOf, volumeProtection } from "#model/objects/volume-constants.ts"
+import {
+  claimNameOf, claimProtection, claimsOf, isForeignClaim, volumeProtection
+} from "#model/objects/volume-constants.ts"
 
 export interface Parts extends kit.Parts {
   /** Lists the namespace's pods from the API server, since the informer may not have observed a new one. */
@@ -46,8 +48,16 @@ export const patchFinalizer = <R extends "persistentvolumeclaims" | "persistentv
     undefined)
 }
 
-/** A finished pod still uses its claims. An unscheduled pod does not. */
-const uses = (pod: Pod, key: string): boolean => (pod.spec.nodeName ?? "") !== "" && claimsOf(pod).includes(key)
+/**
+ * A finished pod still uses its claims. An unscheduled pod does not. A pod that has shut down releases its ephemeral
+ * claims, for which a foreground deletion of the pod waits.
+ */
+const uses = (pod: Pod, claim: PersistentVolumeClaim): boolean => {
+  if ((pod.spec.nodeName ?? "") === "") return false
+  const holdsEphemeral = pod.metadata.deletionGracePeriodSeconds !== 0 && !isForeignClaim(pod, claim)
+  return (pod.spec.volumes ?? []).some((volume) =>
+    claimNameOf(pod, volume) === claim.metadata.name && (volume.ephemeral === undefined || holdsEphemeral))
+}
 
 const claims = make<"persistentvolumeclaims", never, Pick<Parts, "livePods">>("persistentvolumeclaim-protection", {
   queue: "pvcprotection", of: "persistentvolumeclaims", workers, parts: { livePods },
@@ -58,8 +68,8 @@ const claims = make<"persistentvolumeclaims", never, Pick<Parts, "livePods">>("p
     const key = `${namespace}/${name}`
     if (!isDue(claim, claimProtection)) return undefined
     if (!isTerminating(claim)) return yield* patchFinalizer(sync, claimProtection)
-    if (view.of("pods").index("claim", claimsOf)(key).some((pod) => uses(pod, key))) return undefined
-    if ((yield* parts.livePods(on, claim)).some((pod) => uses(pod, key))) return undefined
+    if (view.of("pods").index("claim", claimsOf)(key).some((pod) => uses(pod, claim))) return undefined
+    if ((yield* parts.livePods(on, claim)).some((pod) => uses(pod, claim))) return undefined
     return yield* patchFinalizer(sync, claimProtection)
   })
 })

@@ -20,6 +20,7 @@ export interface StatusInput {
   /** The `started` and `ready` results of a container instance's probes. */
   readonly probeResults: ProbeResultsOf
   readonly wall_ms: number
+  readonly hostIP?: string
 }
 
 export type ProbeResultsOf = (run: Pick<Run, "id" | "name">) => ProbeResults
@@ -60,7 +61,15 @@ const lastReported = (pod: Pod, name: string): { readonly lastState: ContainerSt
 const defaultWaitingReason = ({ spec }: Pod): string =>
   (spec.initContainers?.length ?? 0) > 0 ? "PodInitializing" : "ContainerCreating"
 
-export const containerStatus = (input: StatusInput, { image, name }: Container): ContainerStatus => {
+/** A container that the runtime has created reports its resources. Nothing resizes it, so they are the spec's. */
+export const containerStatus = (input: StatusInput, container: Container): ContainerStatus => {
+  const status = statusOfRuns(input, container)
+  const { resources } = container
+  if (status.containerID === undefined || resources?.requests === undefined) return status
+  return { ...status, resources, allocatedResources: resources.requests }
+}
+
+const statusOfRuns = (input: StatusInput, { image, name }: Container): ContainerStatus => {
   const { isTerminated, isTerminating, pod, restarts, view, waiting } = input
   const [latest, ...older] = runsOf(view, name)
   // Skip instances that were created but never started.

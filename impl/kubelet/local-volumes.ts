@@ -16,6 +16,7 @@ import { podResync_ms } from "#model/limits/kubelet.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { isMounted, isTokenVolume, type Referenced, rootCaConfigMap } from "#model/objects/pod/references.ts"
+import { isClaimed } from "#model/objects/volume-constants.ts"
 
 export interface Dependencies {
   readonly process: Process["Service"]
@@ -84,10 +85,10 @@ export class LocalVolumes {
   #bind({ metadata: { uid }, spec }: Pod): ReadonlyArray<Volume> {
     const files: Array<Volume> = []
     for (const volume of spec.volumes ?? []) {
-      const { emptyDir, hostPath, name, persistentVolumeClaim } = volume
+      const { emptyDir, hostPath, name } = volume
       if (emptyDir !== undefined) this.#on.volumes.bind(uid, name, `pods/${uid}/${name}`)
       else if (hostPath !== undefined) this.#on.volumes.bind(uid, name, hostPath.path)
-      else if (!persistentVolumeClaim && !isTokenVolume(volume) && isMounted(spec, name)) files.push(volume)
+      else if (!isClaimed(volume) && !isTokenVolume(volume) && isMounted(spec, name)) files.push(volume)
     }
     return files
   }

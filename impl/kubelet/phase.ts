@@ -1,7 +1,8 @@
 /**
  * Computes a pod's API status from its state in the runtime (generateAPIPodStatus, getPhase). Pure.
- * Deviates: The kubelet does not report hostIP, observedGeneration, or a container's resources and volume mounts, and
- * does not add PodScheduled to a pod that was created with a nodeName.
+ * Deviates: The kubelet reports no volume mounts, no empty resources and no observedGeneration of a condition, and
+ * does not add PodScheduled to a pod that was created with a nodeName. It reports the generation of a deletion only
+ * with the pod's final status.
  */
 import { conditionsOf, isComplete, isOwned, isSidecarOf } from "#impl/kubelet/conditions.ts"
 import {
@@ -84,7 +85,7 @@ const statusesOf = (input: StatusInput): Readonly<Record<"containers" | "inits",
  * restart.
  */
 export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: boolean): PodStatus => {
-  const { pod, view, wall_ms } = input
+  const { hostIP, isTerminating, pod, view, wall_ms } = input
   const { containers, inits } = statusesOf(input)
   const computed = phaseOf(input, containers, inits)
   const apiPhase = pod.status.phase
@@ -94,6 +95,9 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
     before.conditions ?? noConditions, wall_ms)
   return withoutUndefined({
     phase,
+    observedGeneration: (isTerminating && before.observedGeneration) || pod.metadata.generation,
+    hostIP,
+    hostIPs: hostIP === undefined ? undefined : [{ ip: hostIP }],
     qosClass: pod.status.qosClass,
     conditions,
     containerStatuses: byName(containers),
@@ -125,7 +129,7 @@ export const withProbeResults = (
 
 /** The status fields that the kubelet owns. */
 const ownFields = ["phase", "reason", "podIP", "startTime", "containerStatuses", "initContainerStatuses",
-  "ephemeralContainerStatuses"] as const
+  "ephemeralContainerStatuses", "observedGeneration", "hostIP"] as const
 const ownConditionsOf = ({ conditions }: PodStatus): object | undefined => conditions?.filter(isOwned)
   .map(({ message, reason, status, type }) => [type, status, reason, message])
 export const sameStatus = (a: PodStatus, b: PodStatus): boolean => a === b

@@ -15,6 +15,7 @@ interface Dependencies {
   readonly process: Process["Service"]
   readonly runtime: RuntimeClient
   readonly parts: Parts
+  readonly network: { readonly ip: string }
   readonly statuses: StatusManager
 }
 
@@ -68,7 +69,7 @@ export class Reporter {
       view: this.#on.runtime.view(worker.uid), waiting: worker.waiting, isTerminated,
       isTerminating: worker.state === "terminating", restarts: this.#on.parts.shouldRestart,
       probeResults: (run) => this.#prober.probeResults(worker, run),
-      wall_ms: Math.round(this.#on.process.wall_ms())
+      wall_ms: Math.round(this.#on.process.wall_ms()), hostIP: this.#on.network.ip
     }
     const status = this.#on.parts.statusFor(input, before, !isTerminated)
     this.#on.statuses.set(worker, isTerminated && worker.rejection !== undefined

@@ -23,6 +23,7 @@ import { environmentReferences } from "#model/objects/pod/references.ts"
 import { amount } from "#model/objects/quantity.ts"
 import { programIn } from "#model/objects/programs/generic.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
+import { imageNameProblem, userProblem } from "#impl/kubelet/refusals.ts"
 
 /** The call determines the type of the runtime's response. */
 type ResponseOf<Type extends Answer["type"]> = Extract<Answer, { readonly type: Type }>
@@ -100,6 +101,8 @@ export class Starter {
     return Effect.gen({ self: this }, function*() {
       yield* abortIfTerminating(worker)
       this.#decide(worker, start)
+      const nameProblem = imageNameProblem(container)
+      if (nameProblem !== undefined) return this.#refuse(worker, container, "InvalidImageName", nameProblem)
       let pullBegan_ms: number | undefined
       const missing = yield* this.#images.ensure(worker.uid, container, cancelOnTermination(worker), events && (() => {
         pullBegan_ms = this.#process.monotonic_ms()
@@ -112,12 +115,10 @@ export class Starter {
       if (environmentReferences(container).length > 0) {
         const message = yield* this.#environment.problem(worker, container)
         yield* abortIfTerminating(worker)
-        const reason = "CreateContainerConfigError"
-        if (message !== undefined) {
-          events?.record(worker.pod, container.name, "Warning", "Failed", `Error: ${message}`)
-          return this.#defer(worker, container.name, { reason, message })
-        }
+        if (message !== undefined) return this.#refuse(worker, container, "CreateContainerConfigError", message)
       }
+      const rootProblem = userProblem(worker.pod!, container)
+      if (rootProblem !== undefined) return this.#refuse(worker, container, "CreateContainerConfigError", rootProblem)
       worker.startRetry.delete(container.name)
       const program = this.#programs && programIn(this.#programs, worker.pod!, container)
       const created = yield* runtime.call({
@@ -163,6 +164,10 @@ export class Starter {
   #defer(worker: Worker, name: string, waiting: Waiting): void {
     worker.startRetry.set(name, this.#process.monotonic_ms() + limits.syncErrorBackOff_ms)
     worker.waiting.set(name, waiting)
+  }
+  #refuse(worker: Worker, { name }: Container, reason: string, message: string): void {
+    this.#journal.events?.record(worker.pod, name, "Warning", "Failed", `Error: ${message}`)
+    this.#defer(worker, name, { reason, message })
   }
   #withoutImage(worker: Worker, container: Container, missing: NoImage): void {
     const [{ image, name }, { delay_ms, reason }] = [container, missing]

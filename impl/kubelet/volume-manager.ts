@@ -25,7 +25,9 @@ import { attachWait_ms, volumesRetry_ms } from "#model/limits/storage.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { attachmentNameOf, driver, uniqueNameOf } from "#model/objects/volume-constants.ts"
+import {
+  attachmentNameOf, claimNameOf, driver, isClaimed, isForeignClaim, uniqueNameOf
+} from "#model/objects/volume-constants.ts"
 
 export interface Dependencies extends LocalDependencies {
   readonly node: Informer<Node>
@@ -71,7 +73,7 @@ export class VolumeManager {
 
   /** Sets up all of the pod's volumes. `onCancel` receives a function that cancels the wait for an attachment. */
   mount(pod: Pod, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
-    const hasClaims = pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined)
+    const hasClaims = pod.spec.volumes?.some(isClaimed)
     const localSetUp = this.#local.setUp(pod)
     return hasClaims !== true ? localSetUp
       : Effect.andThen(localSetUp, Effect.catch(this.#mountClaimed(pod, onCancel), () => notYet))
@@ -82,10 +84,12 @@ export class VolumeManager {
     return Effect.gen({ self: this }, function*() {
       const mounted = this.#mountsOf(uid)
       const volumes: Array<readonly [string, PersistentVolume]> = []
-      for (const { name, persistentVolumeClaim: claim } of pod.spec.volumes ?? []) {
+      for (const declared of pod.spec.volumes ?? []) {
+        const { name } = declared
+        const claim = claimNameOf(pod, declared)
         if (claim === undefined || mounted.some(({ volume }) => volume === name)) continue
         if (this.#directories.get(uid)?.has(name) === true) continue
-        const volume = yield* this.#volumeOf(pod, claim.claimName)
+        const volume = yield* this.#volumeOf(pod, claim)
         if (volume.spec.csi !== undefined) volumes.push([name, volume])
         else {
           this.#on.volumes.bind(uid, name, `volumes/${volume.metadata.name}`)
@@ -160,12 +164,12 @@ export class VolumeManager {
   }
 
   /** Reads the claim and its volume from the API server, and fails unless they are bound to each other. */
-  #volumeOf({ metadata: { namespace } }: Pod, name: string): Effect.Effect<PersistentVolume, ApiError | RuntimeFailed> {
+  #volumeOf(pod: Pod, name: string): Effect.Effect<PersistentVolume, ApiError | RuntimeFailed> {
     const { client } = this.#on
     return Effect.gen(function*() {
-      const { metadata: { deletionTimestamp, uid }, spec: { volumeName }, status: { phase } } =
-        yield* client.get("persistentvolumeclaims", namespace, name)
-      if (deletionTimestamp !== undefined || phase !== "Bound") return yield* notYet
+      const claim = yield* client.get("persistentvolumeclaims", pod.metadata.namespace, name)
+      const { metadata: { deletionTimestamp, uid }, spec: { volumeName }, status: { phase } } = claim
+      if (deletionTimestamp !== undefined || phase !== "Bound" || isForeignClaim(pod, claim)) return yield* notYet
       const volume = yield* client.get("persistentvolumes", "", volumeName!)
       return volume.spec.claimRef?.uid === uid ? volume : yield* notYet
     })

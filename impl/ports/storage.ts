@@ -16,6 +16,8 @@ export class StorageFailed extends Schema.TaggedError<StorageFailed>()("StorageF
 export class Storage extends Context.Service<Storage, {
   /** Creates at most one volume per name, and returns its handle. */
   readonly create: (name: string, size: string) => Effect.Effect<string, StorageFailed>
+  /** Deviates: A volume never fills up, so an expansion only takes time and may fail. */
+  readonly expand: (handle: string) => Effect.Effect<void, StorageFailed>
   readonly remove: (handle: string) => Effect.Effect<void, StorageFailed>
   readonly attach: (handle: string, node: string) => Effect.Effect<void, StorageFailed>
   readonly detach: (handle: string, node: string) => Effect.Effect<void, StorageFailed>

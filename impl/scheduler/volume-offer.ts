@@ -2,7 +2,7 @@
  * Finds volumes on one node for a pod's WaitForFirstConsumer claims: available volumes that the node can reach, or else
  * new ones from the StorageClass's provisioner.
  * Source: framework/plugins/volumebinding/binder.go FindPodVolumes, findMatchingVolumes, checkVolumeProvisions, v1.36.
- * Deviates: A StorageClass's `allowedTopologies` and a driver's storage capacity are ignored.
+ * Deviates: A driver's storage capacity is ignored.
  */
 import { findMatchingVolume, requestedBytes } from "#impl/controller/volume-matching.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
@@ -27,7 +27,7 @@ export const isReachable = ({ spec }: PersistentVolume, { labels, name }: Place)
 /** Returns undefined if some claim can be neither bound nor provisioned on the node. */
 export const offerOf = (
   unboundClaims: ReadonlyArray<PersistentVolumeClaim>, volumes: Iterable<PersistentVolume>, place: Place,
-  canProvision: (claim: PersistentVolumeClaim) => boolean
+  canProvision: (claim: PersistentVolumeClaim, place: Place) => boolean
 ): Offer | undefined => {
   const bindings: Array<Offer["bindings"][number]> = []
   const claimsToProvision: Array<PersistentVolumeClaim> = []
@@ -40,7 +40,7 @@ export const offerOf = (
     if (volume !== undefined) {
       unusedVolumes.delete(volume)
       bindings.push({ claim, volume })
-    } else if (canProvision(claim)) claimsToProvision.push(claim)
+    } else if (canProvision(claim, place)) claimsToProvision.push(claim)
     else return undefined
   }
   return { bindings, claimsToProvision }

@@ -11,7 +11,8 @@ import type { ApiError } from "#impl/client/errors.ts"
 import type { Informer, Informers } from "#impl/informer.ts"
 import type { Cell, Process } from "#impl/ports.ts"
 import type { NodeInfo } from "#impl/scheduler/node-info.ts"
-import { isReachable, type Offer, offerOf } from "#impl/scheduler/volume-offer.ts"
+import { isReachable, type Offer, offerOf, type Place } from "#impl/scheduler/volume-offer.ts"
+import { allowsNode } from "#impl/controller/allowed-topologies.ts"
 import { withClaimRef } from "#impl/controller/volume-matching.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -132,8 +133,10 @@ export class Volumes {
       const claim = reservations.get(volume.metadata.name)
       return claim === undefined ? volume : withClaimRef(volume, claim)
     })
-    const canProvision = ({ spec: { storageClassName = "" } }: PersistentVolumeClaim): boolean =>
-      (this.#classes.get(storageClassName)?.provisioner ?? noProvisioner) !== noProvisioner
+    const canProvision = ({ spec }: PersistentVolumeClaim, { labels }: Place): boolean => {
+      const found = this.#classes.get(spec.storageClassName ?? "")
+      return found !== undefined && found.provisioner !== noProvisioner && allowsNode(found, labels)
+    }
     const isAssumedOn = (node: string) => (claim: PersistentVolumeClaim): boolean =>
       (this.#assumed.get(keyOf(claim)) ?? node) === node
     return (node) =>

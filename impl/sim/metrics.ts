@@ -26,7 +26,8 @@ interface Surroundings {
 }
 
 const mib_bytes = 1024 * 1024
-const workloadKinds: ReadonlySet<string> = new Set(["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"])
+const workloadKinds: ReadonlySet<string> =
+  new Set(["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet"])
 const usage = ({ resources }: Container, resource: string, idle: number, demand: number): number => {
   const limit = resources?.limits?.[resource]
   return Math.min(Math.max(idle, Math.floor(demand)), limit === undefined ? Infinity : amount(resource, limit))

@@ -47,6 +47,8 @@ export class SimStorage {
   port(owner: ProcessScheduler): Storage["Service"] {
     return {
       create: (name, size) => this.#call("create", name, owner, () => this.#create(name, size)),
+      expand: (handle) => this.#call("expand", handle, owner,
+        () => this.#volumes.get(handle)?.isDeleted === false ? undefined : failure("not found")),
       remove: (handle) => this.#call("remove", handle, owner, () => this.#remove(handle)),
       attach: (handle, node) => this.#call("attach", `${handle} ${node}`, owner, () => this.#attach(handle, node)),
       detach: (handle, node) => this.#call("detach", `${handle} ${node}`, owner, () => this.#detach(handle, node))

@@ -13,7 +13,7 @@ const classOf = (name: string, fields: Partial<GivenStorageClass>, isDefault = f
   metadata: { name, ...(isDefault ? { annotations: { [defaultClassAnnotation]: "true" } } : {}) }
 })
 const storageClasses: ReadonlyArray<GivenStorageClass> = [
-  classOf("standard", { volumeBindingMode: "WaitForFirstConsumer" }, true),
+  classOf("standard", { volumeBindingMode: "WaitForFirstConsumer", allowVolumeExpansion: true }, true),
   classOf("immediate", { volumeBindingMode: "Immediate" }),
   classOf("zonal", { volumeBindingMode: "WaitForFirstConsumer", parameters: { [inOneZone]: "true" } }),
   classOf("zonal-kept", { volumeBindingMode: "WaitForFirstConsumer", reclaimPolicy: "Retain",

@@ -14,12 +14,13 @@ import { controller as make } from "#impl/controller.ts"
 import { NotYet } from "#impl/controller/sync.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import type { Storage, StorageFailed } from "#impl/ports/storage.ts"
+import { affinityFor, chooseZone } from "#impl/storage/topology.ts"
 import { driverRetry_ms, driverRetry_ms_max, driverWorkers } from "#model/limits/storage.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { GivenPersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { StorageClass } from "#model/objects/storage-class.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { annotationOf, byLabel, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation,
+import { annotationOf, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation,
   provisionerFinalizer, selectedNode } from "#model/objects/volume-constants.ts"
 
 export const limiter = { first_ms: driverRetry_ms, max_ms: driverRetry_ms_max }
@@ -33,13 +34,17 @@ const wantsVolume = (claim: PersistentVolumeClaim): boolean => claim.metadata.de
   && annotationOf(claim, provisionerAnnotation) === driver && (claim.spec.volumeName ?? "") === ""
 
 /**
- * The zone of the node that the scheduler selected. CSI drivers record it in the volume's node affinity; the in-tree
+ * The selected node's zone, or else a chosen one. CSI drivers record it in the volume's node affinity; the in-tree
  * plugins that preceded them wrote a label. Fails with NotFound if the node is gone.
  */
 const zoneFor = (
-  claim: PersistentVolumeClaim, { parameters }: StorageClass, client: Client["Service"]
+  claim: PersistentVolumeClaim, storageClass: StorageClass, client: Client["Service"]
 ): Effect.Effect<string | undefined, ApiError> => {
+  const { parameters } = storageClass
   const node = annotationOf(claim, selectedNode)
+  if (node === undefined && parameters?.[inOneZone] !== undefined) {
+    return Effect.map(client.list("nodes"), ({ items }) => chooseZone(claim.metadata.name, storageClass, items))
+  }
   if (node === undefined) return Effect.succeed(undefined)
   return Effect.map(client.get("nodes", "", node), ({ metadata }) =>
     parameters?.[inOneZone] === undefined ? undefined : metadata.labels?.[zoneLabel])
@@ -50,12 +55,6 @@ const clearSelection = (
   { metadata: { name, namespace, resourceVersion } }: PersistentVolumeClaim, client: Client["Service"]
 ): Effect.Effect<PersistentVolumeClaim, ApiError> => client.patch("persistentvolumeclaims", namespace, name,
   { metadata: { resourceVersion, annotations: { [selectedNode]: null } } })
-
-const affinityFor = (zone: string): Pick<NonNullable<GivenPersistentVolume["spec"]>, "nodeAffinity"> => ({
-  nodeAffinity: { required: { nodeSelectorTerms: [
-    { matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] }
-  ] } }
-})
 
 const volumeFor = (
   claim: PersistentVolumeClaim, storageClass: StorageClass, handle: string, zone: string | undefined
@@ -70,7 +69,7 @@ const volumeFor = (
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid },
       csi: { driver, volumeHandle: handle }, persistentVolumeReclaimPolicy: storageClass.reclaimPolicy,
       storageClassName: storageClass.metadata.name, volumeMode: spec.volumeMode,
-      ...(zone === undefined || storageClass.parameters?.[inOneZone] === byLabel ? {} : affinityFor(zone))
+      ...affinityFor(storageClass, zone)
     }
   }
 }

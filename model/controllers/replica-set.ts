@@ -19,6 +19,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
+import { apiVersionOf, type Kind, kinds } from "#model/kinds.ts"
 
 /** The replica counts in the status are consistent with each other. */
 const addsUp = ({ status }: ReplicaSet): boolean => {
@@ -101,9 +102,12 @@ const checkCondition = (set: ReplicaSet, active: number, { status }: ReplicaSet,
     : `reports ReplicaFailure as ${JSON.stringify(has)}`
 }
 
-const checkStatus = (set: ReplicaSet, pods: ReadonlyArray<Pod>, { status }: ReplicaSet, now_ms: number | undefined) => {
+const checkStatus = (
+  set: ReplicaSet, pods: ReadonlyArray<Pod>, { kind, status }: ReplicaSet, now_ms: number | undefined
+) => {
   const { availableReplicas_max, ...exact } = figuresOf(set, pods, now_ms)
   for (const [name, figure] of Object.entries(exact) as ReadonlyArray<[keyof typeof exact, number]>) {
+    if (name === "terminatingReplicas" && kind === kinds.replicationcontrollers.kind) continue
     if ((status[name] ?? 0) !== figure) return `reports ${status[name]} as ${name}; it saw ${figure}`
   }
   if (status.observedGeneration !== set.metadata.generation) {
@@ -135,12 +139,12 @@ const isMadeBy = (template: Containers, { metadata: { annotations = {} }, spec }
     : asksForAll(spec, template))
 
 /** A new pod must match the template, be controlled by the ReplicaSet, and be named after it. */
-const checkPod = (set: ReplicaSet, pod: Pod): string | undefined => {
+const checkPod = (set: ReplicaSet, pod: Pod, kind: Kind): string | undefined => {
   const { template } = set.spec
   const owner = controllerOf(pod)
   if (!hasLabels(pod, template.metadata.labels)) return "creates a pod without the labels of its template"
   if (!isNamedAfter(set, pod)) return `creates a pod under the name ${pod.metadata.name}`
-  if (owner?.uid !== set.metadata.uid || owner.kind !== "ReplicaSet" || owner.apiVersion !== "apps/v1"
+  if (owner?.uid !== set.metadata.uid || owner.kind !== kind.kind || owner.apiVersion !== apiVersionOf(kind)
     || owner.name !== set.metadata.name || owner.blockOwnerDeletion !== true) {
     return `creates a pod with the controller ${JSON.stringify(owner)}`
   }
@@ -163,13 +167,16 @@ const checkClaim = (set: ReplicaSet, before: Pod, after: Pod): string | undefine
 
 /**
  * Says why the latest write contradicts the documented behaviour; undefined if it is valid. `pods` are those that the
- * ReplicaSet controls and selects, and those adopted in this sync.
+ * ReplicaSet controls and selects, and those adopted in this sync. A ReplicationController follows the same rules.
  */
-export const lawful = (set: ReplicaSet, pods: ReadonlyArray<Pod>, written: Written<Pod>): string | undefined => {
+export const lawful = (
+  set: ReplicaSet, pods: ReadonlyArray<Pod>, written: Written<Pod>,
+  resource: "replicasets" | "replicationcontrollers" = "replicasets"
+): string | undefined => {
   const { creations, deletions, hasFailed, last, now_ms } = written
   const active = pods.filter(isActive)
   const lacking = set.spec.replicas - active.length
-  if (last.verb === "update" && last.resource === "replicasets" && last.subresource === "status") {
+  if (last.verb === "update" && last.resource === resource && last.subresource === "status") {
     const reported = last.object as ReplicaSet | undefined
     return reported === undefined ? undefined
       : checkStatus(set, pods, reported, now_ms) ?? checkCondition(set, active.length, reported, hasFailed)
@@ -181,7 +188,7 @@ export const lawful = (set: ReplicaSet, pods: ReadonlyArray<Pod>, written: Writt
       if (creations > Math.min(lacking, burstReplicas_max)) {
         return `creates pod ${creations}; it wants ${set.spec.replicas} and saw ${active.length}`
       }
-      return last.object === undefined ? undefined : checkPod(set, last.object as Pod)
+      return last.object === undefined ? undefined : checkPod(set, last.object as Pod, kinds[resource])
     case "delete": {
       if (deletions.size > Math.min(-lacking, burstReplicas_max)) {
         return `deletes pod ${deletions.size}; it wants ${set.spec.replicas} and saw ${active.length}`

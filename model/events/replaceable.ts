@@ -8,7 +8,8 @@ export const replaceableControllers = [
   "node-lifecycle", "persistentvolume-attach-detach-controller", "persistentvolume-binder-controller",
   "persistentvolumeclaim-protection", "pod-garbage-collector-controller", "replicaset-controller",
   "resourcequota-controller", "root-ca-certificate-publisher-controller", "serviceaccount-controller",
-  "statefulset-controller", "ttl-after-finished-controller"
+  "statefulset-controller", "ttl-after-finished-controller", "endpointslice-mirroring-controller",
+  "ephemeral-volume-controller", "replicationcontroller-controller"
 ] as const
 
 export const replaceable = ["scheduler", "controller-manager", ...replaceableControllers] as const

@@ -121,4 +121,4 @@ export const servedResources = (listed: ReadonlyArray<string> = []): ReadonlyArr
 
 /** False for a resource whose objects are only validated and stored, as those of every custom resource are. */
 export const isSimulated = (resource: string): boolean =>
-  isResource(resource) || resource === "customresourcedefinitions"
+  isResource(resource) || resource === "endpoints" || resource === "customresourcedefinitions"

@@ -21,14 +21,15 @@ export const slowestRetry_ms: Readonly<Record<string, number>> = {
   horizontalpodautoscaler: 15_000, // its sync period; pkg/controller/podautoscaler/rate_limiters.go, v1.36
   job: 60_000, job_orphan_pod: 60_000, // MaxJobApiBackOff; pkg/controller/job/job_controller.go, v1.36
   service_lb: 300_000, // maxRetryDelay; cloud-provider controllers/service/controller.go, v0.36
-  "csi-provisioner": 300_000, "csi-deleter": 300_000, "csi-attacher": 300_000 // --retry-interval-max
+  "csi-provisioner": 300_000, "csi-deleter": 300_000, "csi-attacher": 300_000,
+  "csi-resizer": 300_000 // --retry-interval-max
 }
 export const firstRetry_ms: Readonly<Record<string, number>> = {
   job: 1_000, job_orphan_pod: 1_000, // DefaultJobApiBackOff; pkg/controller/job/job_controller.go, v1.36
   endpoint_slice: 1_000, // defaultSyncBackOff; pkg/controller/endpointslice/endpointslice_controller.go, v1.36
   horizontalpodautoscaler: 15_000, // as its slowest retry
   service_lb: 5_000, // minRetryDelay; cloud-provider controllers/service/controller.go, v0.36
-  "csi-provisioner": 1_000, "csi-deleter": 1_000, "csi-attacher": 1_000 // --retry-interval-start
+  "csi-provisioner": 1_000, "csi-deleter": 1_000, "csi-attacher": 1_000, "csi-resizer": 1_000 // --retry-interval-start
 }
 export const queueRate_per_s = 10 // DefaultTypedControllerRateLimiter; client-go util/workqueue, v0.37
 export const queueBurst = 100 // same

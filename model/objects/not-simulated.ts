@@ -38,8 +38,6 @@ const podRules: ReadonlyArray<Rule<GivenPodSpec>> = [
     spec.containers?.some((one) => one.restartPolicy) || containersIn(spec).some((one) => one.restartPolicyRules)],
   ["Containers use no ephemeral storage, so its limits evict no pod",
     (spec) => containersIn(spec).some(({ resources }) => resources?.limits?.["ephemeral-storage"] !== undefined)],
-  ["Generic ephemeral volumes are empty directories, without a claim",
-    ({ volumes }) => volumes?.some(({ ephemeral }) => ephemeral !== undefined)],
   ["Inline volumes such as csi, nfs and image are empty and always mount",
     ({ volumes }) => volumes?.some((volume) => Object.keys(volume).some((key) => !simulatedVolumes.has(key)))]
 ]
@@ -57,9 +55,6 @@ const autoscalerRules: ReadonlyArray<Rule<Autoscaler>> = [
   ["Pods, Object and External metrics have no values",
     ({ spec }) => spec?.metrics?.some(({ type }) => type === "Pods" || type === "Object" || type === "External")]
 ]
-const storageClassRules: ReadonlyArray<Rule<Schemas["io.k8s.api.storage.v1.StorageClass"]>> = [
-  ["allowedTopologies is ignored", ({ allowedTopologies }) => hasItems(allowedTopologies)]
-]
 
 const volumeRules: ReadonlyArray<Rule<Schemas["io.k8s.api.core.v1.PersistentVolume"]>> = [
   ["PersistentVolumes from manifests need no attachment, so several nodes can mount them at once",
@@ -68,7 +63,7 @@ const volumeRules: ReadonlyArray<Rule<Schemas["io.k8s.api.core.v1.PersistentVolu
 
 interface Templated { readonly spec?: { readonly template?: { readonly spec?: GivenPodSpec } } }
 const templatedKinds: ReadonlySet<string | undefined> =
-  new Set(["DaemonSet", "Deployment", "Job", "ReplicaSet", "StatefulSet"])
+  new Set(["DaemonSet", "Deployment", "Job", "ReplicaSet", "ReplicationController", "StatefulSet"])
 const podSpecOf = (object: Manifest): GivenPodSpec | undefined =>
   object.kind === "Pod" ? (object as { readonly spec?: GivenPodSpec }).spec
     : object.kind === "CronJob"
@@ -99,6 +94,6 @@ export const notSimulated = (objects: ReadonlyArray<Manifest>): ReadonlyArray<st
     ...sentences(componentRules, (object) => object),
     ...sentences(podRules, podSpecOf), ...sentences(serviceRules, ofKind("Service")),
     ...sentences(autoscalerRules, ofKind("HorizontalPodAutoscaler")),
-    ...sentences(storageClassRules, ofKind("StorageClass")), ...sentences(volumeRules, ofKind("PersistentVolume"))
+    ...sentences(volumeRules, ofKind("PersistentVolume"))
   ]
 }

@@ -10,9 +10,6 @@ import { validateEvent } from "#model/objects/stored/event.ts"
 import { defaultIngressClass, validateIngress, validateIngressClass } from "#model/objects/stored/ingress.ts"
 import { defaultNetworkPolicy, validateNetworkPolicy } from "#model/objects/stored/network-policy.ts"
 import { defaultBinding, validateBinding, validateRole } from "#model/objects/stored/rbac.ts"
-import {
-  defaultReplicationController, validateReplicationController
-} from "#model/objects/stored/replication-controller.ts"
 import { defaultCsiDriver, validateAttributesClass, validateCsiDriver } from "#model/objects/stored/storage.ts"
 import { defaultWebhooks, validateWebhooks } from "#model/objects/stored/webhooks.ts"
 
@@ -37,7 +34,6 @@ export const storedRules: Readonly<Record<string, Rules<never>>> = {
   IngressClass: { defaulted: defaultIngressClass, validate: validateIngressClass },
   Ingress: { validate: validateIngress },
   NetworkPolicy: { defaulted: defaultNetworkPolicy, validate: validateNetworkPolicy },
-  ReplicationController: { defaulted: defaultReplicationController, validate: validateReplicationController },
   Role: { validate: validateRole }, ClusterRole: { validate: validateRole },
   RoleBinding: binding, ClusterRoleBinding: binding,
   MutatingWebhookConfiguration: webhooks, ValidatingWebhookConfiguration: webhooks

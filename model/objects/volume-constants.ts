@@ -31,16 +31,27 @@ export const annotationOf = (
   { metadata }: PersistentVolume | PersistentVolumeClaim, name: string
 ): string | undefined => metadata.annotations?.[name]
 
-/**
- * "<namespace>/<name>" of the claims that the pod uses.
- * Deviates: Generic ephemeral volumes do not count as claims of a pod.
- */
+type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
+
+export const isClaimed = ({ ephemeral, persistentVolumeClaim }: Volume): boolean =>
+  (persistentVolumeClaim ?? ephemeral) !== undefined
+
+/** The name of the claim behind a pod's volume, if it has one. Source: component-helpers storage/ephemeral. */
+export const claimNameOf = ({ metadata }: Pick<Pod, "metadata">, volume: Volume): string | undefined =>
+  volume.ephemeral === undefined ? volume.persistentVolumeClaim?.claimName : `${metadata.name}-${volume.name}`
+
+/** True if the claim has the name of one of the pod's ephemeral volumes, but was not created for this pod. */
+export const isForeignClaim = (pod: Pick<Pod, "metadata" | "spec">, { metadata }: PersistentVolumeClaim): boolean =>
+  (pod.spec.volumes ?? []).some((volume) => volume.ephemeral && claimNameOf(pod, volume) === metadata.name)
+  && metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid !== pod.metadata.uid
+
+/** "<namespace>/<name>" of the claims that the pod uses. */
 export const claimsOf = ({ metadata, spec }: Pick<Pod, "metadata" | "spec">): ReadonlyArray<string> => {
   const { volumes } = spec
   if (volumes === undefined) return none
   let claims: Array<string> | undefined
-  for (const { persistentVolumeClaim: claim } of volumes) {
-    if (claim !== undefined) (claims ??= []).push(`${metadata.namespace}/${claim.claimName}`)
+  for (const volume of volumes) {
+    if (isClaimed(volume)) (claims ??= []).push(`${metadata.namespace}/${claimNameOf({ metadata }, volume)}`)
   }
   return claims ?? none
 }

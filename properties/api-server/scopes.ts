@@ -48,6 +48,11 @@ const fieldsOf = (object: ApiObject): Traits["fields"] => {
       "status.nominatedNodeName": status.nominatedNodeName, "spec.restartPolicy": spec.restartPolicy,
       "spec.schedulerName": spec.schedulerName, "spec.serviceAccountName": spec.serviceAccountName }
   }
+  if (isKind(object, "ReplicationController")) return { "status.replicas": object.status.replicas ?? 0 }
+  if (["CertificateSigningRequest", "ResourceSlice"].includes(object.kind)) {
+    const { driver, nodeName, signerName } = (object as { readonly spec?: Record<string, string> }).spec ?? {}
+    return { "spec.driver": driver, "spec.nodeName": nodeName, "spec.signerName": signerName }
+  }
   return isKind(object, "Node") ? { "spec.unschedulable": object.spec.unschedulable ?? false }
     : isKind(object, "Service") ? { "spec.clusterIP": object.spec.clusterIP, "spec.type": object.spec.type }
     : isKind(object, "Job") ? { "status.successful": object.status.succeeded ?? 0 }
@@ -79,7 +84,7 @@ export interface Log {
 }
 
 const builtInField = ({ fields = {}, node }: Traits, field: string): string =>
-  field === "spec.nodeName" ? node : String(ownValue(fields, field) ?? "")
+  field === "spec.nodeName" && node !== "" ? node : String(ownValue(fields, field) ?? "")
 const fieldOf = (traits: Traits, field: string): string | undefined => field === "metadata.name" ? traits.name
   : field === "metadata.namespace" ? traits.namespace
   : traits.customField?.(field) ?? builtInField(traits, field)

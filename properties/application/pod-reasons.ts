@@ -3,6 +3,7 @@ import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
 import { problemWith, volumeReferences } from "#model/objects/pod/references.ts"
 import { type ApplicationState, restartsOf } from "#properties/application/state.ts"
+import { claimNameOf } from "#model/objects/volume-constants.ts"
 
 /** `field` is the part of the pod spec that the reason concerns, if one is evident. */
 export interface Reason {
@@ -24,8 +25,8 @@ const unscheduled = ({ spec, status }: Pod): Reason => {
     field: field === "nodeSelector" && spec.nodeSelector === undefined ? "affinity" : field }
 }
 
-const claimsOf = ({ spec }: Pod): ReadonlyArray<string> =>
-  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
+const claimsOf = (pod: Pod): ReadonlyArray<string> =>
+  (pod.spec.volumes ?? []).flatMap((volume) => claimNameOf(pod, volume) ?? [])
 
 /** The kubelet reports a volume that it cannot mount only in an Event, so this looks at the objects themselves. */
 const unmounted = (pod: Pod, state: ApplicationState): Reason | undefined => {

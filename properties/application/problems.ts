@@ -76,7 +76,8 @@ const outdatedCount = (workload: Workload): number => {
 
 /** Why the controller cannot create pods, as its ReplicaSet or its own status says. */
 const creationFailure = (workload: ApiObject, state: ApplicationState): string | undefined =>
-  [workload, ...state.dependentsOf(workload)].flatMap((one) => one.kind !== "ReplicaSet" ? []
+  [workload, ...state.dependentsOf(workload)].flatMap((one) =>
+    one.kind !== "ReplicaSet" && one.kind !== "ReplicationController" ? []
     : one.status.conditions?.find(({ type }) => type === "ReplicaFailure")?.message ?? [])[0]
   ?? state.creationFailure(workload)
 

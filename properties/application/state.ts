@@ -11,9 +11,9 @@ import { locate } from "#model/kinds/catalogue.ts"
 
 const kept = ["pods", "replicasets", "deployments", "statefulsets", "daemonsets", "jobs", "cronjobs", "services",
   "endpointslices", "horizontalpodautoscalers", "poddisruptionbudgets", "persistentvolumeclaims", "nodes",
-  "secrets", "configmaps"] as const
+  "secrets", "configmaps", "replicationcontrollers"] as const
 type Kept = typeof kept[number]
-export type Workload = Objects["deployments" | "statefulsets" | "daemonsets" | "replicasets"]
+export type Workload = Objects["deployments" | "statefulsets" | "daemonsets" | "replicasets" | "replicationcontrollers"]
 
 const controllerOf = ({ metadata }: ApiObject): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid
@@ -127,7 +127,7 @@ export class ApplicationState {
 
   /** The objects that keep pods running and have no controller themselves. */
   get workloads(): ReadonlyArray<Workload> {
-    return (["deployments", "statefulsets", "daemonsets", "replicasets"] as const)
+    return (["deployments", "statefulsets", "daemonsets", "replicasets", "replicationcontrollers"] as const)
       .flatMap((resource): ReadonlyArray<Workload> => this.all(resource))
       .filter((one) => this.#builtInControllerOf(one) === undefined && one.metadata.deletionTimestamp === undefined)
   }

@@ -48,7 +48,8 @@ const reasons: { readonly [R in Resource]?: (past: Past, object: Objects[R]) => 
   pods: (past, pod) => {
     const { kind } = controllerOf(pod) ?? {}
     const { limits, now } = past.history
-    return ((kind === "ReplicaSet" || kind === "Job") && !isOver(pod)) || isNodeLost(past, pod)
+    const isReplica = kind === "ReplicaSet" || kind === "ReplicationController" || kind === "Job"
+    return (isReplica && !isOver(pod)) || isNodeLost(past, pod)
       || isSurplusOfStatefulSet(past, pod) || isSurplusOfDaemonSet(past, pod)
       || (isOver(pod) && now.pods.all().length >= limits.terminatedPods_max)
   },

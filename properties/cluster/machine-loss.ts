@@ -26,6 +26,7 @@ import { type Context, leadsTo, type Obligation, type Property } from "#properti
 import { isReady, nodeOf } from "#properties/scheduler/fit.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
+import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 
 /** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED
@@ -54,6 +55,7 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
       || machines.goneSince_ms(nodeName) !== undefined) return `${name} is on ${nodeName}, which no longer exists`
     return pod.status.phase === "Running" || frozen().includes(nodeName) || !isReady(node)
       || changesByItself(history.programs, pod, pod) || missingReference(now, pod) !== undefined
+      || hasRefusedContainer(pod.spec)
       ? undefined : `${name} does not run on ${nodeName}`
   }
   return (set: ReplicaSet): string | undefined => {

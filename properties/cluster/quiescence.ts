@@ -77,7 +77,7 @@ export const changesByItself = (programs: Programs, given: PodLike, pod?: Pod): 
 
 /** The resources whose status or content reflects pods. */
 const reflectsPods: ReadonlySet<string> =
-  new Set(["statefulsets", "daemonsets",
+  new Set(["statefulsets", "daemonsets", "replicationcontrollers",
   "deployments", "jobs", "horizontalpodautoscalers", "endpointslices", "poddisruptionbudgets"])
 
 
@@ -169,8 +169,8 @@ const becomesQuiescent = (history: History) => {
           || memoryUsers.explains(node.previous, node.object, line.at_ms))
     }
     if (isOfSchedule(line)) return true
-    const set = committed(line, "replicasets")
-    if (set !== undefined && changesByItself(programs, set.object.spec.template)) return true
+    const set = committed(line, "replicasets") ?? committed(line, "replicationcontrollers")
+    if (set?.object.spec.template.spec !== undefined && changesByItself(programs, set.object.spec.template)) return true
     const pod = committed(line, "pods")
     if (pod !== undefined) memoryUsers.onEvent(pod, line.at_ms, programs)
     if (pod !== undefined && isSelfChanging(pod, line.at_ms)) return true

@@ -88,7 +88,7 @@ export const batchIsConcurrent = ({ faultFree, now }: History): (line: Line) => 
 }
 
 /** The queues whose controllers use expectations. */
-const expecting = /^(replicaset|job|daemonset):/
+const expecting = /^(replicaset|replicationmanager|job|daemonset):/
 
 /** Expectations are set between planning and writing, unless earlier ones are still unsatisfied. */
 export const expectationsComeFirst = (): (line: Line) => MonitorResult => {

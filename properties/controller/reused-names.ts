@@ -9,7 +9,7 @@ import type { Line } from "#model/events.ts"
 import type { History } from "#properties/history.ts"
 import type { Context, Unless } from "#properties/property.ts"
 
-export const retriedByName = ["replicasets", "statefulsets", "daemonsets"] as const
+export const retriedByName = ["replicasets", "replicationcontrollers", "statefulsets", "daemonsets"] as const
 
 export interface Reported {
   readonly metadata: {

@@ -20,6 +20,7 @@ const informerOutage: Exemption = { name: "informer-outage" }
 /** The resources that each queue's controller reads. Other controllers are assumed to read all watched resources. */
 const readsOf: Readonly<Record<string, ReadonlyArray<string>>> = {
   replicaset: ["replicasets", "pods"], job: ["jobs", "pods"], deployment: ["deployments", "replicasets", "pods"],
+  replicationmanager: ["replicationcontrollers", "pods"],
   statefulset: ["statefulsets", "pods", "controllerrevisions"],
   daemonset: ["daemonsets", "pods", "nodes", "controllerrevisions"],
   disruption: ["poddisruptionbudgets", "pods", "replicasets", "deployments", "statefulsets"],

@@ -164,6 +164,7 @@ const scaleOf = ({ now }: Pick<History, "now">, pods: ReadonlyArray<Pod>): numbe
     const above = set === undefined ? undefined : controllerOf(set)
     const scaling = above?.kind === "Deployment" ? now.deployments.get(above.uid)
       : set ?? (reference.kind === "StatefulSet" ? now.statefulsets.get(reference.uid) : undefined)
+        ?? (reference.kind === "ReplicationController" ? now.replicationcontrollers.get(reference.uid) : undefined)
     if (scaling === undefined) return undefined
     scales.set(scaling.metadata.uid, scaling.spec.replicas ?? 1)
   }

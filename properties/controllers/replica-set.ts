@@ -35,7 +35,7 @@ const hasMinReady = ({ spec }: ReplicaSet): boolean => (spec.minReadySeconds ?? 
 const availableAt_ms = ({ spec }: ReplicaSet, pod: Pod): number =>
   readySince_ms(pod) + (spec.minReadySeconds ?? 0) * 1_000
 
-const replicaSet: Controller<"replicasets", "pods"> = {
+export const replicaSet: Controller<"replicasets", "pods"> = {
   component: "replica-set", name: "a ReplicaSet", queue: "replicaset", of: "replicasets", owns: "pods",
   counts: isActive, selects, wants: ({ spec }) => spec.replicas, lawful,
   minReadySeconds: ({ spec }) => spec.minReadySeconds,

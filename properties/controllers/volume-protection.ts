@@ -3,7 +3,7 @@
  * use.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { isUsedBy } from "#model/controllers/volume-protection.ts"
+import { isReleasedBy, isUsedBy } from "#model/controllers/volume-protection.ts"
 import { claimProtection } from "#model/objects/volume-constants.ts"
 import { volumeFinalizers } from "#properties/foreign-writes.ts"
 import { eventually, type Property, sharing, type Traits } from "#properties/property.ts"
@@ -15,7 +15,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
   says: "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it",
   invariants: [63], each: "persistentvolumeclaims", needs: ["pods"],
   while: (claim) => hasDeletionTimestamp(claim) && claim.metadata.finalizers?.includes(claimProtection) === true,
-  check: ({ metadata: { name, namespace } }, { now }) =>
-    now.pods.by("namespace", namespace).some((pod) => isUsedBy(namespace, name, pod))
+  check: (claim, { now }) => now.pods.by("namespace", claim.metadata.namespace)
+    .some((pod) => isUsedBy(claim.metadata.namespace, claim.metadata.name, pod) && !isReleasedBy(pod, claim))
     || `is terminating and unused, but still has the finalizer ${claimProtection}`
 })])

@@ -12,6 +12,8 @@ import { ofPostedPods, statusesOf, using } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Exited, type Run, Runs } from "#properties/kubelet/runs.ts"
 import { type Property, withTraits } from "#properties/property.ts"
+import { isValidImageName } from "#model/objects/image-name.ts"
+import { isForbiddenRoot } from "#properties/kubelet/refusals.ts"
 
 type Terminated = NonNullable<ContainerState["terminated"]>
 
@@ -75,7 +77,10 @@ const waitingReasons: Readonly<Record<string, (pod: Pod, one: ContainerStatus) =
   ErrImagePull: ({ spec }, { name }) => containerNamed(spec, name)?.imagePullPolicy !== "Never",
   ImagePullBackOff: ({ spec }, { name }) => containerNamed(spec, name)?.imagePullPolicy !== "Never",
   ErrImageNeverPull: ({ spec }, { name }) => containerNamed(spec, name)?.imagePullPolicy === "Never",
-  CreateContainerConfigError: ({ spec }, { name }) => environmentReferences(containerNamed(spec, name)!).length > 0,
+  CreateContainerConfigError: ({ spec }, { name }) => environmentReferences(containerNamed(spec, name)!).length > 0
+    || isForbiddenRoot(spec, containerNamed(spec, name)!),
+  // The reason stays until the next attempt, also if the image has been corrected.
+  InvalidImageName: ({ metadata }, { image }) => !isValidImageName(image) || (metadata.generation ?? 1) > 1,
   PostStartHookError: ({ spec }, { name }) => containerNamed(spec, name)?.lifecycle?.postStart !== undefined
 }
 

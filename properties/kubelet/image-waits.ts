@@ -19,12 +19,15 @@ import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { WatchedPods } from "#properties/kubelet/watched-pods.ts"
 import { type MonitorResult, type Property, satisfied, simulatorOnly, withTraits } from "#properties/property.ts"
+import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 
 /** Keeps the deadlines of the bound pods for which no container has been created yet. */
 const waitsForImages = (history: History, deadlines: Deadlines, images: Images) => {
   const [kubelets, runs] = [history.part(Kubelets), history.part(Runs)]
   /** By pod: the latest sync that can follow the end of its image pull backoff. */
   const backOffsUntil_ms = new Map<string, number>()
+  /** The pods whose image a user may have corrected, which only a retried sync finds. */
+  const refused = new Set<string>()
   const waiting = new WatchedPods()
   const check = (pod: Pod, backOffUntil_ms: number): void => {
     const { at_ms } = history
@@ -37,14 +40,19 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
     }
     // Other properties cover the other reasons to wait.
     if (!isPlain(pod)) return
+    if (hasRefusedContainer(pod.spec)) {
+      refused.add(uid)
+      return deadlines.close(uid, "run")
+    }
     const needingPull = containers.filter(({ image, imagePullPolicy }) =>
       imagePullPolicy === "Always" || !images.has(nodeName, image, at_ms))
     const isNever = ({ imagePullPolicy }: Container): boolean => imagePullPolicy === "Never"
     const mustWait = images.pulledOn(nodeName) !== undefined || at_ms < backOffUntil_ms || needingPull.some(isNever)
     if (needingPull.length > 0 && mustWait) return deadlines.close(uid, "run")
     // With imagePullPolicy Never, only a retried sync finds the image.
+    const needsRetry = containers.some(isNever) || refused.has(uid)
     deadlines.open(pod, "run", needingPull.length > 0 ? "waits for an image that is not being pulled"
-      : "has its images but has not started", containers.some(isNever) ? at_ms + syncRetry_ms : at_ms)
+      : "has its images but has not started", needsRetry ? at_ms + syncRetry_ms : at_ms)
   }
   return (line: Line): void => {
     const { at_ms, entity, event } = line
@@ -59,6 +67,7 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
       if (pod === undefined || isOver(pod) || isCritical(pod) || runs.ofPod(uid).length > 0
         || kubelets.worker(pod.spec.nodeName!, uid)?.rejected !== undefined) {
         waiting.delete(uid)
+        refused.delete(uid)
         backOffsUntil_ms.delete(uid)
         deadlines.close(uid, "run", "remove")
       } else check(pod, backOffsUntil_ms.get(uid) ?? 0)

@@ -9,7 +9,7 @@ import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-v
 import type { Pod } from "#model/objects/pod.ts"
 import { isTokenVolume } from "#model/objects/pod/references.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
-import { claimProtection } from "#model/objects/volume-constants.ts"
+import { claimNameOf, claimProtection, isClaimed } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import {
   about, always, type Context, type LineOf, type MonitorResult, type Property, satisfied
@@ -20,8 +20,8 @@ type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
 
 /** The type of the event that a container emits when it reads the volume. */
 const readEventOf = (history: History, pod: Pod, volume: Volume): string => {
-  const { emptyDir, hostPath, persistentVolumeClaim } = volume
-  if (persistentVolumeClaim === undefined) return emptyDir || hostPath ? "directory.read" : "files.read"
+  const { emptyDir, hostPath } = volume
+  if (!isClaimed(volume)) return emptyDir || hostPath ? "directory.read" : "files.read"
   return isDirectory(history, pod, volume) ? "directory.read" : "volume.read"
 }
 
@@ -84,8 +84,8 @@ const mountsAreComplete = (history: History) => {
 
 const claimOf = ({ podUid, volume }: LineOf<"volume.mounted">["event"], { now }: Context): Claim | undefined => {
   const pod = now.pods.get(podUid)
-  const reference = pod?.spec.volumes?.find(({ name }) => name === volume)?.persistentVolumeClaim
-  return reference && now.persistentvolumeclaims.named(`${pod!.metadata.namespace}/${reference.claimName}`)
+  const declared = pod?.spec.volumes?.find(({ name }) => name === volume)
+  return declared && now.persistentvolumeclaims.named(`${pod!.metadata.namespace}/${claimNameOf(pod!, declared) ?? ""}`)
 }
 
 const mountsBoundClaim = always({

@@ -21,6 +21,7 @@ import { missingReference } from "#properties/kubelet/references.ts"
 import { type Run, Runs } from "#properties/kubelet/runs.ts"
 import { type Context, eventually, type Property, type Unless } from "#properties/property.ts"
 import { canMountAgain } from "#properties/storage/attachments.ts"
+import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 
 /** A failed sync and a failed status update are each retried twice. */
 const converges_ms = 2 * (syncRetry_ms + statusFullSync_ms)
@@ -43,7 +44,7 @@ const noImage = /^(ErrImagePull|ImagePullBackOff|ErrImageNeverPull)$/
 /** True if only a backoff or a missing image can keep the container from running. */
 const isDueToRun = (pod: Pod, { name }: ContainerStatus, run: Run | undefined): boolean => {
   const { containers, restartPolicy } = pod.spec
-  if (!isPlain(pod) || !containers.some((one) => one.name === name)) return false
+  if (!isPlain(pod) || hasRefusedContainer(pod.spec) || !containers.some((one) => one.name === name)) return false
   return run === undefined || restartPolicy === "Always"
     || (restartPolicy === "OnFailure" && run.exits.at(-1)?.event.exitCode !== 0)
 }

@@ -11,6 +11,7 @@ import { containerNamed } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
 import { ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
 import { always, type Property, sometimes, withTraits } from "#properties/property.ts"
+import { isForbiddenRoot } from "#properties/kubelet/refusals.ts"
 
 type Now = History["now"]
 const needs = ["pods", "configmaps", "secrets"] as const
@@ -44,7 +45,8 @@ const createdWithReferences = always({
 })
 
 const misconfigured = (pod: Pod): ReadonlyArray<ContainerStatus> =>
-  statusesOf(pod).filter(({ state }) => state.waiting?.reason === "CreateContainerConfigError")
+  statusesOf(pod).filter(({ name, state }) => state.waiting?.reason === "CreateContainerConfigError"
+    && !isForbiddenRoot(pod.spec, containerNamed(pod.spec, name)!))
 
 const reportsTrueCause = withTraits(ofPostedPods({
   id: "kubelet.config-error-names-reference", needs,

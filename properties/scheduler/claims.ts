@@ -5,12 +5,14 @@
  * Source: kubernetes.io/docs/concepts/storage/{persistent-volumes,storage-classes,storage-limits}; where they are
  * silent, plugins/{volumerestrictions,nodevolumelimits,volumebinding,volumezone}, v1.36.
  */
-import type { Objects } from "#model/kinds.ts"
+import { keyOf, type Objects } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { bindCompleted, claimsOf, noProvisioner, selectedNode } from "#model/objects/volume-constants.ts"
+import {
+  bindCompleted, claimsOf, isForeignClaim, noProvisioner, selectedNode
+} from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { isSelectedBy } from "#properties/scheduler/fit.ts"
 
@@ -21,6 +23,8 @@ interface PodClaim {
   readonly volume: PersistentVolume | undefined
   /** The claim is unbound and its class has volumeBindingMode WaitForFirstConsumer. */
   readonly waits: boolean
+  /** The key of the pod, if this is its ephemeral claim by name and has another owner. */
+  readonly foreignTo?: string | undefined
 }
 export interface Claims {
   readonly podClaims: ReadonlyArray<PodClaim>
@@ -48,9 +52,10 @@ export const claimsFor = (
     const { storageClassName = "", volumeName = "" } = claim?.spec ?? {}
     const volume = observed("persistentvolumes", volumeName)
     const one = observed("storageclasses", storageClassName)
-    // Without a provisioner the result depends on the unbound volumes.
-    if (one?.provisioner === noProvisioner) isCertain = false
-    return { key, claim, volume, waits: one?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === "" }
+    // Where no volume can be provisioned, the result depends on the unbound volumes.
+    if (one?.provisioner === noProvisioner || (one?.allowedTopologies && volumeName === "")) isCertain = false
+    const waits = one?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === ""
+    return { key, claim, volume, waits, foreignTo: claim && isForeignClaim(pod, claim) ? keyOf(pod) : undefined }
   })
   const limits = new Map<string, number>()
   for (const name of nodes) {
@@ -76,6 +81,9 @@ export const rejectionOf = ({ podClaims }: Claims): Rejection | undefined => {
       return by("VolumeBinding", `${nameOf(one)} bound to non-existent persistentvolume "${spec.volumeName}"`)
     }
     if (metadata.deletionTimestamp !== undefined) return by("VolumeBinding", `${nameOf(one)} is being deleted`)
+    if (one.foreignTo !== undefined) {
+      return by("VolumeBinding", `PVC ${one.key} was not created for pod ${one.foreignTo} (pod is not owner)`)
+    }
   }
   if (podClaims.some(({ claim, waits }) => !isBound(claim!) && !waits)) {
     return by("VolumeBinding", "pod has unbound immediate PersistentVolumeClaims")

@@ -23,6 +23,7 @@ import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/
 import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
+import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 
 /** A new leader, its informers, then the pod's backoff. Less than the flush. */
 const schedule_ms = elected_ms + caughtUp_ms + limits.podMaxBackoff_ms
@@ -209,7 +210,7 @@ const isFailing = ({ lastState, state }: ContainerStatus): boolean => lastState.
 /** True for a running init container, which may take any time, or a sidecar that has not started. */
 const isInitializing = ({ name, started, state }: ContainerStatus, { spec }: Pod): boolean =>
   state.running !== undefined && (started !== true || sidecarsOf(spec).every((one) => one.name !== name))
-export const isHeldUpByContainer = (pod: Pod): boolean =>
+export const isHeldUpByContainer = (pod: Pod): boolean => hasRefusedContainer(pod.spec) ||
   pod.status.containerStatuses?.some((one) => isFailing(one) || one.state.terminated !== undefined) === true ||
   pod.status.initContainerStatuses?.some((one) => isFailing(one) || isInitializing(one, pod) ||
     (one.state.terminated?.exitCode ?? 0) !== 0) === true

@@ -8,7 +8,7 @@ import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { attachmentNameOf } from "#model/objects/volume-constants.ts"
+import { attachmentNameOf, claimsOf } from "#model/objects/volume-constants.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
@@ -115,16 +115,15 @@ export const isForOneNode = ({ spec }: PersistentVolume): boolean =>
 
 /** False if a kubelet would refuse to mount the pod's claims after a reboot: one is terminating or lost its volume. */
 export const canMountAgain = ({ now }: Pick<History, "now">, { metadata, spec }: Pod): boolean =>
-  (spec.volumes ?? []).every(({ persistentVolumeClaim: reference }) => {
-    if (reference === undefined) return true
-    const claim = now.persistentvolumeclaims.named(`${metadata.namespace}/${reference.claimName}`)
+  claimsOf({ metadata, spec }).every((key) => {
+    const claim = now.persistentvolumeclaims.named(key)
     return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase === "Bound"
   })
 
 /** The volumes that the pod's claims are bound to. */
 export const volumesOf = ({ now }: Pick<History, "now">, { metadata, spec }: Pod): ReadonlyArray<PersistentVolume> =>
-  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: reference }) => {
-    const claim = reference && now.persistentvolumeclaims.named(`${metadata.namespace}/${reference.claimName}`)
+  claimsOf({ metadata, spec }).flatMap((key) => {
+    const claim = now.persistentvolumeclaims.named(key)
     return now.persistentvolumes.named(claim?.spec.volumeName ?? "") ?? []
   })
 /** True if the pod's volume is a claim on a PersistentVolume without a CSI source, which is never attached. */

@@ -1,9 +1,10 @@
 /** storage/durability: data that was written for a claim stays available for as long as the claim exists. */
-import { isUsedBy } from "#model/controllers/volume-protection.ts"
+import { isReleasedBy, isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { History } from "#properties/history.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 import { Attachments, volumeAt, isDirectory } from "#properties/storage/attachments.ts"
+import { isClaimed } from "#model/objects/volume-constants.ts"
 
 /** A terminating volume that is pre-bound to a claim that names it is bound without a check (syncUnboundClaim). */
 const wasPreBoundWhileTerminating = ({ now }: History, volume: PersistentVolume, claim: string): boolean => {
@@ -69,13 +70,13 @@ const startsMounted = always({
   says: "a container starts only after its pod's claimed volumes are mounted",
   invariants: [60], each: "container.started", needs: ["storage"], uses: [Attachments],
   while: ({ podUid }, { now }) =>
-    now.pods.known(podUid)?.spec.volumes?.some((one) => one.persistentVolumeClaim) === true,
+    now.pods.known(podUid)?.spec.volumes?.some(isClaimed) === true,
   check: ({ name, podUid }, { actor, history, now }) => {
     const attachments = history.part(Attachments)
     const mounts = attachments.handles().flatMap((handle) => attachments.of(handle).mounts)
       .filter((mount) => mount.podUid === podUid && actor.endsWith(`/${mount.node}`))
     const pod = now.pods.known(podUid)!
-    const missing = pod.spec.volumes!.find((one) => one.persistentVolumeClaim !== undefined
+    const missing = pod.spec.volumes!.find((one) => isClaimed(one)
       && !mounts.some(({ volume }) => volume === one.name) && !isDirectory(history, pod, one))
     return missing === undefined || `started container ${name} of pod ${podUid} before ${missing.name} was mounted`
   }
@@ -84,12 +85,13 @@ const startsMounted = always({
 const usedStays = always({
   id: "storage.claim-in-use-not-removed", says: "a claim that a pod uses is not removed",
   invariants: [63], each: "persistentvolumeclaims.deleted", needs: ["pods"],
-  check: ({ metadata: { name, namespace, uid } }, { now }) => {
+  check: (claim, { now }) => {
+    const { name, namespace, uid } = claim.metadata
     const marked = now.persistentvolumeclaims.versions(uid)
       .find(({ object }) => object === undefined || object.metadata.deletionTimestamp !== undefined)
     // A pod bound after that was placed by a scheduler with a stale cache, and its kubelet refuses to mount the claim.
     const user = now.pods.by("namespace", namespace).find((pod) => isUsedBy(namespace, name, pod)
-      && (pod.spec.nodeName ?? "") !== ""
+      && (pod.spec.nodeName ?? "") !== "" && !isReleasedBy(pod, claim)
       && (now.pods.since(pod.metadata.uid, (a, b) => a.spec.nodeName === b.spec.nodeName)?.revision ?? Infinity)
         < (marked?.revision ?? Infinity))
     return user === undefined || `was removed while pod ${user.metadata.name} used it`

@@ -10,7 +10,9 @@ import { driverRetry_ms_max, storageTimeout_ms, volumesPerNode_max } from "#mode
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { annotationOf, claimsOf, driver, noProvisioner, provisionedBy } from "#model/objects/volume-constants.ts"
+import {
+  annotationOf, claimsOf, driver, isForeignClaim, noProvisioner, provisionedBy
+} from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -27,6 +29,7 @@ import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
   Attachments, isInZones, namesUnusableVolume, unfencedAttachment, volumeAt, zonesOf
 } from "#properties/storage/attachments.ts"
+import { isAllowedFor } from "#properties/storage/allowed-topologies.ts"
 
 /** A new leader restarts the timeout, and the storage system may fail to respond several times in a row. */
 const detach_ms = caughtUp_ms + slow(unmountTimeout_ms) + 4 * storageTimeout_ms
@@ -75,14 +78,14 @@ class Claimers {
   #canHave(pod: Pod): boolean {
     const { namespace, uid } = pod.metadata
     const isPlaced = nodeOf(pod) !== ""
-    return pod.spec.volumes!.every(({ persistentVolumeClaim: reference }) => {
-      if (reference === undefined) return true
-      const claim = this.#now.persistentvolumeclaims.named(`${namespace}/${reference.claimName}`)
+    return claimsOf(pod).every((key) => {
+      const claim = this.#now.persistentvolumeclaims.named(key)
       return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase !== "Lost"
+        && !isForeignClaim(pod, claim)
         && (!isPlaced || claim.status.phase === "Bound") && !namesUnusableVolume({ now: this.#now }, claim)
         && !this.#hasDeletionTimestamp(claim.spec.volumeName) && !this.#lacksStaticVolume(claim)
         && ![...this.pods.values()].some((other) => other.metadata.uid !== uid
-          && isUsedBy(namespace, reference.claimName, other))
+          && isUsedBy(namespace, claim.metadata.name, other))
     })
   }
   /** A class without a provisioner has only the volumes that an administrator creates (FindPodVolumes, v1.36). */
@@ -125,7 +128,8 @@ class Claimers {
     const zones = zonesOf({ now: this.#now }, pod)
     // A WaitForFirstConsumer claim may already have a selected node, which may be full by now.
     return this.#now.nodes.all().every(({ metadata: { name } }) => this.#hasCapacity(name, pod))
-      && this.#now.nodes.all().some((node) => isInZones(node, zones) && this.#bound.takes(node.metadata.name, pod))
+      && this.#now.nodes.all().some((node) => isInZones(node, zones) && isAllowedFor(this.#now, pod, node)
+        && this.#bound.takes(node.metadata.name, pod))
   }
 }
 

@@ -117,7 +117,8 @@ it.each([
 
 it("derives the Scale of a ReplicationController", () => {
   const { object } = create(builtIn("replicationcontrollers"),
-    { metadata, spec: { template: { metadata: { labels: { app: "web" } } } } })
+    { metadata, spec: { template: { metadata: { labels: { app: "web" } },
+      spec: { containers: [{ name: "web", image: "web" }] } } } })
   expect(scaleOf(object)).toMatchObject({ spec: { replicas: 1 }, status: { replicas: 0, selector: "app=web" } })
 })
 

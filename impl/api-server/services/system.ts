@@ -3,13 +3,13 @@
  * which stands for the API servers. Spec: model/api-server.ts.
  *
  * That Service has the first address of the CIDR, no selector, and a port `https` 443 -> 6443.
- * Deviates: The `kubernetes` Service has no endpoints, as with `--endpoint-reconciler-type=none`, so proxies reject
- * traffic to it. It is reconciled every minute instead of every 10 s.
+ * Deviates: The `kubernetes` Service is reconciled every minute instead of every 10 s.
  * Source: kubernetes pkg/controlplane/controller/{defaultservicecidr,kubernetesservice}, v1.36.
  */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"
 import type { ServerContext } from "#impl/api-server/context.ts"
+import { publishAddress } from "#impl/api-server/services/own-endpoints.ts"
 import { Repair } from "#impl/api-server/services/repair.ts"
 import type { ApiFailed } from "#impl/api-server/status.ts"
 import { create, update } from "#impl/api-server/writes.ts"
@@ -21,6 +21,7 @@ import type { ServiceCIDR } from "#model/objects/service-cidr.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 const name = "kubernetes"
+const securePort = 6443
 export interface Flags {
   /** --service-cluster-ip-range; kubeadm's default, v1.36. */
   readonly serviceRange?: string
@@ -39,7 +40,7 @@ const serviceOf = (flags: Flags) => {
     metadata: { name, namespace: "default", labels: { component: "apiserver", provider: "kubernetes" } },
     spec: {
       type: "ClusterIP", clusterIP, ipFamilyPolicy: "SingleStack", sessionAffinity: "None",
-      ports: [{ name: "https", protocol: "TCP", port: 443, targetPort: flags.securePort ?? 6443 }]
+      ports: [{ name: "https", protocol: "TCP", port: 443, targetPort: flags.securePort ?? securePort }]
     }
   } as const
 }
@@ -77,12 +78,13 @@ const makeMissing = (context: ServerContext, flags: Flags): Effect.Effect<boolea
 
 /** Recreates both objects if they are deleted, and runs the repair loop. */
 export const keepSystemServices = (
-  context: ServerContext, flags: Flags
+  context: ServerContext, flags: Flags, ip: string
 ): Effect.Effect<never> => Effect.gen(function* () {
   const repair = new Repair(context)
   let wait_ms = systemServicesRetry_ms
   while (true) {
-    const isComplete = yield* makeMissing(context, flags)
+    const isComplete = (yield* makeMissing(context, flags))
+      && (yield* publishAddress(context, ip, flags.securePort ?? securePort))
     wait_ms = isComplete ? systemNamespaces_ms : nextBackoff_ms(wait_ms, systemNamespaces_ms)
     // An address that leaked in a failed creation of the Service blocks the next attempt until it is repaired.
     if (wait_ms === systemNamespaces_ms) yield* repair.round

@@ -1,7 +1,8 @@
 /**
  * controllers/disruption/scales: the total desired replicas of the controllers of some pods.
  * Source: pkg/controller/disruption/disruption.go getExpectedScale, finders, v1.36.
- * Deviates: A StatefulSet's scale is read from the API server. Kubernetes tries its informer cache first.
+ * Deviates: The scale of a StatefulSet or a ReplicationController is read from the API server. Kubernetes tries its
+ * informer cache first.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -46,7 +47,8 @@ const liveScale = (
     return Effect.fail(new Uncounted(`no matches for kind "${kind}" in version "${apiVersion}"`))
   }
   const { group } = kinds[resource]
-  if (resource !== "replicasets" && resource !== "deployments" && resource !== "statefulsets") {
+  if (resource !== "replicasets" && resource !== "deployments" && resource !== "statefulsets"
+    && resource !== "replicationcontrollers") {
     return Effect.fail(new Uncounted(
       `${resource}${group === "" ? "" : `.${group}`} does not implement the scale subresource`))
   }

@@ -95,7 +95,8 @@ const systemDefaults: ReadonlyArray<Constraint> = [
 ]
 /** The uid of the pod's ReplicaSet or StatefulSet. */
 const setOf = ({ metadata }: Pod): string | undefined => metadata.ownerReferences
-  ?.find(({ controller, kind }) => controller === true && (kind === "ReplicaSet" || kind === "StatefulSet"))?.uid
+  ?.find(({ controller, kind }) => controller === true
+    && (kind === "ReplicaSet" || kind === "ReplicationController" || kind === "StatefulSet"))?.uid
 const countPodsOfSet = (set: string, { pods }: NodeInfo): number =>
   [...pods.values()].filter(({ pod }) => pod.metadata.deletionTimestamp === undefined && setOf(pod) === set).length
 

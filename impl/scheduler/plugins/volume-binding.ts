@@ -1,12 +1,14 @@
 /**
  * VolumeBinding: accepts only nodes that can reach the pod's bound volumes and can bind or provision its other claims.
  * Source: plugins/volumebinding/volume_binding.go PreFilter, Filter, binder.go FindPodVolumes, v1.36.
+ * Deviates: A pod whose ephemeral claim does not exist yet gets the message for any missing claim.
  */
 import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { isReachable } from "#impl/scheduler/volume-offer.ts"
 import { isBound } from "#impl/scheduler/volumes.ts"
 import { equal } from "#model/objects/equality.ts"
-import { claimsOf } from "#model/objects/volume-constants.ts"
+import { claimsOf, isForeignClaim } from "#model/objects/volume-constants.ts"
+import { keyOf } from "#model/kinds.ts"
 
 const bindConflict = "node(s) didn't find available persistent volumes to bind"
 const nodeAffinityConflict = "node(s) didn't match PersistentVolume's node affinity"
@@ -17,12 +19,16 @@ export const volumeBinding: Plugin = {
   /** All claims exist here; otherwise VolumeRestrictions has already rejected the pod. */
   preFilter: ({ pod }, { volumes }) => {
     const claims = volumes === undefined ? [] : claimsOf(pod).map((key) => volumes.claim(key)!)
-    for (const { metadata: { deletionTimestamp, name }, spec, status } of claims) {
+    for (const claim of claims) {
+      const { metadata: { deletionTimestamp, name }, spec, status } = claim
       if (status.phase === "Lost") {
         return rejection(`persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${spec.volumeName}"`,
           true)
       }
       if (deletionTimestamp !== undefined) return rejection(`persistentvolumeclaim "${name}" is being deleted`, true)
+      if (isForeignClaim(pod, claim)) {
+        return rejection(`PVC ${keyOf(claim)} was not created for pod ${keyOf(pod)} (pod is not owner)`, true)
+      }
     }
     // A claim with a volumeName counts as Immediate, regardless of its class's binding mode.
     const isWaiting = claims.some((claim) => !isBound(claim)

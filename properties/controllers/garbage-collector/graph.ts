@@ -54,7 +54,7 @@ const isSame = (a: ReadonlyArray<OwnerReference>, b: ReadonlyArray<OwnerReferenc
   a.length === b.length && a.every(({ uid }, place) => uid === b[place]!.uid)
 const kept: ReadonlySet<string> = new Set(keptResources)
 const isStored = (resource: string | undefined): resource is KeptResource => resource !== undefined
-  && (kept.has(resource) || (resource !== "events" && resource !== "endpoints" && isOpenResource(resource)))
+  && (kept.has(resource) || (resource !== "events" && isOpenResource(resource)))
 
 /** A kind that an established CustomResourceDefinition has, or had. */
 interface CustomKind {
@@ -84,10 +84,15 @@ export class OwnerGraph {
     this.#history = history
   }
 
+  /** The history keeps Endpoints only in simulated runs. */
+  #isUnrecorded(resource: string): boolean {
+    return resource === "endpoints" && !this.#isComplete
+  }
+
   onEvent(line: Line): void {
     const { entity: uid, event } = line
     if (event.type === "run.started") this.#isComplete = true
-    if (!isChange(event) || !isStored(event.resource)) return
+    if (!isChange(event) || !isStored(event.resource) || this.#isUnrecorded(event.resource)) return
     if (event.resource === definitions) this.#define(event.object as object, line)
     const before = this.#dependents.get(uid)
     const object = event.object as unknown as AnyObject
@@ -202,7 +207,7 @@ export class OwnerGraph {
   stateOf(reference: OwnerReference, { metadata }: AnyObject): OwnerState {
     const { name, uid } = reference
     const resource = this.#resourceOf(reference)
-    if (!isStored(resource)) return "unknown"
+    if (!isStored(resource) || this.#isUnrecorded(resource)) return "unknown"
     const namespaced = isCustom(resource) ? this.#customKindOf(reference)!.namespaced : isNamespaced(resource)
     // The reference has no namespace, so the owner can never be resolved.
     if (namespaced && metadata.namespace === undefined) return "unknown"

@@ -25,6 +25,7 @@ import { platformLabels } from "#model/limits/kubelet.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { keyOf } from "#model/kinds.ts"
 import { clockSkew } from "#properties/exemptions.ts"
+import { claimsOf, isForeignClaim } from "#model/objects/volume-constants.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
 /** The time until the leader has observed the pod and the group's backoff has ended. */
@@ -121,10 +122,10 @@ export class Places {
 
 /** The volume plugins reject such a pod on every node, in the autoscaler's simulation too (VolumeBinding PreFilter). */
 const unusableClaim = { exemption: { name: "unusable-claim" }, until_ms: Infinity }
-const hasUnusableClaim = ({ now }: History, { metadata: { namespace }, spec: { volumes = [] } }: Pod): boolean =>
-  volumes.some(({ persistentVolumeClaim: source }) => {
-    const claim = source && now.persistentvolumeclaims.named(`${namespace}/${source.claimName}`)
-    if (claim === undefined) return source !== undefined
+const hasUnusableClaim = ({ now }: History, pod: Pod): boolean =>
+  claimsOf(pod).some((key) => {
+    const claim = now.persistentvolumeclaims.named(key)
+    if (claim === undefined || isForeignClaim(pod, claim)) return true
     const mode = now.storageclasses.named(claim.spec.storageClassName ?? "")?.volumeBindingMode
     const isUsable = claim.status.phase === "Bound"
       || (claim.status.phase === "Pending" && mode === "WaitForFirstConsumer")

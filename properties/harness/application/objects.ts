@@ -13,7 +13,7 @@ export interface PodTemplate {
 }
 
 const templatePaths = new Map<string | undefined, string>([["pods", ""], ["cronjobs", "spec.jobTemplate.spec.template"],
-  ...["deployments", "replicasets", "statefulsets", "daemonsets", "jobs"].map((one) =>
+  ...["deployments", "replicasets", "replicationcontrollers", "statefulsets", "daemonsets", "jobs"].map((one) =>
     [one, "spec.template"] as const)])
 
 export const resourceOf = ({ apiVersion, kind }: ScriptObject): string | undefined =>

@@ -16,10 +16,13 @@ import type { Sessions } from "#properties/harness/generators/sessions/steps.ts"
 import { setSessions } from "#properties/harness/generators/sessions/sets.ts"
 import { storageSessions } from "#properties/harness/generators/sessions/storage.ts"
 import { workloadSessions } from "#properties/harness/generators/sessions/workloads.ts"
+import { legacySessions } from "#properties/harness/generators/sessions/legacy.ts"
+import { provisioningSessions } from "#properties/harness/generators/sessions/provisioning.ts"
 
 export const sessions: Sessions = {
   ...apiSessions, ...admissionSessions, ...podSessions, ...schedulingSessions, ...workloadSessions, ...batchSessions,
-  ...serviceSessions, ...storageSessions, ...customSessions, ...setSessions, ...foreignWriteSessions
+  ...serviceSessions, ...storageSessions, ...customSessions, ...setSessions, ...foreignWriteSessions,
+  ...legacySessions, ...provisioningSessions
 }
 
 /** The swarm option that a topic needs, by its first part. Most of them give the cluster the kinds that it uses. */

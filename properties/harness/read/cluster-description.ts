@@ -5,7 +5,7 @@ import { groupBy } from "#properties/group-by.ts"
 import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, zonesFor } from
   "#properties/harness/read/cluster-description/demand.ts"
 import { ClusterDescription, NodeGroup } from "#properties/harness/read/cluster-description/schema.ts"
-import { storageClassesFor } from "#properties/harness/read/cluster-description/storage.ts"
+import { storageClassesFor, topologyDemandsOf } from "#properties/harness/read/cluster-description/storage.ts"
 import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { decodeAt, readDocuments } from "#properties/harness/read/files/decode.ts"
 import { badInputAt, isMapping } from "#properties/harness/read/files/documents.ts"
@@ -95,7 +95,7 @@ const placeNodes = (groups: ReadonlyArray<NodeGroup>, zones: ReadonlyArray<strin
  * Throws BadInput.
  */
 export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: ClusterDescription = {}) => {
-  const demands = demandsOf(objects)
+  const demands = [...demandsOf(objects), ...topologyDemandsOf(objects)]
   const zones = zonesOf(description, demands)
   const { controlPlane = 1, nodes: given } = description
   const groups = typeof given === "object" ? given : defaultGroups(given, zones.length, demands)

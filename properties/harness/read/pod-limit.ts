@@ -28,6 +28,7 @@ const countOf = (object: ManifestObject, nodes: number): Count | undefined => {
       return countAt(object)
     case "deployments":
     case "replicasets":
+    case "replicationcontrollers":
     case "statefulsets":
       return countAt(object, "spec.replicas")
     case "daemonsets":

@@ -51,6 +51,7 @@ export const decodeStep = (step: Located): Written => {
   return { name, at, body: decodeNamed(name, fields, at) } as Written
 }
 
+const replicaSets = ["ReplicaSet", "ReplicationController"]
 const workloads = ["Deployment", "StatefulSet", "DaemonSet"]
 const defaultTimeout = "5m"
 
@@ -136,14 +137,14 @@ const objectStep = (written: Extract<Written, { body: { target: string } }>, sco
     }
     case "delete": return { type, target, ...body.force === true && { force: true },
       ...body.cascade && { cascade: cascades[body.cascade] } }
-    case "deletePod": return { type, target: declared(...workloads, "ReplicaSet", "Job") }
+    case "deletePod": return { type, target: declared(...workloads, ...replicaSets, "Job") }
     case "restart": return { type, target: declared(...workloads) }
     case "trigger": return { type, target: declared("CronJob") }
     case "setImage": return { type, target, image: body.image, ...lasting(body),
-      container: containerAt(at, body.container, manifest(...workloads, "ReplicaSet")) }
+      container: containerAt(at, body.container, manifest(...workloads, ...replicaSets)) }
     case "scale": return { type, replicas: body.replicas, ...lasting(body),
-      target: target.resource.includes(".") ? target : declared("Deployment", "StatefulSet", "ReplicaSet") }
-    case "load": return { type, target: declared(...workloads, "ReplicaSet"), cpu_m: amount("cpu", String(body.cpu)),
+      target: target.resource.includes(".") ? target : declared("Deployment", "StatefulSet", ...replicaSets) }
+    case "load": return { type, target: declared(...workloads, ...replicaSets), cpu_m: amount("cpu", String(body.cpu)),
       ...body.memory !== undefined && { memory_mib: quantity(String(body.memory)) / 2 ** 20 } }
   }
 }

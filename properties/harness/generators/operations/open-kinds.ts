@@ -8,10 +8,11 @@ import { definitions, isCustom } from "#model/kinds/catalogue.ts"
 import { namespaceName } from "#properties/harness/generators/operations/namespaces.ts"
 import { namespace as usual, sendRequest } from "#properties/harness/generators/operations/objects.ts"
 import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+import { legacyResources } from "#properties/harness/generators/sessions/legacy.ts"
 
 const needs = "run:openKinds"
 /** The `topology.resources` of a run with these operations. */
-export const openResources = ["customresourcedefinitions", "ingresses", "roles"]
+export const openResources = ["customresourcedefinitions", "ingresses", "roles", ...legacyResources]
 
 const [widgets, services, gizmos] = ["widgets.example.com", "services.example.com", "gizmos.example.com"] as const
 const size = { type: "integer", minimum: 1 }
@@ -77,7 +78,7 @@ const apply = (operation: Apply): Act => sendRequest((client) => Effect.gen(func
   if (!isDefinition) yield* applyObject(client, operation)
 }))
 
-const owned = [widgets, widgets, widgets, services, gizmos, "ingresses", "roles"] as const
+const owned = [widgets, widgets, widgets, services, gizmos, "ingresses", "roles", ...legacyResources] as const
 const name = fc.constantFrom("open-0", "open-1", "open-2")
 const namespace = fc.oneof({ arbitrary: fc.constant(usual), weight: 4 }, namespaceName)
 const object = { resource: fc.constantFrom(...owned), namespace, name }

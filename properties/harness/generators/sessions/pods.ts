@@ -29,6 +29,12 @@ const reader = (optional: boolean): Fields => podSpecWith(
 const requesting = (requests: Fields): Fields => container({ resources: { requests, limits: requests } })
 
 export const podSessions: Sessions = {
+  /** The kubelet refuses both containers. The user may correct the image. */
+  "pod.refusedContainers": () => fc.boolean().chain((isCorrected) => inStages(
+    [createPod("misnamed", podSpecWith({}, container({ image: "registry.example/Team/web:1" }))),
+      createPod("root", podSpecWith({ securityContext: { runAsNonRoot: true } },
+        container({ securityContext: { runAsUser: 0 } })))],
+    isCorrected ? [patch("pods", "misnamed", { spec: { containers: [container()] } }, strategic)] : [])),
   "pod.probeHandlers": () => fc.tuple(fc.shuffledSubarray([...handlers], { minLength: 2, maxLength: 3 }), fc.boolean())
     .chain(([some, hostNetwork]) => inStages(
       some.map((handler, i) => createPod(`probed-${i}`, probed(handler, hostNetwork && i === 0))),

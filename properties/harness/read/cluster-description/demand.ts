@@ -22,7 +22,7 @@ export const fieldOf = (value: unknown, path: string): unknown =>
   path.split(".").reduce<unknown>((inner, key) => (inner as Record<string, unknown> | null | undefined)?.[key], value)
 
 const podSpecPaths = new Map([["Pod", "spec"], ["CronJob", "spec.jobTemplate.spec.template.spec"],
-  ...["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job"].map((kind) =>
+  ...["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job"].map((kind) =>
     [kind, "spec.template.spec"] as const)])
 
 const peakPods = (object: ManifestObject, all: ReadonlyArray<ManifestObject>): number => {
@@ -57,10 +57,14 @@ const termsOf = ({ affinity, nodeSelector }: PodSpec): Demand["terms"] => {
   })).filter(({ matchExpressions }) => matchExpressions.length > 0) as Demand["terms"]
 }
 
+/** The pod spec of an object that runs pods. Nothing has been validated yet. */
+export const podSpecOf = (object: ManifestObject): unknown =>
+  podSpecPaths.has(object.kind) ? fieldOf(object, podSpecPaths.get(object.kind)!) : undefined
+
 export const demandsOf = (objects: ReadonlyArray<ManifestObject>): ReadonlyArray<Demand> =>
   objects.filter((one) => podSpecPaths.has(one.kind) && locate(one.apiVersion, one.kind)).flatMap((object) => {
     try {
-      const spec = fieldOf(object, podSpecPaths.get(object.kind)!) as PodSpec
+      const spec = podSpecOf(object) as PodSpec
       const [pods, isDaemon] = [peakPods(object, objects), object.kind === "DaemonSet"]
       return [{ isDaemon, pods, requests: requestsOf(spec), terms: termsOf(spec) }]
     } catch {

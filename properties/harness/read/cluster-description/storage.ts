@@ -1,13 +1,52 @@
 /** The StorageClasses that a cluster for some manifests comes with. */
+import { Predicate, Schema } from "effect"
+import { allowedTerms } from "#impl/controller/allowed-topologies.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
 import { driver, inOneZone, noProvisioner } from "#model/objects/volume-constants.ts"
-import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+import { type Demand, fieldOf, podSpecOf } from "#properties/harness/read/cluster-description/demand.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
 
 const listAt = (value: unknown, path: string): ReadonlyArray<unknown> => [fieldOf(value, path) ?? []].flat()
 const classOf = (claim: unknown): unknown => fieldOf(claim, "spec.storageClassName") ?? undefined
 const isShared = (claim: unknown): boolean =>
   listAt(claim, "spec.accessModes").some((mode) => String(mode).endsWith("Many"))
+
+/** The provisioners of disks that stay in one zone, unless a parameter asks for replication. */
+const zonalProvisioners: ReadonlySet<unknown> = new Set(["ebs.csi.aws.com", "ebs.csi.eks.amazonaws.com",
+  "kubernetes.io/aws-ebs", "pd.csi.storage.gke.io", "kubernetes.io/gce-pd", "disk.csi.azure.com",
+  "kubernetes.io/azure-disk", "cinder.csi.openstack.org", "kubernetes.io/cinder"])
+const replicated = /^regional-pd$|-high-availability$|_ZRS$/i
+
+const Topologies = Schema.Array(Schema.Struct({
+  matchLabelExpressions: Schema.Array(Schema.Struct({ key: Schema.String, values: Schema.Array(Schema.String) }))
+}))
+
+/** The allowedTopologies of a class, with the standard zone label in place of a driver's own. */
+const topologiesOf = ({ allowedTopologies, kind }: ManifestObject): typeof Topologies.Type => {
+  if (kind !== "StorageClass" || !Schema.is(Topologies)(allowedTopologies)) return []
+  return allowedTopologies.map((term) => ({
+    ...term,
+    matchLabelExpressions: term.matchLabelExpressions.map((expression) =>
+      /^(topology|failure-domain)\..*\/zone$/.test(expression.key) ? { ...expression, key: zoneLabel } : expression)
+  }))
+}
+
+/** A class with allowedTopologies needs nodes there. */
+export const topologyDemandsOf = (objects: ReadonlyArray<ManifestObject>): ReadonlyArray<Demand> =>
+  objects.map(topologiesOf).filter(({ length }) => length > 0).map((allowedTopologies) =>
+    ({ isDaemon: false, pods: 0, requests: {}, terms: allowedTerms({ allowedTopologies }) }))
+
+const simulatedClass = (object: ManifestObject): ManifestObject => {
+  const parameters = object["parameters"] ?? {}
+  const isZonal = zonalProvisioners.has(object["provisioner"]) && Predicate.isObject(parameters)
+    && !Object.values(parameters).some((value) => typeof value === "string" && replicated.test(value))
+  const allowedTopologies = topologiesOf(object)
+  return {
+    ...object, provisioner: driver, ...allowedTopologies.length > 0 && { allowedTopologies },
+    ...isZonal && { parameters: { ...parameters, [inOneZone]: "true" } }
+  }
+}
 
 /**
  * Returns a StorageClass with the simulated driver in place of its own, and any other object as it is. The simulated
@@ -19,7 +58,7 @@ export const withSimulatedDriver = (object: ManifestObject): ManifestObject => {
     return { ...object, spec: { ...spec, hostPath: { path: "/csi" } } }
   }
   const isProvisioned = typeof object["provisioner"] === "string" && object["provisioner"] !== noProvisioner
-  return object.kind === "StorageClass" && isProvisioned ? { ...object, provisioner: driver } : object
+  return object.kind === "StorageClass" && isProvisioned ? simulatedClass(object) : object
 }
 
 /** A volume stays in one zone, as a cloud's disk does, unless a claim of its class is for many nodes. */
@@ -28,7 +67,9 @@ export const storageClassesFor = (
 ): { readonly objects: ReadonlyArray<ManifestObject>; readonly notes: ReadonlyArray<string> } => {
   const ofKind = (kind: string): ReadonlyArray<ManifestObject> => objects.filter((one) => one.kind === kind)
   const claims = [...ofKind("PersistentVolumeClaim"),
-    ...ofKind("StatefulSet").flatMap((one) => listAt(one, "spec.volumeClaimTemplates"))]
+    ...ofKind("StatefulSet").flatMap((one) => listAt(one, "spec.volumeClaimTemplates")),
+    ...objects.flatMap((object) => listAt(podSpecOf(object), "volumes"))
+      .flatMap((volume) => listAt(volume, "ephemeral.volumeClaimTemplate"))]
   const defined = ofKind("StorageClass").map(({ metadata }) => metadata.name)
   const hasDefault = ofKind("StorageClass").some((one) => one.metadata.annotations?.[defaultClassAnnotation] === "true")
   const defaultName = hasDefault ? undefined : defined.includes("standard") ? "plimsoll-default" : "standard"
@@ -38,7 +79,7 @@ export const storageClassesFor = (
   const make = (name: string): ManifestObject => ({
     apiVersion: "storage.k8s.io/v1", kind: "StorageClass",
     metadata: { name, ...name === defaultName && { annotations: { [defaultClassAnnotation]: "true" } } },
-    provisioner: driver, volumeBindingMode: "WaitForFirstConsumer",
+    provisioner: driver, volumeBindingMode: "WaitForFirstConsumer", allowVolumeExpansion: true,
     ...!claims.some((one) => (classOf(one) ?? defaultName) === name && isShared(one)) &&
       { parameters: { [inOneZone]: "true" } }
   })

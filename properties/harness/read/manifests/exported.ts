@@ -55,7 +55,7 @@ export const asApplied = (object: ManifestObject): ManifestObject => isExported(
   ? [...setByEveryCluster, ...assignedTo(object)].reduce<unknown>(without, object) as ManifestObject : object
 
 const madeByBuiltInControllers = new Set(["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob",
-  "Service"])
+  "ReplicationController", "Service", "Endpoints"])
 
 /** Returns a test for objects that a built-in controller creates again from an owner among `objects`. */
 export const isRecreatedFrom = (objects: ReadonlyArray<ManifestObject>): (object: ManifestObject) => boolean => {

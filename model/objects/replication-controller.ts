@@ -1,0 +1,67 @@
+/**
+ * The type and validation of a stored ReplicationController. Spec: model/controllers/replication-controller.ts.
+ *
+ * Source: kubernetes apis/core/validation ValidateReplicationControllerSpec, pkg/controller/replication/conversion.go,
+ * v1.36.
+ */
+import { type Causes, forbidden, notNegative, notSupported } from "#model/objects/causes.ts"
+import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
+import type { PodTemplate } from "#model/objects/pod.ts"
+import { defaultTemplate, validateTemplate } from "#model/objects/pod/template.ts"
+import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import {
+  defaultReplicationController,
+  validateReplicationController
+} from "#model/objects/stored/replication-controller.ts"
+
+export type GivenReplicationController = Schemas["io.k8s.api.core.v1.ReplicationController"]
+
+export interface ReplicationController {
+  readonly apiVersion: "v1"
+  readonly kind: "ReplicationController"
+  readonly metadata: With<NamespacedMeta, "generation">
+  readonly spec: Replace<
+    With<Schemas["io.k8s.api.core.v1.ReplicationControllerSpec"], "replicas" | "selector">,
+    { readonly template: PodTemplate }
+  >
+  readonly status: Schemas["io.k8s.api.core.v1.ReplicationControllerStatus"]
+}
+
+/** The same object with the kind and the selector of a ReplicaSet. */
+export const asReplicaSet = ({ metadata, spec, status }: ReplicationController): ReplicaSet => ({
+  apiVersion: "apps/v1",
+  kind: "ReplicaSet",
+  metadata,
+  spec: { ...spec, selector: { matchLabels: spec.selector } },
+  status
+})
+
+export const defaultWithTemplate = (given: ReplicationController): ReplicationController => {
+  const defaulted = defaultReplicationController(given) as ReplicationController
+  const { spec } = defaulted
+  if (spec.template === undefined) return defaulted
+  return { ...defaulted, spec: { ...spec, template: defaultTemplate(spec.template) } }
+}
+
+const validatePods = (template: PodTemplate): Causes => {
+  const { activeDeadlineSeconds, restartPolicy } = template.spec
+  const causes = [...validateTemplate(template, "spec.template")]
+  if (restartPolicy !== "Always") {
+    causes.push(notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]))
+  }
+  if (activeDeadlineSeconds !== undefined) {
+    const detail = "activeDeadlineSeconds in ReplicationController is not Supported"
+    causes.push(forbidden("spec.template.spec.activeDeadlineSeconds", detail))
+  }
+  return causes
+}
+
+/** Unlike that of a ReplicaSet, the selector may change. */
+export const validateWithTemplate = (controller: ReplicationController): Causes => {
+  const { minReadySeconds, template } = controller.spec
+  return [
+    ...notNegative("spec.minReadySeconds", minReadySeconds),
+    ...validateReplicationController(controller),
+    ...(template === undefined ? [] : validatePods(template))
+  ]
+}

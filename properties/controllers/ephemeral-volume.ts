@@ -1,0 +1,67 @@
+/** Properties of generic ephemeral volumes. Those of the garbage collector cover the deletion of the claims. */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { templatesOf, wrongField } from "#model/controllers/ephemeral-volume.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { keyIn } from "#properties/controller/description.ts"
+import { retried_ms } from "#properties/history/bounds.ts"
+import { always, type Context, leadsTo, type Property, sometimes } from "#properties/property.ts"
+
+const queue = "ephemeral_volume"
+
+const missingClaim = (pod: Pod, { now }: Context): string | undefined => {
+  if (pod.spec.volumes?.some(({ ephemeral }) => ephemeral) !== true) return undefined
+  const names = [...templatesOf(pod).keys()]
+  return names.find((name) => now.persistentvolumeclaims.named(`${pod.metadata.namespace}/${name}`) === undefined)
+}
+
+/** Admission may refuse a claim for ever. */
+const mayBeRefused = ({ metadata: { namespace } }: Pod, { now }: Context): boolean => {
+  const limits = now.limitranges.by("namespace", namespace).flatMap(({ spec }) => spec.limits ?? [])
+  const quotas = now.resourcequotas.by("namespace", namespace).flatMap(({ spec }) => Object.keys(spec.hard ?? {}))
+  return (
+    now.namespaces.named(namespace)?.status.phase === "Terminating" ||
+    limits.some(({ type }) => type === "PersistentVolumeClaim") ||
+    quotas.some((name) => /(persistentvolumeclaims|requests\.storage)$/.test(name))
+  )
+}
+
+export const properties: ReadonlyArray<Property> = [
+  always({
+    id: "ephemeral-volume.claim-matches-template",
+    says: "the claim of an ephemeral volume is named after the pod and the volume, and has its owner and template",
+    trust: { taken: "that it created a claim: it must report every creation for which it receives a response" },
+    each: "sync.wrote",
+    recalls: ["sync.began"],
+    needs: ["pods", "persistentvolumeclaims"],
+    while: (_, { entity }) => keyIn(queue, entity) !== undefined,
+    check: ({ uid }, { last, now }) => {
+      const pod = now.pods.known(last("sync.began")?.event.uid ?? "")
+      const claim = now.persistentvolumeclaims.first(uid)?.object
+      if (pod === undefined || claim === undefined) return "wrote an object that is not the claim of a pod"
+      const field = wrongField(pod, claim)
+      return field === undefined || `created the claim ${claim.metadata.name} with a wrong ${field}`
+    }
+  }),
+  leadsTo({
+    id: "ephemeral-volume.claim-created",
+    says: "each ephemeral volume of a pod that is not terminating eventually has a claim",
+    each: "pods",
+    needs: ["persistentvolumeclaims"],
+    optional: ["limitranges", "resourcequotas", "namespaces"],
+    while: (pod, context) => !hasDeletionTimestamp(pod) && missingClaim(pod, context) !== undefined,
+    related: { persistentvolumeclaims: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace) },
+    unless: [{ name: "admission-limits-claims", when: mayBeRefused }],
+    by: "controller-manager",
+    reads: ["pods", "persistentvolumeclaims"],
+    queue,
+    within_ms: retried_ms,
+    detail: (pod, context) => `the claim ${missingClaim(pod, context)} does not exist`
+  }),
+  sometimes({
+    id: "ephemeral-volume.mounted",
+    says: "a pod mounts a generic ephemeral volume",
+    each: "volume.mounted",
+    while: ({ podUid, volume }, { now }) =>
+      now.pods.known(podUid)?.spec.volumes?.some(({ ephemeral, name }) => ephemeral && name === volume) === true
+  })
+]

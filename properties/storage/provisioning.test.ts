@@ -1,0 +1,57 @@
+/** The properties of expansion, topology and ephemeral claims, on correct and on wrong histories. */
+import { expect, it } from "vitest"
+import { driver, provisionedBy } from "#model/objects/volume-constants.ts"
+import { properties } from "#properties/all.ts"
+import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
+
+const object = (name, fields, metadata = {}) => ({ metadata: { name, uid: name, ...metadata }, ...fields })
+
+it("a claim may report only the capacity of its volume", () => {
+  const after = (storage) => {
+    const commits = new Commits()
+    const claim = (size) =>
+      object("data", { spec: { volumeName: "disk" }, status: { phase: "Bound", capacity: { storage: size } } })
+    return broken(named(properties, "storage.capacity-follows-volume"), [
+      commits.put(1, "persistentvolumes", object("disk", { spec: { capacity: { storage } } })),
+      commits.put(2, "persistentvolumeclaims", claim("1Gi")),
+      commits.put(3, "persistentvolumeclaims", claim("2Gi"))
+    ])
+  }
+  expect(after("2Gi")).toBeUndefined()
+  expect(after("1Gi")).toContain("its volume is smaller")
+})
+
+it("a volume may be reachable only where its class allows", () => {
+  const within = (values) => {
+    const commits = new Commits()
+    const allowedTopologies = [{ matchLabelExpressions: [{ key: "rack", values: ["a"] }] }]
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: "rack", operator: "In", values }] }]
+    const spec = { storageClassName: "near", nodeAffinity: { required: { nodeSelectorTerms } } }
+    return broken(named(properties, "storage.volume-in-allowed-topology"), [
+      ...["a", "b"].map((rack) =>
+        commits.put(1, "nodes", object(rack, { spec: {}, status: {} }, { labels: { rack } }))
+      ),
+      commits.put(2, "storageclasses", object("near", { allowedTopologies })),
+      commits.put(3, "persistentvolumes", object("disk", { spec }, { annotations: { [provisionedBy]: driver } }))
+    ])
+  }
+  expect(within(["a"])).toBeUndefined()
+  expect(within(["a", "b"])).toContain("is reachable from b")
+})
+
+it("an ephemeral claim must match its template", () => {
+  const createdWith = (storageClassName) => {
+    const commits = new Commits()
+    const volumes = [{ name: "tmp", ephemeral: { volumeClaimTemplate: { spec: { storageClassName: "fast" } } } }]
+    const ownerReferences = [{ uid: "pod", controller: true, blockOwnerDeletion: true }]
+    const sync = (event) => [2, "controller-manager/0", event, "ephemeral_volume:default/web"]
+    return broken(named(properties, "ephemeral-volume.claim-matches-template"), [
+      commits.put(1, "pods", podOf("web", "pod", { volumes })),
+      sync({ type: "sync.began", uid: "pod" }),
+      commits.put(2, "persistentvolumeclaims", object("web-tmp", { spec: { storageClassName } }, { ownerReferences })),
+      sync({ type: "sync.wrote", verb: "create", resource: "persistentvolumeclaims", uid: "web-tmp" })
+    ])
+  }
+  expect(createdWith("fast")).toBeUndefined()
+  expect(createdWith("slow")).toContain("spec.storageClassName")
+})
