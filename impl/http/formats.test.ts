@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { decodeBody as decodeBySchema } from "#impl/api-server/decode.ts"
 import { decodeBody } from "#impl/http/bodies.ts"
 import { checkDuplicateFields } from "#impl/http/duplicate-fields.ts"
-import { fromJson } from "#model/cel/json.ts"
+import { fromJson } from "#model/objects/cel/json.ts"
 import { validateKeywords } from "#model/objects/custom-schema.ts"
 import { exactJson, parseExactJson } from "#model/objects/large-integers.ts"
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { compileCel } from "#properties/expectations/cel.ts"
-import { CostExceeded } from "#model/cel/cost.ts"
+import { CostExceeded } from "#model/objects/cel/cost.ts"
 import { unknownField } from "#properties/expectations/field-paths.ts"
 import { builtInKinds, definedKinds, kindsNamed } from "#properties/expectations/kinds.ts"
 

@@ -1,9 +1,9 @@
 /** Compiles the CEL expression of an expectation, which reads either `object` or `objects`. */
-import { compile, type Environment, libraryWith } from "#model/cel.ts"
-import { fromJson } from "#model/cel/json.ts"
-import type { Node } from "#model/cel/syntax.ts"
-import { dyn, listOf, mapOf, mayBe, string } from "#model/cel/types.ts"
-import { CelError, NoOverload, NoSuchField, typeNameOf } from "#model/cel/values.ts"
+import { compile, type Environment, libraryWith } from "#model/objects/cel.ts"
+import { fromJson } from "#model/objects/cel/json.ts"
+import type { Node } from "#model/objects/cel/syntax.ts"
+import { dyn, listOf, mapOf, mayBe, string } from "#model/objects/cel/static-types.ts"
+import { CelError, NoOverload, NoSuchField, typeNameOf } from "#model/objects/cel/values.ts"
 import { expectationFunctions } from "#properties/expectations/functions.ts"
 import { isSecret } from "#properties/expectations/secrets.ts"
 

@@ -1,5 +1,5 @@
 /** Checks the fields that a CEL expression reads against the schema of the selected kind. */
-import { literalText, type Node, type NodeOf, unescaped } from "#model/cel/syntax.ts"
+import { literalText, type Node, type NodeOf, unescaped } from "#model/objects/cel/syntax.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Expression } from "#properties/expectations/cel.ts"
 import { type FieldSchema, type KnownKind, resolved } from "#properties/expectations/kinds.ts"

@@ -1,9 +1,9 @@
 /** The CEL functions that expectations have beside those of Kubernetes. */
-import { base64Of, fromJson } from "#model/cel/json.ts"
-import type { Functions } from "#model/cel/library.ts"
-import { orderMethods, parseQuantity } from "#model/cel/quantities.ts"
-import { hexOf, textOf } from "#model/cel/text.ts"
-import { compare, fail, type Fields } from "#model/cel/values.ts"
+import { base64Of, fromJson } from "#model/objects/cel/json.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { orderMethods, parseQuantity } from "#model/objects/cel/quantities.ts"
+import { hexOf, textOf } from "#model/objects/cel/text.ts"
+import { compare, fail, type Fields } from "#model/objects/cel/values.ts"
 import { quantity } from "#model/objects/quantity.ts"
 
 const at = (value: unknown, ...path: ReadonlyArray<string>): unknown =>

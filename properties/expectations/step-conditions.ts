@@ -2,7 +2,7 @@
 import type { StepOf } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { compileCel } from "#properties/expectations/cel.ts"
-import { CostExceeded } from "#model/cel/cost.ts"
+import { CostExceeded } from "#model/objects/cel/cost.ts"
 import { expressionText } from "#properties/expectations/secrets.ts"
 import { foundText, selectionText } from "#properties/expectations/selection.ts"
 import { nameOf } from "#properties/property/declaration.ts"

@@ -5,9 +5,9 @@
  */
 import { attempt } from "#impl/api-server/cel/attempt.ts"
 import { authorizerFunctions } from "#impl/api-server/cel/authorizer.ts"
-import { compile, libraryWith, type Program } from "#model/cel.ts"
-import { bool, dyn, listOf, mapOf, objectOf, string, type Type } from "#model/cel/types.ts"
-import { fail } from "#model/cel/values.ts"
+import { compile, libraryWith, type Program } from "#model/objects/cel.ts"
+import { bool, dyn, listOf, mapOf, objectOf, string, type Type } from "#model/objects/cel/static-types.ts"
+import { fail } from "#model/objects/cel/values.ts"
 
 export interface Named {
   readonly name: string

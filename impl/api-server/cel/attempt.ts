@@ -1,6 +1,6 @@
 /** Runs CEL programs whose errors are results. */
-import { CostExceeded } from "#model/cel/cost.ts"
-import { CelError } from "#model/cel/values.ts"
+import { CostExceeded } from "#model/objects/cel/cost.ts"
+import { CelError } from "#model/objects/cel/values.ts"
 
 /** Returns the value, or the Error of the evaluation. */
 export const attempt = (run: () => unknown): unknown => {

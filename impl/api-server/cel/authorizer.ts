@@ -1,6 +1,6 @@
 /** The variable `authorizer` of admission policies. Source: apiserver pkg/cel/library/authz.go, v1.36. */
-import type { Functions } from "#model/cel/library.ts"
-import { Typed } from "#model/cel/values.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { Typed } from "#model/objects/cel/values.ts"
 import {
   accountUserName,
   type Action,

@@ -6,10 +6,10 @@
  * Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go, pkg/apis/apiextensions/validation, v1.36.
  */
 import { asMessage, attempt } from "#impl/api-server/cel/attempt.ts"
-import { compile, type Program } from "#model/cel.ts"
-import { fromJson } from "#model/cel/json.ts"
-import { mayBe, optionalOf, typeOfSchema } from "#model/cel/types.ts"
-import { NoOverload, Optional } from "#model/cel/values.ts"
+import { compile, type Program } from "#model/objects/cel.ts"
+import { fromJson } from "#model/objects/cel/json.ts"
+import { mayBe, optionalOf, typeOfSchema } from "#model/objects/cel/static-types.ts"
+import { NoOverload, Optional } from "#model/objects/cel/values.ts"
 import { type Part, partsOf } from "#model/objects/definition/parts.ts"
 import { defaultedParts } from "#model/objects/definition/schema.ts"
 import {

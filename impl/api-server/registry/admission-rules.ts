@@ -4,7 +4,7 @@
  * Source: kubernetes apis/admissionregistration/validation, v1.36.
  */
 import { Expressions, type Owner } from "#impl/api-server/cel/admission.ts"
-import { mayBe } from "#model/cel/types.ts"
+import { mayBe } from "#model/objects/cel/static-types.ts"
 import {
   type AdmissionPolicy,
   defaultPolicy,

@@ -29,7 +29,7 @@ export const notesIn = (source: string): ReadonlyArray<string> => {
 const sections: ReadonlyArray<readonly [string, RegExp]> = [
   ["etcd", /^etcd/],
   ["API server", /^(api-server|limits\/api-server|cluster\.ts)/],
-  ["Objects and validation", /^(objects|cel)/],
+  ["Objects and validation", /^objects/],
   ["Clients, informers and the controller framework", /^(client|informer|work-queue|leader-election|controller[./])/],
   ["Scheduler", /^scheduler/],
   ["Controllers", /^controllers/],

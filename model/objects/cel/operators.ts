@@ -1,8 +1,8 @@
 /**
- * CEL's comparisons, arithmetic and conversions to numbers. Source: cel-spec doc/langdef.md, "Standard Definitions".
+ * CEL's comparisons, arithmetic and conversions to numbers. Source: CEL's language definition, "Standard Definitions".
  */
-import type { Functions } from "#model/cel/library.ts"
-import { compare, equals, fail, int, orderedTypes, Typed, typeNameOf, Uint } from "#model/cel/values.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { compare, equals, fail, int, orderedTypes, Typed, typeNameOf, Uint } from "#model/objects/cel/values.ts"
 
 /** The results of `compare` for which each operator is true. */
 const orders = { "<": [-1], "<=": [-1, 0], ">": [1], ">=": [0, 1] }

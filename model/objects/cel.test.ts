@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { compile } from "#model/cel.ts"
-import { CelError } from "#model/cel/values.ts"
+import { compile } from "#model/objects/cel.ts"
+import { CelError } from "#model/objects/cel/values.ts"
 
 /** An integration test compares the same rows with kube-apiserver. */
-const rows = readFileSync(new URL("../traces/fixtures/api/cel.tsv", import.meta.url), "utf8")
+const rows = readFileSync(new URL("../../traces/fixtures/api/cel.tsv", import.meta.url), "utf8")
   .trim()
   .split("\n")
   .slice(1)

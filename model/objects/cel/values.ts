@@ -1,7 +1,7 @@
 /**
  * The values of CEL: an int is a bigint, a double a number, a list an array, and an object or a map a Map.
  *
- * Source: cel-spec doc/langdef.md, "Values"; apiserver pkg/cel/common/values.go, v1.36.
+ * Source: CEL's language definition, "Values"; apiserver pkg/cel/common/values.go, v1.36.
  */
 export type List = ReadonlyArray<unknown>
 export type Fields = ReadonlyMap<unknown, unknown>

@@ -1,6 +1,6 @@
 /** Writes CEL values as text, for `string` and `format`. Source: cel-go common/types, ext/formatting.go. */
-import { durationText, timestampText } from "#model/cel/times.ts"
-import { fail, keyOf, type List, Typed, typeNameOf, utf8 } from "#model/cel/values.ts"
+import { durationText, timestampText } from "#model/objects/cel/times.ts"
+import { fail, keyOf, type List, Typed, typeNameOf, utf8 } from "#model/objects/cel/values.ts"
 
 const withExponent = (value: number, digits?: number): string =>
   value.toExponential(digits).replace(/(?<=e.)\d$/, "0$&")

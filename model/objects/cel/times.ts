@@ -1,7 +1,7 @@
 /** CEL's timestamps and durations, in nanoseconds. Source: cel-go common/types/{timestamp,duration}.go. */
-import type { Functions } from "#model/cel/library.ts"
-import { notConvertible } from "#model/cel/operators.ts"
-import { fail, int, Typed } from "#model/cel/values.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { notConvertible } from "#model/objects/cel/operators.ts"
+import { fail, int, Typed } from "#model/objects/cel/values.ts"
 import { parseGoDuration, second_ns } from "#model/objects/duration.ts"
 import { hasFormat } from "#model/objects/string-formats.ts"
 import { dateOf, millisOf } from "#model/objects/time.ts"

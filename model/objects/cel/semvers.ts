@@ -1,7 +1,7 @@
 /** Kubernetes' CEL functions on versions. Source: semver.org; apiserver pkg/cel/library/semverlib.go, v1.36. */
-import type { Functions } from "#model/cel/library.ts"
-import { orderMethods } from "#model/cel/quantities.ts"
-import { compare, fail, Typed } from "#model/cel/values.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { orderMethods } from "#model/objects/cel/quantities.ts"
+import { compare, fail, Typed } from "#model/objects/cel/values.ts"
 
 /** The three numbers, then the identifiers of the pre-release. */
 type Semver = Typed<ReadonlyArray<bigint | string>>

@@ -3,9 +3,9 @@
  *
  * Source: cel-go ext/strings.go, version 2; apiserver pkg/cel/library/regex.go, v1.36.
  */
-import type { Functions } from "#model/cel/library.ts"
-import { format, textOf } from "#model/cel/text.ts"
-import { fail, type List, noOverload, utf8 } from "#model/cel/values.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { format, textOf } from "#model/objects/cel/text.ts"
+import { fail, type List, noOverload, utf8 } from "#model/objects/cel/values.ts"
 import { compiled } from "#model/objects/custom-schema.ts"
 
 const lengthOf = (text: string): bigint => BigInt(Array.from(text).length)

@@ -3,8 +3,8 @@
  *
  * Source: apiserver pkg/cel/library/quantity.go; apimachinery pkg/api/resource/quantity.go, v1.36.
  */
-import type { Functions } from "#model/cel/library.ts"
-import { fail, Typed } from "#model/cel/values.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { fail, Typed } from "#model/objects/cel/values.ts"
 import { addQuantities, canonical, compareQuantities, quantity, subtractQuantities } from "#model/objects/quantity.ts"
 
 type Quantity = Typed<{ readonly text: string; readonly isInteger: boolean }>

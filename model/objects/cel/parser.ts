@@ -1,7 +1,7 @@
-/** Parses a CEL expression by recursive descent. Source: cel-spec doc/langdef.md, "Syntax" and "Macros". */
-import type { Entry, Node } from "#model/cel/syntax.ts"
-import { syntaxError, type Token, tokensOf } from "#model/cel/tokens.ts"
-import { fail, int } from "#model/cel/values.ts"
+/** Parses a CEL expression by recursive descent. Source: CEL's language definition, "Syntax" and "Macros". */
+import type { Entry, Node } from "#model/objects/cel/syntax.ts"
+import { syntaxError, type Token, tokensOf } from "#model/objects/cel/tokens.ts"
+import { fail, int } from "#model/objects/cel/values.ts"
 
 /** From the weakest to the strongest. */
 const binaryOperators = [["||"], ["&&"], ["<", "<=", ">", ">=", "==", "!=", "in"], ["+", "-"], ["*", "/", "%"]]

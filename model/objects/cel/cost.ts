@@ -1,5 +1,5 @@
 /** Limits the work of one evaluation of a CEL expression. It counts operations, so every machine gives one result. */
-import { type List, Typed } from "#model/cel/values.ts"
+import { type List, Typed } from "#model/objects/cel/values.ts"
 
 /** Kubernetes allows 1,000,000 for a rule about one object; an expectation may compare all pairs of a set. */
 export const celCost_max = 3_000_000

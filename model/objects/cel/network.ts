@@ -3,8 +3,8 @@
  *
  * Source: apiserver pkg/cel/library/{urls,ip,cidr,format}.go, v1.36.
  */
-import type { Functions } from "#model/cel/library.ts"
-import { fail, Optional, Typed } from "#model/cel/values.ts"
+import type { Functions } from "#model/objects/cel/library.ts"
+import { fail, Optional, Typed } from "#model/objects/cel/values.ts"
 import {
   type Address,
   isWithin,

@@ -1,8 +1,17 @@
-/** One evaluation of a checked CEL expression. Source: cel-spec doc/langdef.md, "Evaluation". */
-import { callCost, celCost_max, CostExceeded, errorCost, traversalCost } from "#model/cel/cost.ts"
-import type { Library } from "#model/cel/library.ts"
-import { type Entry, type Node, type NodeOf, unescaped } from "#model/cel/syntax.ts"
-import { CelError, compare, fail, keyOf, noOverload, NoSuchField, Optional, typeValues } from "#model/cel/values.ts"
+/** One evaluation of a checked CEL expression. Source: CEL's language definition, "Evaluation". */
+import { callCost, celCost_max, CostExceeded, errorCost, traversalCost } from "#model/objects/cel/cost.ts"
+import type { Library } from "#model/objects/cel/library.ts"
+import { type Entry, type Node, type NodeOf, unescaped } from "#model/objects/cel/syntax.ts"
+import {
+  CelError,
+  compare,
+  fail,
+  keyOf,
+  noOverload,
+  NoSuchField,
+  Optional,
+  typeValues
+} from "#model/objects/cel/values.ts"
 
 /** The innermost variable of a macro, and those around it. */
 type Scope = { readonly name: string; readonly value: unknown; readonly outer: Scope } | undefined

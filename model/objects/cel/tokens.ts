@@ -1,5 +1,5 @@
-/** Splits a CEL expression into tokens. Source: cel-spec doc/langdef.md, "Syntax". */
-import { fail, Uint } from "#model/cel/values.ts"
+/** Splits a CEL expression into tokens. Source: CEL's language definition, "Syntax". */
+import { fail, Uint } from "#model/objects/cel/values.ts"
 
 export interface Token {
   readonly type: "literal" | "name" | "quotedName" | "symbol" | "end"

@@ -1,6 +1,6 @@
 /** Converts between JSON and the values of CEL. Source: apiserver pkg/cel/common/values.go, v1.36. */
-import { durationOf, parseTimestamp } from "#model/cel/times.ts"
-import { fail, Typed, Uint, unordered } from "#model/cel/values.ts"
+import { durationOf, parseTimestamp } from "#model/objects/cel/times.ts"
+import { fail, Typed, Uint, unordered } from "#model/objects/cel/values.ts"
 import { type CustomSchema, fieldOf } from "#model/objects/custom-schema.ts"
 import { parseSchemaDuration } from "#model/objects/duration.ts"
 import { approximated, bigintOf, integerValue, isLargeInteger } from "#model/objects/large-integers.ts"

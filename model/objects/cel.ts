@@ -1,24 +1,24 @@
 /**
  * Compiles an expression in Kubernetes' dialect of CEL, for CRD rules, admission policies and expectations.
  *
- * Source: cel-spec doc/langdef.md; apiserver pkg/cel/environment/base.go, v1.36.
+ * Source: CEL's language definition; apiserver pkg/cel/environment/base.go, v1.36.
  * Deviates: The cost of a CEL expression is not estimated in advance, so Plimsoll accepts a rule on an unbounded list
  * that Kubernetes rejects as too expensive. One evaluation may take 3,000,000 operations.
  */
-import { Checker } from "#model/cel/checker.ts"
-import { collections } from "#model/cel/collections.ts"
-import { Evaluation } from "#model/cel/evaluation.ts"
-import { type Functions, Library } from "#model/cel/library.ts"
-import { network } from "#model/cel/network.ts"
-import { operators } from "#model/cel/operators.ts"
-import { Parser } from "#model/cel/parser.ts"
-import { quantities } from "#model/cel/quantities.ts"
-import { semvers } from "#model/cel/semvers.ts"
-import { strings } from "#model/cel/strings.ts"
-import type { Node } from "#model/cel/syntax.ts"
-import { times } from "#model/cel/times.ts"
-import type { Type } from "#model/cel/types.ts"
-import { CelError, typeValues } from "#model/cel/values.ts"
+import { Checker } from "#model/objects/cel/checker.ts"
+import { collections } from "#model/objects/cel/collections.ts"
+import { Evaluation } from "#model/objects/cel/evaluation.ts"
+import { type Functions, Library } from "#model/objects/cel/library.ts"
+import { network } from "#model/objects/cel/network.ts"
+import { operators } from "#model/objects/cel/operators.ts"
+import { Parser } from "#model/objects/cel/parser.ts"
+import { quantities } from "#model/objects/cel/quantities.ts"
+import { semvers } from "#model/objects/cel/semvers.ts"
+import { strings } from "#model/objects/cel/strings.ts"
+import type { Node } from "#model/objects/cel/syntax.ts"
+import { times } from "#model/objects/cel/times.ts"
+import type { Type } from "#model/objects/cel/static-types.ts"
+import { CelError, typeValues } from "#model/objects/cel/values.ts"
 
 /** Kubernetes' functions and these, which take precedence. */
 export const libraryWith = (functions: Functions): Library =>

@@ -3,9 +3,9 @@
  *
  * Source: apiserver pkg/cel/library/lists.go, v1.36; cel-go ext/{lists,sets}.go, cel/library.go.
  */
-import { type Functions, Library } from "#model/cel/library.ts"
-import { operators } from "#model/cel/operators.ts"
-import { times } from "#model/cel/times.ts"
+import { type Functions, Library } from "#model/objects/cel/library.ts"
+import { operators } from "#model/objects/cel/operators.ts"
+import { times } from "#model/objects/cel/times.ts"
 import {
   compare,
   contains,
@@ -19,7 +19,7 @@ import {
   Optional,
   Typed,
   unordered
-} from "#model/cel/values.ts"
+} from "#model/objects/cel/values.ts"
 
 /** Adding to a set is a union, and adding to a map list replaces the items that have the same keys. */
 const concatenated = (a: List, b: List): List => {

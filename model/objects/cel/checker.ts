@@ -1,14 +1,14 @@
 /**
  * Infers the type of a CEL expression, and rejects unknown names and fields, and calls that no overload accepts.
  *
- * Source: cel-spec doc/langdef.md, "Gradual Type Checking"; cel-go cel/validator.go.
+ * Source: CEL's language definition, "Gradual Type Checking"; cel-go cel/validator.go.
  * Deviates: The CEL type checker treats all object types as compatible, and does not check the item types of the
  * lists that functions receive.
  */
-import type { Library } from "#model/cel/library.ts"
-import { type Entry, literalText, type Node, type NodeOf, unescaped } from "#model/cel/syntax.ts"
-import { bool, commonType, dyn, listOf, mapOf, mayBe, optionalOf, type Type } from "#model/cel/types.ts"
-import { fail, typeNameOf, typeValues } from "#model/cel/values.ts"
+import type { Library } from "#model/objects/cel/library.ts"
+import { type Entry, literalText, type Node, type NodeOf, unescaped } from "#model/objects/cel/syntax.ts"
+import { bool, commonType, dyn, listOf, mapOf, mayBe, optionalOf, type Type } from "#model/objects/cel/static-types.ts"
+import { fail, typeNameOf, typeValues } from "#model/objects/cel/values.ts"
 import { ownValue } from "#model/objects/own.ts"
 
 type Locals = ReadonlyMap<string, Type>

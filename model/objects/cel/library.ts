@@ -1,6 +1,6 @@
 /** Finds the overloads of CEL's functions, by static types for the checker and by values for an evaluation. */
-import { commonType, dyn, type Type } from "#model/cel/types.ts"
-import { type List, noOverload, typeNameOf } from "#model/cel/values.ts"
+import { commonType, dyn, type Type } from "#model/objects/cel/static-types.ts"
+import { type List, noOverload, typeNameOf } from "#model/objects/cel/values.ts"
 
 type Implementation = (...args: ReadonlyArray<never>) => unknown
 /**
