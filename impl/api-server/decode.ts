@@ -71,11 +71,13 @@ const goFields: Readonly<Record<string, Readonly<Record<"kept" | "omitted", Read
  * Returns the test for the values of a field that count as absent.
  * Deviates: A 0 or false that a client writes in a status is stored, also where Go would omit it.
  */
-const absenceTest = (schemaName: string, name: string, schema: Schema): ((value: unknown) => boolean) => {
+const absenceTest = (schemaName: string, name: string, schema: Schema): Field["isAbsent"] => {
   const parts = schemaName.split(".")
   const qualified = `${parts.at(-1)}.${name}`
   const go = goFields[parts.slice(-3).join("_")]
   if (disabledFields.has(qualified)) return () => true
+  // A lifecycle that had only a stop signal is dropped with it.
+  if (name === "lifecycle") return (_decoded, given) => Object.keys(given as Fields).join() === "stopSignal"
   if (keptWhenEmpty.has(qualified) || go?.kept.includes(name)) return () => false
   if (go?.omitted.includes(name) && !/(Status|Condition|Terminated)$/.test(schemaName)) return (value) => !value
   if (schema.type === "array") return (value) => (value as ReadonlyArray<unknown>).length === 0
@@ -205,7 +207,7 @@ const record = (item: Decoder, zero: unknown): Decoder => (value, path, problems
 interface Field {
   readonly name: string
   readonly clean: Decoder
-  readonly isAbsent: (value: unknown) => boolean
+  readonly isAbsent: (decoded: unknown, given: unknown) => boolean
   /** Creates Go's zero value, for a field that is always written. */
   readonly zero: (() => unknown) | undefined
 }
@@ -248,7 +250,7 @@ const struct = (schema: Schema, schemaName: string): Decoder => {
       const given = value[key]
       const decoded = given === null || given === undefined ? undefined
         : field.clean(given, childPath(path, key, problems), problems, baseFields?.[key])
-      const isAbsent = decoded !== undefined && field.isAbsent(decoded)
+      const isAbsent = decoded !== undefined && field.isAbsent(decoded, given)
       if (decoded === given && !isAbsent) continue
       changed ??= { ...value }
       if (decoded === undefined || isAbsent) delete changed[key]
@@ -272,6 +274,7 @@ const sameFields = (a: Fields, b: Fields): boolean => {
 /** The `items` and `additionalProperties` of a CRD's schema. Go drops their unknown fields even when it is strict. */
 const nestedSchema = (name: string): Decoder => (value, path, problems) => {
   if (name.endsWith("OrBool") ? typeof value === "boolean" : Array.isArray(value)) return value
+  if (name.endsWith("OrArray") && !isRecord(value)) return undefined
   const inner = { ...problems, unknown: [] }
   const decoded = named(name.replace(/Or\w+$/, ""))(value, path, inner)
   problems.wrong = inner.wrong

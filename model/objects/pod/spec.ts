@@ -96,7 +96,10 @@ export const validatePodSpec = (spec: PodSpec, field: string): Causes => {
 
 const validateVolumesOfPod = ({ metadata, spec: { volumes = [] } }: Pod): Causes => {
   const claims = volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => `${metadata.name}-${name}`)
-  return eachItem(volumes, "spec.volumes", ({ ephemeral, image, name, persistentVolumeClaim }, at) => {
+  return eachItem(volumes, "spec.volumes", (volume, at) => {
+    const { ephemeral, image, name, persistentVolumeClaim } = volume
+    // Several sources are an error of their own.
+    if (Object.keys(volume).length > 2) return []
     if (image !== undefined) return requiredFields(image, `${at}.image`, "reference")
     if (ephemeral !== undefined) {
       const claim = `${metadata.name}-${name}`

@@ -53,7 +53,7 @@ export const validateClusterIPs = (spec: ServiceSpec, existing: ServiceSpec | un
     ...causes,
     ...(new Set(own).size === own.length ? []
       : [invalidValue(clusterIPs, all, "may specify no more than one IP for each IP family")]),
-    ...(isHeadless(spec) ? [] : own.flatMap((family, i) =>
+    ...(all[0] === headless ? [] : own.flatMap((family, i) =>
       !families.includes(given[i] ?? "") || given[i] === family ? []
       : [invalidValue(`${clusterIPs}[${i}]`, all[i], `expected an ${given[i]} value as indicated by `
         + `\`ipFamilies[${i}]\``)]))

@@ -40,6 +40,9 @@ const toReal: Send = async (method, path, body) => {
 const toSimulated: Send = (method, path, body) =>
   simulated.send({ at_ms: 0, method, path, body, type: method === "PATCH" ? "application/json-patch+json" : "" })
 
+/** The fields whose rules differ between the real server, 1.34, and 1.36. docs/serve.md gives the sources. */
+const changedSince134 = / \S*(initContainers\.0\.restartPolicyRules|serviceAccountTokenInSecrets)\S* = /
+
 const warningsOf = ({ warning }: Answered): string =>
   warning
     .split(/(?:, )?299 - /)
@@ -52,6 +55,7 @@ it("gives the same decision and field paths for 99.5% of the changes", async () 
   const own = await responsesTo(changes, toSimulated)
   const pairs = changes.map((change, i) => ({ change, expected: real[i]!, found: own[i]! }))
   const differing = pairs.filter(({ expected, found }) => decisionOf(expected) !== decisionOf(found))
+  const byVersion = differing.filter(({ change }) => changedSince134.test(describeChange(change))).length
   const accepted = pairs.filter(({ expected }) => expected.code < 400)
   const otherWarnings = accepted.filter(({ expected, found }) => warningsOf(expected) !== warningsOf(found))
   const lines = differing.map(
@@ -59,10 +63,11 @@ it("gives the same decision and field paths for 99.5% of the changes", async () 
       `${describeChange(change)}\n  real      ${decisionOf(expected)}\n  simulated ${decisionOf(found)}\n`
   )
   process.stdout.write(
-    `${lines.join("")}Seed ${seed}: ${count - differing.length} of ${count} responses agree. ` +
+    `${lines.join("")}Seed ${seed}: ${count - differing.length} of ${count} responses agree, ` +
+      `and ${byVersion} differ in fields that 1.36 validates differently. ` +
       `The real server rejected ${count - accepted.length}. Of the rest, ${otherWarnings.length} differ in warnings.\n`
   )
-  expect(differing.length / count).toBeLessThanOrEqual(0.005)
+  expect((differing.length - byVersion) / count).toBeLessThanOrEqual(0.005)
   expect(otherWarnings.length / accepted.length).toBeLessThanOrEqual(0.02)
   expect(Math.min(accepted.length, count - accepted.length) / count).toBeGreaterThan(0.3)
 }, 3_600_000)
