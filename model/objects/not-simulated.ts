@@ -34,8 +34,9 @@ const podRules: ReadonlyArray<Rule<GivenPodSpec>> = [
   ["Pod-level resources count only in quotas", (spec) => Object.keys(spec.resources ?? {}).length > 0],
   ["The namespaceSelector of pod affinity does not see the labels of namespaces",
     ({ affinity }) => selectsNamespaces(affinity?.podAffinity) || selectsNamespaces(affinity?.podAntiAffinity)],
-  ["A regular container's restartPolicy and all restartPolicyRules are ignored", (spec) =>
-    spec.containers?.some((one) => one.restartPolicy) || containersIn(spec).some((one) => one.restartPolicyRules)],
+  ["The restartPolicy of a container that is no sidecar, and all restartPolicyRules, are ignored", (spec) =>
+    spec.containers?.some(({ restartPolicy }) => restartPolicy) || containersIn(spec)
+      .some(({ restartPolicy = "Always", restartPolicyRules }) => restartPolicy !== "Always" || restartPolicyRules)],
   ["Containers use no ephemeral storage, so its limits evict no pod",
     (spec) => containersIn(spec).some(({ resources }) => resources?.limits?.["ephemeral-storage"] !== undefined)],
   ["Inline volumes such as csi, nfs and image are empty and always mount",
