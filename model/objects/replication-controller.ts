@@ -4,15 +4,16 @@
  * Source: kubernetes apis/core/validation ValidateReplicationControllerSpec, pkg/controller/replication/conversion.go,
  * v1.36.
  */
-import { type Causes, forbidden, notNegative, notSupported } from "#model/objects/causes.ts"
+import { type Causes, notNegative } from "#model/objects/causes.ts"
 import type { NamespacedMeta, Replace, Schemas, With } from "#model/objects/metadata.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
-import { defaultTemplate, validateTemplate } from "#model/objects/pod/template.ts"
+import { defaultTemplate } from "#model/objects/pod/template.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import {
   defaultReplicationController,
   validateReplicationController
 } from "#model/objects/stored/replication-controller.ts"
+import { validateRunningTemplate } from "#model/objects/workload.ts"
 
 export type GivenReplicationController = Schemas["io.k8s.api.core.v1.ReplicationController"]
 
@@ -43,25 +44,12 @@ export const defaultWithTemplate = (given: ReplicationController): ReplicationCo
   return { ...defaulted, spec: { ...spec, template: defaultTemplate(spec.template) } }
 }
 
-const validatePods = (template: PodTemplate): Causes => {
-  const { activeDeadlineSeconds, restartPolicy } = template.spec
-  const causes = [...validateTemplate(template, "spec.template")]
-  if (restartPolicy !== "Always") {
-    causes.push(notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]))
-  }
-  if (activeDeadlineSeconds !== undefined) {
-    const detail = "activeDeadlineSeconds in ReplicationController is not Supported"
-    causes.push(forbidden("spec.template.spec.activeDeadlineSeconds", detail))
-  }
-  return causes
-}
-
 /** Unlike that of a ReplicaSet, the selector may change. */
 export const validateWithTemplate = (controller: ReplicationController): Causes => {
   const { minReadySeconds, template } = controller.spec
   return [
     ...notNegative("spec.minReadySeconds", minReadySeconds),
     ...validateReplicationController(controller),
-    ...(template === undefined ? [] : validatePods(template))
+    ...(template === undefined ? [] : validateRunningTemplate("ReplicationController", {}, template))
   ]
 }

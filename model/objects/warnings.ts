@@ -143,6 +143,7 @@ const rules: Readonly<Record<string, Rule<never>>> = {
   pods: (pod: PodTemplate, existing) =>
     existing ? [] : [...nameWarnings(pod.metadata, "the Pod's hostname"), ...podWarnings(pod, "")],
   podtemplates: ({ template }: Workload["spec"]) => podWarnings(template, "template."),
+  replicationcontrollers: workloadWarnings,
   replicasets: workloadWarnings,
   deployments: workloadWarnings,
   jobs: workloadWarnings,

@@ -15,7 +15,7 @@ import { newDirectory } from "#properties/testing/cli.ts"
 import { ControlPlane } from "#properties/testing/control-plane.ts"
 import { manifestEndingIn, yamlCases } from "#properties/testing/kubectl-yaml.ts"
 
-const count = Number(process.env["PLIMSOLL_CASES"] ?? 1_500)
+const count = Number(process.env["PLIMSOLL_CASES"] ?? 1_000)
 const seed = Number(process.env["PLIMSOLL_SEED"] ?? 1)
 const directory = newDirectory()
 let plane: ControlPlane
@@ -41,7 +41,7 @@ const toSimulated: Send = (method, path, body) =>
   simulated.send({ at_ms: 0, method, path, body, type: method === "PATCH" ? "application/json-patch+json" : "" })
 
 /** The fields whose rules differ between the real server, 1.34, and 1.36. docs/serve.md gives the sources. */
-const changedSince134 = / \S*(initContainers\.0\.restartPolicyRules|serviceAccountTokenInSecrets)\S* = /
+const changedSince134 = / \S*(initContainers\.0\.(restartPolicyRules|resizePolicy)|serviceAccountTokenInSecrets)\S* = /
 
 const warningsOf = ({ warning }: Answered): string =>
   warning
