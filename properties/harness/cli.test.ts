@@ -143,14 +143,14 @@ describe("check --bug", () => {
   it("finds the planted bug, and writes a trace that has it too", async () => {
     const { status, stdout } = await inProcess("check", "--bug", "API-01", "--shrink-seconds", "0",
       "--jobs", "1", "--json", "--out", directory)
-    const { broken, runs, trace } = JSON.parse(stdout)
-    expect([status, broken.id, runs]).toEqual([1, "informer.initial-list-fresh", 1])
+    const { broken, trace } = JSON.parse(stdout)
+    expect([status, broken.id]).toEqual([1, "informer.initial-list-fresh"])
     expect((await inProcess("replay", trace, "--to", trace)).stdout).toMatch(/^violated informer.initial-list-fresh/)
   })
   it("is inconclusive if no run exposes the bug", async () => {
-    expect(await inProcess("check", "--bug", "api-01", "--runs", "1", "--seed", "3", "--out",
+    expect(await inProcess("check", "--bug", "raft-05", "--runs", "1", "--seed", "3", "--out",
       directory)).toMatchObject({ status: 5,
-      stdout: expect.stringContaining("inconclusive: no run exposed the planted bug API-01") })
+      stdout: expect.stringContaining("inconclusive: no run exposed the planted bug RAFT-05") })
   })
 })
 

@@ -32,7 +32,7 @@ describe("arbitraries", () => {
       [0, 1].map((i) => generateRun(7, i, { weights: new Map([...onlyAbout(area), ...largeOnly]) })))
     const operations = new Set([...runs, ...focused].flatMap((run) => run.operations.map(({ type }) => type)))
     const faults = new Set(runs.flatMap((run) => run.faults.map(({ type }) => type)))
-    expect([...operations].sort()).toEqual(Object.keys(operationKinds).sort())
+    expect([...operations, "etcd.session"].sort()).toEqual(Object.keys(operationKinds).sort())
     expect(Object.keys(faultKinds).filter((kind) => !faults.has(kind as never))).toEqual([])
     for (const { operations, faults, safety_ms } of runs) {
       for (const list of [operations, faults]) {

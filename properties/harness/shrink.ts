@@ -16,6 +16,7 @@ import { validFaults } from "#properties/harness/generators/fault-constraints.ts
 import { sizeOf, type RunInput, type Topology } from "#properties/harness/generators/run-input.ts"
 import { simplerOperation } from "#properties/harness/generators/operations/table.ts"
 import type { Sliced } from "#properties/harness/processes/slices.ts"
+import { atFixedTime, directedOption } from "#properties/harness/run/directed-steps.ts"
 
 /** The identity and the time of a candidate's failure. */
 export interface Failure {
@@ -91,6 +92,7 @@ export class Shrinker {
   *candidates(first: Outcome): Candidates<void> {
     const cut = cutAtOutcome(this.best, first)
     if (this.#hasFailureDetails) yield* this.accepts(cut)
+    if (this.best.swarm.includes(directedOption)) yield* withFixedTimes(this)
     for (let before = ""; before !== JSON.stringify(this.best);) {
       before = JSON.stringify(this.best)
       yield* shrinkTime(this)
@@ -271,6 +273,15 @@ function* shrinkTopology(shrinker: Shrinker): Candidates<void> {
         (yield* shrinker.accepts(withTopology(shrinker.best, { ...topology, [count]: fewer })))) break
     }
   }
+}
+
+/** In a directed run each step's trigger is an effect of earlier steps, which therefore could not be removed. */
+function* withFixedTimes(shrinker: Shrinker): Candidates<void> {
+  const { best } = shrinker
+  const timed = withOperations(best, best.operations.map(atFixedTime))
+  const faults = best.faults.map(atFixedTime)
+  if (yield* shrinker.accepts(withFaults(timed, faults))) return
+  if (!(yield* shrinker.accepts(timed))) yield* shrinker.accepts(withFaults(best, faults))
 }
 
 /** Shortens the phases. This comes first, because it makes every later candidate cheaper. */

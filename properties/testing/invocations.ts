@@ -55,7 +55,7 @@ export const invocations: ReadonlyArray<Invocation> = [
   invocation("campaign held", campaign),
   invocation("campaign violated", `${campaign} ${noNode}`),
   invocation("bug violated", "check --bug API-01 --jobs 1 --shrink-seconds 0", { isSlow: true }),
-  invocation("bug inconclusive", `${campaign} --bug API-01`),
+  invocation("bug inconclusive", `${campaign} --bug RAFT-05`),
   invocation("openb held", openb),
   invocation("openb violated", `${openb} ${noNode}`),
   invocation("manifests held", `${manifests} --properties held.expectations.yaml --expect available:rollout`),

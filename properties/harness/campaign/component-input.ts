@@ -14,5 +14,5 @@ export const componentInput = (topic: Topic, seed: number, index: number): RunIn
   )
   const run = new Run({ ...input, core_ms: 0, healed_ms: 0 }, { properties: [], director })
   while (run.step()) continue
-  return { ...input, operations: run.input.operations, faults: run.input.faults }
+  return { ...run.input, core_ms: input.core_ms, healed_ms: input.healed_ms }
 }

@@ -19,6 +19,15 @@ const decodeFault = Schema.decodeUnknownSync(Fault)
 /** A trigger is armed this long before its event, so that it still fires when shrinking makes the event earlier. */
 const lead_ms = 1_000 // ASSUMED
 
+/** The label of an input with such steps among its swarm options. */
+export const directedOption = "run:directed"
+
+/** A directed step at the time at which its trigger fired, so that it no longer depends on the steps before it. */
+export const atFixedTime = <Step extends Fault | Operation>(step: Step): Step => {
+  const { upon, ...rest } = step
+  return upon === undefined ? step : ({ ...rest, at_ms: step.at_ms + lead_ms + upon.delay_ms } as Step)
+}
+
 export class DirectedSteps {
   /** The input with the steps so far. */
   input: RunInput
@@ -30,7 +39,7 @@ export class DirectedSteps {
   #steps = 0
 
   constructor(input: RunInput, director: Director) {
-    this.input = input
+    this.input = { ...input, swarm: [...input.swarm, directedOption] }
     this.#director = director
     this.#users = [...new Set(input.operations.map(({ id }) => id % userCount))]
   }
