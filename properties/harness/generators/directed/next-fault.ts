@@ -128,7 +128,7 @@ export class NextFault {
     return now({ type: "watch.hold", process, resource, duration_ms })
   }
 
-  /** The cache of the API server that the component does not use falls behind. Then the component restarts against it. */
+  /** The cache of the API server that the component does not use falls behind. The process restarts against it. */
   #staleServer(process: string, at_ms: number): ReadonlyArray<Reaction> {
     if (at_ms < (this.#staleUntil_ms.at(-1) ?? 0)) return []
     const behind_ms = this.#random.logUniform(this.#longest_ms / 5, this.#longest_ms)

@@ -50,7 +50,7 @@ export const profiles: ReadonlyArray<Profile> = [
     areas: [],
     weight: 2,
     first: ["pod.create", "service.create"],
-    own: /^(pods?\.(create|recreate|delete|update|finalize|read|list)|service\.(create|delete)|api\.|open\.|etcd\.compact)/,
+    own: /^(pods?\.((re)?create|delete|update|finalize|read|list)|service\.(create|delete)|api\.|open\.|etcd\.compact)/,
     around: /^(service|settings|namespace)\./,
     processes: ["api-server", "api-server", "api-server", "etcd"],
     resources: ["pods"],
@@ -102,8 +102,7 @@ export const profiles: ReadonlyArray<Profile> = [
     processes: ofNode,
     resources: ["pods"],
     faults: nodeFaults,
-    specs:
-      /badImages|selectors|nodeNames|requests|graces|finalizers|sidecars|initContainers|readinessGates|probes|hooks|memory/
+    specs: /badImages|selectors|nodeNames|requests|graces|finalizers|sidecars|init|readiness|probes|hooks|memory/
   },
   {
     component: "kubelet",

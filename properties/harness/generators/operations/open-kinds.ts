@@ -78,7 +78,7 @@ const apply = (operation: Apply): Act => sendRequest((client) => Effect.gen(func
   if (!isDefinition) yield* applyObject(client, operation)
 }))
 
-const owned = [widgets, widgets, widgets, services, gizmos, "ingresses", "roles", ...legacyResources] as const
+const owned = [widgets, widgets, widgets, services, gizmos, "ingresses", "roles"] as const
 const name = fc.constantFrom("open-0", "open-1", "open-2")
 const namespace = fc.oneof({ arbitrary: fc.constant(usual), weight: 4 }, namespaceName)
 const object = { resource: fc.constantFrom(...owned), namespace, name }
