@@ -93,8 +93,10 @@ export class Health {
     return this.ready === "none" ? nodeStartupGracePeriod_ms : this.#heartbeats.nodeMonitorGracePeriod_ms
   }
 
+  /** The startup grace period does not grow with the heartbeat interval, so it may end first. */
   isLate(now_ms: number): boolean {
-    return now_ms - this.probeAt_ms > this.#heartbeats.lateHeartbeat_ms
+    if (this.lateAt_ms < Infinity && this.probeAt_ms < this.lateAt_ms) return true
+    return now_ms - this.probeAt_ms > Math.min(this.#heartbeats.lateHeartbeat_ms, this.grace_ms)
   }
 
   /** Whether to set the node to Unknown: it was found late, and the rest of the grace period has passed since. */

@@ -9,6 +9,7 @@ import { RunObservations } from "#properties/harness/check/observations.ts"
 import type { Replacement } from "#properties/harness/check/replacement.ts"
 import type { Broken } from "#properties/harness/check/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
 
 export const healedCheck_ms = 5_000 // ASSUMED: how often liveness is checked; a check may cost the size of the store.
 /** The same for the safety phase, in a run with a script or a replaced component. */
@@ -70,10 +71,22 @@ export class Liveness {
   checkDeadlines(now_ms: number, core?: ReadonlySet<string>): boolean {
     const isDown = [...this.noted.down].some((machine) => core === undefined || core.has(machine))
     if (isDown && now_ms <= this.#began_ms + longestBoot_ms) return true
-    if (core === undefined) this.#checks.monitors.countDeadlinesFrom(this.healed_ms)
-    const overdue = this.#checks.monitors.overdue(now_ms, this.healed_ms, core === undefined ? "healed" : "core")
+    const hasDeadNodes = core !== undefined || this.noted.gone.size > 0
+    const from_ms = this.healed_ms + (hasDeadNodes ? this.#slowerDetection_ms : 0)
+    if (core === undefined) this.#checks.monitors.countDeadlinesFrom(from_ms)
+    const overdue = this.#checks.monitors.overdue(now_ms, from_ms, core === undefined ? "healed" : "core")
     if (overdue !== undefined) this.#checks.add(overdue)
     return overdue === undefined
+  }
+
+  /**
+   * Deadlines allow for a dead node that stays Ready for the default grace period. A run with rarer heartbeats has a
+   * longer one. A script's deadlines are its author's, and stay as they are.
+   */
+  get #slowerDetection_ms(): number {
+    if (this.#input.script !== undefined) return 0
+    const { nodeMonitorGracePeriod_ms } = heartbeatsEvery(this.#input.topology.nodeHeartbeat_s)
+    return Math.max(0, nodeMonitorGracePeriod_ms - heartbeatsEvery().nodeMonitorGracePeriod_ms)
   }
 
   /** One check of the healed phase. Returns true if the cluster is quiescent, so that the run can end. */
