@@ -61,6 +61,7 @@ const repairs: Readonly<Record<RepairRun, Readonly<Record<string, string>>>> = {
     "etcd.dead-leader-replaced": "raft.elected",
     "etcd.healthy-response-prompt": "kv.returned",
     "etcd.leaderless-watch-cancelled": "etcdWatch.canceled",
+    "etcd.read-answered-promptly": "kv.returned",
     "etcd.uncommitted-write-times-out": "kv.returned",
     "etcd.wal-recovered-at-start": "raft.recovered",
     "leader-election.deposed-leader-stops": "elector.lost",

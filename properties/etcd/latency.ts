@@ -226,4 +226,35 @@ const bounded: ReadonlyArray<Property> = [
     })
 ]
 
-export const properties: ReadonlyArray<Property> = [...prompt, ...bounded]
+/**
+ * The properties above wait for the API servers to connect, and judge a request when it returns. Most runs of etcd
+ * alone have a fault before that. Their clients send only on an open connection, so a leader is all that a read needs.
+ */
+const readIsAnswered = always("etcd.read-answered-promptly",
+  "before any fault, etcd answers a direct client's read within 1 s while every member has a leader", [12],
+  (history) => {
+    const led = new Set<string>()
+    const reads = new ByActor<number>()
+    let members = Infinity
+    return ({ actor, at_ms, event }) => {
+      if (!history.justBefore(() => history.faultFree.isSinceStart)) return undefined
+      for (const [client, id, since_ms] of reads) {
+        if (at_ms - since_ms > request_ms) return `read ${id} of ${client} had no response for ${at_ms - since_ms} ms`
+      }
+      if (event.type === "kv.returned") return reads.take(actor, event.id) === undefined ? undefined : satisfied
+      if (event.type === "kv.invoked") {
+        const isDirectRead = event.kind === "get" && !actor.startsWith("api-server/")
+        if (isDirectRead && led.size === members) reads.set(actor, event.id, at_ms)
+      } else if (event.type === "raft.recovered") members = event.members
+      else if (event.type === "raft.elected" || (event.type === "raft.followed" && event.leader !== "")) led.add(actor)
+      else {
+        led.delete(actor)
+        for (const [client] of Array.from(reads)) reads.forget(client)
+      }
+      return undefined
+    }
+  }, ["kv.", "raft.", "fault.injected"], {
+    trust: { taken: "that a member has no leader: a connected majority must soon have a lasting one" }
+  })
+
+export const properties: ReadonlyArray<Property> = [...prompt, ...bounded, readIsAnswered]

@@ -11,7 +11,7 @@ import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import {
-  annotationOf, claimsOf, driver, isForeignClaim, noProvisioner, provisionedBy
+  annotationOf, attacherFinalizer, claimsOf, driver, isForeignClaim, noProvisioner, provisionedBy, provisionerFinalizer
 } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
@@ -21,7 +21,7 @@ import { isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { refOfKey } from "#properties/object-ref.ts"
-import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
+import { eventually, leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 import { isHeldUpByContainer } from "#properties/scheduler/eventually-runs.ts"
 import { hasDefaultScheduler, isReady, nodeOf } from "#properties/scheduler/fit.ts"
@@ -197,7 +197,22 @@ const releasedIsDeleted = leadsTo({
   within_ms: detach_ms + 2 * slow(driverRetry_ms_max), detail: () => "it is still Released"
 })
 
+/** A volume that is removed leaves no case at quiescence, so every remaining volume counts as one. */
+const finalizersAreRemoved = eventually({
+  id: "storage.driver-finalizers-removed", isOurs: true,
+  says: "at quiescence a terminating volume that is neither bound nor attached has no finalizer of its driver",
+  each: "persistentvolumes", needs: ["volumeattachments"], uses: [Attachments],
+  check: (volume, { history, now }) => {
+    const { metadata: { finalizers = [], name }, spec, status } = volume
+    if (!hasDeletionTimestamp(volume) || status.phase === "Bound") return true
+    if (now.volumeattachments.all().some(({ spec: { source } }) => source.persistentVolumeName === name)) return true
+    if (history.part(Attachments).of(spec.csi?.volumeHandle ?? "").unfenced.length > 0) return unfencedAttachment
+    const kept = finalizers.filter((finalizer) => finalizer === provisionerFinalizer || finalizer === attacherFinalizer)
+    return kept.length === 0 || `is terminating and unused, but still has ${kept.join(" and ")}`
+  }
+})
+
 export const liveness: ReadonlyArray<Property> = [
   needing(["pods", "nodes", "persistentvolumeclaims", "persistentvolumes"], claimersRun), unwantedIsDetached,
-  releasedIsDeleted
+  releasedIsDeleted, finalizersAreRemoved
 ]

@@ -72,7 +72,10 @@ const plans = {
   etcd: {
     safety_ms: 70_000,
     topology: { etcds: 3, leaderElect: true },
-    operations: [{ type: "nodes.delete", zone: "none" }],
+    operations: [
+      { type: "nodes.delete", zone: "none" },
+      { type: "etcd.session", member: 1, steps: [{ action: "get", name: "a", after_ms: 0 }] }
+    ],
     faults: [1, 2].map((member) => ({
       type: "process.crash",
       process: `etcd/${member}`,
