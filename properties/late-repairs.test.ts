@@ -77,6 +77,7 @@ const untested: Readonly<Record<string, string>> = {
   "node-lifecycle.stable-leader-clears-taints": ownTest,
   "node-lifecycle.stable-leader-marks-pods-not-ready": ownTest,
   "node-lifecycle.stable-leader-syncs-taints": ownTest,
+  "replication-controller.converges-promptly": "it has the monitor of replica-set.converges-promptly",
   "kubelet.node-labels-registered": "it checks the content of one write, and has no deadline"
 }
 

@@ -158,8 +158,8 @@ export class Snapshots {
     return {
       spreadSet,
       nodes: [...nodes.values()].map(({ node }) => node),
-      placed: [...pods].flatMap(([uid, { node: name }]) => {
-        const other = then.known(uid)
+      placed: [...pods].flatMap(([uid, { isAssumed, node: name }]) => {
+        const other = this.#asCached(then.known(uid), isAssumed)
         const node = nodes.get(name)?.node
         return other === undefined || node === undefined ? [] : [{ pod: other, node }]
       })
@@ -185,8 +185,8 @@ export class Snapshots {
   places(actor: string, revision: number): ReadonlyMap<string, Place> {
     const { nodes, pods, used } = this.of(actor)
     const then = this.#history.at(revision).pods
-    const all = [...pods].flatMap(([uid, { node }]) => {
-      const pod = then.known(uid)
+    const all = [...pods].flatMap(([uid, { isAssumed, node }]) => {
+      const pod = this.#asCached(then.known(uid), isAssumed)
       return pod === undefined ? [] : [{ node, pod }]
     })
     return new Map([...nodes].map(([name, known]) => [name,
@@ -203,6 +203,13 @@ export class Snapshots {
     const pod = this.#now.pods.get(uid)
     return pod === undefined || isAllowedOn(pod, known.node) ? undefined
       : `${name} is cordoned, tainted or not selected`
+  }
+
+  /** The cache has an assumed pod as it was scheduled, even if the informer has seen its deletion since. */
+  #asCached(pod: Pod | undefined, isAssumed: boolean): Pod | undefined {
+    if (!isAssumed || pod?.metadata.deletionTimestamp === undefined) return pod
+    return this.#now.pods.versions(pod.metadata.uid)
+      .findLast(({ object }) => object !== undefined && object.metadata.deletionTimestamp === undefined)?.object ?? pod
   }
 
   /** The Node version that the event names, however old, if it matches the event. */
