@@ -143,7 +143,9 @@ const rules: Readonly<Record<string, Rule<never>>> = {
   pods: (pod: PodTemplate, existing) =>
     existing ? [] : [...nameWarnings(pod.metadata, "the Pod's hostname"), ...podWarnings(pod, "")],
   podtemplates: ({ template }: Workload["spec"]) => podWarnings(template, "template."),
-  replicationcontrollers: workloadWarnings,
+  // On an update, Kubernetes warns about the old template of this kind.
+  replicationcontrollers: (controller: Workload, existing) =>
+    existing ? templateWarnings(existing as Workload, controller) : workloadWarnings(controller, existing),
   replicasets: workloadWarnings,
   deployments: workloadWarnings,
   jobs: workloadWarnings,
