@@ -49,7 +49,8 @@ const validateSpec = (spec: CronJob["spec"]): Causes => {
       : [invalidValue("spec.timeZone", timeZone, 
         timeZone === "" ? "timeZone must be nil or non-empty string" : `unknown time zone ${timeZone}`)],
     ...oneOf("spec.concurrencyPolicy", concurrencyPolicy, ["Allow", "Forbid", "Replace"]),
-    ...validateJobSpec({ ...defaulted, selector: {} })
+    // The template gets no default for completions, which the Indexed mode requires.
+    ...validateJobSpec({ ...defaulted, completions: job?.completions, selector: {} } as Job["spec"])
       .map((cause) => ({ ...cause, field: `spec.jobTemplate.${cause.field}` })),
     ...job?.selector === undefined ? []
       : [invalidValue("spec.jobTemplate.spec.selector", job.selector, "`selector` will be auto-generated")],
