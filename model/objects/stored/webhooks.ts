@@ -3,6 +3,7 @@
  * Source: kubernetes apis/admissionregistration/{v1/defaults.go,validation}, apiserver util/webhook, v1.36.
  */
 import { type Causes, duplicate, each, invalidValue, oneOf, required } from "#model/objects/causes.ts"
+import { invalidIf, requiredFields } from "#model/objects/field-rules.ts"
 import { validateLabelSelector } from "#model/objects/label-selector.ts"
 import type { Schemas } from "#model/objects/metadata.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
@@ -27,7 +28,13 @@ export const validateClient = ({ service, url }: Webhook["clientConfig"], field:
     return [required(field, "exactly one of url or service is required")]
   }
   if (service !== undefined) {
-    return (["name", "namespace"] as const).flatMap((key) => service[key] ? [] : [required(`${field}.service.${key}`)])
+    const { path = "", port = 443 } = service
+    return [
+      ...requiredFields(service, `${field}.service`, "name", "namespace"),
+      ...invalidIf(port < 1 || port > 65_535, `${field}.service.port`, port,
+        "port is not valid: must be between 1 and 65535, inclusive"),
+      ...invalidIf(path !== "" && !path.startsWith("/"), `${field}.service.path`, path, "must start with a '/'")
+    ]
   }
   return url!.startsWith("https://") ? [] : [invalidValue(`${field}.url`, /^(\w+):/.exec(url!)?.[1] ?? "",
     "'https' is the only allowed URL scheme; desired format: https://host[/path]")]
