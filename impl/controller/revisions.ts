@@ -76,7 +76,10 @@ export class Revisions<R extends Owner> {
 
   /** Gives the revision the highest number, as a rollback requires. */
   promote(revision: ControllerRevision): Effect.Effect<ControllerRevision, ApiError> {
-    if (revision === this.all.at(-1)) return Effect.succeed(revision)
+    // A stale cache can give two templates one number. Only a DaemonSet then raises that of its own (constructHistory).
+    const isTied = this.#sync.resource === "daemonsets"
+      && this.all.some((other) => other.revision === revision.revision && !this.matches(other))
+    if (revision === this.all.at(-1) && !isTied) return Effect.succeed(revision)
     this.#sync.acts()
     return this.#sync.write({ verb: "update", resource, uid: revision.metadata.uid },
       this.#client.update(resource, { ...revision, revision: this.#next }))

@@ -184,7 +184,8 @@ const converges = eventually({
       if (!mayKeepRunning && active.length > 0) return `still has ${active[0]!.metadata.name} on ${name}`
       if (active.length > 1 && !isSurging(set)) return `has ${active.length} pods on ${name}`
     }
-    const wrong = checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isUpdated(history, set)))
+    const isCurrent = isUpdated(history, set, { isQuiescent: true })
+    const wrong = checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isCurrent))
     return wrong !== undefined && predatesTaint(history, set, owned) ? taintNotSynced : wrong
   }
 })

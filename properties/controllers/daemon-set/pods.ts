@@ -6,6 +6,7 @@ import type { NodeSelectorTerm, Pod, Toleration } from "#model/objects/pod.ts"
 import { toleratesTaint } from "#model/objects/taints.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import type { History } from "#properties/history.ts"
+import { equal } from "#model/objects/equality.ts"
 
 export type DaemonSet = ObservedObjects["daemonsets"]
 export const isSurging = ({ spec }: DaemonSet): boolean => {
@@ -56,12 +57,20 @@ export const runsOn =
   return { shouldRun: fits && untolerated.length === 0, mayKeepRunning }
 }
 
-/** Tests whether a pod's labels match the newest ControllerRevision, which is the target of the rollout. */
-export const isUpdated = ({ now }: History, set: DaemonSet): ((pod: Pod) => boolean) | undefined => {
-  const [newest] = now.controllerrevisions.by("owner", set.metadata.uid).toSorted((a, b) => b.revision - a.revision)
-  if (newest === undefined) return undefined
+/**
+ * Tests whether a pod's labels match the ControllerRevision that is the target of the rollout. At quiescence that is
+ * the newest. Before, it is the one with the set's template, because the controller numbers revisions by its cache
+ * (constructHistory in pkg/controller/daemon/update.go, v1.36).
+ */
+export const isUpdated = (
+  { now }: History, set: DaemonSet, { isQuiescent = false } = {}
+): ((pod: Pod) => boolean) | undefined => {
+  const revisions = now.controllerrevisions.by("owner", set.metadata.uid).toSorted((a, b) => b.revision - a.revision)
+  const patch = { spec: { template: { ...set.spec.template, $patch: "replace" } } }
+  const target = revisions.find(({ data }) => isQuiescent || equal(data, patch)) ?? revisions[0]
+  if (target === undefined) return undefined
   const [hash, count] = ["controller-revision-hash", "pod-template-generation"]
   const generation = set.metadata.annotations?.["deprecated.daemonset.template.generation"]
-  return ({ metadata: { labels = {} } }) => labels[hash] === newest.metadata.labels?.[hash]
+  return ({ metadata: { labels = {} } }) => labels[hash] === target.metadata.labels?.[hash]
     || (generation !== undefined && labels[count] === generation)
 }
