@@ -118,6 +118,8 @@ export const ownership = (controller: Controller): ReadonlyArray<Property> => {
       id: `${component}.other-owners-preserved`,
       says: `when ${name} adopts or releases a ${owned}, the ${owned}'s other ownerReferences are unchanged`,
       invariants: [81], each: `${owns}.updated`, needs: [of],
+      // The other owner is mostly a ReplicaSet. One that the input lacks counts as deleted.
+      optional: of === "replicasets" ? [] : ["replicasets"],
       while: (object, { previous }) => !equal(ownersOf(object), ownersOf(previous)),
       check: (object, { history, previous }) => checkOwners(controller, history, object, previous)
     }),
