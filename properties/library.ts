@@ -52,7 +52,8 @@ export type { ScenarioObject, ScenarioOptions, ScenarioResult }
  */
 export const scenario = async (
   given: string | URL | ScenarioObject, options: ScenarioOptions = {}
-): Promise<ScenarioResult> => (await import("#properties/harness/library/scenario-test.ts")).testScenario(given, options)
+): Promise<ScenarioResult> =>
+  (await import("#properties/harness/library/scenario-test.ts")).testScenario(given, options)
 
 export type { ClusterOptions, SessionVerdict, TestCluster }
 

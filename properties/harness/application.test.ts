@@ -120,7 +120,8 @@ describe("generated steps", () => {
 })
 
 it.each([
-  ["nodes", [], /--faults nodes: expected .* lose-node/], ["none", ["recovers"], /needs a fault that --faults leaves out/],
+  ["nodes", [], /--faults nodes: expected .* lose-node/],
+  ["none", ["recovers"], /needs a fault that --faults leaves out/],
   ["all", ["available:zones"], /unknown value "zones"/], ["at-once=0", [], /expected a number from 1/]
 ])("--faults %s with --expect %j is an error", (faults, expected, message) => {
   expect(() => parseRequirements(expected, parseFaults(faults))).toThrow(message)

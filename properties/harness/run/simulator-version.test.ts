@@ -15,7 +15,7 @@ const digests = new Map([
   [4, "b40aa0b7aec70a4c"],
   [5, "1fc10fc4a128f79b"],
   [6, "c0ac321848bf6c80"],
-  [7, "c0ac321848bf6c80"]
+  [7, "3af44767546f8dcb"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
