@@ -85,13 +85,13 @@ describe("--corpus", () => {
     const corpus = openCorpus(newDirectory())
     saveEntry(corpus, entry)
     const text = readFileSync(join(corpus.directory, readdirSync(corpus.directory)[0]), "utf8")
-    const texts = [text.slice(0, 99), text.replace("web-0", "web-9"), text.replace('"format":1', '"format":2'), "null",
+    const texts = [text.slice(0, 99), text.replace("web-0", "web-9"), text.replace('"format":2', '"format":3'), "null",
       text.replace("process.pause\"", "process.melt\"")]
     const files = [...texts.map((one, i) => [`0001-${String(i).padStart(16, "0")}.json`, one]), ["notes.txt", "mine"]]
     for (const [name, one] of files) writeFileSync(join(corpus.directory, name), one)
     const messages = []
     expect(loadCorpus(openCorpus(corpus.directory), (message) => messages.push(message))).toEqual([entry])
-    expect(messages).toEqual(["not JSON", "does not match", "has format 2", "not a corpus entry", "cannot read it",
+    expect(messages).toEqual(["not JSON", "does not match", "has format 3", "not a corpus entry", "cannot read it",
       "its name is not"].map((why, i) => expect.stringMatching(`${files[i][0]} is skipped.*${why}`)))
     for (const [name, one] of files) expect(readFileSync(join(corpus.directory, name), "utf8")).toBe(one)
   })

@@ -15,7 +15,8 @@ import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { isTooDeep } from "#properties/harness/read/files/limits.ts"
 import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 
-export const corpusFormat = 1
+/** Format 2 adds operations to the input. */
+export const corpusFormat = 2
 type Corpus = NonNullable<Plan["corpus"]>
 
 const Time = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
@@ -46,8 +47,8 @@ const read = (directory: string, file: string): KeptInput | string => {
     const text = readText(join(directory, file))
     const value = JSON.parse(text) as { readonly plimsoll?: unknown; readonly format?: unknown } | null
     if (value?.plimsoll !== "corpus" || isTooDeep(value)) return "it is not a corpus entry"
-    if (value.format !== corpusFormat) {
-      return `it has format ${JSON.stringify(value.format)}, and this version reads format ${corpusFormat}`
+    if (value.format !== 1 && value.format !== corpusFormat) {
+      return `it has format ${JSON.stringify(value.format)}, and this version reads formats 1 to ${corpusFormat}`
     }
     const entry = decodeEntry(value)
     return hashOf(JSON.stringify(value)) === hash ? entry : "it is damaged: its content does not match its name"
