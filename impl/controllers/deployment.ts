@@ -122,7 +122,7 @@ class Rollout {
     return Effect.gen({ self: this }, function*() {
       const { wall_ms, parts } = this.#input
       const { current: found, old } = parts.split(this.#deployment, [...this.#input.owned].sort(byAge))
-      const revision = Math.max(0, ...old.map(revisionOf)) + 1
+      const revision = old.map(revisionOf).reduce((highest, other) => other > highest ? other : highest, 0n) + 1n
       if (found === undefined) return mayCreate ? yield* this.#createNewSet(old, revision) : { current: undefined, old }
       const current = yield* this.#update(found, withCurrentAnnotations(this.#deployment, found, revision))
       const { status } = this.#deployment
@@ -137,7 +137,7 @@ class Rollout {
     })
   }
 
-  #createNewSet(old: ReadonlyArray<ReplicaSet>, revision: number): Effect.Effect<Sets, ApiError> {
+  #createNewSet(old: ReadonlyArray<ReplicaSet>, revision: bigint): Effect.Effect<Sets, ApiError> {
     return Effect.gen({ self: this }, function*() {
       const { wall_ms } = this.#input
       const deployment = this.#deployment
@@ -189,7 +189,8 @@ class Rollout {
   #pruneHistory({ old }: Sets): Effect.Effect<void, ApiError> {
     const live = old.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
     const surplus = live.length - this.#deployment.spec.revisionHistoryLimit
-    const emptySets = surplus <= 0 ? [] : [...live].sort((a, b) => revisionOf(a) - revisionOf(b)).slice(0, surplus)
+    const emptySets = surplus <= 0 ? []
+      : [...live].sort((a, b) => Number(revisionOf(a) - revisionOf(b))).slice(0, surplus)
       .filter(({ metadata, spec, status }) => spec.replicas === 0 && status.replicas === 0
         && (status.observedGeneration ?? 0) >= metadata.generation)
     return Effect.forEach(emptySets, ({ metadata: { name, namespace, uid } }) => {

@@ -42,8 +42,8 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     says: "the revision of a Deployment's ReplicaSet only increases, and its revision history records earlier values",
     each: "replicasets.updated",
     // Only a user removes the annotation.
-    while: (set, { previous }) => controllerOf(set)?.kind === "Deployment" && revisionOf(previous) !== 0
-      && revisionOf(set) !== 0 && revisionOf(set) !== revisionOf(previous),
+    while: (set, { previous }) => controllerOf(set)?.kind === "Deployment" && revisionOf(previous) !== 0n
+      && revisionOf(set) !== 0n && revisionOf(set) !== revisionOf(previous),
     check: (set, { previous }) => {
       const [before, after] = [revisionOf(previous), revisionOf(set)]
       if (after < before) return `went back from revision ${before} to ${after}`

@@ -32,7 +32,9 @@ const numberIn = (set: ReplicaSet, annotation: string): number | undefined => {
   const text = annotationsOf(set)[annotation]
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined
 }
-export const revisionOf = (set: ReplicaSet): number => numberIn(set, revisionAnnotation) ?? 0
+/** A revision has 64 bits. */
+const parseRevision = (text = ""): bigint => /^\d{1,19}$/.test(text) ? BigInt(text) : 0n
+export const revisionOf = (set: ReplicaSet): bigint => parseRevision(annotationsOf(set)[revisionAnnotation])
 export const desiredOf = (set: ReplicaSet): number | undefined => numberIn(set, desiredAnnotation)
 export const maxReplicasOf = (set: ReplicaSet): number | undefined => numberIn(set, maxAnnotation)
 
@@ -64,11 +66,11 @@ const replicaAnnotations = ({ spec: { replicas } }: Deployment, surge: number): 
   ({ [desiredAnnotation]: `${replicas}`, [maxAnnotation]: `${replicas + surge}` })
 
 /** The new ReplicaSet's annotations: it gets the highest revision, and its previous one joins the history. */
-const annotationsFor = (deployment: Deployment, before: Annotations, revision: number): Annotations => {
+const annotationsFor = (deployment: Deployment, before: Annotations, revision: bigint): Annotations => {
   const copied = Object.entries(annotationsOf(deployment)).filter(([name]) => !uncopiedAnnotations.includes(name))
   const old = before[revisionAnnotation]
   const merged = { ...before, ...Object.fromEntries(copied) }
-  if (Number(old ?? 0) >= revision) return merged
+  if (parseRevision(old) >= revision) return merged
   const history = [...(before[historyAnnotation] ?? "").split(","), old ?? ""].filter((one) => one !== "")
   while (history.join(",").length > limits.revisionHistory_max) history.shift()
   const historyEntry = history.length === 0 ? {} : { [historyAnnotation]: history.join(",") }
@@ -76,7 +78,7 @@ const annotationsFor = (deployment: Deployment, before: Annotations, revision: n
 }
 
 /** Returns the new ReplicaSet with current annotations and minReadySeconds; the same object if nothing changes. */
-export const withCurrentAnnotations = (deployment: Deployment, set: ReplicaSet, revision: number): ReplicaSet => {
+export const withCurrentAnnotations = (deployment: Deployment, set: ReplicaSet, revision: bigint): ReplicaSet => {
   const annotations = annotationsFor(deployment, annotationsOf(set), revision)
   const { minReadySeconds = 0 } = deployment.spec
   if (equal(annotations, annotationsOf(set)) && (set.spec.minReadySeconds ?? 0) === minReadySeconds) return set
@@ -93,7 +95,7 @@ export const withReplicas = (deployment: Deployment, set: ReplicaSet, replicas: 
 }
 
 export const newReplicaSet = (
-  deployment: Deployment, hash: string, replicas: number, revision: number
+  deployment: Deployment, hash: string, replicas: number, revision: bigint
 ): GivenReplicaSet => {
   const { metadata: { name, namespace }, spec: { minReadySeconds, selector, template } } = deployment
   const labels = { ...template.metadata.labels, [hashLabel]: hash }

@@ -10,7 +10,9 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isComplete } from "#properties/controllers/deployment/progress.ts"
-import { isRolling, newSetOf, prefix, revisionOf, setName } from "#properties/controllers/deployment/sets.ts"
+import {
+  highestRevision, isRolling, newSetOf, prefix, revisionOf, setName
+} from "#properties/controllers/deployment/sets.ts"
 import { byAge, isOnlyScaled, scaleUpLimit, sizesOf, surgeOf } from "#properties/controllers/deployment/sizes.ts"
 
 /** The Deployment and its ReplicaSets as the controller has observed them. */
@@ -37,10 +39,10 @@ const othersOf = ({ deployment, sets }: View): ReadonlyArray<ReplicaSet> => {
   const current = newSetOf(deployment, sets)
   return sets.filter((set) => set !== current)
 }
-const nextRevision = (view: View): number => 1 + Math.max(0, ...othersOf(view).map(revisionOf))
+const nextRevision = (view: View): bigint => 1n + highestRevision(othersOf(view))
 
 /** A ReplicaSet that gets a new revision records the old one in revision-history. */
-const revisionAnnotations = (set: ReplicaSet, revision: number): Strings => {
+const revisionAnnotations = (set: ReplicaSet, revision: bigint): Strings => {
   if (revisionOf(set) >= revision) return {}
   const history = ["revision-history", "revision"].flatMap((name) => set.metadata.annotations?.[prefix + name] ?? [])
   return { [`${prefix}revision`]: `${revision}`,
@@ -127,7 +129,7 @@ export const unscaled = ({ deployment, sets }: View, done: ReadonlyMap<string, n
 /** The old ReplicaSets beyond revisionHistoryLimit. */
 const surplusOf = (view: View): ReadonlyArray<ReplicaSet> => {
   const others = othersOf(view).filter((set) => !hasDeletionTimestamp(set))
-    .toSorted((a, b) => revisionOf(a) - revisionOf(b) || byAge(a, b))
+    .toSorted((a, b) => Number(revisionOf(a) - revisionOf(b)) || byAge(a, b))
   return others.slice(0, Math.max(0, others.length - (view.deployment.spec.revisionHistoryLimit ?? Infinity)))
 }
 const isIdle = ({ metadata, spec, status }: ReplicaSet): boolean =>

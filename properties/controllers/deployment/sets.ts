@@ -15,7 +15,10 @@ export const annotationOf = ({ metadata }: ReplicaSet, name: string): number | u
   return text === undefined ? undefined : Number(text)
 }
 export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, one) => total + one, 0)
-export const revisionOf = (set: ReplicaSet): number => annotationOf(set, "revision") ?? 0
+export const revisionOf = ({ metadata }: ReplicaSet): bigint =>
+  BigInt(metadata.annotations?.[`${prefix}revision`]?.match(/^\d{1,19}$/)?.[0] ?? 0)
+export const highestRevision = (sets: ReadonlyArray<ReplicaSet>): bigint =>
+  sets.map(revisionOf).reduce((highest, revision) => revision > highest ? revision : highest, 0n)
 
 const name_max = 253 // DNS1123SubdomainMaxLength; sync.go generateReplicaSetName
 /** The name of a Deployment's ReplicaSet with that pod-template-hash. */

@@ -16,7 +16,7 @@ import { unlessStale } from "#properties/controller/staleness.ts"
 import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { prunable } from "#properties/controllers/deployment/set-writes.ts"
 import {
-  countsOf, isOf, isRolling, newSetOf, prefix, revisionOf, sum
+  countsOf, highestRevision, isOf, isRolling, newSetOf, prefix, sum
 } from "#properties/controllers/deployment/sets.ts"
 import { isStuckInScaling } from "#properties/controllers/deployment/stuck-in-scaling.ts"
 import { awaitsTermination } from "#properties/history/deadlines.ts"
@@ -88,8 +88,8 @@ const checkSets = (history: History, deployment: Deployment, sets: ReadonlyArray
     return mayLackNewSet(history, deployment, sets) ? { name: "recording-ended" }
       : "has no ReplicaSet for its template"
   }
-  const [revision, expected] = [metadata.annotations?.[`${prefix}revision`], Math.max(...current.map(revisionOf))]
-  if (Number(revision) !== expected) return `has revision ${revision}, expected ${expected}`
+  const [revision, expected] = [metadata.annotations?.[`${prefix}revision`], highestRevision(current)]
+  if (revision !== `${expected}`) return `has revision ${revision}, expected ${expected}`
   const [desired, requested] = [spec.replicas ?? 1, sum(sets.map((set) => set.spec.replicas))]
   if (newSetOf(deployment, sets)?.status.availableReplicas === desired) {
     if (requested !== desired) return `has ReplicaSets that request ${requested} pods, expected ${desired}`
