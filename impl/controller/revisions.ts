@@ -30,6 +30,13 @@ export const templateIn = ({ data }: ControllerRevision): PodTemplate | undefine
   return template?.spec === undefined ? undefined : { metadata: template.metadata ?? {}, spec: template.spec }
 }
 
+/** Go encodes a revision's data with sorted keys, and `kubectl rollout undo` compares those bytes. */
+const withSortedKeys = (value: unknown): unknown => {
+  if (Array.isArray(value)) return value.map(withSortedKeys)
+  if (typeof value !== "object" || value === null) return value
+  return Object.fromEntries(Object.keys(value).sort().map((key) => [key, withSortedKeys(Reflect.get(value, key))]))
+}
+
 /** The keys of the owners that a revision's event concerns. A terminating owner would only recreate the revision. */
 export const ownersOfRevision = (of: Owner) => (revision: ControllerRevision, view: View): ReadonlyArray<string> =>
   [...view.of(of).values()].filter(({ metadata, spec }) => metadata.namespace === revision.metadata.namespace
@@ -95,7 +102,7 @@ export class Revisions<R extends Owner> {
       metadata: { name, namespace, labels: { ...template.metadata.labels, [hashLabel]: hash },
         ownerReferences: [ownerReference(this.#sync.resource, this.#owner)],
         ...(annotations === undefined ? {} : { annotations }) },
-      data: { spec: { template: { $patch: "replace", ...template } } } as never
+      data: withSortedKeys({ spec: { template: { $patch: "replace", ...template } } }) as never
     })), "AlreadyExists", () => this.#client.get(resource, namespace, name))
   }
 
