@@ -5,6 +5,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
+import { externalWriter } from "#model/events/api-server.ts"
 import { type ApiObject, apiVersionOf, kinds, resourceOfKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
@@ -121,6 +122,9 @@ export const ownership = (controller: Controller): ReadonlyArray<Property> => {
       // The other owner is mostly a ReplicaSet. One that the input lacks counts as deleted.
       optional: of === "replicasets" ? [] : ["replicasets"],
       while: (object, { previous }) => !equal(ownersOf(object), ownersOf(previous)),
+      unless: [{ name: "client-changed-other-owner", when: (object, { line: { event }, previous }) =>
+        "writer" in event && event.writer?.startsWith(externalWriter) === true
+        && equal(controllerOf(object), controllerOf(previous)) }],
       check: (object, { history, previous }) => checkOwners(controller, history, object, previous)
     }),
     leadsTo(`${component}.ownership-changed-by-controller`,

@@ -47,7 +47,8 @@ const hostname = "kubernetes.io/hostname"
 export const spreadSetOf = (pod: Pod): string | undefined => {
   const { kind = "", uid } = controllerOf(pod) ?? {}
   const { topologySpreadConstraints = [] } = pod.spec
-  return /^(Replica|Stateful)Set$/.test(kind) && topologySpreadConstraints.length === 0 ? uid : undefined
+  const isSpread = ["ReplicaSet", "ReplicationController", "StatefulSet"].includes(kind)
+  return isSpread && topologySpreadConstraints.length === 0 ? uid : undefined
 }
 const defaultSkews = [[hostname, 3], ["topology.kubernetes.io/zone", 5]] as const
 

@@ -93,7 +93,7 @@ const systemDefaults: ReadonlyArray<Constraint> = [
   { topologyKey: hostname, maxSkew: 3, whenUnsatisfiable: "ScheduleAnyway" },
   { topologyKey: "topology.kubernetes.io/zone", maxSkew: 5, whenUnsatisfiable: "ScheduleAnyway" }
 ]
-/** The uid of the pod's ReplicaSet or StatefulSet. */
+/** The uid of the pod's ReplicaSet, ReplicationController or StatefulSet. */
 const setOf = ({ metadata }: Pod): string | undefined => metadata.ownerReferences
   ?.find(({ controller, kind }) => controller === true
     && (kind === "ReplicaSet" || kind === "ReplicationController" || kind === "StatefulSet"))?.uid

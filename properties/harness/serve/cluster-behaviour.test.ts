@@ -56,3 +56,25 @@ it("Immediate disks are spread over the allowed zones, and those of one replica 
   expect([data, next].sort()).toEqual(values)
   expect(await finish()).toEqual(["held"])
 })
+
+it("a client may give a pod an owner that does not control it", async () => {
+  const { cluster, create, finish, send } = recordingCluster({ nodes: 1 })
+  const spec = { containers: [{ name: "c", image: "web" }] }
+  await create("v1", "Pod", { name: "web" }, { spec })
+  await create(
+    "v1",
+    "ReplicationController",
+    { name: "web" },
+    { spec: { template: { metadata: { labels: { app: "web" } }, spec } } }
+  )
+  const { apiVersion, kind, metadata } = cluster.committed("replicationcontrollers").get("default/web")
+  const ownerReferences = [{ apiVersion, kind, name: "web", uid: metadata.uid }]
+  await send({
+    verb: "patch",
+    resource: "pods",
+    namespace: "default",
+    name: "web",
+    patch: { metadata: { ownerReferences } }
+  })
+  expect(await finish()).toEqual(["held"])
+})
