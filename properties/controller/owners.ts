@@ -5,7 +5,6 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
-import { externalWriter } from "#model/events/api-server.ts"
 import { type ApiObject, apiVersionOf, kinds, resourceOfKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
@@ -123,7 +122,7 @@ export const ownership = (controller: Controller): ReadonlyArray<Property> => {
       optional: of === "replicasets" ? [] : ["replicasets"],
       while: (object, { previous }) => !equal(ownersOf(object), ownersOf(previous)),
       unless: [{ name: "client-changed-other-owner", when: (object, { line: { event }, previous }) =>
-        "writer" in event && event.writer?.startsWith(externalWriter) === true
+        "writer" in event && event.writer?.endsWith("kube-controller-manager") === false
         && equal(controllerOf(object), controllerOf(previous)) }],
       check: (object, { history, previous }) => checkOwners(controller, history, object, previous)
     }),
