@@ -9,7 +9,7 @@ const imageId = /^[a-f0-9]{64}$/
 const pathLength_max = 255
 
 /** The API server accepts any name. The kubelet parses it before it looks for the image. */
-export const isValidImageName = (image: string): boolean => {
+export const isValidImageName = (image = ""): boolean => {
   const components = image.replace(digest, "").replace(tag, "").split("/")
   const path = components.length > 1 && registry.test(components[0]!) ? components.slice(1) : components
   if (imageId.test(image) || path.join("/").length > pathLength_max) return false

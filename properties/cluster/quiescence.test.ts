@@ -189,7 +189,25 @@ const withUnusedRevision = (set: string): Lie => (told) => told.flatMap((line) =
     event: { ...line.event, key: `${key}-old`, object: { ...object, metadata, revision: 0 } } } as Line]
 })
 
+/** Adds an object that no controller has acted on. */
+const withObject = (resource: string, object: object): Lie => (told) => {
+  const [line] = hand.lined([new hand.Commits().put(told.at(-1)!.at_ms, resource, object)])
+  return [...told, { ...line, seq: told.at(-1)!.seq + 1, event: { ...line.event, revision: 1e6 } }]
+}
+const stray = { namespace: "default", name: "stray", uid: "stray", generation: 1 }
+
 const liesOfOthers: typeof lies = {
+  "replication-controller.converges": [[withObject("replicationcontrollers", { kind: "ReplicationController",
+    metadata: stray, status: { replicas: 0 },
+    spec: { replicas: 1, selector: { a: "b" }, template: { metadata: { labels: { a: "b" } }, spec: template } } }),
+  /stray/]],
+  "endpoint-slice-mirroring.no-stale-slice": [[withObject("endpointslices", { kind: "EndpointSlice",
+    metadata: { ...stray, ownerReferences: [{ kind: "Endpoints", name: "gone", uid: "gone", controller: true }],
+      labels: { "endpointslice.kubernetes.io/managed-by": "endpointslicemirroring-controller.k8s.io" } } }),
+  /has outlived its Endpoints/]],
+  "storage.driver-finalizers-removed": [[withObject("persistentvolumes", { kind: "PersistentVolume", spec: {},
+    status: { phase: "Released" }, metadata: { name: "stray", uid: "stray", deletionTimestamp: "2026-01-01T00:00:00Z",
+      finalizers: ["external-provisioner.volume.kubernetes.io/finalizer"] } }), /unused, but still has/]],
   "api-server.definition-established": [
     [withFields("customresourcedefinitions", "status", { conditions: [] }), /is not established, although/]],
   "api-server.definition-deletion-completes": [

@@ -107,7 +107,7 @@ it("merges list items by key, and tracks the status and the scale of a running D
 it("applies to a custom resource by its schema, and to its status", async () => {
   const text = { type: "string" }
   const map = { type: "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["key"],
-    items: { type: "object", properties: { key: text } } }
+    items: { type: "object", required: ["key"], properties: { key: text } } }
   const part = { type: "object", properties: { map, list: { type: "array", items: text } } }
   await apply("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.example.com", "a", {
     apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name: "widgets.example.com" },
