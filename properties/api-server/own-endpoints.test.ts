@@ -14,6 +14,7 @@ it.each([
   const monitors = new Monitors([ownEndpointsPublished])
   monitors.onEvent(
     lined([
+      [0, "world", { type: "run.started" }],
       commits.put(0, "endpoints", {
         kind: "Endpoints",
         metadata: metadata("e"),

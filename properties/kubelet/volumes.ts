@@ -221,11 +221,8 @@ const mountsAtOnce = (history: History, deadlines: Deadlines) => {
   return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
     waiting.onEvent(line)
-    if (event.type === "volume.mounted") {
-      deadlines.close(event.podUid, "mount")
-      return satisfied
-    }
-    if (event.type === "volume.unmounted") deadlines.close(event.podUid, "unmount")
+    if (event.type === "volume.mounted") deadlines.close(event.podUid, "mount")
+    else if (event.type === "volume.unmounted") deadlines.close(event.podUid, "unmount")
     else if (event.type === "container.exited") {
       const pod = now.pods.get(event.podUid)
       const hasStopped = pod?.metadata.deletionTimestamp !== undefined && containers.ofUid(event.podUid).length === 0
@@ -238,7 +235,7 @@ const mountsAtOnce = (history: History, deadlines: Deadlines) => {
       if (isAttached) deadlines.open(pod, "mount", "has not mounted its attached volume")
       else deadlines.close(pod.metadata.uid, "mount")
     }
-    return undefined
+    return event.type === "volume.mounted" ? satisfied : undefined
   }
 }
 
