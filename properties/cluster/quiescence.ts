@@ -243,7 +243,7 @@ const desiredIsActual = (history: History) => {
         const actual = now.pods.by("owner", metadata.uid)
           .filter((pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod)).length
         const name = `replica set ${metadata.name}`
-        const isShort = actual < spec.replicas && mayBeRejected(history, { metadata, status })
+        const isShort = actual < spec.replicas && mayBeRejected(history, set)
         if (actual !== spec.replicas && !isShort) return about([set],
           `${name} has ${actual} pods, expected ${spec.replicas}`)
         if (status.replicas !== actual) return about([set],

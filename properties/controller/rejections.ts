@@ -24,6 +24,7 @@ import { namespaceMayBeTerminating } from "#properties/history/deadlines.ts"
 import { latest, type Moment } from "#properties/history/versioned.ts"
 import type { History, Part } from "#properties/history.ts"
 import type { Context, Subject, Unless } from "#properties/property.ts"
+import { createsInvalidPods } from "#properties/controller/invalid-pods.ts"
 
 /** The pod's requests are not examined, so any quota on a pod's resources is assumed to be able to reject it. */
 const mayReject = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
@@ -100,13 +101,14 @@ export const isNamespaceTerminating = (history: History, namespace = ""): boolea
     : last.object === undefined || last.object.metadata.deletionTimestamp !== undefined
 }
 
-/** True if creations in the object's namespace may be rejected now. */
+/** True if the object's creations, or all in its namespace, may be rejected now. */
 export const mayBeRejected = (history: History, object: Placed): boolean => {
   const { namespace } = object.metadata
   if (namespace === undefined) return false
   if (isNamespaceTerminating(history, namespace) || (history.end_ms !== undefined && reportsFailure(object))) {
     return true
   }
+  if (createsInvalidPods(object)) return true
   if (!history.part(Restrictions).has(namespace)) return false
   const { limitranges, resourcequotas, serviceaccounts } = history.now
   // A ServiceAccount that was created and deleted during a watch outage is not recreated.

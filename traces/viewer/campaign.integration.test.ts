@@ -19,14 +19,14 @@ it("shows a failure, draws a chart's coverage, filters the properties, and links
   writeFileSync(module, `export const mine = { kind: "always", id: "index", says: ${JSON.stringify(markup)},
     name: "mine", invariants: [], make: () => ({ seq }) => seq === 300 ? ${JSON.stringify(`${markup}!`)} : undefined }`)
   const { stderr, stdout } = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--properties", module,
-    "--skip", "api-server.*", "--out", out, "--json")
+    "--about", "services", "--skip", "api-server.*", "--out", out, "--json")
   expect(stdout, stderr).not.toBe("")
   const { coverage, index, neverIds } = JSON.parse(stdout)
   const { page, problems } = await openPage(browser, index)
   const text = (selector: string) => page.locator(selector).first().innerText()
   expect(await text("h1")).toBe("violated: index does not hold")
   expect(await text("header code"))
-    .toContain(`--seed 3 --runs 1 --no-examples --properties '${module}' --skip 'api-server.*'`)
+    .toContain(`--seed 3 --properties '${module}' --skip 'api-server.*' --runs 1 --about services --no-examples`)
   expect([await text(".failure .message"), await text(".failure dd")]).toEqual([`${markup}!`, markup])
   expect(await text("nav")).toContain(`${coverage.transitions.reached} of `)
 
