@@ -5,7 +5,6 @@ import { invocations } from "#properties/testing/invocations.ts"
 
 const named = (name) => invocations.find((invocation) => invocation.name === name)
 const envtest = named("envtest violated")
-const component = named("component held")
 const createSecret =
   `kubectl --kubeconfig "$KUBECONFIG" --cache-dir cache create secret generic a ` +
   `--from-literal "a=$(printf %s-value canary)" -o yaml`
@@ -14,7 +13,12 @@ it.each([
   named("controller violated"),
   named("serve violated"),
   { ...envtest, command: [...envtest.command.slice(0, -1), "secret", "write"] },
-  { ...component, name: "component violated", command: ["sh", "-c", `${createSecret}; exit 3`] }
+  {
+    name: "component violated",
+    args: "check --seed 1 --runs 1 --minutes 0.5 --fail-fast --without scheduler".split(" "),
+    // A stall of the host excuses an ordinary exit, but never a panic.
+    command: ["sh", "-c", `${createSecret}; echo "panic: on purpose"; exit 2`]
+  }
 ])("$name", async (invocation) => {
   for (const flags of [[], ["--json"]]) {
     expect(await searchOutput(invocation, ...flags)).toMatchObject({
