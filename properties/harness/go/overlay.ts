@@ -90,7 +90,20 @@ const network = [
   ...["MX", "NS", "TXT"].map((kind) => onLookup(kind, "nil, simNotFound(name)"))
 ]
 
+const mounts = [
+  begin("syscall/syscall.go", "BytePtrFromString", "s = simPath(s)"),
+  begin(
+    "syscall/syscall_linux.go",
+    "Syscall",
+    'if trap == SYS_INOTIFY_ADD_WATCH && simRoot != "" { a2 = simWatchedPath(a2) }'
+  )
+]
+
+const edits = [...clock, ...scheduling, ...randomness, ...network, ...mounts]
+
 const added = {
+  "syscall/zz_plimsoll.go": "mounts.go.txt",
+  "syscall/zz_plimsoll_linux.go": "mounts-linux.go.txt",
   "runtime/zz_plimsoll.go": "runtime.go.txt",
   "net/zz_plimsoll_agent.go": "agent.go.txt",
   "net/zz_plimsoll_socket.go": "socket.go.txt"
@@ -109,7 +122,7 @@ export const overlayFor = (root: string, version: string): Overlay => {
   for (const [file, source] of Object.entries(added)) {
     files.set(file, readFileSync(packageFile(`properties/harness/go/overlay/${source}`), "utf8"))
   }
-  for (const { anchor, apply, file, times = 1 } of [...clock, ...scheduling, ...randomness, ...network]) {
+  for (const { anchor, apply, file, times = 1 } of edits) {
     const path = join(root, "src", file)
     const source = files.get(file) ?? (existsSync(path) ? readFileSync(path, "utf8") : "")
     if (source.split(anchor).length - 1 !== times) {
