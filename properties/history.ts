@@ -1,7 +1,7 @@
 /**
  * The state that all properties share. It answers three questions:
  * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `faultFree`, `requests`;
- * - what an actor has observed: `view`, `informers`, `origins`;
+ * - what an actor has observed: `view`, `informers`, `origins`, and without its own events `views`;
  * - when a component was able to work: `able`, `backoffs`.
  *
  * The journal feeds one history. Monitors process events in batches, so the history is ahead of them. The caller of the
@@ -16,9 +16,11 @@ import { Able } from "#properties/history/able.ts"
 import { Backoffs } from "#properties/history/backoffs.ts"
 import { FaultFree } from "#properties/history/fault-free.ts"
 import { Changes } from "#properties/history/changes.ts"
+import { ClientViews } from "#properties/history/client-views.ts"
 import { CommittedSets } from "#properties/history/committed-sets.ts"
 import { Containers } from "#properties/history/containers.ts"
 import { ControlPlane } from "#properties/history/control-plane.ts"
+import { Delays } from "#properties/history/delays.ts"
 import { Holders } from "#properties/history/holders.ts"
 import { Informers } from "#properties/history/informers.ts"
 import { limits, type Limits } from "#properties/history/limits.ts"
@@ -88,6 +90,7 @@ export class History {
   readonly able = new Able(this.#now, this)
   readonly programs = new Programs()
   readonly requests: Requests
+  readonly views: ClientViews
   #heard = 0
   readonly #parts: Array<Part> = []
   readonly #byType = new Map<string, Array<Part>>()
@@ -109,6 +112,10 @@ export class History {
     this.#add(this.programs)
     this.requests = new Requests(this.part(ControlPlane))
     this.#add(this.requests)
+    const delays = new Delays()
+    this.#add(delays)
+    this.views = new ClientViews(this.#now, this.#store, this.requests, delays)
+    this.#add(this.views)
     for (const part of [this.#store, containers, processes, faultFree, changes, holders, informers, backoffs, able]) {
       this.#add(part)
     }
@@ -149,6 +156,7 @@ export class History {
   /** Drops objects deleted before this time, and versions superseded by then except each object's first. */
   forget(before_ms: number): void {
     this.#store.forget(before_ms)
+    this.views.forget(before_ms)
   }
 
   /** Starts a batch. No monitor will process an earlier event again, so parts may drop what only those needed. */

@@ -13,6 +13,8 @@ import {
 export const request_ms = 1_000 // kubernetes/community sig-scalability/slos, API call latency
 /** A watch event, a sync and its sequential requests. */
 export const sync_ms = 10 * request_ms // ASSUMED: ten requests
+/** Without faults, a commit is delivered to a client, handled, and taken into account by its writes in this time. */
+export const viewLag_ms = 3 * request_ms // ASSUMED: as long as a request for each of the three
 /** Allows for work queued ahead of a timer, a slow clock, and one or two requests. */
 export const slack_ms = 15_000 // ASSUMED
 

@@ -13,6 +13,8 @@ export interface Request extends Pick<Line, "actor" | "at_ms" | "entity" | "seq"
   readonly busySince_ms: number
   /** True if no fault can have delayed the reads and writes of a controller manager at that time. */
   readonly isFaultFree: boolean
+  /** Its definite response, which may come after the current event. */
+  response?: { readonly seq: number; readonly code: number; readonly revision: number | undefined }
 }
 interface Client {
   busySince_ms: number
@@ -66,6 +68,7 @@ export class Requests {
       const code = event.type === "request.answered" ? event.code : 0
       if (request === undefined || code >= 500) return
       open!.delete(entity)
+      if (event.type === "request.answered") request.response = { seq, code, revision: event.revision }
       const target = targetOf(request.event)
       const others = this.#open.get(target)!.filter((one) => one !== request)
       if (others.length === 0) this.#open.delete(target)

@@ -12,6 +12,8 @@ export interface Moment {
   revision: number
   /** The uids that `all` omits. */
   unlisted?: ReadonlySet<string> | undefined
+  /** By uid: a later revision than `revision` at which that item is known. */
+  ahead?: ReadonlyMap<string, number> | undefined
 }
 
 /**
@@ -22,6 +24,7 @@ export class Now implements Moment {
   seq = -1
   revision = Infinity
   unlisted: ReadonlySet<string> | undefined = undefined
+  readonly ahead = undefined
   at_ms = 0
 }
 
@@ -61,8 +64,10 @@ class Life<T> {
   }
 
   /** The index of the version at that moment, or -1 if there was none. */
-  placeAt({ revision, seq }: Moment): number {
+  placeAt(moment: Moment): number {
     const { versions } = this
+    const { ahead, seq } = moment
+    const revision = ahead?.get(this.uid) ?? moment.revision
     let place = versions.length - 1
     while (place >= 0 && (versions[place]!.seq > seq || versions[place]!.revision > revision)) place--
     return place

@@ -10,10 +10,11 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import { relist_ms, request_ms, sync_ms } from "#properties/history/bounds.ts"
+import { noWatch } from "#properties/history/clients.ts"
 import { concernsControl, momentary } from "#properties/history/control-plane.ts"
 
-/** The cause of the interruption with which every external process begins. */
-export const noWatch = "no open watch"
+export { noWatch }
+
 /** The process can start when the cluster has booted. */
 const boot_ms = 10_000
 /** The tight deadlines allow for an interruption of this length. */

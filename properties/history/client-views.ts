@@ -1,0 +1,218 @@
+/**
+ * What the API server knows about the caches of its clients, without any event of theirs but their requests.
+ *
+ * A cache of one resource is the store at some revision. Each resource's cache lags on its own. When a client writes,
+ * that revision is no newer than the request, and no older than either of two bounds, which both only move forward:
+ * - the oldest list that the client was sent since its process started;
+ * - `viewLag_ms` before the request, or before the faults that may still be delaying the client (delays.ts).
+ * A client that has been sending requests without a break may still act on what it read before the first of them.
+ *
+ * Recordings show no requests and no faults. There a cache is at most `sync_ms` old.
+ */
+import type { Line } from "#model/events.ts"
+import { externalWriter } from "#model/events/api-server.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
+import { sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
+import {
+  type ClientKind,
+  type Component,
+  externalActor,
+  kindOfProcess,
+  kindOfWriter,
+  noWatch,
+  writerOf
+} from "#properties/history/clients.ts"
+import type { Delays } from "#properties/history/delays.ts"
+import { type Commit, type OldestView, PossibleViews } from "#properties/history/possible-views.ts"
+import type { Request, Requests } from "#properties/history/requests.ts"
+import type { Store } from "#properties/history/store.ts"
+import type { Moment } from "#properties/history/versioned.ts"
+
+export interface ViewOptions {
+  /** Only a request to this subresource can have caused the write. "" is the object itself. */
+  readonly subresource?: string
+  /** The client may have decided on the write as early as this, as when it first waits for something else. */
+  readonly decidedSince_ms?: number
+  /** Adds the states between the request and its commit, which the client's concurrent writes may be based on. */
+  readonly isUntilCommit?: boolean
+}
+
+interface List {
+  readonly seq: number
+  readonly revision: number
+}
+
+const none: ReadonlyArray<never> = []
+const append = <T>(lists: Map<string, Array<T>>, key: string, item: T): void => {
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [item])
+  else list.push(item)
+}
+
+export class ClientViews {
+  readonly hears = [
+    "run.started",
+    "object.created",
+    "object.updated",
+    "object.deleted",
+    "process.started",
+    "operator.started",
+    "operator.interrupted",
+    "read.requested",
+    "read.served",
+    "read.refused",
+    "serverWatch.opened",
+    "serverWatch.synced",
+    "serverWatch.closed"
+  ] as const
+  readonly #moment: Moment
+  readonly #store: Store
+  readonly #requests: Requests
+  readonly #delays: Delays
+  /** By resource, oldest first. Omits Leases and Events. */
+  readonly #commits = new Map<string, Array<Commit>>()
+  /** By "<user agent> <resource>". The server does not know which process of a component it serves. */
+  readonly #lists = new Map<string, Array<List>>()
+  /** By server and request: the key in `#lists` of a list that is being served. */
+  readonly #listing = new Map<string, string>()
+  /** By process: the seq of each start. */
+  readonly #starts = new Map<string, Array<number>>()
+  /** Each seq from which on the external client may be another process. */
+  readonly #externalRestarts: Array<number> = []
+  #isSimulated = false
+  #replaced: Replaceable | undefined
+
+  constructor(moment: Moment, store: Store, requests: Requests, delays: Delays) {
+    this.#moment = moment
+    this.#store = store
+    this.#requests = requests
+    this.#delays = delays
+  }
+
+  onEvent(line: Line): void {
+    const { at_ms, entity, event, seq } = line
+    switch (event.type) {
+      case "object.created":
+      case "object.updated":
+      case "object.deleted": {
+        const { object, resource, revision } = event
+        if (resource === "leases" || resource === "events") return
+        const previous = event.type === "object.updated" ? event.previous : undefined
+        const requests = this.#requests.of(line)
+        const writer = event.writer
+        return append(this.#commits, resource, {
+          seq,
+          at_ms,
+          revision,
+          uid: entity,
+          object,
+          previous,
+          writer,
+          requests
+        })
+      }
+      case "run.started":
+        this.#isSimulated = true
+        this.#replaced = event.replaced
+        return
+      case "process.started":
+        if (kindOfProcess(event.process) !== "other") append(this.#starts, event.process, seq)
+        return
+      case "operator.started":
+        this.#externalRestarts.push(seq)
+        return append(this.#starts, externalActor, seq)
+      case "operator.interrupted":
+        if (event.cause === noWatch) this.#externalRestarts.push(seq)
+        return
+      default:
+        return this.#noteList(line)
+    }
+  }
+
+  #noteList({ actor, entity, event, seq }: Line): void {
+    if (event.type === "read.requested" || event.type === "serverWatch.opened") {
+      if (event.agent === "kubelet" || event.agent === "kube-proxy") return
+      const key = `${event.agent} ${event.resource}`
+      if (event.type === "read.requested" || event.required > 0) this.#listing.set(`${actor} ${entity}`, key)
+      else if (event.initial !== undefined) append(this.#lists, key, { seq, revision: event.from })
+      return
+    }
+    if (this.#listing.size === 0) return
+    const key = this.#listing.get(`${actor} ${entity}`)
+    if (key === undefined) return
+    this.#listing.delete(`${actor} ${entity}`)
+    if (event.type === "read.served" || event.type === "serverWatch.synced") {
+      append(this.#lists, key, { seq, revision: event.revision })
+    }
+  }
+
+  /** See `Versioned.forget`. */
+  forget(before_ms: number): void {
+    for (const commits of this.#commits.values()) {
+      commits.splice(0, commits.findLastIndex(({ at_ms }) => at_ms < before_ms) + 1)
+    }
+  }
+
+  /**
+   * True if the component made this commit, or the external process that replaces it or one of its controllers. A
+   * recording does not name its writers, so any of its commits may be the component's.
+   */
+  isBy(line: Line, component: Component): boolean {
+    const writer = writerOf(line)
+    if (writer === undefined) return true
+    const kind = kindOfWriter(writer)
+    if (kind !== "external") return kind === component
+    if (this.#replaced === undefined || writer.startsWith(`${externalWriter}kubectl`)) return false
+    return (this.#replaced === "scheduler") === (component === "scheduler")
+  }
+
+  /** The views in which the writer can have decided on this commit, which must be the current event. */
+  of(line: Line, options: ViewOptions = {}): PossibleViews {
+    const { decidedSince_ms = Infinity, isUntilCommit = false, subresource } = options
+    const writer = writerOf(line) ?? ""
+    const kind = kindOfWriter(writer)
+    const requests = this.#requests
+      .of(line)
+      .filter(({ actor }) => kindOfProcess(actor) === kind)
+      .filter(({ event }) => subresource === undefined || (event.subresource ?? "") === subresource)
+    const decided_ms = Math.min(line.at_ms, decidedSince_ms, ...requests.map(({ busySince_ms }) => busySince_ms))
+    const processes = new Set(requests.map((request) => this.#processOf(request)))
+    const [process] = processes.size === 1 ? processes : none
+    const firstSent = Math.min(line.seq, ...requests.map(({ seq }) => seq))
+    return new PossibleViews({
+      store: this.#store,
+      now: this.#moment,
+      process,
+      wasDelayed: (until_ms) => this.#delays.overlap(kind, decided_ms - viewLag_ms, until_ms),
+      written: line.seq,
+      firstSent,
+      lastSent: isUntilCommit || requests.length === 0 ? line.seq : Math.max(...requests.map(({ seq }) => seq)),
+      commits: (resource) => this.#commits.get(resource) ?? none,
+      oldest: (resource): OldestView => ({
+        at_ms: this.#isSimulated ? this.#delays.observedUntil_ms(kind, resource, decided_ms) : decided_ms - sync_ms,
+        revision: this.#oldestList(`${writer.replace(externalWriter, "")} ${resource}`, requests, firstSent)
+      }),
+      ownRequests: (commit) => (commit.writer === writer ? this.#ownRequests(commit, kind, process) : none)
+    })
+  }
+
+  /** The requests that can have caused the commit, if that process sent them all. */
+  #ownRequests(commit: Commit, kind: ClientKind, process: string | undefined): ReadonlyArray<Request> {
+    const requests = commit.requests.filter(({ actor }) => kindOfProcess(actor) === kind)
+    return requests.every((request) => this.#processOf(request) === process) ? requests : none
+  }
+
+  /** A request's entity begins with the incarnation of its process. */
+  #processOf({ actor, entity, seq }: Request): string {
+    const restarts = actor === externalActor ? this.#externalRestarts.findLastIndex((restart) => restart < seq) : 0
+    return `${actor} ${entity.slice(0, entity.lastIndexOf("."))} ${restarts}`
+  }
+
+  /** A response may be lost, and the next server may be further behind. So the oldest list counts, not the latest. */
+  #oldestList(key: string, requests: ReadonlyArray<Request>, before: number): number {
+    const starts = requests.map(({ actor, seq }) => this.#starts.get(actor)?.findLast((start) => start < seq) ?? 0)
+    const started = Math.min(...starts)
+    const lists = this.#lists.get(key)?.filter(({ seq }) => seq > started && seq < before) ?? none
+    return lists.length === 0 ? 0 : Math.min(...lists.map(({ revision }) => revision))
+  }
+}

@@ -1,0 +1,28 @@
+/** Tells the clients of the API server apart by what it sees of them: their user agents and their requests. */
+import type { Line } from "#model/events.ts"
+import { externalWriter } from "#model/events/api-server.ts"
+
+/** The process that relays the requests of all clients outside the simulator. */
+export const externalActor = "user/external"
+/** The cause of the interruption with which every external process begins. */
+export const noWatch = "no open watch"
+
+export type Component = "scheduler" | "controller-manager"
+/** "other" is a user, a kubelet, or any other simulated client. */
+export type ClientKind = Component | "external" | "other"
+
+/** The user agent of the client whose request caused the commit. Undefined in a recording. */
+export const writerOf = ({ event }: Line): string | undefined => ("writer" in event ? event.writer : undefined)
+
+export const kindOfWriter = (writer: string): ClientKind => {
+  if (writer === "kube-scheduler") return "scheduler"
+  if (writer === "kube-controller-manager") return "controller-manager"
+  return writer.startsWith(externalWriter) ? "external" : "other"
+}
+
+/** Takes the name of a process, or of a component as in a fault's `process`. */
+export const kindOfProcess = (process: string): ClientKind => {
+  if (process === externalActor || process === "user") return "external"
+  const [component] = process.split("/")
+  return component === "scheduler" || component === "controller-manager" ? component : "other"
+}
