@@ -7,6 +7,7 @@
 import { build, type Cluster } from "#impl/cluster.ts"
 import { Livelock } from "#impl/sim/world.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { HiddenJournal } from "#properties/harness/check/hidden-journal.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { checkedInRig } from "#properties/harness/check/left-out.ts"
 import { healedCheck_ms } from "#properties/harness/check/liveness.ts"
@@ -77,8 +78,9 @@ export class Run {
         this.#phases.onEvent(line)
         options.record?.(line)
       },
-      input.topology.replaced
+      options.hides ?? input.topology.replaced
     )
+    const hidden = options.hides && new HiddenJournal(options.hides)
     this.#cluster = build({
       seed: input.seed,
       topology: input.topology,
@@ -96,7 +98,8 @@ export class Run {
       listen: (line) => {
         this.#workload.onEvent(line)
         options.listen?.(line)
-        this.#checker.write(line)
+        if (hidden === undefined) this.#checker.write(line)
+        else for (const shown of hidden.translate(line)) this.#checker.write(shown)
       },
       ...(options.parts === undefined ? {} : { parts: options.parts }),
       ...(options.freeze === undefined ? {} : { freeze: options.freeze })

@@ -12,6 +12,12 @@ export type Trust =
   /** What it trusts, and why the trace has nothing to compare that with. */
   | { readonly unchecked: string }
 
+/** The optional parts of the specification. An implementation conforms without them. */
+export const profiles = {
+  scores: "the scheduler ranks feasible nodes as kube-scheduler's default profile does"
+} as const
+export type Profile = keyof typeof profiles
+
 export interface Traits {
   /**
    * Which of the Lease renewals that it subscribes to it receives (default: all). "ticks": one a second, for a monitor
@@ -27,9 +33,11 @@ export interface Traits {
   /** It relies on these components beside its own, so it is checked on an external process that replaces one. */
   readonly alsoAbout?: ReadonlyArray<string>
   readonly trust?: Trust
+  /** An external process is held to it only if the user has chosen this profile. */
+  readonly profile?: Profile
 }
 
-const names = ["renewals", "releasedBy", "checkedWith", "leftOutWith", "alsoAbout", "trust"] as const
+const names = ["renewals", "releasedBy", "checkedWith", "leftOutWith", "alsoAbout", "trust", "profile"] as const
 
 /** The traits of a declaration, without its other fields. */
 export const traitsOf = (declaration: Traits): Traits =>

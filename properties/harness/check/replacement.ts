@@ -11,6 +11,7 @@ import { Monitors } from "#properties/harness/check/monitors.ts"
 import type { Broken, BrokenAt } from "#properties/harness/check/violation.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import type { Property } from "#properties/property.ts"
+import type { Profile } from "#properties/property/traits.ts"
 import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
@@ -24,9 +25,13 @@ export class Replacement {
   /** True once the `eventually` properties have been evaluated on a quiescent cluster. */
   wasQuiescent = false
 
-  /** Of the built-in properties that simulated runs check too, only the `selected` ones are checked. */
-  constructor(component: Replaceable, selected: ReadonlyArray<Property>) {
+  /**
+   * Of the built-in properties that simulated runs check too, only the `selected` ones are checked. Those of an
+   * optional profile are checked if it is among `profiles`.
+   */
+  constructor(component: Replaceable, selected: ReadonlyArray<Property>, profiles: ReadonlyArray<Profile> = []) {
     this.#properties = propertiesOf(component)
+      .filter(({ profile }) => profile === undefined || profiles.includes(profile))
       .filter((property) => isCheckable(property) && (selected.includes(property) || externalOnly.includes(property)))
     this.monitors = new Monitors(this.#properties, undefined, { isReplacement: true })
     this.#process = new ExternalProcess(component)

@@ -46,11 +46,19 @@ it("--list --classes gives the defects of a controller", async () => {
 it.each([
   [["--classes", "--only", "job,jobs"], "--only jobs: there is no such controller"],
   [["--only", "API-01,X-1"], "--only X-1: there is no such planted bug"],
+  [["--from-outside", "--only", "API-01"], "--from-outside takes bugs of the scheduler and the controllers"],
+  [["--from-outside", "--classes"], "--from-outside does not search"],
   [["--keep"], "--keep needs --markdown"],
   [["--jobs", "0"], "--jobs 0: must be at least 1"],
   [["--keep", "--markdown", join(directory, "none.md")], "no such file"]
 ])("%j is bad input", async (args, message) => {
   expect((await run(...args)).error).toMatchObject({ _tag: "BadInput", message: expect.stringContaining(message) })
+})
+
+it("--from-outside names the property that detects a bug without its component's journal", async () => {
+  const { error, text } = await run("--from-outside", "--only", "SCH-03", "--json")
+  expect(error).toBeUndefined()
+  expect(JSON.parse(text)).toMatchObject([{ bug: "SCH-03", id: "scheduler.feasible-pod-scheduled", falseAlarms: [] }])
 })
 
 it("a search that misses says so in its JSON, its table and its exit code", async () => {

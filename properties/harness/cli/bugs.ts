@@ -22,6 +22,8 @@ const flags = {
     Flag.withDescription("Markdown file whose tables receive the results, such as docs/bugs-found.md")),
   keep: toggle("keep", "Update the regressions, descriptions and ids in --markdown FILE, without searching"),
   classes: toggle("classes", "Use one defect of each of Sieve's classes per controller instead of the planted bugs"),
+  fromOutside: toggle("from-outside",
+    "Run the bugs of the scheduler and the controllers on their saved inputs, checked as an external process is"),
   hint: toggle("hint", "Search each bug only in runs about its component, instead of with a default campaign"),
   together: toggle("together", "Plant all bugs that replace different parts at once, which is faster"),
   jobs: Flag.Int("jobs").pipe(Flag.withDescription("Number of processes (default: one per core)"), Flag.optional),
@@ -34,11 +36,13 @@ const flags = {
 type Given = Command.Command.Config.Infer<typeof flags>
 
 const validate = (given: Given): void => {
-  const { classes, findSeconds, hint, jobs, keep, list, markdown, shrinkSeconds, together } = given
+  const { classes, findSeconds, fromOutside, hint, jobs, keep, list, markdown, shrinkSeconds, together } = given
   const mistakes: ReadonlyArray<readonly [boolean, string]> = [
     [keep && Option.isNone(markdown), "--keep needs --markdown FILE, the file to update"],
     [list && Option.isSome(markdown), "--list writes no file; remove --markdown"],
     [hint && (together || classes), `--hint and ${together ? "--together" : "--classes"} cannot be combined`],
+    [fromOutside && (classes || hint || together || Option.isSome(markdown)),
+      "--from-outside does not search; remove --classes, --hint, --together and --markdown"],
     [Option.exists(jobs, (n) => n < 1), `--jobs ${Option.getOrUndefined(jobs)}: must be at least 1`],
     [findSeconds < 0, `--find-seconds ${findSeconds}: must not be negative`],
     [shrinkSeconds < 0, `--shrink-seconds ${shrinkSeconds}: must not be negative`]
@@ -72,7 +76,12 @@ const run = async (given: Given): Promise<boolean> => {
   } else {
     const { listBugs, searchBugs, selectedBugs } = await import("#properties/harness/commands/bugs/planted-bugs.ts")
     const chosen = selectedBugs(options.only)
-    if (given.list) listBugs(chosen, given.json)
+    if (given.fromOutside) {
+      const { measureFromOutside, replaceableBugs } = await import("#properties/harness/commands/bugs/from-outside.ts")
+      const replaceable = replaceableBugs(chosen, options.only !== undefined)
+      if (!given.list) return measureFromOutside(replaceable, given.json)
+      listBugs(replaceable, given.json)
+    } else if (given.list) listBugs(chosen, given.json)
     else if (Option.isNone(given.share)) return searchBugs(chosen, options)
     else {
       const { work } = await import("#properties/harness/commands/bugs/search-workers.ts")

@@ -29,7 +29,7 @@ export class Checker {
 
   /** `onChecked` receives each event up to the violating one. */
   constructor(options: Options, onChecked: (line: Line) => void, replaced?: Replaceable) {
-    this.replacement = replaced && new Replacement(replaced, options.properties)
+    this.replacement = replaced && new Replacement(replaced, options.properties, options.profiles)
     this.monitors = new Monitors([...options.properties, ...options.waitsFor ?? []])
     this.#options = options
     this.#judge = options.judge?.()

@@ -4,6 +4,8 @@ import type { Hosted } from "#impl/controller/custom.ts"
 import type { Line } from "#model/events.ts"
 import type { Broken, Owed } from "#properties/harness/check/violation.ts"
 import type { Property } from "#properties/property.ts"
+import type { Profile } from "#properties/property/traits.ts"
+import type { Component } from "#properties/history/clients.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
 
 /** Checks every event against its chart. */
@@ -23,6 +25,10 @@ export interface Options {
   readonly waitsFor?: ReadonlyArray<Property>
   /** If absent, events are not checked against the charts. */
   readonly judge?: () => Judge
+  /** The optional profiles to which an external process is held. */
+  readonly profiles?: ReadonlyArray<Profile>
+  /** This simulated component is checked as an external process would be: without its own events. */
+  readonly hides?: Component
   /** A planted bug: the parts of the cluster to replace. */
   readonly parts?: Parts
   /** The code of the controllers that `topology.customControllers` names. */

@@ -1,0 +1,163 @@
+/**
+ * The properties of the scheduler and the controllers that are internal: they describe how Plimsoll's own component
+ * works, and read its journal. Every other property of those components applies to an external process too.
+ */
+
+/** By what the properties describe. */
+const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "the scheduler's cache": [
+    "scheduler.cache-fresh",
+    "scheduler.cache-converges",
+    "scheduler.snapshot-node-committed",
+    "scheduler.snapshot-pods-committed",
+    "scheduler.assumed-once",
+    "scheduler.forgets-only-after-binding",
+    "scheduler.assumption-resolved",
+    "scheduler.cached-pod-bound",
+    "scheduler.cached-pod-removal-justified",
+    "scheduler.cached-node-exists",
+    "scheduler.no-overcommit"
+  ],
+  "the scheduler's queue": [
+    "scheduler.no-lost-wake-up",
+    "scheduler.wakes-when-claims-available",
+    "scheduler.wake-up-justified",
+    "scheduler.dequeue-reason-correct",
+    "scheduler.requeued-with-rejecting-plugins",
+    "scheduler.failed-binding-requeued",
+    "scheduler.queue-priority-order",
+    "scheduler.backoff-ends-on-time",
+    "scheduler.unschedulable-pod-flushed",
+    "scheduler.active-pod-popped",
+    "scheduler.no-idling",
+    "scheduler.unschedulable-pod-requeued",
+    "scheduler.bound-pod-dequeued",
+    "scheduler.requeue-needs-failure",
+    "scheduler.queued-pod-exists"
+  ],
+  "the steps of a scheduling cycle": [
+    "scheduler.chosen-node-feasible",
+    "scheduler.filter-results-correct",
+    "scheduler.enough-nodes-evaluated",
+    "scheduler.highest-score-chosen",
+    "scheduler.condition-matches-cycle",
+    "scheduler.unschedulable-message-correct",
+    "scheduler.no-redundant-status-write",
+    "scheduler.unschedulable-pod-reported",
+    "scheduler.gated-pod-not-attempted",
+    "scheduler.terminating-pod-skipped",
+    "scheduler.popped-pod-scheduled-next",
+    "scheduler.placed-pod-assumed",
+    "scheduler.assumed-before-binding",
+    "scheduler.binding-targets-same-pod",
+    "scheduler.delayed-binding-follows-pod",
+    "scheduler.waits-for-volume-binding",
+    "scheduler.volume-topology-respected",
+    "persistent-volume.delayed-binding-waits-for-pod"
+  ],
+  "the steps of a preemption": [
+    "scheduler.preemption-victims-minimal",
+    "scheduler.nomination-needs-victims",
+    "scheduler.deletes-only-victims",
+    "scheduler.victim-marked-once",
+    "scheduler.preemption-complete",
+    "scheduler.reported-failure-matches-request",
+    "scheduler.stale-nomination-cleared"
+  ],
+  "the scheduler's process": [
+    "scheduler.starts-as-standby",
+    "scheduler.leads-after-lease-acquired",
+    "scheduler.pops-only-while-leading"
+  ],
+  "a controller's work queue and expectations": [
+    "replica-set.no-spurious-sync",
+    "replica-set.expectations-kept-until-deletion",
+    "replica-set.expectations-deleted",
+    "replica-set.expectations-lowered-correctly",
+    "replication-controller.no-spurious-sync",
+    "replication-controller.expectations-kept-until-deletion",
+    "replication-controller.expectations-deleted",
+    "replication-controller.expectations-lowered-correctly",
+    "service-account.no-spurious-sync",
+    "job.expectations-lowered-correctly",
+    "daemon-set.expectations-lowered-correctly",
+    "node-lifecycle.writes-only-for-taken-key"
+  ],
+  "the node lifecycle controller's state": [
+    "node-lifecycle.late-heartbeat-reported",
+    "node-lifecycle.taint-rate-limited",
+    "node-lifecycle.no-taints-in-full-disruption",
+    "node-lifecycle.eviction-end-justified",
+    "node-lifecycle.stable-leader-marks-pods-not-ready",
+    "node-lifecycle.stable-leader-syncs-taints",
+    "node-lifecycle.stable-leader-clears-taints",
+    "node-lifecycle.observed-node-exists",
+    "node-lifecycle.token-taken-for-queued-node",
+    "node-lifecycle.first-taint-needs-token",
+    "node-lifecycle.zone-added-with-first-node",
+    "node-lifecycle.reported-taint-committed",
+    "node-lifecycle.taint-removal-reported",
+    "node-lifecycle.zone-state-converges",
+    "node-lifecycle.node-view-converges"
+  ],
+  "a controller's syncs and its cache": [
+    "replica-set.writes-match-cache",
+    "replica-set.no-redundant-status-write",
+    "replica-set.ownership-changed-by-controller",
+    "replica-set.scale-down-prefers-crowded-nodes",
+    "replication-controller.writes-match-cache",
+    "replication-controller.no-redundant-status-write",
+    "replication-controller.ownership-changed-by-controller",
+    "service-account.writes-match-cache",
+    "namespace.content-deleted-in-order",
+    "deployment.writes-match-cache",
+    "garbage-collector.live-owner-respected",
+    "garbage-collector.foreground-waits-for-dependents",
+    "garbage-collector.orphans-before-finalizing",
+    "garbage-collector.finalizer-removal-retried",
+    "garbage-collector.finalizer-removal-reported",
+    "job.sync-matches-cache",
+    "job.no-redundant-status-write",
+    "job.managed-by-respected",
+    "job.scale-down-order",
+    "job.deleted-pod-not-counted-failed",
+    "endpoint-slice.slices-match-cache",
+    "resource-quota.status-matches-cache",
+    "ephemeral-volume.claim-matches-template",
+    "cron-job.existing-job-recorded",
+    "horizontal-pod-autoscaler.follows-metrics",
+    "stateful-set.ordered-deletion",
+    "stateful-set.needed-claim-not-deleted",
+    "stateful-set.scaled-down-claim-deleted",
+    "stateful-set.no-creation-while-terminating",
+    "stateful-set.current-pod-not-deleted",
+    "daemon-set.max-unavailable-respected"
+  ],
+  "the timing and naming of the simulated controllers": [
+    "job.finite-job-finishes",
+    "resource-quota.admission-charges-quota",
+    "cron-job.due-job-started",
+    "cron-job.job-created-only-when-due",
+    "cron-job.forbidden-jobs-do-not-overlap",
+    "horizontal-pod-autoscaler.follows-load",
+    "stateful-set.pod-matches-revision",
+    "stateful-set.newest-revision-matches-template",
+    "stateful-set.new-pod-follows-partition",
+    "stateful-set.claim-owned-only-by-policy",
+    "daemon-set.newest-revision-matches-template",
+    "daemon-set.new-pod-for-eligible-node",
+    "daemon-set.unready-old-pod-replaced",
+    "daemon-set.availability-kept",
+    "endpoint-slice-mirroring.slices-match-endpoints",
+    "endpoint-slice-mirroring.no-stale-slice",
+    "cluster.spec-observed-promptly",
+    "node-ipam.pod-cidr-assigned",
+    "node-ipam.pod-cidrs-disjoint",
+    "node-ipam.pod-cidr-in-cluster-cidr"
+  ]
+}
+
+/** By the id of each internal property: the mechanism that it describes. */
+export const internalProperties: ReadonlyMap<string, string> = new Map(
+  Object.entries(byMechanism).flatMap(([mechanism, ids]) => ids.map((id) => [id, mechanism] as const))
+)
