@@ -18,3 +18,23 @@ export type Replaceable = typeof replaceable[number]
 /** kube-controller-manager assigns no podCIDRs unless it is configured to, so that controller stays simulated. */
 export const partsOf = (component: Replaceable): ReadonlyArray<string> => component !== "controller-manager"
   ? [component] : replaceableControllers.filter((name) => name !== "node-ipam-controller")
+
+/** Two external processes take the places of these components. */
+export const bothReplaced = "scheduler,controller-manager"
+/** What a run can leave out. */
+export const replacedValues = [...replaceable, bothReplaced] as const
+export type Replaced = typeof replacedValues[number]
+
+export const componentsIn = (replaced: Replaced | undefined): ReadonlyArray<Replaceable> => {
+  if (replaced === undefined) return []
+  return replaced === bothReplaced ? ["scheduler", "controller-manager"] : [replaced]
+}
+
+/** The machine of the relays. No fault is generated for it. */
+export const relayMachine = "external"
+export const relays = ["external/scheduler", "external/controller-manager"] as const
+/** The simulated process that sends an external process's requests. Its faults are those of that process. */
+export type Relay = typeof relays[number]
+
+export const relayOf = (component: Replaceable): Relay =>
+  component === "scheduler" ? "external/scheduler" : "external/controller-manager"

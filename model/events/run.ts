@@ -3,7 +3,7 @@ import { Schema } from "effect"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
-import { replaceable } from "#model/events/replaceable.ts"
+import { replacedValues } from "#model/events/replaceable.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 
 const Cloud = Schema.Struct({
@@ -56,7 +56,7 @@ export const RunEvent = [
     /** Present if the controller managers start only these controllers. */
     controllers: Schema.optionalKey(Schema.Array(Schema.String)),
     /** The component that is not started, because an external process takes its place. */
-    replaced: Schema.optionalKey(Schema.Literals(replaceable)),
+    replaced: Schema.optionalKey(Schema.Literals(replacedValues)),
     /** Present if the cluster has only what this component needs. */
     rig: Schema.optionalKey(Schema.Literals(rigs)),
     /** The admission plugins that were switched off for this run, if any. */

@@ -7,10 +7,10 @@ import { always, satisfied, type Property } from "#properties/property.ts"
 
 /**
  * A server emits events only for conditional writes and deletions. A patch may be unconditional, and so may a user's
- * update or one that reuses an EndpointSlice.
+ * or an external process's update, or one that reuses an EndpointSlice.
  */
 const isRecorded = (actor: string, verb: string, resource: string): boolean =>
-  verb === "delete" || (verb === "update" && resource !== "endpointslices" && !actor.startsWith("user/"))
+  verb === "delete" || (verb === "update" && resource !== "endpointslices" && !/^(user|external)\//.test(actor))
 const responsesWereSent = always("client.response-matches-server",
   "each successful response to an update or delete was sent by a server, and is received at most once", [], () => {
     const sent = new ByActor<true>()

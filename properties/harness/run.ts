@@ -145,7 +145,7 @@ export class Run {
    * with a replaced component goes through all its phases this way.
    */
   advanceTo(at_ms: number): void {
-    if (this.#checker.replacement === undefined) this.#sliced_ms = Math.max(this.#now_ms, at_ms)
+    if (this.#checker.replacements.length === 0) this.#sliced_ms = Math.max(this.#now_ms, at_ms)
     // A slice is concluded only after its last millisecond, in which more inputs may come.
     else while (!this.#isOver() && (!this.#isSliceDone || this.#sliceEnd_ms() < at_ms)) this.step()
     if (this.#isOver()) return
@@ -181,7 +181,7 @@ export class Run {
 
   /** The cases of the replaced component's properties. */
   get replacedCases(): CaseCounts {
-    return this.#checker.replacement?.cases ?? {}
+    return Object.assign({}, ...this.#checker.replacements.map(({ cases }) => cases))
   }
 
   get released(): ReleasedObjects {

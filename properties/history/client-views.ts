@@ -11,7 +11,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import type { Replaceable } from "#model/events/replaceable.ts"
+import type { Replaced } from "#model/events/replaceable.ts"
 import { sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import {
   type ClientKind,
@@ -80,7 +80,7 @@ export class ClientViews {
   /** Each seq from which on the external client may be another process. */
   readonly #externalRestarts: Array<number> = []
   #isSimulated = false
-  #replaced: Replaceable | undefined
+  #replaced: Replaced | undefined
 
   constructor(moment: Moment, store: Store, requests: Requests, delays: Delays) {
     this.#moment = moment

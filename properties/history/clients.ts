@@ -22,7 +22,7 @@ export const kindOfWriter = (writer: string): ClientKind => {
 
 /** Takes the name of a process, or of a component as in a fault's `process`. */
 export const kindOfProcess = (process: string): ClientKind => {
-  if (process === externalActor || process === "user") return "external"
+  if (process === "user" || process.split("/").includes("external")) return "external"
   const [component] = process.split("/")
   return component === "scheduler" || component === "controller-manager" ? component : "other"
 }

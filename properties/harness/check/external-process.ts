@@ -8,9 +8,10 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
-import type { Replaceable } from "#model/events/replaceable.ts"
+import { externalWriter } from "#model/events/api-server.ts"
+import { bothReplaced, type Relay, relayOf, type Replaceable } from "#model/events/replaceable.ts"
 import { relist_ms, request_ms, sync_ms } from "#properties/history/bounds.ts"
-import { noWatch } from "#properties/history/clients.ts"
+import { externalActor, noWatch } from "#properties/history/clients.ts"
 import { concernsControl, momentary } from "#properties/history/control-plane.ts"
 
 export { noWatch }
@@ -20,7 +21,7 @@ const boot_ms = 10_000
 /** The tight deadlines allow for an interruption of this length. */
 const tolerated_ms = sync_ms / 2
 
-const isSimulated = (name: string): boolean => name.startsWith("scheduler/") || name.startsWith("controller-manager/")
+const isSimulated = (name: string): boolean => /^(scheduler|controller-manager|external)\//.test(name)
 
 export class ExternalProcess {
   /** Since when it has run without a pause; undefined if it does not run now. */
@@ -29,6 +30,10 @@ export class ExternalProcess {
   hasStarted = false
   readonly #name: string
   readonly #election: string
+  readonly #relay: Relay
+  readonly #component: Replaceable
+  /** The writer of the other external process, if there are two. */
+  #otherWriter: string | undefined
   #hasExited = false
   #incarnation = 0
   /** When each interruption in force began, by its cause. */
@@ -45,6 +50,8 @@ export class ExternalProcess {
     const kind = component === "scheduler" ? component : "controller-manager"
     this.#name = `${kind}/external`
     this.#election = `kube-${kind}`
+    this.#relay = relayOf(component)
+    this.#component = component
   }
 
   /** Returns the events that the component's properties receive in place of this one. */
@@ -54,13 +61,30 @@ export class ExternalProcess {
       seq, at_ms, clock_ms, actor: this.#name, chart: "hardware.process", event: one,
       entity: one.type === "elector.acquired" ? this.#election : this.#name }))
     if (event.type === "run.started") {
-      return [{ ...line, event: { ...event, schedulers: 0, controllerManagers: 0 } }, ...own(this.#start())]
+      const other = this.#component === "scheduler" ? "kube-controller-manager" : "kube-scheduler"
+      if (event.replaced === bothReplaced) this.#otherWriter = externalWriter + other
+      const started = { ...event, replaced: this.#component, schedulers: 0, controllerManagers: 0 }
+      return [{ ...line, event: started }, ...own(this.#start())]
     }
+    // The properties know an external process's requests by this actor, with or without a relay.
+    if (actor === this.#relay && event.type.startsWith("request.")) return [{ ...line, actor: externalActor }]
     if (isSimulated(actor) || ("process" in event && isSimulated(event.process))) return []
+    if ("relay" in event && event.relay !== this.#relay) return []
     this.#note(line)
     const before = own([...this.#faultEvents(at_ms), ...this.#processEvents(line)])
     // The end of the process's own fault begins the healed phase in that case.
-    return event.type === "phase.began" && this.#fault !== undefined ? before : [...before, line]
+    return event.type === "phase.began" && this.#fault !== undefined ? before : [...before, this.#renamed(line)]
+  }
+
+  /** A fault of the relay is one of the process, and the other external process appears as a simulated component. */
+  #renamed(line: Line): Line {
+    const { event } = line
+    if ("writer" in event && event.writer === this.#otherWriter) {
+      return { ...line, event: { ...event, writer: event.writer.slice(externalWriter.length) } }
+    }
+    if (event.type !== "fault.injected" && event.type !== "fault.ended") return line
+    if (!("process" in event.fault) || event.fault.process !== this.#relay) return line
+    return { ...line, event: { ...event, fault: { ...event.fault, process: this.#name } } }
   }
 
   #note({ at_ms, event }: Line): void {
@@ -79,7 +103,9 @@ export class ExternalProcess {
       this.#interruptions.delete(event.cause)
     } else if (event.type === "fault.injected" || event.type === "fault.ended") {
       if (event.type === "fault.injected") this.#isHealed = false
-      if (!concernsControl(event.fault)) return
+      // The events of the process itself show its kills and pauses.
+      const isOwn = "process" in event.fault && event.fault.process === this.#relay
+      if (isOwn ? event.fault.type.startsWith("process.") : !concernsControl(event.fault)) return
       if (event.type === "fault.ended") this.#controlFaults.delete(event.fault.id)
       else if (!momentary.has(event.fault.type)) this.#controlFaults.add(event.fault.id)
       recoverBy(at_ms + relist_ms)

@@ -1,4 +1,5 @@
 /** The properties that are not checked in a run because it does not start their component. */
+import { componentsIn } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import type { EventOf } from "#model/events.ts"
 import { byComponent, properties } from "#properties/all.ts"
@@ -10,10 +11,12 @@ type Started = Extract<EventOf<"run">, { readonly type: "run.started" }>
 
 const controllerNames = Object.keys({ ...controllers, ...controllersOfSets, ...controllersOfStorage })
 
-/** A run that lists its controllers and has no scheduler has no nodes either. */
-const absentComponents = ({ controllers: started, disabled = [], schedulers }: Started): ReadonlyArray<string> => {
+/** A run that lists its controllers and has no scheduler, simulated or external, has no nodes either. */
+const absentComponents = (run: Started): ReadonlyArray<string> => {
+  const { controllers: started, disabled = [], replaced, schedulers } = run
   if (started === undefined) return disabled
-  const optional = schedulers === 0 ? Object.keys(byComponent) : controllerNames
+  const optional =
+    schedulers === 0 && !componentsIn(replaced).includes("scheduler") ? Object.keys(byComponent) : controllerNames
   return [...disabled, ...optional.filter((name) => !started.includes(name))]
 }
 
@@ -49,7 +52,7 @@ export const leftOutBy = (started: Started): ReadonlySet<string> => {
   const leftOut = [
     ...absent.flatMap((name) => byComponent[name]!).filter((property) => !isStillChecked(property)),
     ...properties.filter(({ leftOutWith }) => leftOutWith !== undefined && absent.includes(leftOutWith)),
-    ...(started.replaced === undefined ? [] : propertiesOf(started.replaced))
+    ...componentsIn(started.replaced).flatMap((component) => propertiesOf(component))
   ]
   return new Set(leftOut.map(({ id }) => id))
 }

@@ -19,7 +19,7 @@ const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a managemen
 
 export interface LivenessChecks {
   readonly monitors: Monitors
-  readonly replacement: Replacement | undefined
+  readonly replacements: ReadonlyArray<Replacement>
   /** Passes the events so far to the monitors. */
   readonly flush: () => void
   /** Receives a violation at every check that finds it. */
@@ -27,6 +27,10 @@ export interface LivenessChecks {
   /** True for a property that only delays the end of the run. */
   readonly isOnlyAwaited: (id: string) => boolean
 }
+
+/** True if an external process keeps its own time, so that nothing can be simulated after the end of the run. */
+export const endsInRealTime = ({ topology }: RunInput): boolean =>
+  topology.replaced !== undefined && topology.externalClock !== "virtual"
 
 export class Liveness {
   readonly noted = new RunObservations()
@@ -37,6 +41,8 @@ export class Liveness {
   healed_ms = 0
   readonly #input: RunInput
   readonly #checks: LivenessChecks
+  /** Those of external processes come first, because the simulated components depend on their work. */
+  readonly #monitors: ReadonlyArray<Monitors>
   #phase: "safety" | "core" | "healed" = "safety"
   #began_ms = 0
   /** The run is not quiescent before this time, when the processes of the last rebooted machine have started. */
@@ -47,6 +53,8 @@ export class Liveness {
   constructor(input: RunInput, checks: LivenessChecks) {
     this.#input = input
     this.#checks = checks
+    const external = endsInRealTime(input) ? [] : checks.replacements.map(({ monitors }) => monitors)
+    this.#monitors = [...external, checks.monitors]
   }
 
   onEvent(line: Line): void {
@@ -73,10 +81,27 @@ export class Liveness {
     if (isDown && now_ms <= this.#began_ms + longestBoot_ms) return true
     const hasDeadNodes = core !== undefined || this.noted.gone.size > 0
     const from_ms = this.healed_ms + (hasDeadNodes ? this.#slowerDetection_ms : 0)
-    if (core === undefined) this.#checks.monitors.countDeadlinesFrom(from_ms)
-    const overdue = this.#checks.monitors.overdue(now_ms, from_ms, core === undefined ? "healed" : "core")
-    if (overdue !== undefined) this.#checks.add(overdue)
-    return overdue === undefined
+    for (const monitors of this.#monitors) {
+      if (core === undefined) monitors.countDeadlinesFrom(from_ms)
+      const overdue = monitors.overdue(now_ms, from_ms, core === undefined ? "healed" : "core")
+      if (overdue === undefined) continue
+      this.#checks.add(overdue)
+      return false
+    }
+    return true
+  }
+
+  /** True if an obligation of the core phase is open. */
+  isCorePending(now_ms: number): boolean {
+    return this.#monitors.some((monitors) => monitors.pending(now_ms, this.healed_ms, "core").next().done !== true)
+  }
+
+  #firstUnmet(now_ms: number, first?: string): Broken | undefined {
+    for (const monitors of this.#monitors) {
+      const unmet = monitors.firstViolationAtQuiescence(now_ms, first)
+      if (unmet !== undefined) return unmet
+    }
+    return undefined
   }
 
   /**
@@ -97,21 +122,32 @@ export class Liveness {
       // The property that failed last time usually fails again, and the others need not be evaluated. Later in the
       // phase the properties' own order decides which one is reported.
       const isEarly = now_ms < this.#began_ms + this.#input.healed_ms / 4
-      this.#unmet = this.#checks.monitors.firstViolationAtQuiescence(now_ms, isEarly ? this.#unmet?.id : undefined)
+      this.#unmet = this.#firstUnmet(now_ms, isEarly ? this.#unmet?.id : undefined)
       if (this.#unmet?.kind === "crash") {
         this.#checks.add(this.#unmet)
         return false
       }
       this.isQuiescent = this.#unmet === undefined && now_ms >= Math.max(this.#started_ms, this.#input.until_ms ?? 0)
-      if (this.isQuiescent) return true
+      if (this.isQuiescent) return this.#endQuiescent()
     }
     if (isLast) this.#endUnsettled(now_ms, awaited)
     return false
   }
 
+  #endQuiescent(): true {
+    for (const replacement of this.#checks.replacements) replacement.wasQuiescent = replacement.hasStarted
+    this.#requireReplacements()
+    return true
+  }
+
+  #requireReplacements(): void {
+    if (this.#checks.replacements.every(({ hasStarted }) => hasStarted)) return
+    this.unsettled = `no client took the place of ${this.#input.topology.replaced}`
+  }
+
   /** An obligation may be open at this very moment. A property that failed before that, and still fails, counts. */
   #endUnsettled(now_ms: number, awaited: string | undefined): void {
-    const last = this.#unmet && this.#checks.monitors.firstViolationAtQuiescence(now_ms)
+    const last = this.#unmet && this.#firstUnmet(now_ms)
     const isUnmet = last !== undefined && last.id === this.#unmet?.id
     if (isUnmet && !this.#checks.isOnlyAwaited(last.id)) return this.#checks.add(last)
     const reason = isUnmet ? last.message : awaited
@@ -125,37 +161,44 @@ export class Liveness {
    */
   #awaited(now_ms: number): string | undefined {
     const half_ms = this.#began_ms + this.#input.healed_ms / 2
-    for (const [id, { entity, since_ms }] of this.#checks.monitors.pending(now_ms, this.healed_ms, "healed")) {
-      if (now_ms > half_ms && since_ms > half_ms) continue
-      return `${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
+    for (const monitors of this.#monitors) {
+      for (const [id, { entity, since_ms }] of monitors.pending(now_ms, this.healed_ms, "healed")) {
+        if (now_ms > half_ms && since_ms > half_ms) continue
+        return `${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
+      }
     }
     return undefined
   }
 
-  /** One check of a run with a replaced component. Returns true if the run can end. */
+  /** One check of a run that ends in real time. Returns true if the run can end. */
   checkReplaced(now_ms: number): boolean {
-    const replacement = this.#checks.replacement!
+    const { replacements } = this.#checks
     this.#checks.flush()
-    const overdue = this.#isHealed() ? replacement.overdue(now_ms, this.healed_ms) : undefined
-    if (overdue !== undefined) this.#checks.add(overdue)
+    for (const replacement of this.#isHealed() ? replacements : []) {
+      const overdue = replacement.overdue(now_ms, this.healed_ms)
+      if (overdue !== undefined) this.#checks.add(overdue)
+    }
     const isSettled = (monitors: Monitors): boolean =>
       monitors.pending(now_ms, this.healed_ms, "healed").next().done === true &&
       monitors.firstViolationAtQuiescence(now_ms) === undefined
-    this.isQuiescent = this.#phase === "healed" && isSettled(this.#checks.monitors) && isSettled(replacement.monitors)
-    if (!this.isQuiescent || !replacement.hasStarted) return false
-    replacement.wasQuiescent = true
-    return true
+    this.isQuiescent =
+      this.#phase === "healed" &&
+      isSettled(this.#checks.monitors) &&
+      replacements.every(({ monitors }) => isSettled(monitors))
+    return this.isQuiescent && replacements.every(({ hasStarted }) => hasStarted) && this.#endQuiescent()
   }
 
   /** The external process keeps its own time, so such a run ends with open obligations. Checks what is due by now. */
   endReplaced(now_ms: number): void {
-    const replacement = this.#checks.replacement!
+    const { replacements } = this.#checks
     this.#checks.flush()
-    if (!replacement.hasStarted) this.unsettled = `no client took the place of ${this.#input.topology.replaced}`
-    for (const broken of this.#isHealed() ? replacement.atEnd(now_ms, this.healed_ms) : []) this.#checks.add(broken)
-    this.isQuiescent = replacement.wasQuiescent
-    // The simulated components depend on the external one.
-    if (replacement.wasQuiescent) this.checkDeadlines(now_ms)
+    this.#requireReplacements()
+    for (const replacement of this.#isHealed() ? replacements : []) {
+      for (const broken of replacement.atEnd(now_ms, this.healed_ms)) this.#checks.add(broken)
+    }
+    this.isQuiescent = replacements.every(({ wasQuiescent }) => wasQuiescent)
+    // The simulated components depend on the external ones.
+    if (this.isQuiescent) this.checkDeadlines(now_ms)
   }
 
   #isHealed(): boolean {

@@ -12,6 +12,7 @@ import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
 const actAsWorker = handler(async (task: string) => {
   if (task === "manifests") await (await import("#properties/harness/modes/manifests/worker.ts")).serveParent()
   else if (task === "controller") await (await import("#properties/harness/modes/controller/worker.ts")).serveParent()
+  else if (task === "component") await (await import("#properties/harness/modes/component/worker.ts")).serveParent()
   else await (await import("#properties/harness/modes/campaign/worker.ts")).actAsWorker(task)
   return 0
 })

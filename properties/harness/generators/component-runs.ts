@@ -1,27 +1,15 @@
-/** Generates the runs in which an external process replaces a component. They take real time, so they are dense. */
+/** The focus areas of each component that can be replaced, and its runs in real time, which are short and dense. */
 import { Struct } from "effect"
 import { Chance } from "#impl/sim/draws.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
-import type { Replaceable } from "#model/events/replaceable.ts"
+import { componentsIn, relayOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
 import { machinesOf } from "#properties/faults.ts"
 import { generateWholeRun } from "#properties/harness/generators.ts"
 import { withAbstractStore } from "#properties/harness/generators/abstract-store.ts"
 import { type FocusArea, focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { concernsControl } from "#properties/history/control-plane.ts"
-
-/** A fault of the external process. "kill" is followed by a restart after `duration_ms`. */
-export interface ProcessFault {
-  readonly type: "kill" | "pause"
-  readonly at_ms: number
-  readonly duration_ms: number
-}
-export interface ComponentRun {
-  readonly input: RunInput
-  readonly about: FocusArea
-  readonly processFaults: ReadonlyArray<ProcessFault>
-}
 
 /** The cluster has booted after 10 s. The process gets 4 s to start before the first operation. */
 const start_ms = 14_000 // ASSUMED
@@ -36,10 +24,10 @@ const faultyShare = 0.6
 const controlPlaneShare = 0.3
 const processShare = 0.4
 
-const areasOf: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> = {
+const areasByComponent: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> = {
   scheduler: ["preemption", "nodes", "volumes", "preemption", "evictions", "statefulsets", "daemonsets"],
   "controller-manager": ["deployments", "jobs", "services", "statefulsets", "daemonsets", "owners", "budgets",
-    "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes"],
+    "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes", "autoscalers"],
   "cronjob-controller": ["cronjobs"], "daemonset-controller": ["daemonsets"], "deployment-controller": ["deployments"],
   "disruption-controller": ["budgets"], "endpoints-controller": ["services"], "endpointslice-controller": ["services"],
   "garbage-collector-controller": ["owners"], "horizontal-pod-autoscaler-controller": ["autoscalers"],
@@ -49,8 +37,13 @@ const areasOf: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> 
   "pod-garbage-collector-controller": ["nodes"], "replicaset-controller": ["owners", "deployments", "termination"],
   "resourcequota-controller": ["quotas"], "root-ca-certificate-publisher-controller": ["namespaces"],
   "serviceaccount-controller": ["namespaces"], "statefulset-controller": ["statefulsets"],
-  "ttl-after-finished-controller": ["jobs"]
+  "ttl-after-finished-controller": ["jobs"], "ephemeral-volume-controller": ["volumes"],
+  "endpointslice-mirroring-controller": ["services"]
 }
+
+/** The runs take these in turn. */
+export const areasOf = (replaced: Replaced): ReadonlyArray<FocusArea> =>
+  componentsIn(replaced).flatMap((component) => areasByComponent[component] ?? focusAreaNames)
 
 /** A control-plane machine takes minutes to boot, and the process's clock cannot follow that of the API server. */
 const isAffordable = (fault: Fault): boolean => /^(process|network|balancer|watch|request)\./.test(fault.type)
@@ -60,24 +53,27 @@ const isAffordable = (fault: Fault): boolean => /^(process|network|balancer|watc
 const busynessOf = ({ operations, topology }: RunInput): number =>
   operations.length * Math.min(2, topology.workers.length)
 
-const processFaultsOf = (seed: number, safety_ms: number): ReadonlyArray<ProcessFault> => {
+const processFaultsOf = (seed: number, safety_ms: number, replaced: Replaced): ReadonlyArray<Fault> => {
   const draws = new Chance(seed).stream("generators/external-process", "")
   if (draws.unit() >= processShare) return []
   // One in each half of the phase, so that they do not overlap. A long pause costs a leader its Lease.
+  const relays = componentsIn(replaced).map(relayOf)
+  const half_ms = safety_ms / 2
   return [0, 1].map((half) => {
-    const [type, half_ms] = [draws.unit() < 0.5 ? "kill" as const : "pause" as const, safety_ms / 2]
-    const duration_ms = Math.floor(draws.unit() * Math.min(half_ms, type === "kill" ? 3_000 : 20_000))
-    return { type, duration_ms, at_ms: Math.floor(start_ms + half * half_ms + draws.unit() * (half_ms - duration_ms)) }
+    const isKill = draws.unit() < 0.5
+    const duration_ms = Math.floor(draws.unit() * Math.min(half_ms, isKill ? 3_000 : 20_000))
+    const at_ms = Math.floor(start_ms + half * half_ms + draws.unit() * (half_ms - duration_ms))
+    const common = { id: draws.next() >>> 1, at_ms, process: relays[half % relays.length]! }
+    if (isKill) return { ...common, type: "process.crash", restart_ms: duration_ms }
+    return { ...common, type: "process.pause", duration_ms }
   })
 }
 
 /** The run takes at most `limit_ms` of real time. Its topology still has the component. */
-export const generateComponentRun = (
-  seed: number, index: number, component: Replaceable, { about: given, limit_ms }:
-  { readonly about: FocusArea | undefined; readonly limit_ms: number }
-): ComponentRun => {
-  const areas = areasOf[component] ?? focusAreaNames
-  const about = given ?? areas[index % areas.length]!
+export const generateRealTimeRun = (
+  seed: number, index: number, replaced: Replaced, { about, limit_ms }:
+  { readonly about: FocusArea; readonly limit_ms: number }
+): RunInput => {
   const weights = new Map([...onlyAbout(about), ["run:cloud", 0], ["run:longRun", 0], ["run:choices", 0],
     ["run:faults", faultyShare]])
   const [whole] = Array.from({ length: candidates }, (_, i) =>
@@ -93,13 +89,13 @@ export const generateComponentRun = (
     .filter((fault) => hasFaults && isAffordable(fault) && (ofControlPlane || !concernsControl(fault)))
     .map((fault) => moved("duration_ms" in fault && fault.duration_ms !== undefined
       ? { ...fault, duration_ms: Math.max(1, scaled(fault.duration_ms)) } : fault))
-  // An event of the external process cannot trigger an operation.
-  const operations = whole.operations.map(moved).map((one) =>
-    /^(scheduler|controller-manager)/.test(one.upon?.actor ?? "") ? Struct.omit(one, ["upon"]) as Operation : one)
-  const { cloud: _cloud, endpointsPerSlice_max: _endpoints, ...topology } = whole.topology
   return {
-    about, processFaults: hasFaults ? processFaultsOf(whole.seed, safety_ms) : [],
-    input: { ...Struct.omit(whole, ["coreFaults"]), topology, operations, faults, external: [], core_ms: 0,
-      safety_ms: start_ms + safety_ms, healed_ms: Math.floor(Math.min(healed_max_ms, available_ms - safety_ms)) }
+    ...Struct.omit(whole, ["coreFaults"]),
+    topology: Struct.omit(whole.topology, ["cloud"]),
+    operations: whole.operations.map(moved),
+    faults: [...faults, ...hasFaults ? processFaultsOf(whole.seed, safety_ms, replaced) : []],
+    safety_ms: start_ms + safety_ms,
+    core_ms: 0,
+    healed_ms: Math.floor(Math.min(healed_max_ms, available_ms - safety_ms))
   }
 }

@@ -13,7 +13,7 @@ import { Fault } from "#model/events/faults.ts"
 import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 import { OperatorEvent } from "#model/events/operator.ts"
-import { replaceable } from "#model/events/replaceable.ts"
+import { componentsIn, type Relay, relayMachine, relayOf, relays, replacedValues } from "#model/events/replaceable.ts"
 import { optionalComponents, rigs } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
@@ -89,7 +89,12 @@ export const Topology = Schema.Struct({
   /** If present, the controller managers start only these controllers, as with --controllers=NAME,NAME. */
   controllers: Schema.optionalKey(Schema.Array(Schema.String)),
   /** The component whose place an external process takes. `schedulers` or `controllers` must leave it out. */
-  replaced: Schema.optionalKey(Schema.Literals(replaceable)),
+  replaced: Schema.optionalKey(Schema.Literals(replacedValues)),
+  /**
+   * Present if each process of `replaced` has a relay. On the virtual clock the run's later phases are those of any
+   * other run; on the real one they end without waiting for the deadlines.
+   */
+  externalClock: Schema.optionalKey(Schema.Literals(["real", "virtual"])),
   /** Only this component's properties are checked. The workers of the scheduler's rig run stand-ins for kubelets. */
   rig: Schema.optionalKey(Schema.Literals(rigs)),
   /** --disable-admission-plugins of the API servers. */
@@ -107,10 +112,10 @@ export type Topology = typeof Topology.Type
 
 /** What a client outside the simulator did, and when. Requests have increasing ids. */
 export const ExternalInput = Schema.Union([
-  /** `request` is as in impl/ports/api.ts. */
+  /** `request` is as in impl/ports/api.ts. Without `relay`, the process user/external sends it. */
   Schema.Struct({
     type: Schema.tag("request"), at_ms: Schema.Number, id: Schema.Int, userAgent: Schema.String,
-    request: json<Request>()
+    request: json<Request>(), relay: Schema.optionalKey(Schema.Literals(relays))
   }),
   /** The client closed the watch with this id. */
   Schema.Struct({ type: Schema.tag("cancel"), at_ms: Schema.Number, id: Schema.Int }),
@@ -176,6 +181,9 @@ export const controlPlane = (topology: Topology): ReadonlyArray<string> =>
     (_, i) => `cp-${i}`
   )
 
+export const relaysOf = ({ externalClock, replaced }: Topology): ReadonlyArray<Relay> =>
+  externalClock === undefined ? [] : componentsIn(replaced).map(relayOf)
+
 const onWorkers = ["kubelet", "container-runtime", "kube-proxy"] as const
 /** The cluster's processes, by machine. */
 export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArray<string>> => {
@@ -190,6 +198,7 @@ export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArr
     for (let i = 0; i < count; i++) on.get(`cp-${i}`)!.push(`${component}/${i}`)
   }
   for (const name of topology.customControllers ?? []) on.get("cp-0")?.push(`${name}-controller/0`)
+  if (topology.externalClock !== undefined) on.set(relayMachine, [...relaysOf(topology)])
   const started = topology.rig === "scheduler" ? ["kubelet"]
     : onWorkers.filter((one) => one !== "kube-proxy" || topology.disabled?.includes(one) !== true)
   for (const { name } of topology.workers) on.set(name, started.map((one) => `${one}/${name}`))

@@ -28,7 +28,7 @@ const isExecutable = (path: string): boolean => {
 }
 
 /** The binary may follow a wrapper, as in `env NAME=VALUE ./controller`. */
-const hasVirtualBinary = (command: ReadonlyArray<string>): boolean =>
+export const hasVirtualBinary = (command: ReadonlyArray<string>): boolean =>
   command.some((word, index) => {
     const directories = index === 0 ? (process.env["PATH"] ?? "").split(delimiter) : []
     const candidates = word.includes("/") ? [word] : directories.map((directory) => join(directory, word))

@@ -1,6 +1,6 @@
 /** Passes the events of a run to the monitors and the charts in batches, and collects the violations. */
 import type { Line } from "#model/events.ts"
-import type { Replaceable } from "#model/events/replaceable.ts"
+import { componentsIn, type Replaced } from "#model/events/replaceable.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { Replacement } from "#properties/harness/check/replacement.ts"
@@ -14,8 +14,8 @@ const firstBatch = 500 // ASSUMED
 
 export class Checker {
   readonly monitors: Monitors
-  /** Present if an external process replaces a component. */
-  readonly replacement: Replacement | undefined
+  /** One for each external process that replaces a component. */
+  readonly replacements: ReadonlyArray<Replacement>
   /** The number of events checked so far. */
   checked = 0
   /** The events that have not been checked yet. */
@@ -28,8 +28,9 @@ export class Checker {
   readonly #found = new Map<string, Broken>()
 
   /** `onChecked` receives each event up to the violating one. */
-  constructor(options: Options, onChecked: (line: Line) => void, replaced?: Replaceable) {
-    this.replacement = replaced && new Replacement(replaced, options.properties, options.profiles)
+  constructor(options: Options, onChecked: (line: Line) => void, replaced?: Replaced) {
+    this.replacements = componentsIn(replaced)
+      .map((component) => new Replacement(component, options.properties, options.profiles))
     this.monitors = new Monitors([...options.properties, ...options.waitsFor ?? []])
     this.#options = options
     this.#judge = options.judge?.()
@@ -68,7 +69,7 @@ export class Checker {
       for (; broken[next]?.line === line; next++) this.add(broken[next]!)
       this.#conforms(line)
     }
-    for (const one of this.replacement?.onEvent(lines) ?? []) this.add(one)
+    for (const one of this.replacements.flatMap((replacement) => replacement.onEvent(lines))) this.add(one)
   }
 
   /** Keeps the first violation of each property. */

@@ -3,6 +3,7 @@
  * and its replay do the same with each input: run the cluster up to its time, then hand it over.
  *
  * The process never retries a request. It records each write as an operation, as generated sessions are recorded.
+ * The requests of a process that replaces a component go through a relay instead, and are no operations.
  * Deviates: All clients with the same user agent share one connection to the API servers.
  */
 import { Effect } from "effect"
@@ -14,6 +15,7 @@ import type { Request } from "#impl/ports/api.ts"
 import type { WebhookAnswer, WebhookCall, WebhookPort } from "#impl/ports/webhooks.ts"
 import { Network, Process } from "#impl/ports.ts"
 import type { Operation } from "#model/events/operations.ts"
+import { type Relay, relayMachine } from "#model/events/replaceable.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ExternalInput } from "#properties/harness/generators/run-input.ts"
 import type { Report } from "#properties/harness/run/users.ts"
@@ -23,7 +25,11 @@ interface Ports {
   readonly process: Process["Service"]
   readonly network: Network["Service"]
   readonly journal: Journal["Service"]
+  /** By user agent. */
+  readonly transports: Map<string, Transport>
 }
+
+const usersProcess = "user/external"
 
 /** Called inside the simulation, so it must neither throw nor act on the cluster. */
 export interface Listener {
@@ -46,14 +52,14 @@ export class ExternalClients {
   readonly #world: Cluster["world"]
   readonly #inputs: Array<ExternalInput>
   readonly #report: Omit<Report, "ready">
-  readonly #transports = new Map<string, Transport>()
   /** By id: ends an open watch. */
   readonly #watches = new Map<number, () => void>()
   /** By id: receives the answer of a webhook. */
   readonly #calls = new Map<number, (answer: WebhookAnswer) => void>()
   #called = 0
   #delivered = 0
-  #ports: Ports | undefined
+  /** Of the latest incarnation of each process. */
+  readonly #ports = new Map<string, Ports>()
 
   constructor(
     world: Cluster["world"], machine: string, inputs: ReadonlyArray<ExternalInput>, report: Omit<Report, "ready">
@@ -61,8 +67,19 @@ export class ExternalClients {
     this.#world = world
     this.#inputs = [...inputs]
     this.#report = report
-    world.addProcess({ name: "user/external", machine, program: Effect.gen({ self: this }, function*() {
-      this.#ports = { process: yield* Process, network: yield* Network, journal: yield* Journal }
+    this.#addProcess(usersProcess, machine)
+  }
+
+  /** Must be called before the cluster starts. */
+  addRelays(relays: ReadonlyArray<Relay>): void {
+    if (relays.length > 0) this.#world.addMachine({ name: relayMachine, role: "outside", capacity: {}, labels: {} })
+    for (const relay of relays) this.#addProcess(relay, relayMachine)
+  }
+
+  #addProcess(name: string, machine: string): void {
+    this.#world.addProcess({ name, machine, program: Effect.gen({ self: this }, function*() {
+      this.#ports.set(name,
+        { process: yield* Process, network: yield* Network, journal: yield* Journal, transports: new Map() })
       return yield* Effect.never
     }) })
   }
@@ -98,7 +115,8 @@ export class ExternalClients {
       if (input.type === "event") this.#world.wrote("run.operator", "operator", input.event, "observed")
       if (input.type === "fault") this.#world.inject(input.fault)
       if (!("id" in input)) continue
-      const [ports, { id }] = [this.#ports, input]
+      const { id } = input
+      const ports = this.#ports.get((input.type === "request" && input.relay) || usersProcess)
       if (input.type === "step") this.onStep?.()
       else if (input.type === "webhook") this.#calls.get(id)?.(input.answer)
       else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
@@ -107,25 +125,26 @@ export class ExternalClients {
     }
   }
 
-  #transportOf({ network, process }: Ports, userAgent: string): Transport {
-    let transport = this.#transports.get(userAgent)
+  #transportOf({ network, process, transports }: Ports, userAgent: string): Transport {
+    let transport = transports.get(userAgent)
     if (transport === undefined) {
-      this.#transports.set(userAgent, transport = new Transport(process, network, "api-server", userAgent))
+      transports.set(userAgent, transport = new Transport(process, network, "api-server", userAgent))
     }
     return transport
   }
 
-  #call(ports: Ports, { at_ms, id, request, userAgent }: Requested): Effect.Effect<void> {
+  #call(ports: Ports, { at_ms, id, relay, request, userAgent }: Requested): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
       const recorder = isMutation(request) && isJournalled(request)
         ? recorderOf(ports.journal, `${ports.process.incarnation}.${id}`, request, requestTimeout_ms) : undefined
       const operation: Operation =
         { id, at_ms, type: "api.session", topic: `external.${userAgent}`, steps: [{ request }] }
-      if (recorder !== undefined) this.#report.invoked(operation)
+      const isOperation = recorder !== undefined && relay === undefined
+      if (isOperation) this.#report.invoked(operation)
       const result = yield* this.#transportOf(ports, userAgent)
         .call(id, request, kindOf(request), { timeout_ms: requestTimeout_ms, onSent: recorder?.sent })
       recorder?.ended(result)
-      if (recorder !== undefined) this.#report.completed(operation, outcomeOf(result))
+      if (isOperation) this.#report.completed(operation, outcomeOf(result))
       this.listener?.answered(id, result)
     })
   }

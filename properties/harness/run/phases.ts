@@ -3,7 +3,7 @@ import { RejectedPods } from "#properties/cluster/rejected-pods.ts"
 import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/faults.ts"
-import { Liveness, safetyCheck_ms } from "#properties/harness/check/liveness.ts"
+import { endsInRealTime, Liveness, safetyCheck_ms } from "#properties/harness/check/liveness.ts"
 import { validFaults, survivableCore } from "#properties/harness/generators/fault-constraints.ts"
 import { controlPlane, type RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Checker } from "#properties/harness/run/checker.ts"
@@ -53,11 +53,11 @@ export class Phases {
   check(now_ms: number): void {
     const { liveness } = this
     const isLast = now_ms >= this.ends_ms && (this.phase === "healed" || this.#input.healed_ms === 0)
-    if (this.#checker.replacement !== undefined) {
+    if (endsInRealTime(this.#input)) {
       if (this.phase === "safety" && now_ms % safetyCheck_ms !== 0 && !isLast) return
       if (liveness.checkReplaced(now_ms)) this.phase = "over"
       else if (isLast) this.end(now_ms)
-    } else if (this.#havePodsPiledUp && this.#input.script === undefined && this.#input.external === undefined) {
+    } else if (this.#havePodsPiledUp && this.#isGenerated) {
       // Kubernetes goes on to create thousands of pods, and does not become quiescent. The report counts the defect.
       this.#checker.flush()
       this.phase = "over"
@@ -65,6 +65,14 @@ export class Phases {
       if (liveness.checkHealed(now_ms, isLast)) this.phase = "over"
     } else if (this.phase === "core") this.#checkCore(now_ms)
     else if (this.#checksDuringScript && now_ms % safetyCheck_ms === 0) this.#checkScript(now_ms)
+    // A run with an external process goes on after other violations, but would now wait until its time limit.
+    const isVirtual = this.#input.topology.externalClock === "virtual"
+    if (isVirtual && this.#checker.violations.some(({ kind }) => kind === "liveness")) this.phase = "over"
+  }
+
+  get #isGenerated(): boolean {
+    const { external, script, topology } = this.#input
+    return script === undefined && (external === undefined || topology.externalClock === "virtual")
   }
 
   /** A user's deadlines count whenever no fault is in force, because a script goes on for hours. */
@@ -78,7 +86,8 @@ export class Phases {
 
   /** Ends a run with a replaced component. */
   end(now_ms: number): void {
-    this.liveness.endReplaced(now_ms)
+    if (endsInRealTime(this.#input)) this.liveness.endReplaced(now_ms)
+    else this.#checker.flush()
     this.phase = "over"
   }
 
@@ -145,8 +154,7 @@ export class Phases {
       this.liveness.checkDeadlines(now_ms, this.#core)
       const earliest_ms = Math.max(this.#coreBegan_ms, this.#lastCoreFault_ms) + coreDuration_min_ms
       if (now_ms < Math.max(earliest_ms, this.#input.until_ms ?? 0)) return
-      const [pending] = this.#checker.monitors.pending(now_ms, this.liveness.healed_ms, "core")
-      if (pending !== undefined) return
+      if (this.liveness.isCorePending(now_ms)) return
     }
     this.ends_ms = now_ms
   }

@@ -1,88 +1,95 @@
-/** One generated run in which a command takes the place of a component. */
-import { Effect, Exit } from "effect"
+/** One run in which commands take the places of components. */
+import { Effect, Exit, type Scope } from "effect"
 import type { Line } from "#model/events.ts"
-import type { Replaceable } from "#model/events/replaceable.ts"
-import { noWatch } from "#properties/harness/check/external-process.ts"
-import type { ComponentRun } from "#properties/harness/generators/component-runs.ts"
-import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { abortable } from "#properties/harness/processes/pool.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Broken, Options } from "#properties/harness/run.ts"
-import type { Clock } from "#properties/harness/serve/clock.ts"
-import { ComponentProcess } from "#properties/harness/serve/component-process.ts"
-import { type Finished, LiveCluster, startingNow } from "#properties/harness/serve/live-cluster.ts"
-import { endpoint } from "#properties/harness/serve/private-server.ts"
-import { SessionFiles } from "#properties/harness/serve/session-files.ts"
-import { sessionInput } from "#properties/harness/serve/session-input.ts"
-import { withoutComponent } from "#properties/harness/serve/without.ts"
-import { concernsControl } from "#properties/history/control-plane.ts"
-
-const poll_ms = 50
-const firstRequest_max_ms = 60_000 // ASSUMED
+import { ComponentProcess, RelayState } from "#properties/harness/serve/component-process.ts"
+import { type Finished, LiveCluster, type LiveOptions, startingNow } from "#properties/harness/serve/live-cluster.ts"
+import { type Endpoint, endpoint } from "#properties/harness/serve/private-server.ts"
+import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
 
 export interface ComponentOptions {
-  readonly component: Replaceable
-  readonly command: ReadonlyArray<string>
-  /** Absent in real time. */
-  readonly virtual: { readonly turn_max_ms: number } | undefined
+  /** One for each replaced component, in their order. */
+  readonly commands: ReadonlyArray<ReadonlyArray<string>>
+  /** On virtual time, how long a process may compute or block at a stretch. */
+  readonly turn_max_ms: number
   readonly checks: Options
-  readonly out: string
-  /** The name of the trace, without its extension. */
-  readonly name: string
   readonly signal: AbortSignal
-  /** Receives a sentence for each file that cannot be written. */
-  readonly onLoss: (message: string) => void
-  readonly onViolation: (broken: Broken) => void
+  /** Opens the files of the run. Without it the run leaves none. */
+  readonly openFiles?: ((input: RunInput) => SessionFiles) | undefined
+  readonly onViolation?: ((broken: Broken) => void) | undefined
+  readonly onEvent?: ((line: Line) => void) | undefined
 }
 
 export interface Played extends Finished {
   /** The caller writes the trace's header. */
-  readonly files: SessionFiles
+  readonly files: SessionFiles | undefined
   readonly requests: number
-  readonly processFaults: number
 }
 
-const inputOf = ({ input }: ComponentRun, component: Replaceable, rootCertificate: string, clock?: Clock): RunInput => {
-  const { topology } = sessionInput(input.seed, { topology: { ...input.topology, rootCertificate } })
-  return startingNow(withoutComponent({ ...input, topology }, component), clock)
+const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
+
+/** Virtual time has one simulation for all processes. In real time each has a port, by which its requests are known. */
+const endpointsFor = (
+  { seed, topology }: RunInput,
+  { commands, signal, turn_max_ms }: ComponentOptions,
+  onFailure: (error: unknown) => void
+): Effect.Effect<ReadonlyArray<Endpoint>, BadInput, Scope.Scope> => {
+  if (topology.externalClock === "real") return Effect.forEach(commands, () => endpoint(true, undefined))
+  return Effect.map(endpoint(true, { seed, signal, turn_max_ms, onFailure }), (shared) => commands.map(() => shared))
 }
 
-const canCostLease = ({ event }: Line): boolean => event.type === "fault.injected" ? concernsControl(event.fault)
-  : event.type === "operator.interrupted" && event.cause !== noWatch
-
-/** Fails if the command does not reach the cluster. The command ends with the effect. */
-export const componentRun = (run: ComponentRun, options: ComponentOptions): Effect.Effect<Played, BadInput> =>
+/** `given` comes from `withExternalProcesses`. Fails if a command does not reach the cluster. */
+export const componentRun = (given: RunInput, options: ComponentOptions): Effect.Effect<Played, BadInput> =>
   Effect.gen(function* () {
-    const { checks, command, component, name, onViolation, out, signal } = options
+    const { checks, commands, onEvent, onViolation = () => {}, openFiles, signal } = options
     let failure: unknown
     const onFailure = (error: unknown): void => void (failure ??= error)
-    const virtual = options.virtual && { ...options.virtual, seed: run.input.seed, signal, onFailure }
-    const { certificate, kubeconfig, server, simulation } = yield* endpoint(true, virtual)
-    const input = inputOf(run, component, certificate, simulation?.clock)
-    const files = new SessionFiles(out, name, input, options.onLoss)
-    yield* Effect.addFinalizer((exit) => Exit.isSuccess(exit) ? Effect.void : Effect.sync(() => files.discard()))
-    let mayExit = false
-    const cluster = new LiveCluster({ input, checks, files, onViolation, onFailure, simulation,
-      onEvent: (line) => mayExit ||= canCostLease(line) })
-    yield* Effect.addFinalizer(() => Effect.sync(() => cluster.close()))
-    server?.serve(cluster)
-    const child = new ComponentProcess(cluster,
-      { scope: yield* Effect.scope, command, kubeconfig, faults: run.processFaults, mayExit: () => mayExit })
-    const { clock } = cluster
-    const follow = async (interrupted: AbortSignal): Promise<void> => {
-      const began_ms = clock.now_ms()
-      while (!signal.aborted && !interrupted.aborted) {
-        if (failure !== undefined) throw failure
-        const waited_ms = clock.now_ms() - began_ms
-        if (cluster.requests === 0 && (cluster.isOver || waited_ms > firstRequest_max_ms)) {
-          throw child.failure(`sent no request in ${Math.round(waited_ms / 1_000)} s`)
-        }
-        if (cluster.isOver) return
-        await child.poll()
-        await clock.until(() => cluster.isOver, poll_ms)
+    const endpoints = yield* endpointsFor(given, options, onFailure)
+    const { certificate: rootCertificate, simulation } = endpoints[0]!
+    const input = startingNow({ ...given, topology: { ...given.topology, rootCertificate } }, simulation?.clock)
+    const files = openFiles?.(input)
+    yield* Effect.addFinalizer((exit) => (Exit.isSuccess(exit) ? Effect.void : Effect.sync(() => files?.discard())))
+
+    const relays = relaysOf(input.topology).map((relay) => new RelayState(relay))
+    const cluster = new LiveCluster({
+      input,
+      checks,
+      files: files ?? noFiles,
+      onViolation,
+      onFailure,
+      simulation,
+      onEvent: (line) => {
+        for (const relay of relays) relay.onEvent(line)
+        onEvent?.(line)
       }
+    })
+    yield* Effect.addFinalizer(() => Effect.sync(() => cluster.close()))
+    const scope = yield* Effect.scope
+    const processes = relays.map((relay, index) => {
+      const { kubeconfig, server } = endpoints[index]!
+      // A commit names only its user agent, by which the properties must tell two processes apart.
+      const userAgent = relays.length === 1 ? undefined : relay.relay.replace("external/", "kube-")
+      const started = new ComponentProcess(relay, { scope, cluster, command: commands[index]!, kubeconfig, userAgent })
+      server?.serve(started.backend)
+      return started
+    })
+
+    const follow = async (interrupted: AbortSignal): Promise<void> => {
+      const isEnded = (): boolean => signal.aborted || interrupted.aborted || failure !== undefined || cluster.isOver
+      while (!isEnded()) {
+        for (const each of processes) await each.follow()
+        await cluster.clock.until(() => isEnded() || processes.some(({ isBehind }) => isBehind))
+      }
+      if (signal.aborted || interrupted.aborted) return
+      if (failure !== undefined) throw failure
+      // A run on virtual time may be a shrunk one, which ends before any process has started.
+      const silent = processes.find(({ requests }) => requests === 0)
+      if (silent !== undefined && simulation === undefined) throw silent.silence()
     }
     yield* abortable((interrupted) => follow(interrupted).finally(() => simulation?.clock.stop()))
     const finished = yield* Effect.promise(() => cluster.finish())
-    return { ...finished, files, requests: cluster.requests, processFaults: child.injected }
+    return { ...finished, files, requests: cluster.requests }
   }).pipe(Effect.scoped)

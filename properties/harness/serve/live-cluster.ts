@@ -15,6 +15,7 @@ import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
 import { Fault } from "#model/events/faults.ts"
 import type { OperatorEvent } from "#model/events/operator.ts"
+import type { Relay } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { definitions, servedResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
@@ -31,8 +32,12 @@ import { type Clock, realClock } from "#properties/harness/serve/clock.ts"
 import type { Simulation } from "#properties/harness/virtual-time/simulation.ts"
 import { ClientNotes } from "#properties/harness/serve/client-notes.ts"
 
-/** ASSUMED: by then the nodes have registered and are Ready, or without nodes the API server is. */
-const bootOf = ({ topology }: RunInput): number => topology.workers.length > 0 ? 10_000 : 2_000
+/**
+ * ASSUMED: by then the nodes have registered and are Ready, or without nodes the API server is. A component on virtual
+ * time starts as early as it can, because a generated run's first operation follows.
+ */
+const bootOf = ({ topology }: RunInput): number =>
+  topology.workers.length > 0 && topology.externalClock !== "virtual" ? 10_000 : 2_000
 const catchUp_max_ms = 1_000
 /** With a replaced component. A longer gap means that the host was suspended. */
 const replacedCatchUp_max_ms = 60_000
@@ -50,6 +55,7 @@ interface Waiting {
   readonly resolve: (result: CallResult) => void
   readonly onMail?: ((mail: WatchMail) => void) | undefined
   readonly isOfReplacement: boolean
+  readonly relay: Relay | undefined
 }
 
 export interface LiveOptions {
@@ -82,8 +88,8 @@ export class LiveCluster implements Backend {
   #resources: ReadonlyArray<ApiResource>
   readonly #committed = new Map<string, Map<string, ApiObject>>()
   readonly #waiting = new Map<number, Waiting>()
-  /** The open watches of the clients that may be the replacement of a component. */
-  readonly #watches = new Set<number>()
+  /** The open watches of the clients that may be the replacement of a component, and the relay of each. */
+  readonly #watches = new Map<number, Relay | undefined>()
   /** Calls to clients, which wait until the simulation has returned. */
   #outgoing: Array<() => void> = []
   #now_ms: number
@@ -163,15 +169,15 @@ export class LiveCluster implements Backend {
     return this.#committed.get(resource) ?? new Map()
   }
 
-  send(userAgent: string, request: Request, onMail?: Waiting["onMail"]): ReturnType<Backend["send"]> {
+  send(userAgent: string, request: Request, onMail?: Waiting["onMail"], relay?: Relay): ReturnType<Backend["send"]> {
     if (!this.#isOpen) return { result: Promise.resolve({ type: "unsent" }), cancel: () => {} }
     const id = ++this.#requests
     const isOfReplacement = this.#isReplaced && !userAgent.startsWith("kubectl")
     const result = new Promise<CallResult>((resolve) =>
-      this.#waiting.set(id, { request, resolve, onMail, isOfReplacement }))
+      this.#waiting.set(id, { request, resolve, onMail, isOfReplacement, relay }))
     // The cluster must get exactly what a replay will read.
     const stored = JSON.parse(JSON.stringify(request)) as Request
-    this.#tick({ type: "request", at_ms: this.#readClock(), id, userAgent, request: stored })
+    this.#tick({ type: "request", at_ms: this.#readClock(), id, userAgent, request: stored, ...relay && { relay } })
     return { result, cancel: () => {
       if (this.#waiting.delete(id)) this.#tick({ type: "cancel", at_ms: this.#readClock(), id })
       this.#noteWatch(id, false)
@@ -215,8 +221,9 @@ export class LiveCluster implements Backend {
   /** Closes, and runs until the cluster is quiescent. Returns the input that repeats the session. */
   async finish(signal?: AbortSignal): Promise<Finished> {
     this.close()
-    const { healed_ms } = this.#options.input
-    const end = !this.#isReplaced || healed_ms === 0 ? { safety_ms: this.#run.endSafetyPhase() }
+    const { healed_ms, script, topology: { externalClock } } = this.#options.input
+    const isServed = !this.#isReplaced || (healed_ms === 0 && externalClock === undefined)
+    const end = isServed ? { safety_ms: this.#run.endSafetyPhase() }
       : this.#run.isOver ? {} : { stop_ms: this.#run.stop() }
     for (const _ of this.#run.slices(signal)) {
       this.#report()
@@ -225,18 +232,20 @@ export class LiveCluster implements Backend {
     this.#report()
     const result = knownSecrets.maskAll(this.#run.result())
     // The last event may come long before the end, and `judge` must check the session at the same time.
-    const until = this.#options.input.script === undefined ? { until_ms: result.counts.virtual_ms } : {}
-    const input = decodeRunInput({ ...this.#options.input, ...end, ...until, external: this.#run.external!.inputs })
+    const until = script === undefined && externalClock !== "virtual" ? { until_ms: result.counts.virtual_ms } : {}
+    const input = decodeRunInput({ ...this.#run.input, ...end, ...until, external: this.#run.external!.inputs })
     return { input, result, released: this.#run.released,
       cases: this.#run.cases(), replacedCases: this.#run.replacedCases }
   }
 
   #noteWatch(id: number, isOpen: boolean): void {
-    const had = this.#watches.size > 0
-    if (isOpen) this.#watches.add(id)
+    const relay = isOpen ? this.#waiting.get(id)?.relay : this.#watches.get(id)
+    const hasWatch = (): boolean => [...this.#watches.values()].includes(relay)
+    const had = hasWatch()
+    if (isOpen) this.#watches.set(id, relay)
     else this.#watches.delete(id)
-    if (had === this.#watches.size > 0) return
-    this.note({ type: had ? "operator.interrupted" : "operator.continued", cause: noWatch })
+    if (had === hasWatch()) return
+    this.note({ type: had ? "operator.interrupted" : "operator.continued", cause: noWatch, ...relay && { relay } })
   }
 
   #readClock(): number {

@@ -2,6 +2,7 @@
 import { createInterface } from "node:readline"
 import { Effect, Exit, Scope } from "effect"
 import type { Backend } from "#impl/http/backend.ts"
+import type { Relay } from "#model/events/replaceable.ts"
 import { type Child, childProcess, describeExit } from "#properties/harness/processes/child.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { LogExcerpt } from "#properties/harness/serve/log-excerpt.ts"
@@ -14,6 +15,8 @@ export interface SupervisorOptions {
   readonly cluster: LiveCluster
   /** Gets the requests of a process on virtual time. Default: the cluster. */
   readonly backend?: Backend
+  /** Names the process in the trace's events. */
+  readonly relay?: Relay
   /** "{kubeconfig}" in an argument stands for that path, for a program that ignores KUBECONFIG. */
   readonly command: ReadonlyArray<string>
   readonly kubeconfig: string
@@ -47,6 +50,11 @@ export class Supervisor {
     return this.#current !== undefined
   }
 
+  get #named(): { readonly relay?: Relay } {
+    const { relay } = this.#options
+    return relay === undefined ? {} : { relay }
+  }
+
   /** The end of the command's output, or the beginning of its panic. */
   get lastLines(): ReadonlyArray<string> {
     return this.#excerpt.lines
@@ -59,7 +67,7 @@ export class Supervisor {
     const incarnation: Incarnation = { scope: Scope.forkUnsafe(scope) }
     this.#current = incarnation
     this.#excerpt.processStarts()
-    cluster.note({ type: "operator.started" })
+    cluster.note({ type: "operator.started", ...this.#named })
     const launched = Scope.provide(this.#launch(), incarnation.scope)
     incarnation.setPaused = await cluster.clock.onHost(() => Effect.runPromise(launched))
   }
@@ -72,7 +80,7 @@ export class Supervisor {
   async kill(): Promise<void> {
     if (!this.isRunning) return
     await this.#release()
-    this.#options.cluster.note({ type: "operator.exited", how: "by SIGKILL" })
+    this.#options.cluster.note({ type: "operator.exited", how: "by SIGKILL", ...this.#named })
   }
 
   async #release(): Promise<void> {
@@ -116,14 +124,14 @@ export class Supervisor {
     this.#excerpt.add(knownSecrets.mask(text))
     this.#lines++
     if (this.#lines <= tracedLines_max) {
-      this.#options.cluster.note({ type: "operator.logged", text: text.slice(0, tracedCharacters_max) })
+      this.#options.cluster.note({ type: "operator.logged", text: text.slice(0, tracedCharacters_max), ...this.#named })
     }
     this.#options.onLine?.(knownSecrets.mask(text))
   }
 
   #onExit(how: string): void {
     void this.#release()
-    this.#options.cluster.note({ type: "operator.exited", how })
+    this.#options.cluster.note({ type: "operator.exited", how, ...this.#named })
     this.#options.onExit(how)
   }
 }

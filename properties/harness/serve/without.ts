@@ -1,20 +1,38 @@
-/** The cluster of `--without`: one component is not started, and an external process takes its place. */
-import { partsOf, replaceable, type Replaceable, replaceableControllers } from "#model/events/replaceable.ts"
-import type { RunInput } from "#properties/harness/generators/run-input.ts"
+/** The cluster of `--without`: a component is not started, and an external process takes its place. */
+import {
+  bothReplaced,
+  componentsIn,
+  partsOf,
+  replaceable,
+  replaceableControllers,
+  type Replaced
+} from "#model/events/replaceable.ts"
+import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
 const shortName = (name: string): string => name.replace(/^kube-|-controller$/g, "")
 
 /** The prefix "kube-" and the suffix "-controller" are optional. Throws BadInput. */
-export const componentNamed = (name: string): Replaceable => {
-  const found = replaceable.find((one) => shortName(one) === shortName(name))
+export const componentNamed = (name: string): Replaced => {
+  const short = name.split(",").map(shortName).join(",")
+  if (short === bothReplaced) return bothReplaced
+  const found = replaceable.find((component) => shortName(component) === short)
   if (found !== undefined) return found
-  throw new BadInput({ message: `--without ${name}: expected one of ${replaceable.map(shortName).join(", ")}` })
+  const names = replaceable.map(shortName).join(", ")
+  throw new BadInput({ message: `--without ${name}: expected one of ${names}; or ${bothReplaced} for both` })
 }
 
+/** The scheduler and the controllers that are left out. */
+export const replacedPartsOf = (replaced: Replaced): ReadonlyArray<string> => componentsIn(replaced).flatMap(partsOf)
+
 /** The remaining controllers run without leader election, which leaves the Lease to the external process. */
-export const withoutComponent = (input: RunInput, replaced: Replaceable): RunInput => ({
-  ...input, topology: { ...input.topology, replaced, ...replaced === "scheduler" ? { schedulers: 0 } : {
-    controllerManagers: 1, leaderElect: false,
-    controllers: replaceableControllers.filter((name) => !partsOf(replaced).includes(name)) } }
-})
+export const withoutComponent = (input: RunInput, replaced: Replaced): RunInput => {
+  const parts = replacedPartsOf(replaced)
+  let topology: Topology = { ...input.topology, replaced }
+  if (parts.includes("scheduler")) topology = { ...topology, schedulers: 0 }
+  if (replaced !== "scheduler") {
+    const controllers = replaceableControllers.filter((name) => !parts.includes(name))
+    topology = { ...topology, controllerManagers: 1, leaderElect: false, controllers }
+  }
+  return { ...input, topology }
+}

@@ -11,6 +11,8 @@ import { endsQuiescence } from "#properties/harness/check/ends-quiescence.ts"
 import {
   awaitsQuiescence, clockOffset_ms, isSession, RunLiveness
 } from "#properties/harness/check/external/simulated-run.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { componentsIn } from "#model/events/replaceable.ts"
 import { Replacement } from "#properties/harness/check/replacement.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { withCompleteObjects } from "#properties/harness/read/zero-values.ts"
@@ -106,7 +108,7 @@ export class ExternalChecker implements Sink {
   #monitors!: Monitors
   /** These four are set by `beginRun`. */
   #runLiveness: RunLiveness | undefined
-  #replacement: Replacement | undefined
+  #replacements: ReadonlyArray<Replacement> = []
   readonly #leftOut = new Map<Property, Skip>()
   #clockOffset_ms = 0
   #hasAllowedLiveness = false
@@ -155,13 +157,12 @@ export class ExternalChecker implements Sink {
     // Any other run ends at its violation.
     if (isSession(input)) this.#leaveOut(externalOnly, notForSessions)
     else if (isViolated) return
-    const { replaced } = input.topology
-    if (replaced !== undefined) {
-      this.#replacement = new Replacement(replaced, this.#options.properties)
-      const more = propertiesOf(replaced).filter((property) => isCheckable(property) && externalOnly.includes(property))
-      this.#checked = [...this.#checked, ...more.map((property) => checkOf(property, this.#options))]
-    }
-    this.#runLiveness = new RunLiveness(input, { monitors: this.#monitors, replacement: this.#replacement,
+    const replaced = componentsIn(input.topology.replaced)
+    this.#replacements = replaced.map((component) => new Replacement(component, this.#options.properties))
+    const more = [...new Set(replaced.flatMap((component) => propertiesOf(component)))]
+      .filter((property) => isCheckable(property) && externalOnly.includes(property))
+    this.#checked = [...this.#checked, ...more.map((property) => checkOf(property, this.#options))]
+    this.#runLiveness = new RunLiveness(input, { monitors: this.#monitors, replacements: this.#replacements,
       flush: () => this.#flushBatch(), add: (broken) => this.#addFirstLiveness(broken), isOnlyAwaited: () => false })
   }
 
@@ -263,7 +264,7 @@ export class ExternalChecker implements Sink {
     this.#lines = []
     this.#wheres = []
     try {
-      for (const broken of [...this.#monitors.onEvent(lines), ...this.#replacement?.onEvent(lines) ?? []]) {
+      for (const broken of [this.#monitors, ...this.#replacements].flatMap((checks) => checks.onEvent(lines))) {
         const breach = this.#breachOf(broken, wheres[lines.indexOf(broken.line)])
         const checked = this.#active(broken)
         const isUnsupported = isChange(broken.line.event) && checked?.needs.includes("requests") === true &&
@@ -337,7 +338,7 @@ export class ExternalChecker implements Sink {
     const end_ms = liveness.end()
     if (this.#hasAllowedLiveness) this.#checkLiveness(end_ms)
     this.#flushBatch()
-    const cases = this.#replacement?.cases ?? {}
+    const cases: CaseCounts = Object.assign({}, ...this.#replacements.map((replacement) => replacement.cases))
     for (const { findings, property } of this.#checked) findings.times += cases[property.id]?.premises ?? 0
   }
 

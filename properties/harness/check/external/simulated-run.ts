@@ -2,7 +2,13 @@
 import { Option, Schema } from "effect"
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
-import { healedCheck_ms, Liveness, type LivenessChecks, safetyCheck_ms } from "#properties/harness/check/liveness.ts"
+import {
+  endsInRealTime,
+  healedCheck_ms,
+  Liveness,
+  type LivenessChecks,
+  safetyCheck_ms
+} from "#properties/harness/check/liveness.ts"
 import { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Header } from "#traces/format.ts"
 
@@ -35,7 +41,7 @@ export class RunLiveness {
     this.#checks = checks
     this.#liveness = new Liveness(input, checks)
     this.#limit_ms = input.safety_ms + input.healed_ms
-    this.#nextCheck_ms = checks.replacement === undefined ? Infinity : safetyCheck_ms
+    this.#nextCheck_ms = endsInRealTime(input) ? safetyCheck_ms : Infinity
   }
 
   /** Why the run is inconclusive, unless it has a violation. */
@@ -61,7 +67,7 @@ export class RunLiveness {
     const recorded_ms = isSession(this.#input) ? (until_ms ?? stop_ms) : undefined
     const end_ms = Math.min(this.#limit_ms, recorded_ms ?? this.#assumedEnd_ms)
     const isQuiescent = this.#checkBefore(end_ms) || this.#check(end_ms, true)
-    if (!isQuiescent && this.#checks.replacement !== undefined) this.#liveness.endReplaced(end_ms)
+    if (!isQuiescent && endsInRealTime(this.#input)) this.#liveness.endReplaced(end_ms)
     return end_ms
   }
 
@@ -82,7 +88,7 @@ export class RunLiveness {
 
   #check(now_ms: number, isLast: boolean): boolean {
     this.#checks.flush()
-    if (this.#checks.replacement !== undefined) return this.#liveness.checkReplaced(now_ms)
+    if (endsInRealTime(this.#input)) return this.#liveness.checkReplaced(now_ms)
     return this.#liveness.checkHealed(now_ms, isLast)
   }
 }

@@ -1,18 +1,34 @@
 /** The flags of `check --without COMPONENT -- COMMAND`. */
-import { defaulted, integer, text, type ValuesOf } from "#properties/harness/modes/mode.ts"
+import { defaulted, integer, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
 import { programFlags } from "#properties/harness/modes/program-flags.ts"
-import { about, command, failFast, minutes, seed, selectionFlags } from "#properties/harness/modes/shared-flags.ts"
+import {
+  about,
+  command,
+  failFast,
+  filename,
+  minutes,
+  seed,
+  selectionFlags,
+  shrinkSeconds
+} from "#properties/harness/modes/shared-flags.ts"
 
 export const componentFlags = {
-  command: command("the process that takes the component's place"),
+  command: command("the process that takes the component's place; a second -- separates two"),
   ...programFlags,
-  without: text("The component to leave out: scheduler, controller-manager or a controller"),
-  runs: integer("Number of runs (default without --minutes: 3)", 1),
-  jobs: defaulted(integer("Number of clusters at a time, in real time", 1), 1),
+  without: text("The component to leave out: scheduler, controller-manager, both with a comma, or a controller"),
+  filename: {
+    ...filename(""),
+    description: "Play this scenario, trace or saved input instead of generated runs"
+  },
+  runs: integer("Number of runs (default without --minutes: 30; in real time 3; with -f 1)", 1),
+  jobs: integer("Number of runs at a time (default: 1 per core; in real time 1)", 1),
+  shard: text("Run shard I/N of the runs, which gives its own verdict (default: 1/1)"),
+  selfCheck: toggle("On virtual time, repeat each run, and compare the events byte for byte"),
   about,
   seed,
   minutes,
   failFast,
+  shrinkSeconds: defaulted(shrinkSeconds, 120),
   ...selectionFlags
 }
 export type ComponentFlags = ValuesOf<typeof componentFlags>

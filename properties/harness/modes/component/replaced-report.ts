@@ -1,5 +1,5 @@
 /** Says which properties of a replaced component were checked, and why the others were not. */
-import type { Replaceable } from "#model/events/replaceable.ts"
+import { componentsIn, type Replaced } from "#model/events/replaceable.ts"
 import { type CaseCounts, checkedOf, exemptedOf } from "#properties/harness/check/cases.ts"
 import { simulatorOnly } from "#properties/harness/check/external/needs.ts"
 import type { ReplacedReport } from "#properties/harness/serve/verdict.ts"
@@ -16,11 +16,14 @@ const whyUncheckable = (property: Property): string => {
 }
 const isOwn = (need: string): boolean => need === "scheduler" || need === "controllers"
 
+const propertiesOfAll = (replaced: Replaced): ReadonlyArray<Property> =>
+  [...new Set(componentsIn(replaced).flatMap((component) => propertiesOf(component)))]
+
 /** `violated` and `selected` have ids. */
 export const replacedReport = (
-  component: Replaceable, cases: CaseCounts, violated: ReadonlySet<string>, selected?: ReadonlySet<string>
+  component: Replaced, cases: CaseCounts, violated: ReadonlySet<string>, selected?: ReadonlySet<string>
 ): ReplacedReport => {
-  const properties = propertiesOf(component).filter(({ id }) => selected?.has(id) !== false).map((property) => {
+  const properties = propertiesOfAll(component).filter(({ id }) => selected?.has(id) !== false).map((property) => {
     const { id, kind } = property
     const counted = cases[id] ?? { premises: 0, exempted: {} }
     const reason = !isCheckable(property) ? whyUncheckable(property)
@@ -40,7 +43,7 @@ export const replacedReport = (
 export const replacedParts = (
   { component, properties }: ReplacedReport, others: ReadonlyArray<Claim>
 ): Pick<Report, "claims" | "facts" | "undecided"> => {
-  const declared = new Map(propertiesOf(component as Replaceable).map((property) => [property.id, property]))
+  const declared = new Map(propertiesOfAll(component as Replaced).map((property) => [property.id, property]))
   const claims = properties.map(({ exempted, id, premises, reason }): Claim => {
     const { kind, says } = declared.get(id)!
     return { id, says, kind, isRequested: false, premises, exempted, reason }

@@ -1,112 +1,118 @@
-/** Turns the runs of a real component into their report. */
-import type { Replaceable } from "#model/events/replaceable.ts"
-import { groupBy } from "#properties/group-by.ts"
-import type { CaseCounts } from "#properties/harness/check/cases.ts"
+/** Turns the runs of real components into their report. */
 import type { Choice } from "#properties/harness/check/selection.ts"
-import type { Broken } from "#properties/harness/check/violation.ts"
 import { addedCounts, count, plural, sumOf, total } from "#properties/harness/counts.ts"
-import { chartClaims } from "#properties/harness/modes/chart-claims.ts"
-import type { Judging } from "#properties/harness/modes/checks.ts"
+import type { Plan } from "#properties/harness/modes/component/campaign.ts"
 import { replacedParts, replacedReport } from "#properties/harness/modes/component/replaced-report.ts"
-import { clockOf, type Program } from "#properties/harness/modes/program.ts"
-import { liveFinding, violationJson } from "#properties/harness/modes/serve/report.ts"
-import { addedCases, claimsOf, idsOf } from "#properties/harness/report/claims.ts"
+import type { RunRecord, Tally } from "#properties/harness/modes/component/tally.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import type { Program } from "#properties/harness/modes/program.ts"
+import { violationJson } from "#properties/harness/modes/serve/report.ts"
+import { addedCases, claimsOf, requestedIn } from "#properties/harness/report/claims.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
 import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
 import { campaignCase, type Finding, optionalRow, type Report } from "#properties/harness/report/report.ts"
-import { duration } from "#properties/harness/report/terminal.ts"
 import { secretWarnings } from "#properties/harness/report/secret-values.ts"
+import { duration } from "#properties/harness/report/terminal.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
-import type { Counts, Fact } from "#traces/page-data/campaign.ts"
-
-export interface ComponentRun {
-  readonly index: number
-  readonly about: string
-  readonly isQuiescent: boolean
-  readonly isInterrupted: boolean
-  readonly undecided: ReadonlyArray<string>
-  readonly requests: number
-  readonly lines: number
-  readonly faults: Counts
-  readonly processFaults: number
-  readonly violations: ReadonlyArray<Broken>
-  readonly trace: string
-  /** Of the replaced component's properties, and of all others. */
-  readonly replacedCases: CaseCounts
-  readonly cases: CaseCounts
-}
+import type { Property } from "#properties/property.ts"
+import { externalOnly } from "#properties/replaced.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 
 export interface Checked {
-  readonly component: Replaceable
+  readonly plan: Plan
   readonly program: Program
-  readonly runs: ReadonlyArray<ComponentRun>
-  readonly checks: Judging
+  readonly tally: Tally
+  readonly findings: ReadonlyArray<Finding>
+  /** All that the runs checked, whether selected or not. */
+  readonly properties: ReadonlyArray<Property>
   readonly choice: Choice
-  /** The ids that --only and --skip leave. */
-  readonly selected: ReadonlySet<string>
-  /** The file of the user's properties. */
-  readonly properties: string | undefined
-  readonly seed: number
+  /** Without the time for shrinking. */
   readonly wall_ms: number
 }
 
-/** The first violation of each property. */
-const findingsOf = ({ properties, runs }: Checked): ReadonlyArray<Finding> => {
-  const violations = runs.flatMap((run) => run.violations.map((broken) => ({ broken, run })))
-  return [...groupBy(violations, ({ broken }) => broken.id).values()].map((group) => {
-    const { broken, run } = group[0]!
-    const finding = liveFinding(broken, run, properties)
-    return { ...finding, runs: group.length, details: [["Run", `${run.index}, at ${duration(broken.at_ms)}`]] }
-  })
+const undecidedExamples_max = 5
+
+const runsText = ({ plan, wall_ms }: Checked, runs: ReadonlyArray<RunRecord>): string => {
+  const { given, seed, shard } = plan
+  const interrupted = runs.filter((run) => run.isInterrupted).length
+  const ofFile = given === undefined ? "" : ` of ${given.file}`
+  const ofShard = shard.count === 1 ? "" : `, shard ${shard.index}/${shard.count}`
+  const cutShort = interrupted === 0 ? "" : `; ${interrupted} interrupted`
+  return `${count(runs.length)}${ofFile} (seed ${seed}${ofShard}) in ${duration(wall_ms)}${cutShort}`
 }
 
-const factsOf = ({ program, properties, runs, seed, wall_ms }: Checked): ReadonlyArray<Fact> => {
-  const interrupted = runs.filter((run) => run.isInterrupted).length
-  const clusterFaults = count(sumOf(runs, (run) => total(run.faults)))
-  const processFaults = count(sumOf(runs, (run) => run.processFaults))
+const clockFact = ({ plan, program }: Checked, runs: ReadonlyArray<RunRecord>): Fact => {
+  if (program.whyReal !== undefined) {
+    return [
+      "Clock",
+      `real, because ${program.whyReal}`,
+      "a seed repeats the workload, but not the timing of the process"
+    ]
+  }
+  const repeated = plan.flags.selfCheck ? "; each run was repeated and compared" : ""
+  return ["Clock", `virtual: ${duration(sumOf(runs, (run) => run.simulated_ms))} simulated${repeated}`]
+}
+
+const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArray<Fact> => {
+  const { cast, flags } = checked.plan
+  const processFaults = sumOf(runs, (run) => run.processFaults)
+  const clusterFaults = sumOf(runs, (run) => total(run.faults)) - processFaults
+  const processes = cast.commands.length === 1 ? "the process" : "the processes"
+  const trace = runs[0]?.trace
   return [
+    ["Runs", runsText(checked, runs)],
+    clockFact(checked, runs),
     [
-      "Runs",
-      `${runs.length} (seed ${seed}) in ${duration(wall_ms)}${interrupted === 0 ? "" : `; ${interrupted} interrupted`}`
+      "Quiescence",
+      `reached in ${count(runs.filter((run) => run.isQuiescent).length)} of ${plural(runs.length, "run")}`
     ],
-    program.whyReal === undefined
-      ? ["Clock", "virtual"]
-      : ["Clock", `real, because ${program.whyReal}`, "a seed repeats the workload, but not the timing of the process"],
-    ["Quiescence", `reached in ${runs.filter((run) => run.isQuiescent).length} of ${plural(runs.length, "run")}`],
-    ["Requests", `${count(sumOf(runs, (run) => run.requests))} of the process`],
-    ["Faults", `${clusterFaults} in the cluster; ${processFaults} kills and pauses of the process`],
-    ...optionalRow("Replay", runs[0] && commandText(["replay", runs[0].trace], { properties }))
+    ["Requests", `${count(sumOf(runs, (run) => run.requests))} of ${processes}`],
+    ["Faults", `${count(clusterFaults)} in the cluster; ${count(processFaults)} aimed at ${processes}`],
+    ...optionalRow("Replay", trace && commandText(["replay", trace], { properties: flags.properties }))
   ]
 }
 
-const runJson = ({ cases: _cases, faults, replacedCases: _replaced, violations, ...run }: ComponentRun): object => ({
+const undecidedOf = (runs: ReadonlyArray<RunRecord>, { signal }: ModeContext): ReadonlyArray<string> => {
+  const complete = runs.filter(({ isInterrupted }) => !isInterrupted)
+  if (complete.length === 0) return ["stopped before a run was complete"]
+  const reasons = complete.flatMap(({ index, undecided }) => undecided.map((reason) => `${reason} (run ${index})`))
+  const others = reasons.length - undecidedExamples_max
+  return [
+    ...reasons.slice(0, undecidedExamples_max),
+    ...(others > 0 ? [`${plural(others, "more run")} could not be checked completely`] : []),
+    ...(signal.aborted ? ["the campaign was interrupted"] : [])
+  ]
+}
+
+const runJson = ({ faults, violations, ...run }: RunRecord): object => ({
   ...run,
-  clusterFaults: total(faults),
+  clusterFaults: total(faults) - run.processFaults,
   violations: violations.map(violationJson)
 })
 
-export const componentReport = (checked: Checked): Report => {
-  const { checks, choice, component, runs, seed, selected, wall_ms } = checked
-  const findings = findingsOf(checked)
-  const replacedCases = addedCases(runs.map((run) => run.replacedCases))
-  const replaced = replacedReport(component, replacedCases, new Set(findings.map(({ property }) => property)), selected)
-  const properties = checks.options.properties.filter(({ id }) => selected.has(id))
-  const others = claimsOf(properties, addedCases(runs.map((run) => run.cases)), idsOf(choice.properties)).filter(
+export const componentReport = (checked: Checked, context: ModeContext): Report => {
+  const { choice, findings, plan, tally, wall_ms } = checked
+  const { cast, given, seed, selected } = plan
+  const { runs } = tally
+  const cases = tally.cases.counts()
+  const replacedCases = tally.replacedCases.counts()
+  const violated = new Set(findings.map(({ property }) => property))
+  const replaced = replacedReport(cast.replaced, replacedCases, violated, selected)
+  const ofCluster = checked.properties.filter(
+    (property) => selected.has(property.id) && !externalOnly.includes(property)
+  )
+  const others = claimsOf(ofCluster, cases, requestedIn(given?.input.script ?? {}, choice)).filter(
     ({ isRequested, kind }) => isRequested || kind !== "sometimes"
   )
   const otherProperties = others.filter(({ premises }) => premises !== 0).length
   const { claims, facts, undecided } = replacedParts(replaced, others)
-  const complete = runs.filter(({ isInterrupted }) => !isInterrupted)
   return {
-    claims: [...claims, ...chartClaims(checks.coverage, selected)],
+    claims: [...claims, ...tally.charts.filter(({ id }) => selected.has(id))],
     only: choice.only,
     findings,
-    knownDefects: knownDefectsIn(replacedCases),
-    undecided:
-      complete.length === 0
-        ? ["stopped before a run was complete"]
-        : [...complete.flatMap((run) => run.undecided), ...undecided],
-    facts: [...factsOf(checked), ...facts],
+    knownDefects: knownDefectsIn(addedCases([replacedCases, cases])),
+    undecided: [...undecidedOf(runs, context), ...undecided],
+    facts: [...factsOf(checked, runs), ...facts],
     statistics: {
       runs: runs.length,
       events: sumOf(runs, (run) => run.lines),
@@ -114,8 +120,9 @@ export const componentReport = (checked: Checked): Report => {
       faults: addedCounts(runs.map((run) => run.faults))
     },
     seed,
+    input: given?.file,
     warnings: secretWarnings(!knownSecrets.isEmpty),
-    junit: { suite: `plimsoll check --without ${component} --seed ${seed}`, conclusive: campaignCase },
-    json: () => ({ seed, wall_ms, clock: clockOf(checked.program), runs: runs.map(runJson), replaced, otherProperties })
+    junit: { suite: `plimsoll check --without ${cast.replaced} --seed ${seed}`, conclusive: campaignCase },
+    json: () => ({ seed, wall_ms, clock: cast.clock, runs: runs.map(runJson), replaced, otherProperties })
   }
 }

@@ -3,6 +3,8 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { expect, it, onTestFinished } from "vitest"
+import { valuesOf } from "#properties/harness/cli/mode-flags.ts"
+import { componentFlags } from "#properties/harness/modes/component/flags.ts"
 import { checkComponent } from "#properties/harness/modes/component/run.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { jsonOf } from "#properties/harness/report/json.ts"
@@ -31,13 +33,13 @@ it("an interrupted run ends its process, is inconclusive, and replays with the p
   const [out, stop] = [directory(), new AbortController()]
   const pidFile = join(out, "pid")
   const command = ["sh", "-c", `echo starting; sleep 1; echo $$ > ${pidFile}; exec sleep 100`]
-  const flags = { without: "kube-scheduler", command, seed: 1, jobs: 1, only: [], skip: [] }
+  const flags = valuesOf(componentFlags, { without: "kube-scheduler", command, seed: 1 })
   const report = checkComponent(flags, contextFor(out, stop.signal))
   for (let i = 0; i < 600 && !existsSync(pidFile); i++) await setTimeout(100)
   stop.abort()
   const { report: { exitCode }, runs: [run], verdict } = JSON.parse(jsonOf(concluded(await report)))
   expect([exitCode, verdict, run.isInterrupted]).toEqual([5, "unknown", true])
   expect(() => process.kill(Number(readFileSync(pidFile, "utf8")), 0)).toThrow("ESRCH")
-  expect(readFileSync(run.trace, "utf8")).toContain('"event":{"type":"operator.logged","text":"starting"}')
+  expect(readFileSync(run.trace, "utf8")).toContain('"event":{"type":"operator.logged","text":"starting",')
   expect((await inProcess("replay", run.trace)).stdout).toContain("byte for byte")
 })

@@ -54,7 +54,7 @@ const choiceOf = async ({ filter, modules }: Scenario, given: ReadonlyArray<User
 const mayGoOn: ReadonlySet<string> = new Set(["setImage", "scale", "drain", "upgrade"])
 
 /** A run ends all faults at its time limit, even if a step has not returned. The later steps then prove nothing. */
-const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }: Scenario): ReadonlyArray<string> => {
+export const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }: Scenario): ReadonlyArray<string> => {
   const end = lines.findIndex(({ event }) => event.type === "phase.began" && event.phase === "healed")
   const events = lines.slice(0, end).filter(({ chart }) => chart === "run.step")
   const last = Number(events.findLast(({ event }) => event.type === "step.began")?.entity ?? 0)

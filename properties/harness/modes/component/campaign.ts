@@ -1,0 +1,139 @@
+/** Decides which runs `check --without` plays, and when it stops. */
+import { basename } from "node:path"
+import { Effect } from "effect"
+import { plural } from "#properties/harness/counts.ts"
+import { areasOf } from "#properties/harness/generators/component-runs.ts"
+import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
+import type { GivenRun } from "#properties/harness/modes/component/given.ts"
+import type { Cast, Outcome, Play, Task } from "#properties/harness/modes/component/player.ts"
+import { Tally } from "#properties/harness/modes/component/tally.ts"
+import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { unfinished } from "#properties/harness/modes/scenario/play.ts"
+import { abortable, pool } from "#properties/harness/processes/pool.ts"
+import { whenAborted, withTimeLimit } from "#properties/harness/processes/signals.ts"
+import type { Shard } from "#properties/harness/read/shard.ts"
+
+export interface Plan {
+  readonly flags: ComponentFlags
+  readonly cast: Cast
+  readonly given: GivenRun | undefined
+  readonly seed: number
+  readonly shard: Shard
+  readonly jobs: number
+  /** The ids that --only and --skip leave. */
+  readonly selected: ReadonlySet<string>
+  /** The reading of `performance.now()` from which --minutes counts. */
+  readonly began_ms: number
+}
+
+const defaultRuns = { virtual: 30, real: 3 }
+/** No further run in real time begins with less time left. */
+const run_min_ms = 30_000
+/** Runs that begin together in real time would make each other's processes slow to start. */
+const stagger_ms = 5_000
+/** A run in real time is planned to end this long before the time limit. Any run is stopped this long after it. */
+const margin_ms = 1_000
+const progressInterval_ms = 250
+
+const runsOf = ({ cast, flags, given }: Plan): number => {
+  if (flags.runs !== undefined) return flags.runs
+  if (flags.minutes !== undefined) return Infinity
+  return given === undefined ? defaultRuns[cast.clock] : 1
+}
+
+export class ComponentCampaign {
+  readonly #plan: Plan
+  readonly #play: Play
+  readonly #context: ModeContext
+  readonly #tally = new Tally()
+  readonly #failedFast = new AbortController()
+  readonly #limit_ms: number
+  readonly #runs_max: number
+
+  constructor(plan: Plan, play: Play, context: ModeContext) {
+    this.#plan = plan
+    this.#play = play
+    this.#context = context
+    this.#limit_ms = (plan.flags.minutes ?? Infinity) * 60_000
+    this.#runs_max = runsOf(plan)
+  }
+
+  get #left_ms(): number {
+    return this.#limit_ms - (performance.now() - this.#plan.began_ms)
+  }
+
+  /** Rejects only after every process has ended. */
+  async run(): Promise<Tally> {
+    const timer = setInterval(() => this.#showProgress(), progressInterval_ms)
+    await Effect.runPromise(pool(this.#plan.jobs, this.#tasks())).finally(() => clearInterval(timer))
+    return this.#tally
+  }
+
+  #showProgress(): void {
+    const { failures, finished } = this.#tally
+    const ofTime = (performance.now() - this.#plan.began_ms) / this.#limit_ms
+    const done = Math.max((finished * this.#plan.shard.count) / this.#runs_max, ofTime)
+    this.#context.progress.update(done, `${plural(finished, "run")} done, ${plural(failures.length, "violation")}`)
+  }
+
+  *#tasks(): Iterable<Effect.Effect<void>> {
+    const { cast, jobs, shard } = this.#plan
+    const isReal = cast.clock === "real"
+    const limit = withTimeLimit(this.#context.signal, this.#left_ms + margin_ms)
+    const stop = AbortSignal.any([limit, this.#failedFast.signal])
+    const mayBegin = (count: number): boolean =>
+      !stop.aborted && (count === 0 || this.#left_ms >= (isReal ? run_min_ms : 0))
+    for (let count = 0; mayBegin(count); count++) {
+      const index = shard.index - 1 + count * shard.count
+      if (index >= this.#runs_max) return
+      const delay = Effect.timeoutOption(whenAborted(stop), isReal && count < jobs ? count * stagger_ms : 0)
+      const run = abortable((interrupted) => this.#runOne(index, AbortSignal.any([stop, interrupted])))
+      yield Effect.flatMap(delay, () => (mayBegin(count) ? run : Effect.void))
+    }
+  }
+
+  #taskOf(index: number): Task & { readonly about: string } {
+    const { cast, flags, given, seed } = this.#plan
+    const areas = areasOf(cast.replaced)
+    const area = flags.about ?? areas[index % areas.length]!
+    const limit = cast.clock === "real" && { limit_ms: this.#left_ms - margin_ms }
+    // On virtual time the seed repeats a generated run, so only a violation needs a trace.
+    const hasTrace = cast.clock === "real" || (given !== undefined && this.#runs_max === 1)
+    const name = `${cast.replaced}-${seed}-${index}`
+    const why = `run ${index} of plimsoll check --without ${cast.replaced}`
+    return {
+      about: given === undefined ? area : basename(given.file),
+      source: given === undefined ? { seed, index, about: area, ...limit } : { ...given.input, seed: seed + index },
+      trace: hasTrace ? { path: this.#context.out.pathsFor(name).trace, why } : undefined,
+      selfCheck: flags.selfCheck && cast.clock === "virtual"
+    }
+  }
+
+  async #runOne(index: number, signal: AbortSignal): Promise<void> {
+    const { about, ...task } = this.#taskOf(index)
+    const outcome = await this.#play(task, signal)
+    if (outcome === undefined) return
+    for (const { id } of this.#tally.add(index, about, this.#completed(outcome))) {
+      this.#context.say(`run ${index} violated ${id}`)
+      if (this.#plan.flags.failFast) this.#failedFast.abort()
+    }
+  }
+
+  /** Applies --only and --skip, and what a scenario requires of its run. Throws BadInput. */
+  #completed(outcome: Outcome): Outcome {
+    const { given, selected } = this.#plan
+    const violations = outcome.violations.filter(({ id, kind }) => kind === "crash" || selected.has(id))
+    const skipped = outcome.violations.find((broken) => broken.kind === "liveness" && !violations.includes(broken))
+    // Such a run did not fail to become quiescent: it ended at a property that the user has left out.
+    const undecided = skipped === undefined ? [...outcome.undecided] : []
+    if (given?.scenario !== undefined) {
+      const rejections = outcome.milestones.flatMap(({ entity, event }) =>
+        event.type === "step.rejected" && entity === "0" ? [event] : []
+      )
+      refuseInvalid({ rejections }, given.scenario)
+      undecided.push(...unfinished(outcome.milestones, given.scenario))
+    }
+    return { ...outcome, violations, undecided }
+  }
+}

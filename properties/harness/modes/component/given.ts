@@ -1,0 +1,58 @@
+/** The file of `check --without -f`: a scenario, a trace or a saved input. */
+import { runInputFor } from "#properties/harness/application/run-input.ts"
+import { withStandIns } from "#properties/harness/application/secrets.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
+import { readStored, runInputOf } from "#properties/harness/modes/stored.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { type FileKind, fileKindOf } from "#properties/harness/read/files/file-kind.ts"
+import { readText } from "#properties/harness/read/files/text.ts"
+import { readScenario, type Scenario } from "#properties/harness/scenario.ts"
+
+export interface GivenRun {
+  readonly file: string
+  readonly input: RunInput
+  readonly scenario?: Scenario
+  /** False for a scenario, and for an input that has been shrunk against an external process. */
+  readonly mayShrink: boolean
+}
+
+const storedKinds: ReadonlyArray<FileKind> = ["trace", "saved input", "request log"]
+
+const storedRun = (file: string): GivenRun => {
+  const stored = readStored(file)
+  const input = runInputOf(("header" in stored ? stored.header : stored).input, file)
+  const { apiServers, customControllers, externalClock, replaced } = input.topology
+  const refuse = (why: string): never => {
+    throw new BadInput({ message: `${file} cannot be played against another process: ${why}` })
+  }
+  if (apiServers === 0) refuse("its cluster has no API server")
+  if (customControllers !== undefined) refuse("it needs the code of a custom controller")
+  if (input.external !== undefined && (replaced === undefined || input.healed_ms + input.operations.length === 0)) {
+    refuse("its workload came from clients outside the simulator")
+  }
+  return { file, input, mayShrink: externalClock === undefined && input.script === undefined }
+}
+
+const scenarioRun = (file: string, { properties }: ComponentFlags): GivenRun => {
+  const written = readScenario(file, { properties, allProperties: true })
+  if (written.controllerFaults !== undefined) {
+    throw new BadInput({ message: `${file} has controllerFaults, which --without does not inject; use inject steps` })
+  }
+  const scenario = withStandIns(written, { keepsValues: false, files: written.modules })
+  const input = runInputFor(scenario.application, scenario.steps, scenario.seed, scenario.checks)
+  return { file, input, scenario, mayShrink: false }
+}
+
+/** Undefined without -f. Throws BadInput. */
+export const readGivenRun = (flags: ComponentFlags): GivenRun | undefined => {
+  const [file, ...others] = flags.filename
+  if (file === undefined) return undefined
+  if (others.length > 0 || file === "-")
+    throw new BadInput({ message: "with --without, -f takes the path of one file" })
+  if (flags.about !== undefined) throw new BadInput({ message: "--about cannot be combined with -f" })
+  const kind = fileKindOf(readText(file))
+  if (storedKinds.includes(kind)) return storedRun(file)
+  if (kind !== "manifest" || /^(?:steps|manifests):/m.test(readText(file))) return scenarioRun(file, flags)
+  throw new BadInput({ message: `${file} has manifests; with --without, -f takes a scenario that names them` })
+}

@@ -1,0 +1,161 @@
+/** Plays one run against the external processes. What goes in and comes out is plain data, so a worker can do it. */
+import { createHash } from "node:crypto"
+import { basename, dirname } from "node:path"
+import { Effect } from "effect"
+import type { Line } from "#model/events.ts"
+import type { Fault } from "#model/events/faults.ts"
+import { relays, type Replaced } from "#model/events/replaceable.ts"
+import { scriptChecks } from "#properties/harness/application/checks.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { internalFailure } from "#properties/harness/check/internal-failures.ts"
+import type { Choice } from "#properties/harness/check/selection.ts"
+import type { Broken } from "#properties/harness/check/violation.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { chartClaims } from "#properties/harness/modes/chart-claims.ts"
+import { headerOf, judging } from "#properties/harness/modes/checks.ts"
+import { generatedRun, type Generation, type PlannedRun } from "#properties/harness/modes/component/generated.ts"
+import { loadChoice } from "#properties/harness/modes/user-properties.ts"
+import { withReached } from "#properties/harness/report/claims.ts"
+import { warn } from "#properties/harness/report/output-directory.ts"
+import type { Report } from "#properties/harness/report/report.ts"
+import { componentRun, type ComponentOptions, type Played } from "#properties/harness/serve/component-run.ts"
+import { SessionFiles } from "#properties/harness/serve/session-files.ts"
+import { type ExternalClock, withExternalProcesses } from "#properties/harness/serve/without-input.ts"
+import { encodeLine, type Header } from "#traces/format.ts"
+import type { Counts } from "#traces/page-data/campaign.ts"
+
+/** What all runs of a campaign share. */
+export interface Cast extends Pick<ComponentOptions, "commands" | "turn_max_ms"> {
+  readonly replaced: Replaced
+  readonly clock: ExternalClock
+  /** The files of the user's properties. */
+  readonly modules: ReadonlyArray<string>
+}
+
+export interface TraceRequest extends Pick<Header, "shrunk" | "why"> {
+  readonly path: string
+  /** The property whose violation the header names. Default: the first that is violated. */
+  readonly id?: string
+}
+
+export interface Task {
+  /** A given input, or the place of a generated one in its campaign. JSON has no Infinity, hence no `limit_ms`. */
+  readonly source: RunInput | (Pick<Generation, "about" | "index" | "seed"> & { readonly limit_ms?: number })
+  readonly trace?: TraceRequest | undefined
+  readonly selfCheck?: boolean
+}
+
+export interface Outcome {
+  /** It has no requests, so it can be played against another process. */
+  readonly input: RunInput
+  readonly isQuiescent: boolean
+  readonly isInterrupted: boolean
+  readonly undecided: ReadonlyArray<string>
+  readonly requests: number
+  readonly lines: number
+  readonly simulated_ms: number
+  readonly faults: Counts
+  /** The faults among them that were aimed at an external process. */
+  readonly processFaults: number
+  readonly violations: ReadonlyArray<Broken>
+  /** The events of a script's steps and of the phases. */
+  readonly milestones: ReadonlyArray<Line>
+  readonly trace: string | undefined
+  /** Of the replaced components' properties, and of all others. */
+  readonly replacedCases: CaseCounts
+  readonly cases: CaseCounts
+  readonly charts: Report["claims"]
+}
+
+export type Play = (task: Task, signal: AbortSignal) => Promise<Outcome | undefined>
+
+export const loadProperties = async (modules: ReadonlyArray<string>): Promise<Choice> => {
+  const loaded = await Promise.all(modules.map((properties) => loadChoice({ properties })))
+  return { properties: loaded.flatMap(({ properties = [] }) => properties) }
+}
+
+const isOfRelay = (fault: Fault): boolean => "process" in fault && relays.some((relay) => relay === fault.process)
+
+export class Player {
+  readonly #cast: Cast
+  readonly #choice: Choice
+
+  /** `choice` has no filter: the properties decide when a run ends, so a replay must have the same ones. */
+  constructor(cast: Cast, choice: Choice) {
+    this.#cast = cast
+    this.#choice = choice
+  }
+
+  /** Rejects with BadInput or Stalled. */
+  async play(task: Task, signal: AbortSignal, onEvent?: (line: Line) => void): Promise<Outcome> {
+    if (task.selfCheck !== true) return this.#playOnce(task, signal, onEvent)
+    const first = await this.#digested(task, signal)
+    const second = await this.#digested({ source: first.outcome.input }, signal)
+    if (signal.aborted) return { ...first.outcome, isInterrupted: true }
+    if (first.digest === second.digest) return first.outcome
+    const message = `the same input gave ${first.digest} and ${second.digest}`
+    const violations = [...first.outcome.violations, internalFailure("plimsoll.nondeterministic", message, 0)]
+    return { ...first.outcome, violations }
+  }
+
+  async #digested(task: Task, signal: AbortSignal): Promise<{ readonly outcome: Outcome; readonly digest: string }> {
+    const hash = createHash("sha256")
+    const outcome = await this.#playOnce(task, signal, (line) => void hash.update(encodeLine(line)))
+    return { outcome, digest: `${outcome.lines} events, sha256 ${hash.digest("hex")}` }
+  }
+
+  #planned({ source }: Task): PlannedRun {
+    const { clock, replaced } = this.#cast
+    if ("topology" in source) return { input: withExternalProcesses(source, replaced, clock) }
+    return generatedRun({ limit_ms: Infinity, ...source, replaced, clock })
+  }
+
+  async #playOnce(task: Task, signal: AbortSignal, onEvent?: (line: Line) => void): Promise<Outcome> {
+    const { clock, commands, replaced, turn_max_ms } = this.#cast
+    const { director, input } = this.#planned(task)
+    const { coverage, options, selection } = judging(undefined, this.#choice)
+    const checks = input.script === undefined ? options : scriptChecks(input.script, this.#choice)
+    const { trace } = task
+    const milestones: Array<Line> = []
+    let processFaults = 0
+    const run = componentRun(input, {
+      commands,
+      turn_max_ms,
+      signal,
+      checks: { ...checks, ...(director && { director }) },
+      openFiles:
+        trace && ((started) => new SessionFiles(dirname(trace.path), basename(trace.path, ".ndjson"), started, warn)),
+      onEvent: (line) => {
+        const { chart, event } = line
+        if (chart === "run.step" || event.type === "phase.began") milestones.push(line)
+        if (event.type === "fault.injected" && isOfRelay(event.fault)) processFaults++
+        onEvent?.(line)
+      }
+    })
+    const played = await Effect.runPromise(run)
+    if (trace !== undefined) finishTrace(played, trace)
+    const { counts, ...result } = played.result
+    return {
+      input: withExternalProcesses(played.input, replaced, clock),
+      isQuiescent: result.rested,
+      isInterrupted: played.input.stop_ms !== undefined,
+      undecided: result.undecided,
+      requests: played.requests,
+      lines: counts.lines,
+      simulated_ms: counts.virtual_ms,
+      faults: counts.faults,
+      processFaults,
+      violations: result.all,
+      milestones,
+      trace: played.files?.trace,
+      replacedCases: { ...played.replacedCases, "operator.keeps-running": { premises: 1, exempted: {} } },
+      cases: withReached(played.cases, result.reached),
+      charts: chartClaims(coverage, selection.ids)
+    }
+  }
+}
+
+const finishTrace = ({ files, input, result }: Played, { id, shrunk, why }: TraceRequest): void => {
+  const broken = result.all.find((violation) => violation.id === id) ?? result.broken
+  files!.finish(headerOf(input, broken, { why, ...(shrunk && { shrunk }) }))
+}

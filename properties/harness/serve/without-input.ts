@@ -1,0 +1,106 @@
+/** Adapts any run to external processes: their relays get the faults and the event triggers of their components. */
+import { Struct } from "effect"
+import type { Line } from "#model/events.ts"
+import type { Fault } from "#model/events/faults.ts"
+import type { Moment } from "#model/events/moment.ts"
+import type { Operation } from "#model/events/operations.ts"
+import { componentsIn, type Relay, relayOf, type Replaced } from "#model/events/replaceable.ts"
+import type { Step } from "#model/events/steps.ts"
+import { builtInResources } from "#model/kinds/catalogue.ts"
+import type { Director } from "#properties/harness/generators/directed/director.ts"
+import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
+import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
+import { atFixedTime, directedOption } from "#properties/harness/run/directed-steps.ts"
+import { replacedPartsOf, withoutComponent } from "#properties/harness/serve/without.ts"
+
+export type ExternalClock = NonNullable<Topology["externalClock"]>
+
+/** "scheduler" for "scheduler/0", and for its relay. */
+const componentOf = (process: string): string => process.replace(/^external\//, "").split("/")[0]!
+
+/** The relay that stands for a process, or for a component's processes. */
+const relayFor = (process: string, replaced: Replaced): Relay | undefined =>
+  componentsIn(replaced)
+    .map(relayOf)
+    .find((relay) => componentOf(relay) === componentOf(process))
+
+const withTarget = <Body extends object>(fault: Body, replaced: Replaced): Body => {
+  const relay = "process" in fault ? relayFor(String(fault.process), replaced) : undefined
+  return relay === undefined ? fault : { ...fault, process: relay }
+}
+
+/** A relay records only its own life and its requests. A request takes the place of any other event. */
+const relayTrigger = (upon: Moment, relay: Relay): Moment => {
+  if (/^(process|request)\./.test(upon.event)) return { ...upon, actor: relay }
+  return { actor: relay, event: "request.sent", nth: upon.nth, delay_ms: upon.delay_ms }
+}
+
+const adaptedFault = (fault: Fault, replaced: Replaced): Fault => {
+  const aimed = withTarget(fault, replaced)
+  const relay = fault.upon && relayFor(fault.upon.actor, replaced)
+  return relay === undefined ? aimed : { ...aimed, upon: relayTrigger(fault.upon!, relay) }
+}
+
+/** Later operations need this one, so it must not wait for an event that may never come. */
+const adaptedOperation = (operation: Operation, replaced: Replaced, isDirected: boolean): Operation => {
+  const { upon } = operation
+  const relay = upon && relayFor(upon.actor, replaced)
+  if (relay === undefined || upon!.actor === relay) return operation
+  return isDirected ? atFixedTime(operation) : (Struct.omit(operation, ["upon"]) as Operation)
+}
+
+const adaptedStep = (step: Step, replaced: Replaced): Step =>
+  step.type === "inject" ? { ...step, fault: withTarget(step.fault, replaced) } : step
+
+/** The external process runs with its default settings, and expects every built-in kind. */
+const adaptedTopology = (given: Topology, replaced: Replaced, externalClock: ExternalClock): Topology => {
+  const parts = replacedPartsOf(replaced)
+  const omitted: Array<keyof Topology> = ["epoch_ms", "rootCertificate"]
+  if (given.rig !== undefined) omitted.push("rig", "controllers", "disabledAdmissionPlugins")
+  if (parts.includes("node-lifecycle")) omitted.push("nodeHeartbeat_s")
+  if (parts.includes("endpointslice-controller")) omitted.push("endpointsPerSlice_max")
+  if (parts.includes("pod-garbage-collector-controller")) omitted.push("terminatedPods_max")
+  if (replaced !== "scheduler") omitted.push("controllerRequests_per_s")
+  const topology = Struct.omit(given, omitted) as Topology
+  return {
+    ...topology,
+    externalClock,
+    schedulers: Math.max(1, topology.schedulers),
+    disabled: (topology.disabled ?? []).filter((name) => !parts.includes(name)),
+    resources: builtInResources,
+    rbac: true
+  }
+}
+
+/** Adapting the input of a finished run gives the input with which that run began. */
+export const withExternalProcesses = (given: RunInput, replaced: Replaced, clock: ExternalClock): RunInput => {
+  const input = Struct.omit(given, ["stop_ms", "until_ms"])
+  const { topology } = withoutComponent(
+    { ...input, topology: adaptedTopology(input.topology, replaced, clock) },
+    replaced
+  )
+  const isDirected = input.swarm.includes(directedOption)
+  const faults = input.faults.map((fault) => adaptedFault(fault, replaced))
+  const { script } = input
+  return {
+    ...input,
+    topology,
+    operations: input.operations.map((operation) => adaptedOperation(operation, replaced, isDirected)),
+    faults: validFaults(faults, topology),
+    external: [],
+    ...(script && { script: { ...script, steps: script.steps.map((step) => adaptedStep(step, replaced)) } })
+  }
+}
+
+/** The director takes each relay for the first process of its component, and does not see the process's log. */
+export const directorWithRelays = (director: Director, replaced: Replaced): Director => {
+  const relays: ReadonlyArray<string> = componentsIn(replaced).map(relayOf)
+  const asSimulated = (line: Line): Line =>
+    relays.includes(line.actor) ? { ...line, actor: `${componentOf(line.actor)}/0` } : line
+  return (line) => {
+    if (line.event.type.startsWith("operator.")) return undefined
+    return director(asSimulated(line))?.map((reaction) =>
+      "fault" in reaction ? { ...reaction, fault: withTarget(reaction.fault, replaced) } : reaction
+    )
+  }
+}
