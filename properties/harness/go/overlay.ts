@@ -41,9 +41,9 @@ const clock = [
   begin("runtime/time_nofake.go", "nanotime", "if sim.on { return sim.now }"),
   replace("runtime/time.go", "return time_now()", "return simTimeNow()"),
   begin("runtime/time.go", "time_runtimeNano", "if sim.on { sim.now += simTick }"),
-  replace("runtime/time.go", "type timer struct {", "$& simCallers SimCallers;"),
-  begin("runtime/time.go", "(t *timer) modify", "simNoteCallers(t)"),
-  replace("runtime/time.go", "gp.sleepWhen = when", "$&; simNoteCallers(t)")
+  replace("runtime/time.go", "type timer struct {", "$& simCallers SimCallers; simIsLazy bool;"),
+  begin("runtime/time.go", "(t *timer) modify", "simNoteCallers(t, period)"),
+  replace("runtime/time.go", "gp.sleepWhen = when", "$&; simNoteCallers(t, 0)")
 ]
 
 const scheduling = [
