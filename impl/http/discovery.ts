@@ -169,6 +169,8 @@ export const discoveryAt = (
   path: string, given: ReadonlyArray<ApiResource>, isAggregated: boolean
 ): object | undefined => {
   if (path === "/version") return serverVersion
+  // Every request passes here, and most are for objects.
+  if (!/^\/(api(\/[^/]+)?|apis(\/[^/]+){0,2})$/.test(path)) return undefined
   const resources = withAnswered(given)
   const groups = groupsIn(resources)
   const named = groups.filter((group) => group !== "")

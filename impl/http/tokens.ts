@@ -169,6 +169,7 @@ export class Tokens {
   }
 
   #isSame(a: string, b: string): boolean {
-    return timingSafeEqual(this.#digestOf(a), this.#digestOf(b))
+    const [first, second] = [Buffer.from(a), Buffer.from(b)]
+    return first.length === second.length && timingSafeEqual(first, second)
   }
 }

@@ -36,5 +36,7 @@ export const parseExactJson = (text: string): unknown => {
 }
 
 /** JSON.stringify that writes large integers as numbers. */
-export const exactJson = (value: unknown, replacer?: (key: string, value: unknown) => unknown): string =>
-  JSON.stringify(value, replacer).replace(/(?<!\\)"\\ud800(-?\d+)"/g, "$1")
+export const exactJson = (value: unknown, replacer?: (key: string, value: unknown) => unknown): string => {
+  const text = JSON.stringify(value, replacer)
+  return text.includes("\\ud800") ? text.replace(/(?<!\\)"\\ud800(-?\d+)"/g, "$1") : text
+}
