@@ -13,7 +13,7 @@ import { ApplicationState } from "#properties/application/state.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 import { Applier, subjectOf } from "#properties/harness/run/script/apply.ts"
 import {
-  Changes, deletePod, patchWithWarnings, remove, restart, trigger
+  Changes, deletePod, patchWithWarnings, remove, restart, trigger, withResolvedName
 } from "#properties/harness/run/script/changes.ts"
 import { Clients } from "#properties/harness/run/script/clients.ts"
 import { Conditions } from "#properties/harness/run/script/conditions.ts"
@@ -158,8 +158,8 @@ export class ScriptPlayer {
     const { world } = stage
     switch (step.type) {
       case "apply": return this.#apply(step, stage)
-      case "patch": return Effect.map(patchWithWarnings(step), warned)
-      case "delete": return remove(step)
+      case "patch": return Effect.map(Effect.flatMap(withResolvedName(step), patchWithWarnings), warned)
+      case "delete": return Effect.flatMap(withResolvedName(step), remove)
       case "deletePod": return Effect.map(deletePod(step, stage), warned)
       case "restart": return restart(step)
       case "restartAll": return restartAll(stage)

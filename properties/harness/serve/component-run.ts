@@ -1,4 +1,7 @@
-/** One run in which commands take the places of components. */
+/**
+ * One run in which commands take the places of components.
+ * Deviates: The clock of an external process follows the jumps of its machine's clock, but not a change of its rate.
+ */
 import { Effect, Exit, type Scope } from "effect"
 import type { Line } from "#model/events.ts"
 import { relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
@@ -63,6 +66,10 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       simulation,
       onEvent: (line) => {
         for (const relay of relays) relay.onEvent(line)
+        // The processes have the clock of the first control-plane machine, as the simulated components do.
+        if (simulation !== undefined && line.event.type === "machine.clockJumped" && line.actor === "machine/cp-0") {
+          simulation.skew_ms += line.event.by_ms
+        }
         onEvent?.(line)
       }
     })

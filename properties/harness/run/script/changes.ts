@@ -48,6 +48,17 @@ export const deletePod = ({ target }: StepOf<"deletePod">, { state }: Stage): Ac
     return Effect.succeed([{ id: "step.no-effect", subject: subjectOf(workload), message: "it had no pod to delete" }])
   })
 
+/** A name that ends with "*" stands for the first object whose name begins like it, if there is one. */
+export const withResolvedName = <Step extends { readonly target: Target }>(step: Step): Action<Step> => {
+  const { name, namespace, resource } = step.target
+  if (!name.endsWith("*")) return Effect.succeed(step)
+  const listed = retried(Effect.flatMap(Client, (client) => client.list(resource as Resource, { namespace })))
+  return Effect.map(listed, ({ items }) => {
+    const names = items.map(({ metadata }) => metadata.name).filter((other) => other.startsWith(name.slice(0, -1)))
+    return { ...step, target: { ...step.target, name: names.sort()[0] ?? name } }
+  })
+}
+
 export const restart = ({ target }: StepOf<"restart">): Action => Effect.flatMap(Clock.currentTimeMillis, (now_ms) =>
   patch({ target, patch: { spec: { template: { metadata: { annotations: {
     "kubectl.kubernetes.io/restartedAt": timeOf(now_ms) } } } } } }))
