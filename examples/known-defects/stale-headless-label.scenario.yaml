@@ -10,6 +10,7 @@ manifests:
     kind: Service
     metadata: { name: web }
     spec: { clusterIP: None, selector: { app: web }, ports: [{ port: 80 }] }
+accepted: [{ property: app.requests-succeed, object: Service default/web }]
 steps:
   - patch: { target: service/web, patch: { spec: { type: ExternalName, externalName: example.com, clusterIP: null, clusterIPs: null } } }
   - patch: { target: service/web, patch: { spec: { type: ClusterIP, externalName: null } } }

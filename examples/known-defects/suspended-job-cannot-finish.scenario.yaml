@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../docs/scenario.schema.json
 # Suspending the Job kills its pod, whose exit code fails the Job. The Job never gets the condition Failed.
+# The finalizer keeps the pod until the controller has seen its exit code.
 cluster: { nodes: 1 }
 manifests: { apiVersion: v1, kind: ConfigMap, metadata: { name: unused } }
 accepted: [{ property: app.job-ends, object: Job default/batch }]
@@ -9,10 +10,10 @@ steps:
       kind: Job
       metadata: { name: batch }
       spec:
-        podFailurePolicy: { rules: [{ action: FailJob, onExitCodes: { operator: In, values: [137, 143] } }] }
+        podFailurePolicy: { rules: [{ action: FailJob, onExitCodes: { operator: In, values: [137] } }] }
         template:
-          metadata: { annotations: { plimsoll/run-time: forever } }
-          spec: { restartPolicy: Never, containers: [{ name: main, image: "batch:1" }] }
+          metadata: { finalizers: [example.com/keep] }
+          spec: { restartPolicy: Never, containers: [{ name: main, image: "batch:1", command: [sleep, "600"] }] }
   - advance: 10s
   - patch: { target: job/batch, patch: { spec: { suspend: true } } }
   - wait: { target: job/batch, for: condition=FailureTarget }

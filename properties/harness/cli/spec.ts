@@ -13,7 +13,7 @@ const flags = {
 const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number> => {
   if (out === "") throw new BadInput({ message: "--out needs a directory" })
   const { indexPath, specFiles, specFormat } = await import("#properties/harness/spec.ts")
-  const { writeExport } = await import("#properties/harness/commands/spec-directory.ts")
+  const { writeExport } = await import("#properties/harness/report/spec-directory.ts")
   const files = specFiles()
   const removed = writeExport(out, files)
   const index = join(out, indexPath)

@@ -45,6 +45,8 @@ const stall_min_ms = 2_000 // ASSUMED: the deadlines allow for shorter ones.
 const stalled = "the host stalled"
 /** Checking costs less in batches, and a violation is reported this much later at most. */
 const checkEvery_ms = 250
+/** For a replaced component on virtual time, where no user waits for a violation. */
+const virtualCheckEvery_ms = 5_000
 
 /** Sets the cluster's clock, so that after the boot it shows the time of day. */
 export const startingNow = (input: RunInput, clock: Clock = realClock): RunInput => ({ ...input,
@@ -156,6 +158,10 @@ export class LiveCluster implements Backend {
     return this.#options.input.topology.replaced !== undefined
   }
 
+  get #checkEvery_ms(): number {
+    return this.#options.input.topology.externalClock === "virtual" ? virtualCheckEvery_ms : checkEvery_ms
+  }
+
   now_ms(): number {
     return (this.#options.input.topology.epoch_ms ?? epoch_ms) + this.#now_ms
   }
@@ -255,7 +261,7 @@ export class LiveCluster implements Backend {
     this.#now_ms = Math.max(before_ms, Math.floor(wall_ms - this.#zero_ms))
     // Several shorter stalls in a row delay a request as much as a long one.
     const gap_ms = this.#now_ms - before_ms
-    const isLate = gap_ms > 2 * checkEvery_ms
+    const isLate = gap_ms > 2 * this.#checkEvery_ms
     this.#late_ms = Math.max(0, Math.min(this.#late_ms, stall_min_ms) + (isLate ? gap_ms : -gap_ms / 2))
     if (isLate && this.#late_ms > stall_min_ms && this.#isReplaced && this.#isOpen) {
       this.#add({ type: "event", at_ms: before_ms, event: { type: "operator.interrupted", cause: stalled } })
@@ -276,13 +282,13 @@ export class LiveCluster implements Backend {
     try {
       if (input !== undefined) this.#add(input)
       this.#run.advanceTo(input?.at_ms ?? this.#readClock())
-      if (this.#now_ms - this.#checked_ms >= checkEvery_ms) this.#report()
+      if (this.#now_ms - this.#checked_ms >= this.#checkEvery_ms) this.#report()
     } catch (error) {
       this.#isOpen = false
       for (const { resolve } of this.#waiting.values()) resolve({ type: "unsent" })
       return this.#options.onFailure(error)
     }
-    const wait_ms = Math.min(checkEvery_ms, this.#run.nextTimer_ms - this.#now_ms)
+    const wait_ms = Math.min(this.#checkEvery_ms, this.#run.nextTimer_ms - this.#now_ms)
     this.#cancelTimer = this.clock.after(Math.max(1, wait_ms), () => this.#tick())
     for (const call of this.#outgoing.splice(0)) this.clock.defer(call)
   }

@@ -6,7 +6,11 @@ import type { Broken, Verdict } from "#properties/harness/run.ts"
 export interface ReplacedReport {
   readonly component: string
   readonly properties: ReadonlyArray<CaseCount & {
-    readonly id: string; readonly verdict: "held" | "violated" | "not checked"; readonly reason?: string }>
+    readonly id: string; readonly verdict: "held" | "violated" | "not checked"; readonly reason?: string
+    /** True if it describes how the simulated component works, and so is no requirement. */
+    readonly isInternal: boolean
+    /** The optional profile to which it belongs. */
+    readonly profile?: string }>
   /** The defects of Kubernetes that the process showed. They do not change the verdict. */
   readonly knownDefects: ReadonlyArray<Record<"name" | "says" | "source", string> & { readonly cases: number }>
 }

@@ -23,6 +23,8 @@ export interface Plan {
   readonly jobs: number
   /** The ids that --only and --skip leave. */
   readonly selected: ReadonlySet<string>
+  /** By the id of each property of a profile that is not required: that profile. */
+  readonly optional: ReadonlyMap<string, string>
   /** The reading of `performance.now()` from which --minutes counts. */
   readonly began_ms: number
 }
@@ -115,6 +117,7 @@ export class ComponentCampaign {
     const outcome = await this.#play(task, signal)
     if (outcome === undefined) return
     for (const { id } of this.#tally.add(index, about, this.#completed(outcome))) {
+      if (this.#plan.optional.has(id)) continue
       this.#context.say(`run ${index} violated ${id}`)
       if (this.#plan.flags.failFast) this.#failedFast.abort()
     }

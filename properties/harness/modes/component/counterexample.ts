@@ -82,8 +82,8 @@ const shrinkAll = (
 
 /** The command that plays the file against the process. It has the flags that change what a run does. */
 const rerunCommand = (file: string, { cast, flags }: Plan): string => {
-  const keys = ["go", "clock", "turnSeconds", "properties"] as const
-  const changed = keys.filter((key) => flags[key] !== componentFlags[key].default)
+  const keys = ["go", "clock", "turnSeconds", "properties", "require"] as const
+  const changed = keys.filter((key) => String(flags[key]) !== String(componentFlags[key].default))
   const { command } = flags
   return commandText(["check"], { without: cast.replaced, filename: file, ...Struct.pick(flags, changed), command })
 }
@@ -145,17 +145,25 @@ const realTimeFinding = (failure: Failure, plan: Plan): Finding => {
   return { ...finding, runs: count, details: [runRow(failure, plan)] }
 }
 
+const optionalFinding = (failure: Failure, plan: Plan): Finding => {
+  const profile = plan.optional.get(failure.broken.id)
+  const waiver = `the profile ${profile} is optional; --require ${profile} makes this a violation`
+  return { ...findingOf(failure.broken), runs: failure.count, details: [runRow(failure, plan)], waiver }
+}
+
 export const findingsOf = async (
-  failures: ReadonlyArray<Failure>,
+  all: ReadonlyArray<Failure>,
   plan: Plan,
   { local, play }: Players,
   context: ModeContext
 ): Promise<ReadonlyArray<Finding>> => {
-  if (plan.cast.clock === "real") return failures.map((failure) => realTimeFinding(failure, plan))
+  const failures = all.filter(({ broken }) => !plan.optional.has(broken.id))
+  const waived = all.filter((failure) => !failures.includes(failure)).map((failure) => optionalFinding(failure, plan))
+  if (plan.cast.clock === "real") return [...failures.map((failure) => realTimeFinding(failure, plan)), ...waived]
   const findings: Array<Finding> = []
   for (const shrunk of await shrinkAll(failures, plan, play, context)) {
     context.progress.update(1, `recording ${shrunk.failure.broken.id}`)
     findings.push(await recordedFinding(shrunk, plan, local, context))
   }
-  return findings
+  return [...findings, ...waived]
 }

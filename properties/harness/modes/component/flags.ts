@@ -1,5 +1,5 @@
 /** The flags of `check --without COMPONENT -- COMMAND`. */
-import { defaulted, integer, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
+import { defaulted, integer, text, list, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
 import { programFlags } from "#properties/harness/modes/program-flags.ts"
 import {
   about,
@@ -24,6 +24,8 @@ export const componentFlags = {
   jobs: integer("Number of runs at a time (default: 1 per core; in real time 1)", 1),
   shard: text("Run shard I/N of the runs, which gives its own verdict (default: 1/1)"),
   selfCheck: toggle("On virtual time, repeat each run, and compare the events byte for byte"),
+  require: list("Also require this optional profile: scores"),
+  specUrl: text("Where conformance.html finds the specification (default: a copy beside it, in spec/)"),
   about,
   seed,
   minutes,

@@ -21,6 +21,7 @@ import type { Report } from "#properties/harness/report/report.ts"
 import { componentRun, type ComponentOptions, type Played } from "#properties/harness/serve/component-run.ts"
 import { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { type ExternalClock, withExternalProcesses } from "#properties/harness/serve/without-input.ts"
+import { type Profile, profiles } from "#properties/property/traits.ts"
 import { encodeLine, type Header } from "#traces/format.ts"
 import type { Counts } from "#traces/page-data/campaign.ts"
 
@@ -74,6 +75,9 @@ export const loadProperties = async (modules: ReadonlyArray<string>): Promise<Ch
   return { properties: loaded.flatMap(({ properties = [] }) => properties) }
 }
 
+/** Every run checks them. Whether a violation counts is decided afterwards. */
+export const profileNames = Object.keys(profiles) as ReadonlyArray<Profile>
+
 const isOfRelay = (fault: Fault): boolean => "process" in fault && relays.some((relay) => relay === fault.process)
 
 export class Player {
@@ -122,7 +126,7 @@ export class Player {
       commands,
       turn_max_ms,
       signal,
-      checks: { ...checks, ...(director && { director }) },
+      checks: { ...checks, profiles: profileNames, ...(director && { director }) },
       openFiles:
         trace && ((started) => new SessionFiles(dirname(trace.path), basename(trace.path, ".ndjson"), started, warn)),
       onEvent: (line) => {

@@ -6,10 +6,11 @@ import { properties as builtIn } from "#properties/all.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { type Choice, select } from "#properties/harness/check/selection.ts"
 import { ComponentCampaign, type Plan } from "#properties/harness/modes/component/campaign.ts"
+import { withConformancePage } from "#properties/harness/modes/component/conformance.ts"
 import { findingsOf } from "#properties/harness/modes/component/counterexample.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
 import { type GivenRun, readGivenRun } from "#properties/harness/modes/component/given.ts"
-import { type Cast, loadProperties, Player } from "#properties/harness/modes/component/player.ts"
+import { type Cast, loadProperties, Player, profileNames } from "#properties/harness/modes/component/player.ts"
 import { componentReport } from "#properties/harness/modes/component/report.ts"
 import { playerFor } from "#properties/harness/modes/component/worker.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
@@ -47,6 +48,8 @@ const checkFlags = (flags: ComponentFlags, replaced: Replaced): void => {
   if (flags.shard !== undefined && flags.seed === undefined) {
     refuse("--shard needs --seed N: all shards of a campaign use the same seed")
   }
+  const unknown = flags.require.find((name) => !profileNames.some((profile) => profile === name))
+  if (unknown !== undefined) refuse(`--require ${unknown}: expected one of ${profileNames.join(", ")}`)
   if (replaced !== bothReplaced) return
   if (flags.go !== undefined) refuse("--go builds one program; build each of the two with `plimsoll build`")
   const virtualBinaries = commandsIn(flags.command, replaced).filter(hasVirtualBinary)
@@ -81,6 +84,9 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
   const filter = await loadChoice({ only: [...only, ...flags.only], skip: [...skip, ...flags.skip] })
   const properties = propertiesFor(given, own)
   const selected = select(properties, filter).ids
+  const optional = new Map(
+    properties.flatMap(({ id, profile }) => (profile === undefined || flags.require.includes(profile) ? [] : [[id, profile]]))
+  )
   probeDirectory(context.out.path)
 
   const check = (program: Program): Promise<Report> =>
@@ -91,7 +97,7 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
       const cast: Cast = { replaced, clock, commands, modules, turn_max_ms: flags.turnSeconds * 1_000 }
       // --minutes does not count a build.
       const began_ms = flags.go === undefined ? context.began_ms : performance.now()
-      const plan: Plan = { flags, cast, given, seed, shard, selected, began_ms, jobs: jobsOf(flags, cast, given) }
+      const plan: Plan = { flags, cast, given, seed, shard, selected, optional, began_ms, jobs: jobsOf(flags, cast, given) }
       const play = yield* playerFor(cast, own, plan.jobs)
       const tally = yield* Effect.promise(() => new ComponentCampaign(plan, play, context).run())
       const wall_ms = Math.round(performance.now() - began_ms)
@@ -103,7 +109,8 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
       const players = { play, local: new Player(cast, own) }
       const findings = yield* Effect.promise(() => findingsOf(failures, plan, players, context))
       const choice = { ...filter, ...own }
-      return componentReport({ plan, program, tally, findings, properties, choice, wall_ms }, context)
+      const checked = { plan, program, tally, findings, properties, choice, wall_ms }
+      return withConformancePage(componentReport(checked, context), checked, context)
     }).pipe(Effect.scoped, Effect.runPromise)
 
   return withProgram(flags, context, check).catch((error: NodeJS.ErrnoException) => {
