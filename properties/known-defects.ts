@@ -1,7 +1,8 @@
 /**
  * Defects that Kubernetes 1.36 has. Each is an exemption of the properties that it violates, so it is counted and does
  * not change the verdict. Its condition must require the defect's cause: the same symptom with another cause is a
- * violation. known-defects.test.ts shows both for each defect.
+ * violation. known-defects.test.ts shows both for each defect, and
+ * examples/known-defects/ has a scenario of each.
  */
 import type { Exemption } from "#properties/property.ts"
 
@@ -55,7 +56,6 @@ export const foregroundCycle: KnownDefect = {
   name: "foreground-cycle", source: "pkg/controller/garbagecollector/garbagecollector.go attemptToDeleteItem",
   says: "objects that own each other stay forever once all of them are being deleted in the foreground"
 }
-/** The simulator has none of the following, so they exempt nothing in a simulated run. */
 export const noActivePodsInBackOff: KnownDefect = {
   name: "no-active-pods-in-backoff", source: "pkg/controller/job/job_controller.go manageJob",
   says: "a Job reports no active pods while a backoff delays a missing one"
@@ -76,6 +76,10 @@ export const sliceDeletionIgnored: KnownDefect = {
   name: "slice-deletion-ignored", source: "pkg/controller/endpointslice/endpointslice_controller.go",
   says: "a deleted EndpointSlice is not replaced if the running controller has not written it for that Service"
 }
+
+/** The simulator has none of these, so they exempt nothing in a simulated run. */
+export const notSimulated: ReadonlyArray<KnownDefect> =
+  [noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored]
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,

@@ -10,7 +10,7 @@ steps:
       kind: Job
       metadata: { name: batch }
       spec:
-        podFailurePolicy: { rules: [{ action: FailJob, onExitCodes: { operator: In, values: [137] } }] }
+        podFailurePolicy: { rules: [{ action: FailJob, onExitCodes: { operator: In, values: [143] } }] }
         template:
           metadata: { finalizers: [example.com/keep] }
           spec: { restartPolicy: Never, containers: [{ name: main, image: "batch:1", command: [sleep, "600"] }] }

@@ -23,3 +23,19 @@ it("a hot loop of the scheduler is a known defect only on the pods of a preempti
   expect(retried("victim", false)).toContain("more than 60 times")
   expect(retried("other", true)).toContain("more than 60 times")
 })
+
+it("that of an external scheduler is known only if its writes to a possible victim fail", () => {
+  const after = (victimPriority: number, code: number): string => {
+    const victim = objectOf("Pod", "victim", { spec: { nodeName: "n", priority: victimPriority } })
+    const outcomes = new Outcomes().put(0, "pods", victim, objectOf("Pod", "high", { spec: { priority: 1 } }))
+    for (let at_ms = 0; at_ms < 10_000; at_ms += 100) {
+      const patch = { type: "request.sent", verb: "patch", resource: "pods", key: "default/victim" }
+      outcomes.event(at_ms, "external/scheduler", patch, `1.${at_ms}`)
+      outcomes.event(at_ms, "external/scheduler", { type: "request.answered", code }, `1.${at_ms}`)
+    }
+    return outcomes.check("cluster.no-hot-loop")
+  }
+  expect(after(0, 500)).toBe("preemption-without-backoff")
+  expect(after(0, 200)).toContain("more than 60 times")
+  expect(after(1, 500)).toContain("more than 60 times")
+})

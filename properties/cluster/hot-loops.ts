@@ -13,6 +13,8 @@
  * - A new Node is written twenty times per sync while the cache is stale (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
+import { relayOf } from "#model/events/replaceable.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
@@ -73,8 +75,25 @@ class FailedPreemptions {
     } else if (event.type === "preemption.ended") {
       const pods = this.#concerned.take(actor, entity)
       if (!event.hasFailed || pods === undefined) return
-      for (const pod of pods) this.#writes.set(actor, pod, (this.#writes.get(actor, pod) ?? 0) + writesPerPreemption)
+      for (const pod of pods) this.#allow(actor, pod)
     }
+  }
+
+  /**
+   * An external scheduler shows no preemptions. A failed write to a bound pod stands for one whose preemptor may be any
+   * pending pod of a higher priority.
+   */
+  onFailedWrite(actor: string, object: string): void {
+    if (actor !== relayOf("scheduler") || !object.startsWith("pods/")) return
+    const victim = this.#pods.named(object.slice("pods/".length))
+    if (!victim?.spec.nodeName) return
+    const mayPreempt = ({ spec }: Pod): boolean => !spec.nodeName && (spec.priority ?? 0) > (victim.spec.priority ?? 0)
+    const preemptors = this.#pods.all().filter(mayPreempt)
+    for (const pod of preemptors.length === 0 ? [] : [victim, ...preemptors]) this.#allow(actor, `pods/${keyOf(pod)}`)
+  }
+
+  #allow(actor: string, pod: string): void {
+    this.#writes.set(actor, pod, (this.#writes.get(actor, pod) ?? 0) + writesPerPreemption)
   }
 
   /** Returns true if a retry explains one more write of the object. */
@@ -133,9 +152,11 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const memory of [buckets, sent, preemptions]) memory.forget(event.process)
     } else if (event.type.startsWith("preemption.")) preemptions.onEvent(line)
+    else if (event.type === "request.outcomeUnknown") preemptions.onFailedWrite(actor, sent.get(actor, entity) ?? "")
     else if (event.type === "request.answered") {
       const object = sent.take(actor, entity)
       if (object === undefined) return undefined
+      if (event.code >= 400) preemptions.onFailedWrite(actor, object)
       if (event.revision !== undefined) countWrite(actor, object)
       else if (event.code === 409 && [...contended.values()].includes(actor)) buckets.get(actor, object)!.tokens++
       else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
@@ -164,8 +185,8 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
 export const hotLoops: ReadonlyArray<Property> = [
   always("cluster.no-hot-loop",
     `a component writes one object at most ${perMinute} times a minute, unless users act or other objects change`,
-    [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "step.began", "object.",
-      "fault.injected", "fault.ended", "process.crashed", "process.stopped", "preemption."], {
+    [112], isBounded, ["request.sent", "request.answered", "request.outcomeUnknown", "operation.invoked", "step.began",
+      "object.", "fault.injected", "fault.ended", "process.crashed", "process.stopped", "preemption."], {
         renewals: "none",
         trust: { taken: "that a preemption failed, which allows one more attempt: one of its own requests must have "
           + "failed" }

@@ -154,7 +154,7 @@ export class Player {
       trace: played.files?.trace,
       replacedCases: { ...played.replacedCases, "operator.keeps-running": { premises: 1, exempted: {} } },
       cases: withReached(played.cases, result.reached),
-      charts: chartClaims(coverage, selection.ids)
+      charts: input.script === undefined ? chartClaims(coverage, selection.ids) : []
     }
   }
 }

@@ -19,6 +19,9 @@ const directory = () => {
 it.each([
   [["--without", "scheduler"], "needs the command that takes its place"],
   [["--without", "kubelet", "--", "true"], "expected one of scheduler, controller-manager, cronjob"],
+  [["--without", "scheduler,controller-manager", "--", "true"], "needs two commands"],
+  [["--without", "job", "--require", "speed", "--", "true"], "--require speed: expected one of scores"],
+  [["--without", "job", "-f", "examples/scenario/app.yaml", "--", "true"], "-f takes a scenario that names them"],
   [["--without", "job", "--bug", "API-01", "--", "true"], "--bug cannot be combined with --without"],
   [["--without", "job", "--", "./no-such-program"], "cannot run ./no-such-program"],
   [["--without", "job", "--", "sh", "-c", "echo bad flag; exit 3"], /with code 3 before its first request[^]*bad flag/]
