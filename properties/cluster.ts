@@ -1,6 +1,7 @@
 /** Properties of a whole run: nothing panics, a healthy core works on its own, and the run exercises something. */
 import { rejectedPodsBounded } from "#properties/cluster/rejected-pods.ts"
 import type { Line } from "#model/events.ts"
+import { componentsIn } from "#model/events/replaceable.ts"
 import { properties as answers } from "#properties/cluster/responses.ts"
 import { deletionJustified } from "#properties/cluster/deletions.ts"
 import { specObservedPromptly } from "#properties/cluster/spec-observed.ts"
@@ -51,6 +52,10 @@ const coreWorks = (history: History) => {
         workers = event.workers
         const unelected = [...unelectedOf(event).values()]
         leaders = leaders.filter((lease) => !unelected.includes(lease))
+        // An external scheduler need not elect a leader, and may name its Lease as it likes.
+        if (componentsIn(event.replaced).includes("scheduler")) {
+          leaders = leaders.filter((lease) => lease !== "kube-scheduler")
+        }
         if (event.cloud !== undefined) leaders.push("cloud-controller-manager")
       } else if (event.type === "machine.vanished") {
         workers = workers.filter((name) => name !== line.entity)

@@ -22,12 +22,15 @@ it("each known defect has a scenario, and each scenario a defect", () => {
   expect(readdirSync(directory).sort()).toEqual(knownDefects.map(({ name }) => `${name}.scenario.yaml`).sort())
 })
 
-it.each(knownDefects.filter((defect) => !notSimulated.includes(defect)))("the simulator shows $name", async ({ name }) => {
-  const { broken, cases, undecided } = await played(name)
-  expect([broken, undecided]).toEqual([undefined, []])
-  // Its symptom is in no object.
-  if (name === "preemption-without-backoff") expect(cases["cluster.no-hot-loop"].exempted[name]).toBeGreaterThan(0)
-})
+it.each(knownDefects.filter((defect) => !notSimulated.includes(defect)))(
+  "the simulator shows $name",
+  async ({ name }) => {
+    const { broken, cases, undecided } = await played(name)
+    expect([broken, undecided]).toEqual([undefined, []])
+    // Its symptom is in no object.
+    if (name === "preemption-without-backoff") expect(cases["cluster.no-hot-loop"].exempted[name]).toBeGreaterThan(0)
+  }
+)
 
 it.each(notSimulated)("the simulator performs the steps of $name, but lacks the symptom", async ({ name }) => {
   const { broken, lastAssertion } = await played(name)

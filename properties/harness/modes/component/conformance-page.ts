@@ -20,7 +20,9 @@ export interface Row {
   readonly exempted: Counts
   /** Why it was not exercised, or the mechanism that an internal property describes. */
   readonly reason?: string | undefined
-  readonly failure?: { readonly message: string; readonly runs: number; readonly steps: ReadonlyArray<string> } | undefined
+  readonly failure?:
+    | { readonly message: string; readonly runs: number; readonly steps: ReadonlyArray<string> }
+    | undefined
 }
 
 export interface Conformance {
@@ -86,16 +88,31 @@ const exemptionsText = (exempted: Counts): Content => {
 }
 
 const rowHtml = (row: Row, specUrl: string): Content =>
-  html`<tr id="${row.id}"><td><span class="status ${classOf(row.status)}">${row.status}</span></td>
-    <td>${link(row, specUrl)}<p>${sentence(row.says)}</p>
-    ${row.reason !== undefined && html`<p class="muted">Not exercised: ${prose(row.reason)}.</p>`}
-    ${row.failure && failureText(row.failure)}${exemptionsText(row.exempted)}</td>
-    <td>${row.cases > 0 && count(row.cases)}</td></tr>\n`
+  html`<tr id="${row.id}">
+    <td><span class="status ${classOf(row.status)}">${row.status}</span></td>
+    <td>
+      ${link(row, specUrl)}
+      <p>${sentence(row.says)}</p>
+      ${row.reason !== undefined && html`<p class="muted">Not exercised: ${prose(row.reason)}.</p>`}
+      ${row.failure && failureText(row.failure)}${exemptionsText(row.exempted)}
+    </td>
+    <td>${row.cases > 0 && count(row.cases)}</td>
+  </tr> `
 
 const table = (rows: ReadonlyArray<Row>, specUrl: string): Content => {
   const sorted = statuses.flatMap((status) => rows.filter((row) => row.status === status))
-  return html`<table><thead><tr><th scope="col">Result</th><th scope="col">Property</th><th scope="col">Cases</th></tr>
-    </thead><tbody>${sorted.map((row) => rowHtml(row, specUrl))}</tbody></table>\n`
+  return html`<table>
+    <thead>
+      <tr>
+        <th scope="col">Result</th>
+        <th scope="col">Property</th>
+        <th scope="col">Cases</th>
+      </tr>
+    </thead>
+    <tbody>
+      ${sorted.map((row) => rowHtml(row, specUrl))}
+    </tbody>
+  </table> `
 }
 
 const tallyText = (rows: ReadonlyArray<Row>): string =>
@@ -106,50 +123,83 @@ const counts = (requirements: ReadonlyArray<Row>): Content => {
     const { length } = requirements.filter((row) => row.status === status)
     return html`<li class="${length === 0 ? "none" : classOf(status)}"><b>${length}</b>${status}</li>`
   })
-  return html`<ul class="counts">${items}</ul>`
+  return html`<ul class="counts">
+    ${items}
+  </ul>`
 }
 
 const requirementsSection = (rows: ReadonlyArray<Row>, specUrl: string): Content => {
   const groups = [...groupBy(rows, ({ id }) => id.split(".")[0]!)]
   return html`<h2 id="requirements">Requirements</h2>
-    <p>A requirement has passed if it had at least one case and no violation. That is evidence from these runs, and no
-    proof. An exempted case is one in which the specification allows any outcome; it is not counted as checked.</p>
-    ${groups.map(([name, group]) => html`<h3>${name} <small class="muted">${tallyText(group)}</small></h3>
-      ${table(group, specUrl)}`)}`
+    <p>
+      A requirement has passed if it had at least one case and no violation. That is evidence from these runs, and no
+      proof. An exempted case is one in which the specification allows any outcome; it is not counted as checked.
+    </p>
+    ${groups.map(
+      ([name, group]) =>
+        html`<h3>${name} <small class="muted">${tallyText(group)}</small></h3>
+          ${table(group, specUrl)}`
+    )}`
 }
 
 const profilesSection = ({ profiles, rows, specUrl }: Conformance): Content => {
   const sections = profiles.flatMap(({ isRequired, name, says }) => {
     const own = rows.filter(({ profile, status }) => profile === name && status !== "internal")
     const role = isRequired ? "This check required it." : "It did not affect the verdict."
-    return own.length === 0 ? [] : [html`<h3>${name}</h3><p>${sentence(says)} ${role}</p>${table(own, specUrl)}`]
+    return own.length === 0
+      ? []
+      : [
+          html`<h3>${name}</h3>
+            <p>${sentence(says)} ${role}</p>
+            ${table(own, specUrl)}`
+        ]
   })
   const introduction = html`<p>An implementation conforms without these.</p>`
-  return sections.length > 0 && html`<h2 id="profiles">Optional profiles</h2>${introduction}${sections}`
+  return (
+    sections.length > 0 &&
+    html`<h2 id="profiles">Optional profiles</h2>
+      ${introduction}${sections}`
+  )
 }
 
 const restSection = ({ otherFailures, othersHeld, specUrl }: Conformance): Content =>
   html`<h2 id="cluster">The rest of the cluster</h2>
-    <p>The other components were simulated and checked too. Of their properties and charts, ${count(othersHeld)} held
-    and ${count(otherFailures.length)} failed. A failure here may be the effect of a write by the implementation.</p>
+    <p>
+      The other components were simulated and checked too. Of their properties and charts, ${count(othersHeld)} held and
+      ${count(otherFailures.length)} failed. A failure here may be the effect of a write by the implementation.
+    </p>
     ${otherFailures.length > 0 && table(otherFailures, specUrl)}`
 
 const defectsSection = (defects: ReadonlyArray<MetDefect>): Content => {
   const items = defects.map(
-    (defect) => html`${sentence(defect.says)} <span class="muted">${defect.source}; ${plural(defect.count, "case")}</span>`
+    (defect) =>
+      html`${sentence(defect.says)} <span class="muted">${defect.source}; ${plural(defect.count, "case")}</span>`
   )
   const introduction = html`<p>These occurred. Kubernetes has them too, so they are exempted.</p>`
-  return items.length > 0 && html`<h2 id="defects">Known defects of Kubernetes</h2>${introduction}${bullets(items)}`
+  return (
+    items.length > 0 &&
+    html`<h2 id="defects">Known defects of Kubernetes</h2>
+      ${introduction}${bullets(items)}`
+  )
 }
 
 const internalSection = (rows: ReadonlyArray<Row>, specUrl: string): Content => {
   const items = [...groupBy(rows, ({ reason }) => reason ?? "")].map(
-    ([mechanism, group]) => html`<details><summary>${sentence(mechanism)} <span class="muted">${group.length}</span></summary>
-      <p>${joined(group.map((row) => link(row, specUrl)))}</p></details>`
+    ([mechanism, group]) =>
+      html`<details>
+        <summary>${sentence(mechanism)} <span class="muted">${group.length}</span></summary>
+        <p>${joined(group.map((row) => link(row, specUrl)))}</p>
+      </details>`
   )
-  const introduction = html`<p>These ${count(rows.length)} describe how Plimsoll's own component works. They are no
-    requirements, and cannot be observed from outside.</p>`
-  return rows.length > 0 && html`<h2 id="internal">Internal properties</h2>${introduction}${items}`
+  const introduction = html`<p>
+    These ${count(rows.length)} describe how Plimsoll's own component works. They are no requirements, and cannot be
+    observed from outside.
+  </p>`
+  return (
+    rows.length > 0 &&
+    html`<h2 id="internal">Internal properties</h2>
+      ${introduction}${items}`
+  )
 }
 
 export const conformancePage = (conformance: Conformance): string => {
@@ -160,29 +210,32 @@ export const conformancePage = (conformance: Conformance): string => {
   const title = `Conformance report: ${programs.join(" and ")}`
   return html`<!doctype html>
     <html lang="en">
-    <meta charset="utf-8">
-    ${{ markup: generatorTag }}
-    <meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data:; style-src 'unsafe-inline'">
-    <meta name="viewport" content="width=device-width, initial-scale=1">
-    <link rel="icon" href="data:,">
-    <title>${title}</title>
-    <style>${{ markup: style }}</style>
-    <main><h1>${title}</h1>
-    <p class="muted">Checked as the ${component} of Kubernetes 1.36, against the
-    <a href="${specUrl}index.html">specification</a> of Plimsoll ${version}.</p>
-    ${counts(requirements)}
-    <p><b>Verdict: ${verdict.word}.</b> ${sentence(verdict.sentence)}</p>
-    ${bullets(failed.map(({ id }) => html`<a href="#${id}"><code>${id}</code></a>`))}
-    ${bullets(verdict.reasons.filter((reason) => reason !== verdict.sentence).map(sentence))}
-    ${facts([
-      ...conformance.facts.map(([label, ...lines]) => [label, prose(lines.join("; "))] as const),
-      ["Command", html`<code>${command}</code>`]
-    ])}
-    ${requirementsSection(requirements, specUrl)}
-    ${profilesSection(conformance)}
-    ${restSection(conformance)}
-    ${defectsSection(conformance.knownDefects)}
-    ${internalSection(internal, specUrl)}
-    </main>
-    </html>\n`.markup
+      <meta charset="utf-8" />
+      ${{ markup: generatorTag }}
+      <meta
+        http-equiv="Content-Security-Policy"
+        content="default-src 'none'; img-src data:; style-src 'unsafe-inline'"
+      />
+      <meta name="viewport" content="width=device-width, initial-scale=1" />
+      <link rel="icon" href="data:," />
+      <title>${title}</title>
+      <style>${{ markup: style }}</style>
+      <main>
+        <h1>${title}</h1>
+        <p class="muted">
+          Checked as the ${component} of Kubernetes 1.36, against the
+          <a href="${specUrl}index.html">specification</a> of Plimsoll ${version}.
+        </p>
+        ${counts(requirements)}
+        <p><b>Verdict: ${verdict.word}.</b> ${sentence(verdict.sentence)}</p>
+        ${bullets(failed.map(({ id }) => html`<a href="#${id}"><code>${id}</code></a>`))}
+        ${bullets(verdict.reasons.filter((reason) => reason !== verdict.sentence).map(sentence))}
+        ${facts([
+          ...conformance.facts.map(([label, ...lines]) => [label, prose(lines.join("; "))] as const),
+          ["Command", html`<code>${command}</code>`]
+        ])}
+        ${requirementsSection(requirements, specUrl)} ${profilesSection(conformance)} ${restSection(conformance)}
+        ${defectsSection(conformance.knownDefects)} ${internalSection(internal, specUrl)}
+      </main>
+    </html> `.markup
 }

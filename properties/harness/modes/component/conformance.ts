@@ -79,7 +79,11 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
     command: commandOf(checked),
     facts: report.facts.filter(([label]) => label !== "Replay" && label !== "Component"),
     rows,
-    profiles: Object.entries(profiles).map(([name, says]) => ({ name, says, isRequired: flags.require.includes(name) })),
+    profiles: Object.entries(profiles).map(([name, says]) => ({
+      name,
+      says,
+      isRequired: flags.require.includes(name)
+    })),
     knownDefects: report.knownDefects ?? [],
     othersHeld: others.filter((claim) => statusOf(claim, report.findings) === "held").length,
     otherFailures: report.findings
@@ -97,7 +101,11 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
 }
 
 /** Writes the page of a campaign, and adds its path to the report. One given run says too little for such a page. */
-export const withConformancePage = (report: Report, checked: Checked, { out, progress, signal }: ModeContext): Report => {
+export const withConformancePage = (
+  report: Report,
+  checked: Checked,
+  { out, progress, signal }: ModeContext
+): Report => {
   const { flags, given, shard } = checked.plan
   if (given !== undefined) return report
   const name = shard.count === 1 ? "conformance" : `conformance-${shard.index}-of-${shard.count}`

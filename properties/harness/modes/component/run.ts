@@ -85,7 +85,9 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
   const properties = propertiesFor(given, own)
   const selected = select(properties, filter).ids
   const optional = new Map(
-    properties.flatMap(({ id, profile }) => (profile === undefined || flags.require.includes(profile) ? [] : [[id, profile]]))
+    properties.flatMap(({ id, profile }) =>
+      profile === undefined || flags.require.includes(profile) ? [] : [[id, profile]]
+    )
   )
   probeDirectory(context.out.path)
 
@@ -97,7 +99,17 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
       const cast: Cast = { replaced, clock, commands, modules, turn_max_ms: flags.turnSeconds * 1_000 }
       // --minutes does not count a build.
       const began_ms = flags.go === undefined ? context.began_ms : performance.now()
-      const plan: Plan = { flags, cast, given, seed, shard, selected, optional, began_ms, jobs: jobsOf(flags, cast, given) }
+      const plan: Plan = {
+        flags,
+        cast,
+        given,
+        seed,
+        shard,
+        selected,
+        optional,
+        began_ms,
+        jobs: jobsOf(flags, cast, given)
+      }
       const play = yield* playerFor(cast, own, plan.jobs)
       const tally = yield* Effect.promise(() => new ComponentCampaign(plan, play, context).run())
       const wall_ms = Math.round(performance.now() - began_ms)
