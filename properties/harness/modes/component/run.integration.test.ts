@@ -9,7 +9,8 @@ it.each([
   const out = newDirectory()
   onTestFinished(() => rmSync(out, { recursive: true }))
   const { status, stderr, stdout } = await inProcess("check", "--without", component, "--minutes", "0.3", "--seed", "1",
-    "--out", out, "--spec-url", "spec", "--json", "--", `kube-${component}`, "--kubeconfig", "{kubeconfig}", "--secure-port=0")
+    "--out", out, "--spec-url", "spec", "--json",
+    "--", `kube-${component}`, "--kubeconfig", "{kubeconfig}", "--secure-port=0")
   expect(status, stderr).toBe(0)
   const { replaced, runs: [run] } = JSON.parse(stdout)
   expect(replaced.properties.find((one) => one.id === id)).toMatchObject({ verdict: "held" })

@@ -105,7 +105,7 @@ it("a violation is shrunk, and its trace repeats with the process and without it
   expect((await inProcess("replay", trace)).stdout).toContain("byte for byte")
 })
 
-it("a shard repeats its generated runs exactly, and its page lists a skipped requirement as not exercised", async () => {
+it("a shard repeats its runs exactly, and its page lists a skipped requirement as not exercised", async () => {
   const words = ["--seed", "1", "--runs", "2", "--shard", "2/2", "--jobs", "1", "--self-check", "--shrink-seconds", "0"]
   const page = ["--only", "operator.keeps-running", "--spec-url", "https://example.com/spec"]
   const { conformancePage, runs } = await check("generated", ...words, ...page, "--", probe)
