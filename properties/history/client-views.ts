@@ -11,7 +11,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import type { Replaced } from "#model/events/replaceable.ts"
+import { bothReplaced, type Replaced } from "#model/events/replaceable.ts"
 import { sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import {
   type ClientKind,
@@ -163,6 +163,7 @@ export class ClientViews {
     const kind = kindOfWriter(writer)
     if (kind !== "external") return kind === component
     if (this.#replaced === undefined || writer.startsWith(`${externalWriter}kubectl`)) return false
+    if (this.#replaced === bothReplaced) return writer === `${externalWriter}kube-${component}`
     return (this.#replaced === "scheduler") === (component === "scheduler")
   }
 

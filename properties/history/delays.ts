@@ -5,6 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { type Fault, lasting } from "#model/events/faults.ts"
+import { relayMachine } from "#model/events/replaceable.ts"
 import { http2PingTimeout_ms } from "#model/limits.ts"
 import { machinesOf } from "#properties/faults.ts"
 import { caughtUp_ms, relist_ms, request_ms, retried_ms, viewLag_ms } from "#properties/history/bounds.ts"
@@ -23,7 +24,8 @@ const affects = (delay: Delay, client: ClientKind): boolean =>
 
 const isServer = (process: string): boolean => /^(etcd|api-server)(\/|$)/.test(process)
 /** The servers, the control plane's clients and the external clients run on these machines. */
-const isOnPath = (machine: string): boolean => machine.startsWith("cp-") || machine === "user"
+const isOnPath = (machine: string): boolean =>
+  machine.startsWith("cp-") || machine === "user" || machine === relayMachine
 
 const clientOf = (fault: Fault): ClientKind | undefined => {
   if ("process" in fault) return isServer(fault.process) ? undefined : kindOfProcess(fault.process)

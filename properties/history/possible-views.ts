@@ -49,8 +49,12 @@ type Listed = Exclude<KeptResource, "leases" | "events">
 export interface Read<T> {
   /** True for the objects that the check depends on. Views that differ only in others are tried once. */
   readonly only?: (object: T) => boolean
+  /** True for the updates that matter. By default all do. */
+  readonly differs?: (before: T, after: T) => boolean
   /** The cache has reached this revision, as the write itself may show. */
   readonly atLeast?: number
+  /** The cache has the commits up to this time. */
+  readonly atLeast_ms?: number
   /** The client must also take into account those of its writes whose success it has been told of. */
   readonly withOwnWrites?: boolean
   /** True for any other commit that the client must take into account, whatever its cache has. */
@@ -67,6 +71,11 @@ const anyRevision = Number.MAX_SAFE_INTEGER
 
 const isSuccess = ({ response }: Request, before: number): boolean =>
   response !== undefined && response.seq < before && response.code < 300
+
+const matters = <T>({ object, previous }: Commit<T>, { differs, only }: Read<T>): boolean => {
+  if (only !== undefined && !only(object) && (previous === undefined || !only(previous))) return false
+  return previous === undefined || differs?.(previous, object) !== false
+}
 
 export class PossibleViews {
   readonly #bounds: Bounds
@@ -164,7 +173,7 @@ export class PossibleViews {
 
   /** Yields the distinct states of one cache, newest first. */
   *#moments<R extends Listed>(resource: R, read: Read<AnyObjects[R]>): Generator<Moment> {
-    const { atLeast = 0, knows, only, withOwnWrites = false } = read
+    const { atLeast = 0, atLeast_ms = -Infinity, knows, withOwnWrites = false } = read
     const { lastSent, now, written } = this.#bounds
     const seq = lastSent - 1
     const latest = this.#bounds.commits(resource).findLast((commit) => commit.seq < written)
@@ -172,11 +181,11 @@ export class PossibleViews {
     yield isCurrent ? { seq: written - 1, revision: Infinity } : { seq, revision: anyRevision }
     const ahead = new Map<string, number>()
     for (const commit of this.uncertain(resource)) {
-      const { object, previous, revision, uid } = commit
-      if (revision <= atLeast) return
+      const { at_ms, revision, uid } = commit
+      if (revision <= atLeast || at_ms <= atLeast_ms) return
       if (commit.seq > seq || ahead.has(uid)) continue
       if ((withOwnWrites && this.isAcknowledged(commit)) || knows?.(commit) === true) ahead.set(uid, revision)
-      else if (only === undefined || only(object) || (previous !== undefined && only(previous))) {
+      else if (matters(commit, read)) {
         yield { seq, revision: revision - 1, ahead: ahead.size === 0 ? undefined : ahead }
       }
     }

@@ -6,6 +6,7 @@
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import type { OperatorEvent } from "#model/events/operator.ts"
+import { relayOf } from "#model/events/replaceable.ts"
 import { committed } from "#properties/history.ts"
 import { type Component, externalActor, noWatch } from "#properties/history/clients.ts"
 import { unelectedOf } from "#properties/history/processes.ts"
@@ -42,6 +43,11 @@ export class HiddenJournal {
       return observed(line, this.#ofProcess(event.process, event))
     }
     if (actor.startsWith(this.#prefix)) return []
+    if ("fault" in event && typeof event.fault === "object" && "process" in event.fault) {
+      if (!event.fault.process.startsWith(this.#prefix)) return [line]
+      const fault = { ...event.fault, process: relayOf(this.#component) }
+      return [{ ...line, event: { ...event, fault } as Line["event"] }]
+    }
     if ("writer" in event && event.writer === this.#agent) {
       const commit = { ...line, event: { ...event, writer: externalWriter + this.#agent } }
       return [commit, ...observed(line, this.#ofLease(line))]
