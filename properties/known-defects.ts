@@ -76,6 +76,10 @@ export const sliceDeletionIgnored: KnownDefect = {
   name: "slice-deletion-ignored", source: "pkg/controller/endpointslice/endpointslice_controller.go",
   says: "a deleted EndpointSlice is not replaced if the running controller has not written it for that Service"
 }
+export const hostPortForgotten: KnownDefect = {
+  name: "host-port-forgotten", source: "pkg/scheduler/framework/types.go updateUsedPorts",
+  says: "the scheduler takes a host port for free once one of two pods with that port has left the node"
+}
 
 /** The simulator has none of these, so they exempt nothing in a simulated run. */
 export const notSimulated: ReadonlyArray<KnownDefect> =
@@ -84,5 +88,5 @@ export const notSimulated: ReadonlyArray<KnownDefect> =
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
   blockedByHook, staleHeadlessLabel, preemptionWithoutBackoff, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake,
-  relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle
+  relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle, hostPortForgotten
 ]

@@ -8,6 +8,7 @@ import { operatorProperties } from "#properties/operator.ts"
 import type { Property } from "#properties/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { isSource, type Need, needsOf } from "#properties/required-events.ts"
+import { bestNodeIsChosen } from "#properties/scheduler/outside/scores.ts"
 
 const internal: ReadonlySet<Need> =
   new Set<Need>(["clients", "elections", "informers", "queues", "scheduler", "controllers"])
@@ -21,7 +22,7 @@ export const isCheckable = (property: Property): boolean =>
   property.isOurs !== true && unmetNeeds(property).length === 0
 
 /** The properties that a run checks only for an external process. */
-export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operatorProperties]
+export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operatorProperties, bestNodeIsChosen]
 
 /** The properties that are about the component, whether or not they can be checked. */
 export const propertiesOf = (component: Replaceable): ReadonlyArray<Property> => {

@@ -1,9 +1,12 @@
 /**
- * Properties of kube-scheduler. Decisions are compared with the scheduler's own snapshot, and results with the
- * committed objects. properties/pod.ts checks that a terminating or gated pod is never bound (invariant 37).
+ * Properties of kube-scheduler. Those in scheduler/outside/ compare its writes with the views that it could have had,
+ * so they apply to any scheduler. Most others compare the simulated scheduler's decisions with its own snapshot.
+ * properties/pod.ts checks that a terminating or gated pod is never bound (invariant 37).
  */
 import { changesStatus } from "#properties/cluster/idle-writes.ts"
-import { always, eventually, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
+import {
+  alsoReading, always, eventually, leadsTo, type Property, sharing, sometimes, type Traits
+} from "#properties/property.ts"
 import { processEnds as ends } from "#properties/property/declaration.ts"
 import { assumptions } from "#properties/scheduler/assumptions.ts"
 import { cacheEvents, cacheIsFresh, cacheConverges } from "#properties/scheduler/cache-freshness.ts"
@@ -17,7 +20,13 @@ import { cachedNodeWasCommitted } from "#properties/scheduler/nodes.ts"
 import { nominatesWithVictims, nominationsEnd } from "#properties/scheduler/nominations.ts"
 import { countsAsOfItsRevision } from "#properties/scheduler/observed-revision.ts"
 import { order } from "#properties/scheduler/order.ts"
-import { boundPodsFit } from "#properties/scheduler/overcommit.ts"
+import { affinityFilters } from "#properties/scheduler/outside/affinity.ts"
+import { nodeFilters } from "#properties/scheduler/outside/node-filters.ts"
+import { nominations } from "#properties/scheduler/outside/nominations.ts"
+import { queueing } from "#properties/scheduler/outside/queueing.ts"
+import { unschedulableIsJustified } from "#properties/scheduler/outside/unschedulable.ts"
+import { victims } from "#properties/scheduler/outside/victims.ts"
+import { volumeFilters } from "#properties/scheduler/outside/volume-filters.ts"
 import { victimsAreMinimal } from "#properties/scheduler/preemption.ts"
 import { queue } from "#properties/scheduler/queue.ts"
 import { reasons } from "#properties/scheduler/reasons.ts"
@@ -32,17 +41,10 @@ const decided = ["schedulerNode.", "schedulerCache.", "podNomination.", "schedul
 const traits: Traits = { releasedBy: ["pods/status", "pods/binding"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  leadsTo("scheduler.feasible-pod-scheduled", "every pod without claims that fits on a node is eventually scheduled",
-    [68], fittingPodIsBound, ["pods.", "nodes."], true),
+  alsoReading(["faults"], leadsTo("scheduler.feasible-pod-scheduled",
+    "every pod without claims that fits on a node is eventually scheduled",
+    [68], fittingPodIsBound, ["pods.", "nodes."], true)),
   boundPodRuns,
-  always("scheduler.no-overcommit",
-    "the pods bound to a node fit its allocatable resources, unless the scheduler's cache was legitimately stale",
-    [53], boundPodsFit,
-    ["pods.", "nodes.", "request.sent", "schedulerProcess.led", "podBinding.began", "podBinding.failed"], {
-      trust: { taken: "that it became leader, got no response, or had not observed a change: leading needs the "
-        + "Lease, its client must confirm the missing response, and its snapshot must match the committed state at "
-        + "the reported revisions" }
-    }),
   ...cycleResults,
   victimsAreMinimal,
   always("scheduler.nomination-needs-victims",
@@ -154,6 +156,8 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
           + "must confirm them" }
       }),
   ...reasons, ...assumptions, ...queue, ...order,
+  ...nodeFilters, ...affinityFilters, ...volumeFilters, unschedulableIsJustified, ...victims, ...nominations,
+  ...queueing,
 
   sometimes({ id: "scheduler.pod-preempted", says: "a pod preempts other pods", each: "preemption.began" }),
   sometimes({ id: "scheduler.bound-to-nominated-node",

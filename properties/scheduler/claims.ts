@@ -32,7 +32,7 @@ export interface Claims {
   readonly limits: ReadonlyMap<string, number>
 }
 
-const isBound = ({ metadata, spec }: Claim): boolean =>
+export const isBound = ({ metadata, spec }: Claim): boolean =>
   (spec.volumeName ?? "") !== "" && metadata.annotations?.[bindCompleted] !== undefined
 
 type Watched = "csinodes" | "persistentvolumeclaims" | "persistentvolumes" | "storageclasses"
@@ -101,7 +101,7 @@ const when = (isSo: boolean, reason: string): ReadonlyArray<string> => isSo ? [r
 
 const places = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"]
 /** Compares zone and region labels. A node without them matches any volume. */
-const isInPlace = ({ metadata: { labels = {} } }: PersistentVolume, { metadata }: Node): boolean =>
+export const isInPlace = ({ metadata: { labels = {} } }: PersistentVolume, { metadata }: Node): boolean =>
   places.every((key) => metadata.labels?.[key] === undefined) || places.every((key) =>
     labels[key] === undefined || labels[key].split("__").some((value) => value === metadata.labels?.[key]))
 

@@ -13,7 +13,7 @@ import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isOver } from "#model/pod/phase.ts"
 import * as limits from "#model/limits/scheduler.ts"
-import { caughtUp_ms, elected_ms, sync_ms } from "#properties/history/bounds.ts"
+import { caughtUp_ms, elected_ms, slack_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { hookBlocks } from "#properties/kubelet/blocking-hooks.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
@@ -22,6 +22,7 @@ import { leadsTo, type LeadsTo, needing } from "#properties/property.ts"
 import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
+import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 
@@ -29,7 +30,8 @@ import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 const schedule_ms = elected_ms + caughtUp_ms + limits.podMaxBackoff_ms
 /** Each pod in front costs a cycle, a binding, and its share of the API server. */
 const perPodAhead_ms = 50 // ASSUMED
-const wait_ms = (ahead: number): number => schedule_ms + perPodAhead_ms * ahead
+/** Without faults: the change is observed, the pod's backoff ends, and the scheduler binds it. */
+const prompt_ms = limits.podMaxBackoff_ms + limits.backoffOrderingWindow_ms + slack_ms
 /** The kubelet reconnects and catches up, then pulls the image and starts the containers. */
 const start_ms = caughtUp_ms + 3 * sync_ms // ASSUMED: a pull and a start take as long as three syncs
 
@@ -178,6 +180,10 @@ class Waiting {
 
 export const fittingPodIsBound: LeadsTo["make"] = (history) => {
   const waiting = new Waiting(history)
+  const requests = history.part(SchedulerRequests)
+  /** A pod holds capacity unseen while it waits for its volumes, or if the write of its nomination has failed. */
+  const mayHoldCapacity = (pod: Pod): boolean =>
+    nodeOf(pod) === "" && (hasClaims(pod) || requests.hasFailedSince(-Infinity, keyOf(pod), "status"))
   return {
     line: (line) => {
       waiting.opened = 0
@@ -191,9 +197,12 @@ export const fittingPodIsBound: LeadsTo["make"] = (history) => {
       return waiting.opened
     },
     open: function*() {
+      let isPrompt: boolean | undefined
       for (const { ahead, pod, since: { at_ms: since_ms, seq }, awaitsFlush, witness } of waiting.pending.values()) {
         if (witness === undefined) continue
-        const within_ms = wait_ms(ahead) + (awaitsFlush ? flush_ms : 0)
+        isPrompt ??= history.faultFree.isSinceStart && !history.now.pods.all().some(mayHoldCapacity)
+        const wait_ms = isPrompt && history.faultFree.wasSettled(since_ms) ? prompt_ms : schedule_ms
+        const within_ms = wait_ms + perPodAhead_ms * ahead + (awaitsFlush ? flush_ms : 0)
         yield { objects: [pod],
           entity: `Pod ${keyOf(pod)}`, since_ms, seq, within_ms, detail: `it fits ${witness}, but has no node` }
       }

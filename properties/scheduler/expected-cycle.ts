@@ -100,8 +100,9 @@ export const knownFrom = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>):
 }
 
 /** The expected result for a pod in a small cluster: the feasible nodes' scores, and the reasons for the others. */
-export const ideal = (pod: Pod, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) => {
-  const { around, ...known } = knownFrom(nodes, pods)
+export const ideal = (pod: Pod, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>, spreadSet?: string) => {
+  const { around: neighbours, ...known } = knownFrom(nodes, pods)
+  const around = { ...neighbours, spreadSet }
   const { feasible, reasons } = evaluate(known, pod, around, noNominees)
   return { reasons, scores: scoresOf(pod, feasible, around, nodes) }
 }

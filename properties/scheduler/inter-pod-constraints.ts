@@ -43,10 +43,11 @@ const hostPorts = ({ containers, initContainers = [] }: Pod["spec"]): ReadonlyAr
   [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === "Always")]
     .flatMap(({ ports = [] }) => ports.filter(({ hostPort = 0 }) => hostPort > 0)
     .map(({ hostIP = "", hostPort, protocol = "TCP" }) => [`${protocol} ${hostPort}`, hostIP] as const))
+export const usesHostPorts = ({ spec }: Pod): boolean => hostPorts(spec).length > 0
 const isEverywhere = (ip: string): boolean => ip === "" || ip === "0.0.0.0"
 
 /** True if two pods use the same host port on the same address. */
-const collide = (pod: Pod, other: Pod): boolean => hostPorts(pod.spec).some(([port, ip]) =>
+export const collide = (pod: Pod, other: Pod): boolean => hostPorts(pod.spec).some(([port, ip]) =>
   hostPorts(other.spec).some(([taken, on]) => port === taken && (ip === on || [ip, on].some(isEverywhere))))
 
 /** True if the affinity term of `by` selects `other`. */
@@ -58,7 +59,7 @@ export const termSelects = (
   return (isAnywhere || where.includes(other.metadata.namespace)) && matchesSelector(labelSelector, other)
 }
 type Side = { readonly requiredDuringSchedulingIgnoredDuringExecution?: ReadonlyArray<Term> } | undefined
-const demandsOf = (side: Side): ReadonlyArray<Term> =>
+export const requiredTerms = (side: Side): ReadonlyArray<Term> =>
   side?.requiredDuringSchedulingIgnoredDuringExecution ?? []
 
 /** The nodes over which a constraint spreads: they have all topology keys and pass its node inclusion policies. */
@@ -92,8 +93,8 @@ export const spreadOf = (
   return found
 }
 
-type Demand = (node: Node) => string | undefined
-const topologySpread = (pod: Pod, around: Around): Demand => {
+export type Demand = (node: Node) => string | undefined
+export const topologySpread = (pod: Pod, around: Around): Demand => {
   const all = (pod.spec.topologySpreadConstraints ?? [])
     .filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule")
   const spreads = all.map((one) => ({ one, found: spreadOf(pod, all, one, around) }))
@@ -112,41 +113,51 @@ const topologySpread = (pod: Pod, around: Around): Demand => {
 
 /** The placed pods that match all of the pod's required affinity terms. */
 const affinityMatches = (pod: Pod, { placed }: Around): ReadonlyArray<Placed> => {
-  const near = demandsOf(pod.spec.affinity?.podAffinity)
+  const near = requiredTerms(pod.spec.affinity?.podAffinity)
   return placed.filter(({ pod: other }) => near.every((term) => termSelects(term, pod, other)))
 }
 
 /** A pod with affinity to itself may be placed anywhere if no matching pod exists (satisfyPodAffinity, v1.36). */
 export const isFirstOfKind = (pod: Pod, around: Around): boolean => {
-  const near = demandsOf(pod.spec.affinity?.podAffinity)
+  const near = requiredTerms(pod.spec.affinity?.podAffinity)
   return near.length > 0 && near.every((term) => termSelects(term, pod, pod)) && !affinityMatches(pod, around)
     .some(({ node }) => near.some(({ topologyKey }) => domainOf(node, topologyKey) !== undefined))
 }
 
-const interPodAffinity = (pod: Pod, around: Around): Demand => {
-  const { placed } = around
-  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {}
-  const near = demandsOf(podAffinity)
-  const away = demandsOf(podAntiAffinity)
+const isWith = (node: Node, { topologyKey }: Term, others: ReadonlyArray<Placed>): boolean => {
+  const domain = domainOf(node, topologyKey)
+  return domain !== undefined && others.some((other) => domainOf(other.node, topologyKey) === domain)
+}
+
+export const podAffinity = (pod: Pod, around: Around): Demand => {
+  const near = requiredTerms(pod.spec.affinity?.podAffinity)
+  if (near.length === 0) return () => undefined
   const matches = affinityMatches(pod, around)
   const isFirst = isFirstOfKind(pod, around)
-  const isWith = (node: Node, { topologyKey }: Term, others: ReadonlyArray<Placed>): boolean => {
-    const domain = domainOf(node, topologyKey)
-    return domain !== undefined && others.some((other) => domainOf(other.node, topologyKey) === domain)
-  }
-  const avoided = away.map((term) => ({ term, of: placed.filter(({ pod: other }) => termSelects(term, pod, other)) }))
-  const avoiding = placed.flatMap((other) => demandsOf(other.pod.spec.affinity?.podAntiAffinity)
-    .filter((term) => termSelects(term, other.pod, pod) && domainOf(other.node, term.topologyKey) !== undefined)
-    .map((term) => ({ term, of: [other] })))
-  if (near.length + away.length + avoiding.length === 0) return () => undefined
   return (node) => {
     const isNear = near.every((term) => isFirst ? domainOf(node, term.topologyKey) !== undefined
       : isWith(node, term, matches))
-    if (!isNear) return "node(s) didn't match pod affinity rules"
+    return isNear ? undefined : "node(s) didn't match pod affinity rules"
+  }
+}
+
+export const podAntiAffinity = (pod: Pod, { placed }: Around): Demand => {
+  const avoided = requiredTerms(pod.spec.affinity?.podAntiAffinity)
+    .map((term) => ({ term, of: placed.filter(({ pod: other }) => termSelects(term, pod, other)) }))
+  const avoiding = placed.flatMap((other) => requiredTerms(other.pod.spec.affinity?.podAntiAffinity)
+    .filter((term) => termSelects(term, other.pod, pod) && domainOf(other.node, term.topologyKey) !== undefined)
+    .map((term) => ({ term, of: [other] })))
+  return (node) => {
     if (avoided.some(({ of, term }) => isWith(node, term, of))) return "node(s) didn't match pod anti-affinity rules"
     return avoiding.some(({ of, term }) => isWith(node, term, of))
       ? "node(s) didn't satisfy existing pods anti-affinity rules" : undefined
   }
+}
+
+const interPodAffinity = (pod: Pod, around: Around): Demand => {
+  const near = podAffinity(pod, around)
+  const away = podAntiAffinity(pod, around)
+  return (node) => near(node) ?? away(node)
 }
 
 /** By filter plugin: why it rejects a node, with Kubernetes' message. */
@@ -173,10 +184,10 @@ export const isBlockedByPods = (pod: Pod, around: Around): (node: Node) => boole
   return (node) => demands.some((demand) => demand(node) !== undefined)
 }
 
-const countsFor = (pod: Pod, other: Pod): boolean => other.metadata.namespace === pod.metadata.namespace &&
+export const countsFor = (pod: Pod, other: Pod): boolean => other.metadata.namespace === pod.metadata.namespace &&
   (pod.spec.topologySpreadConstraints ?? []).some((one) => counts(pod, one, other))
-const isAvoidedBy = (pod: Pod, by: Pod): boolean =>
-  demandsOf(by.spec.affinity?.podAntiAffinity).some((term) => termSelects(term, by, pod))
+export const isAvoidedBy = (pod: Pod, by: Pod): boolean =>
+  requiredTerms(by.spec.affinity?.podAntiAffinity).some((term) => termSelects(term, by, pod))
 
 /** True if adding another pod to a node, or removing it, may change the plugin's result for the pod. */
 export const mattersTo = (plugin: string, pod: Pod, other: Pod, came: boolean): boolean => {
@@ -185,7 +196,7 @@ export const mattersTo = (plugin: string, pod: Pod, other: Pod, came: boolean): 
     case "NodePorts": return !came && collide(pod, other)
     case "PodTopologySpread": return countsFor(pod, other)
     case "InterPodAffinity": return came
-      ? demandsOf(pod.spec.affinity?.podAffinity).every((term) => termSelects(term, pod, other))
+      ? requiredTerms(pod.spec.affinity?.podAffinity).every((term) => termSelects(term, pod, other))
       : isAvoidedBy(pod, other) || isAvoidedBy(other, pod)
     default: return false
   }
@@ -193,7 +204,7 @@ export const mattersTo = (plugin: string, pod: Pod, other: Pod, came: boolean): 
 
 /** The topology keys of the pod's constraints. */
 export const keysOf = ({ spec: { affinity, topologySpreadConstraints = [] } }: Pod): ReadonlySet<string> => new Set([
-  ...topologySpreadConstraints, ...demandsOf(affinity?.podAffinity), ...demandsOf(affinity?.podAntiAffinity)
+  ...topologySpreadConstraints, ...requiredTerms(affinity?.podAffinity), ...requiredTerms(affinity?.podAntiAffinity)
 ].map(({ topologyKey }) => topologyKey))
 
 /**
@@ -202,8 +213,8 @@ export const keysOf = ({ spec: { affinity, topologySpreadConstraints = [] } }: P
  * Source: isSchedulableAfterNodeChange, v1.36.
  */
 export const changesAffinity = ({ spec: { affinity } }: Pod, before: Node | undefined, after: Node): boolean => {
-  const near = demandsOf(affinity?.podAffinity)
-  const away = demandsOf(affinity?.podAntiAffinity)
+  const near = requiredTerms(affinity?.podAffinity)
+  const away = requiredTerms(affinity?.podAntiAffinity)
   const was = (key: string): string | undefined => before && domainOf(before, key)
   return near.some(({ topologyKey: key }) => domainOf(after, key) !== undefined && was(key) !== domainOf(after, key))
     || away.some(({ topologyKey: key }) => before === undefined

@@ -41,7 +41,9 @@ const byImportance = (a: Pod, b: Pod): number => priorityOf(b) - priorityOf(a) |
 const hasNoTerms = ({ spec: { selector } }: PodDisruptionBudget): boolean =>
   Object.values(selector ?? {}).every((terms) => Object.keys(terms).length === 0)
 /** The pods whose eviction would violate a PodDisruptionBudget. Each pod, most important first, uses up its budgets. */
-const violatingPods = (pods: ReadonlyArray<Pod>, budgets: ReadonlyArray<PodDisruptionBudget>): ReadonlySet<Pod> => {
+export const violatingPods = (
+  pods: ReadonlyArray<Pod>, budgets: ReadonlyArray<PodDisruptionBudget>
+): ReadonlySet<Pod> => {
   const disruptionsRemaining = new Map(budgets.map((budget) => [budget, budget.status.disruptionsAllowed]))
   const violating = new Set<Pod>()
   // filterPodsWithPDBViolation skips pods without labels.

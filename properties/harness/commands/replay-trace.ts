@@ -48,7 +48,8 @@ const rerun = (
   if (isProperty && !known.some(({ id }) => id === violation.id)) {
     throw new BadInput({ message: `${file} violates ${violation.id}, which is not built in: give --properties FILE` })
   }
-  return record(decoded, options,
+  const profiles = known.flatMap(({ id, profile }) => id === violation?.id ? profile ?? [] : [])
+  return record(decoded, { ...options, profiles },
     { why, ...(bug === undefined ? {} : { bug }), ...(shrunk === undefined ? {} : { shrunk }) }, violation)
 }
 

@@ -23,7 +23,7 @@ const without = async (name: string, isAbsent = false) => {
   return { send, finish, advance: (seconds: number) => cluster.cluster.advance(seconds * 1_000) }
 }
 
-it.each([["node-a1", []], ["node-b1", ["scheduler.bound-node-feasible"]]])(
+it.each([["node-a1", []], ["node-b1", ["scheduler.node-affinity-respected", "scheduler.bound-node-feasible"]]])(
   "a scheduler that binds a pod for node-a1 to %s violates %j, and releases nothing", async (node, violated) => {
     const { advance, finish, send } = await without("scheduler")
     const nodeSelector = { "kubernetes.io/hostname": "node-a1" }

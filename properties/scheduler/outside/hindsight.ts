@@ -1,0 +1,174 @@
+/**
+ * What a scheduler has in memory beyond its caches: the pods that it has placed and not yet bound, and those that it
+ * has nominated. Only its later requests show them. So a decision that no view explains is checked again a little
+ * later, and is a violation only if those pods do not explain it either.
+ */
+import { hasClaims } from "#model/controllers/volume-protection.ts"
+import type { Line } from "#model/events.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { committed, type History, isChange } from "#properties/history.ts"
+import { request_ms, slow, sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
+import { writerOf } from "#properties/history/clients.ts"
+import {
+  about,
+  always,
+  type Always,
+  type Exemption,
+  type Invariants,
+  type MonitorResult,
+  satisfied
+} from "#properties/property.ts"
+import type { Need } from "#properties/required-events.ts"
+import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
+import { attemptedVersions, type Decision, isWaiting } from "#properties/scheduler/outside/decisions.ts"
+import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
+import { flush_ms } from "#properties/scheduler/queue.ts"
+
+/** A pod that the scheduler may count on a node, although its view does not show it there. */
+export interface Unconfirmed {
+  readonly pod: Pod
+  /** Undefined if it may be any node. */
+  readonly node: string | undefined
+}
+
+/** Each version of a pod that waits for the scheduler in some view of the decision. */
+export const waitingPods = (
+  history: History,
+  { line, views }: Pick<Decision, "line" | "views">
+): ReadonlyArray<Pod> => {
+  const revision = isChange(line.event) ? line.event.revision - 1 : Infinity
+  const changed = views.uncertain("pods").flatMap(({ object, previous }) => previous ?? object)
+  const waiting = [...history.at(revision).pods.all(), ...changed].filter(isWaiting)
+  const byUid = new Map(waiting.map((pod) => [pod.metadata.uid, pod]))
+  return [...byUid.values()].flatMap((pod) => attemptedVersions(views, pod))
+}
+
+export class Hindsight {
+  readonly #history: History
+  readonly #decision: Decision
+  readonly #requests: SchedulerRequests
+  readonly #since_ms: number
+  readonly #waiting: ReadonlyArray<Pod>
+  /** True if the scheduler's requests may not show all that it had decided. */
+  readonly isIncomplete: boolean
+
+  constructor(history: History, decision: Decision) {
+    const { line, pod, views } = decision
+    this.#history = history
+    this.#decision = decision
+    this.#requests = history.part(SchedulerRequests)
+    this.#since_ms = views.observedUntil_ms("pods")
+    this.#waiting = waitingPods(history, decision).filter(({ metadata }) => metadata.uid !== pod.metadata.uid)
+    const { exited_ms, unreached_ms } = this.#requests
+    this.isIncomplete =
+      views.wasDelayed(history.at_ms) ||
+      exited_ms >= line.at_ms ||
+      // The write of a nomination that was lost is repeated at the pod's next attempt.
+      unreached_ms >= this.#since_ms - slow(flush_ms)
+  }
+
+  /** The pods that the scheduler may have placed before the decision, with a binding that a view may lack. */
+  get assumed(): ReadonlyArray<Unconfirmed> {
+    return this.#waiting.flatMap((pod): ReadonlyArray<Unconfirmed> => {
+      const node = nodeOf(this.#history.now.pods.known(pod.metadata.uid)!)
+      if (this.#mayHaveBeenElsewhere(pod, node)) return [{ pod, node: undefined }]
+      return node === "" ? [] : [{ pod, node }]
+    })
+  }
+
+  /** A binding that was abandoned leaves no trace of its node. */
+  #mayHaveBeenElsewhere(pod: Pod, node: string): boolean {
+    if (this.isIncomplete || hasClaims(pod)) return true
+    // A recording shows no requests.
+    if (writerOf(this.#decision.line) === undefined) return node === ""
+    const bindings = this.#requests
+      .of(keyOf(pod), "binding")
+      .filter(({ end }) => (end?.at_ms ?? Infinity) >= this.#since_ms)
+    return bindings.length > (node === "" ? 0 : 1) || bindings.some((request) => this.#requests.hasFailed(request))
+  }
+
+  /** The pods beside which `subject` may have had to fit because of their nomination (addGENominatedPods, v1.36). */
+  nominatedBefore(subject: Pod): ReadonlyArray<Unconfirmed> {
+    const ahead = this.#waiting.filter(
+      (pod) => priorityOf(pod) >= priorityOf(subject) && pod.metadata.uid !== subject.metadata.uid
+    )
+    return ahead.flatMap((pod): ReadonlyArray<Unconfirmed> => {
+      if (this.isIncomplete || this.hasLostStatus(pod)) return [{ pod, node: undefined }]
+      const nodes = new Set(this.versionsSince(pod).flatMap((version) => version?.status.nominatedNodeName || []))
+      return Array.from(nodes, (node) => ({ pod, node }))
+    })
+  }
+
+  /** True if the pod's status may have differed from what the scheduler knew, because a write of it failed. */
+  hasLostStatus(pod: Pod): boolean {
+    const requests = this.#requests.of(keyOf(pod), "status")
+    const first = requests.findLastIndex(({ at_ms }) => at_ms < this.#since_ms)
+    // A successful write may be older than a failed one that was sent just before it.
+    const from_ms = (requests[first]?.at_ms ?? this.#since_ms) - request_ms
+    return requests.some((request) => request.at_ms >= from_ms && this.#requests.hasFailed(request))
+  }
+
+  /** The pod's versions from the oldest view until now, oldest first. Undefined stands for its deletion. */
+  versionsSince({ metadata }: Pod): ReadonlyArray<Pod | undefined> {
+    const versions = this.#history.now.pods.versions(metadata.uid)
+    const first = versions.findLastIndex(({ at_ms }) => at_ms <= this.#since_ms)
+    return versions.slice(Math.max(0, first)).map(({ object }) => object)
+  }
+}
+
+/** True if the decision holds, and undefined if it is no case. A string follows the name of the pod in the message. */
+export type Judgement = true | string | Exemption | undefined
+
+interface Judge {
+  /** Receives every change of a pod, and returns the decision that it shows, if that is to be checked. */
+  readonly decisionAt: (line: Line) => Decision | undefined
+  /** Called without hindsight first. Unless it then returns true or undefined, it is called again with it. */
+  readonly judge: (decision: Decision, hindsight: Hindsight | undefined) => Judgement
+}
+
+interface DecisionRule {
+  readonly id: string
+  readonly says: string
+  readonly invariants: Invariants
+  /** What it reads beside pods and nodes. With "faults" it is not checked on recordings. */
+  readonly needs: ReadonlyArray<Need>
+  readonly make: (history: History) => Judge
+}
+
+/** A client whose rate limiter holds requests back sends several in this time. */
+const break_ms = 500 // ASSUMED
+
+const isDue = ({ line }: Decision, at_ms: number, { sent_ms }: SchedulerRequests): boolean => {
+  if (writerOf(line) === undefined) return at_ms - line.at_ms >= sync_ms
+  return at_ms - line.at_ms >= viewLag_ms && at_ms - sent_ms >= break_ms
+}
+
+/** A property that checks decisions with hindsight. Lease renewals let it notice that time has passed. */
+export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule): Always => {
+  const monitor: Always["make"] = (history, _, exempted) => {
+    const requests = history.part(SchedulerRequests)
+    const { decisionAt, judge } = make(history)
+    const doubtful: Array<Decision> = []
+    return (line): MonitorResult => {
+      let cases = 0
+      const decision = committed(line, "pods") && decisionAt(line)
+      const atOnce = decision && judge(decision, undefined)
+      if (atOnce === true) cases += satisfied
+      else if (atOnce !== undefined) doubtful.push(decision!)
+      while (doubtful.length > 0 && isDue(doubtful[0]!, line.at_ms, requests)) {
+        const due = doubtful.shift()!
+        const result = judge(due, new Hindsight(history, due))
+        if (typeof result === "string") {
+          const found = `at ${(due.line.at_ms / 1_000).toFixed(1)} s, Pod ${keyOf(due.pod)} ${result}`
+          return { ...about([due.pod], found), actor: writerOf(due.line) }
+        }
+        if (result === true) cases += satisfied
+        else if (result !== undefined) exempted?.(result)
+      }
+      return cases === 0 ? undefined : cases
+    }
+  }
+  const property = always(id, says, invariants, monitor, ["pods.", "leases.updated"], { renewals: "ticks" })
+  return { ...property, needs: ["pods", "nodes", "times", ...needs], optional: ["leases", "persistentvolumeclaims"] }
+}

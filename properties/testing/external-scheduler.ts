@@ -1,0 +1,111 @@
+/** A written trace of an external scheduler, for tests of the properties that check one from the outside. */
+import { Monitors } from "#properties/harness/check/monitors.ts"
+import { propertiesOf } from "#properties/replaced.ts"
+import { Commits, type Given, lined } from "#properties/testing/history.ts"
+import { objectOf } from "#properties/testing/outcomes.ts"
+
+type Written = ReturnType<typeof objectOf>
+const actor = "user/external"
+
+/** It begins with the nodes a and b, each in a zone of its name and with 4 CPUs. A step takes a millisecond. */
+export class ExternalScheduler {
+  readonly #given: Array<Given> = []
+  readonly #commits = new Commits()
+  readonly #pods = new Map<string, Written>()
+  #at_ms = 0
+
+  constructor() {
+    this.event("world", { type: "run.started", workers: [], replaced: "scheduler" })
+    this.event("machine/cp-0", { type: "process.started", process: "scheduler/external" })
+    this.event("scheduler/external", { type: "elector.acquired" }, "kube-scheduler")
+    this.node("a").node("b").wait(20_000)
+  }
+
+  event(by: string, event: object, entity?: string): this {
+    this.#given.push([this.#at_ms++, by, event, entity])
+    return this
+  }
+
+  /** By default, until every earlier change must have been observed. */
+  wait(duration_ms = 5_000): this {
+    this.#at_ms += duration_ms
+    return this
+  }
+
+  put(resource: string, object: Written, writer = "kubectl"): this {
+    const [, by, event, entity] = this.#commits.put(0, resource, object)
+    return this.event(by, { ...event, writer }, entity)
+  }
+
+  node(name: string, spec: object = {}): this {
+    const status = { allocatable: { cpu: "4", pods: "10" }, conditions: [{ type: "Ready", status: "True" }] }
+    const labels = { zone: name, "topology.kubernetes.io/zone": name }
+    return this.put("nodes", objectOf("Node", name, { spec, status }, { labels }))
+  }
+
+  /** Creates a pod. `app` is its label. */
+  pod(name: string, { app = "web", cpu = 1, ports, ...spec }: Readonly<Record<string, unknown>> = {}): this {
+    const containers = [{ name: "c", image: "web:1", ports, resources: { requests: { cpu: String(cpu) } } }]
+    const fields = { spec: { containers, ...spec }, status: { phase: "Pending" } }
+    this.#pods.set(name, objectOf("Pod", name, fields, { labels: { app } }))
+    return this.put("pods", this.#pods.get(name)!)
+  }
+
+  /** Removes a pod, as its kubelet does. */
+  remove(name: string): this {
+    const [, by, event, entity] = this.#commits.drop(0, "pods", this.#pods.get(name)!)
+    return this.event(by, { ...event, writer: "kubelet" }, entity)
+  }
+
+  /** A request of the scheduler. Without `commit` it fails. */
+  request(sent: object, commit?: () => void): this {
+    const id = `1.${this.#given.length}`
+    this.event(actor, { type: "request.sent", ...sent }, id)
+    commit?.()
+    return this.event(actor, { type: "request.answered", code: commit === undefined ? 500 : 200 }, id)
+  }
+
+  write(resource: string, object: Written, sent: object = { verb: "update" }): this {
+    const { name, namespace } = object.metadata
+    const key = namespace === undefined ? name : `${namespace as string}/${name}`
+    return this.request({ resource, key, ...sent }, () => this.put(resource, object, "external/mine"))
+  }
+
+  #change(name: string, part: "metadata" | "spec" | "status", fields: object, sent: object): this {
+    const pod = this.#pods.get(name)!
+    this.#pods.set(name, { ...pod, [part]: { ...pod[part], ...fields } })
+    return this.write("pods", this.#pods.get(name)!, sent)
+  }
+
+  bind(name: string, nodeName: string): this {
+    return this.#change(name, "spec", { nodeName }, { verb: "create", subresource: "binding" })
+  }
+
+  failToBind(name: string): this {
+    return this.request({ verb: "create", resource: "pods", subresource: "binding", key: `default/${name}` })
+  }
+
+  /** Reports the pod as unschedulable. */
+  reject(name: string, nominatedNodeName?: string): this {
+    const conditions = [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }]
+    return this.#change(name, "status", { conditions, nominatedNodeName }, { verb: "patch", subresource: "status" })
+  }
+
+  preempt(name: string, { marks = true } = {}): this {
+    const conditions = [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }]
+    if (marks) this.#change(name, "status", { conditions }, { verb: "patch", subresource: "status" })
+    return this.#change(name, "metadata", { deletionTimestamp: "2026-01-01T01:00:00Z" }, { verb: "delete" })
+  }
+
+  /** The message of the first violation; otherwise the exemptions that applied, or "held", or "untested". */
+  check(claim: string, healed_ms = 600_000): string {
+    const id = `scheduler.${claim}`
+    const properties = propertiesOf("scheduler").filter((property) => property.id === id)
+    const monitors = new Monitors(properties, undefined, { isReplacement: true })
+    const lease = objectOf("Lease", "tick")
+    this.wait().put("leases", lease).put("leases", lease)
+    const broken = monitors.onEvent(lined(this.#given))[0] ?? monitors.overdue(this.#at_ms + healed_ms, 0, "healed")
+    const { exempted, premises } = monitors.cases[id]!
+    return broken?.message ?? (Object.keys(exempted).join() || (premises > 0 ? "held" : "untested"))
+  }
+}
