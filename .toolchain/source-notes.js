@@ -58,10 +58,12 @@ const definitionOf = (file, node) => {
 /** The file of a machine, and the docstrings of X in `setup({ types: { context: {} as X } }).createMachine()`. */
 const chartOf = (registry, identifier) => {
   const { file, node } = definitionOf(registry, identifier)
-  const { docsOf, program } = parse(file)
   const types = valueOf(definitionOf(file, node.callee.object).node.arguments[0], "types")
   const type = valueOf(types, "context")?.typeAnnotation
     ?? types?.typeAnnotation?.members?.find(({ key }) => key.name === "context")?.typeAnnotation.typeAnnotation
+  const imported = parse(file).program.body.find(({ specifiers, type: kind }) =>
+    kind === "ImportDeclaration" && specifiers.some(({ local }) => local.name === type?.typeName?.name))
+  const { docsOf, program } = parse(imported?.source.value.slice(1) ?? file)
   const declared = program.body.map((statement) => statement.declaration ?? statement)
     .find((one) => one.type === "TSInterfaceDeclaration" && one.id.name === type?.typeName?.name)
   return { file, context: docsOf(type?.members ?? declared?.body.body ?? []) }

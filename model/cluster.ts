@@ -4,6 +4,7 @@
  */
 import type { AnyStateMachine } from "xstate"
 import { charts as apiServer } from "#model/api-server.ts"
+import { cronJobConcurrency } from "#model/cluster/cron-job-concurrency.ts"
 import { garbageCollection } from "#model/cluster/garbage-collection.ts"
 import { leaderElection as leaderElectionScope } from "#model/cluster/leader-election.ts"
 import { machinePower } from "#model/cluster/machine-power.ts"
@@ -16,6 +17,7 @@ import { raftElection } from "#model/cluster/raft-election.ts"
 import { rollingUpdate } from "#model/cluster/rolling-update.ts"
 import { scheduling } from "#model/cluster/scheduling.ts"
 import { serviceEndpoints } from "#model/cluster/service-endpoints.ts"
+import { statefulSetIdentity } from "#model/cluster/stateful-set-identity.ts"
 import { volumeAttachment } from "#model/cluster/volume-attachment.ts"
 import type { Scope } from "#model/cluster/scope.ts"
 import { charts as client } from "#model/client.ts"
@@ -56,10 +58,14 @@ export const scopes: ReadonlyArray<Scope> = [
   garbageCollection({ crashes: 1, losses: 1 }),
   volumeAttachment({ moves: 2, deaths: 2 }),
   serviceEndpoints({ changes: 2, restarts: 1, reboots: 1, refusals: 1 }),
+  cronJobConcurrency({ policy: "Forbid", crashes: 2, isPrompt: true }),
+  cronJobConcurrency({ policy: "Replace", crashes: 2, isPrompt: true }),
   jobTracking({ failures: 1, crashes: 1 }),
   rollingUpdate({ losses: 1, crashes: 1 }),
   preemption({ preemptors: ["p", "q"], losses: 2 }),
   nodeReplacement({ pods: 2, deaths: 2, losses: 2, crashes: 1 }),
+  statefulSetIdentity({ policy: "OrderedReady", failures: 1, crashes: 1, losses: 1 }),
+  statefulSetIdentity({ policy: "Parallel", failures: 1, crashes: 1, losses: 1 }),
   scheduling({ name: "scheduling", pods: ["p", "q"], nodes: ["n1", "n2"], crashes: 1, losses: 1 }),
   leaderElectionScope({ candidates: ["a", "b"], leaseDuration_ms: 20_000, revision_max: 2, crashes: 1, losses: 0 }),
   raftElection({ members: ["m0", "m1", "m2"], candidates: ["m0", "m1"], term_max: 2, crashes: 1, losses: 0,

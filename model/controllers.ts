@@ -20,14 +20,15 @@ import { charts as resourceQuota } from "#model/controllers/resource-quota.ts"
 import { charts as route } from "#model/controllers/route.ts"
 import { charts as statefulSet } from "#model/controllers/stateful-set.ts"
 
-/** Charts for kinds that a simulated cluster serves only if its topology lists them. */
+/** The charts of objects that a simulated cluster serves only if its topology lists them. */
 export const foreignCharts = {
-  ...daemonSet, ...statefulSet
+  "daemon-set.daemonSet": daemonSet["daemon-set.daemonSet"],
+  "stateful-set.statefulSet": statefulSet["stateful-set.statefulSet"]
 } as const
 
 export const charts = {
   ...attachDetach, ...cloudNodeLifecycle, ...deployment, ...disruption, ...endpointSlice, ...garbageCollector, ...job,
   ...namespace, ...nodeGroup, ...nodeIpam, ...nodeLifecycle, ...persistentVolume, ...podGc, ...replicaSet,
   ...cronJob, ...autoscaler,
-  ...resourceQuota, ...route, ...foreignCharts
+  ...resourceQuota, ...route, ...daemonSet, ...statefulSet
 } as const

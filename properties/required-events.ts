@@ -64,6 +64,7 @@ const bySubject: Readonly<Record<string, Source>> = {
   sync: "controllers", expectations: "controllers", controllerManager: "controllers", nodeHealth: "controllers",
   nodeTaint: "controllers", zone: "controllers", taintEviction: "controllers", nodeQuarantine: "controllers",
   podGc: "controllers", namespace: "controllers", replicaSet: "controllers", account: "controllers",
+  autoscaler: "controllers", cronJob: "controllers", daemonSet: "controllers", statefulSet: "controllers",
   garbage: "controllers", garbageOrphaning: "controllers", garbageOwner: "controllers", garbageRelease: "controllers",
   kubelet: "kubelets", podWorker: "kubelets", podStatus: "kubelets", containerStatus: "kubelets", probe: "kubelets",
   initialisation: "kubelets", nodeStatus: "kubelets", shortage: "kubelets", shutdown: "kubelets",

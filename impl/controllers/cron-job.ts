@@ -10,6 +10,8 @@ import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make, controllerOf, ownerReference, type Seen, type Services } from "#impl/controller.ts"
 import type * as framework from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
+import { viewOf } from "#impl/controllers/cron-job/trace-events.ts"
+import { journalOf } from "#impl/journal.ts"
 import { scheduleDelay_ms, workers } from "#model/limits/controllers/cron-job.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { type CronJob, scheduledAnnotation } from "#model/objects/cron-job.ts"
@@ -46,13 +48,15 @@ const beyondLimit = (jobs: ReadonlyArray<Job>, outcome: string, limit = Infinity
   .toSorted((a, b) => started_ms(b) - started_ms(a) || (a.metadata.name < b.metadata.name ? 1 : -1)).slice(limit)
 
 /** One sync, and the status that it builds. */
-class Reconciliation {
+export class Reconciliation {
   status: CronJob["status"]
   readonly #sync: Sync<"cronjobs">
   readonly #input: Input
   readonly #client: Services["client"]
+  readonly #record: ReturnType<typeof journalOf<"cron-job.decision">>
 
-  constructor(sync: Sync<"cronjobs">, input: Input, { client }: Services) {
+  constructor(sync: Sync<"cronjobs">, input: Input, { client, journal }: Services) {
+    this.#record = journalOf(journal, "cron-job.decision", input.object.metadata.uid)
     this.status = input.object.status
     this.#sync = sync
     this.#input = input
@@ -62,17 +66,27 @@ class Reconciliation {
   /** Returns the delay until the next scheduled time. */
   run(): Step<number | undefined> {
     return Effect.gen({ self: this }, function*() {
-      const { object: { metadata, spec }, wall_ms } = this.#input
+      const { object, owned, wall_ms } = this.#input
+      const { metadata, spec } = object
+      this.#record({ type: "cronJob.observed", view: viewOf(object, owned, wall_ms) }, { deciding: "cleaning" })
       yield* this.#tidy()
       const next = scheduleOf(spec.schedule, spec.timeZone)
-      if (metadata.deletionTimestamp !== undefined || spec.suspend === true || typeof next === "string") return
+      if (metadata.deletionTimestamp !== undefined || spec.suspend === true) return this.#cleanedUp("paused")
+      if (typeof next === "string") return this.#cleanedUp("waiting")
       const last_ms = millisOf(this.status.lastScheduleTime ?? metadata.creationTimestamp)
       const deadline_ms = wall_ms - 1_000 * (spec.startingDeadlineSeconds ?? Infinity)
       const due_ms = latest(next, Math.max(last_ms, deadline_ms), wall_ms)
-      if (due_ms !== undefined) yield* this.#start(due_ms)
+      if (due_ms === undefined) this.#cleanedUp("waiting")
+      else yield* this.#start(due_ms)
       const next_ms = next(latest(next, last_ms, wall_ms) ?? last_ms)
       return next_ms === Infinity ? undefined : next_ms + scheduleDelay_ms - wall_ms
-    })
+    }).pipe(
+      Effect.tap(() => Effect.sync(() => this.#record({ type: "cronJob.decided" }, "idle"))),
+      Effect.tapError(() => Effect.sync(() => this.#record({ type: "cronJob.aborted" }, "idle"))))
+  }
+
+  #cleanedUp(state: "paused" | "waiting" | "forbidden" | "due"): undefined {
+    this.#record({ type: "cronJob.cleanedUp" }, { deciding: state })
   }
 
   /** Drops finished and missing Jobs from the status, and deletes those beyond the history limits. */
@@ -87,11 +101,13 @@ class Reconciliation {
         }
       }
       for (const job of [...beyondLimit(owned, "Complete", spec.successfulJobsHistoryLimit),
-        ...beyondLimit(owned, "Failed", spec.failedJobsHistoryLimit)]) yield* this.#delete(job.metadata)
+        ...beyondLimit(owned, "Failed", spec.failedJobsHistoryLimit)]) yield* this.#delete(job.metadata, "cleaning")
       for (const { name = "", namespace = "", uid } of this.status.active ?? []) {
         if (owned.some(({ metadata }) => metadata.uid === uid)) continue
-        yield* Effect.catchTag(this.#client.get("jobs", namespace, name), "NotFound", () =>
-          Effect.sync(() => this.#forget(uid)))
+        yield* Effect.catchTag(this.#client.get("jobs", namespace, name), "NotFound", () => Effect.sync(() => {
+          this.#record({ type: "cronJob.jobNotFound", job: name }, { deciding: "cleaning" })
+          this.#forget(uid)
+        }))
       }
     })
   }
@@ -102,9 +118,12 @@ class Reconciliation {
       const { metadata: { namespace, uid }, spec: { concurrencyPolicy, jobTemplate } } = object
       const name = `${object.metadata.name}-${Math.floor(due_ms / 60_000)}`
       const { active = [] } = this.status
-      if (active.some((one) => one.name === name) || (concurrencyPolicy === "Forbid" && active.length > 0)) return
-      if (concurrencyPolicy === "Replace") for (const one of active) yield* this.#delete(one)
+      if (active.some((one) => one.name === name)) return this.#cleanedUp("waiting")
+      if (concurrencyPolicy === "Forbid" && active.length > 0) return this.#cleanedUp("forbidden")
+      this.#cleanedUp("due")
+      if (concurrencyPolicy === "Replace") for (const one of active) yield* this.#delete(one, "due")
       const { annotations, labels = {} } = jobTemplate.metadata ?? {}
+      this.#record({ type: "cronJob.creationChosen", job: name, scheduled_ms: due_ms }, { deciding: "started" })
       this.#sync.acts()
       const job = yield* this.#sync.make("jobs", { apiVersion: "batch/v1", kind: "Job", spec: jobTemplate.spec!,
         metadata: { name, namespace, labels, annotations: { ...annotations, [scheduledAnnotation]: timeOf(due_ms) },
@@ -117,7 +136,8 @@ class Reconciliation {
     })
   }
 
-  #delete({ name = "", uid = "" }: { readonly name?: string; readonly uid?: string }): Step {
+  #delete({ name = "", uid = "" }: { readonly name?: string; readonly uid?: string }, state: "cleaning" | "due"): Step {
+    this.#record({ type: "cronJob.deletionChosen", job: name }, { deciding: state })
     this.#sync.acts()
     return this.#sync.write({ verb: "delete", resource: "jobs", uid },
       this.#client.delete("jobs", this.#input.object.metadata.namespace, name, { propagationPolicy: "Background" })

@@ -19,6 +19,7 @@ import { NotYet, type Sync } from "#impl/controller/sync.ts"
 import { templateHash } from "#impl/controller/template-hash.ts"
 import { type Census, type Changes, manage, roll } from "#impl/controllers/daemon-set/changes.ts"
 import { eligibilityOf, isUpdated, newPod, targetOf } from "#impl/controllers/daemon-set/nodes.ts"
+import { recordDecision } from "#impl/controllers/daemon-set/trace-events.ts"
 import { keyOf } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/daemon-set.ts"
 import type { ControllerRevision } from "#model/objects/controller-revision.ts"
@@ -37,7 +38,7 @@ const boundThenOldest = (a: Pod, b: Pod): number => Number(!a.spec.nodeName) - N
   || millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp)
   || (a.metadata.name < b.metadata.name ? -1 : 1)
 
-const censusOf = ({ object: set, owned, view, wall_ms }: SyncInput, hash: string): Census => {
+export const censusOf = ({ object: set, owned, view, wall_ms }: SyncInput, hash: string): Census => {
   const nodes = view.of("nodes")
   const pods = new Map([...nodes.values()].map(({ metadata }) => [metadata.name, [] as ReadonlyArray<Pod>]))
   for (const pod of owned.toSorted(boundThenOldest)) {
@@ -67,32 +68,38 @@ const countsOf = ({ isAvailable, isUpdated: hasRevision, slots }: Census) => {
 }
 
 /** Returns the changes, and the time until the back-off of a failed pod ends. */
-const changesOf = ({ memory, parts, wall_ms }: SyncInput, census: Census): readonly [Changes, number] => {
+const changesOf = (
+  { memory, parts }: SyncInput, census: Census, { journal, process }: Services
+): readonly [Changes, number] => {
+  const now_ms = process.monotonic_ms()
   const { metadata: { uid }, spec, status } = census.set
   let wait_ms = Infinity
   const managed = parts.manage(census, (node) => {
     const key = `${uid}/${status.observedGeneration}/${node}`
-    const delay_ms = memory.delay_ms(key, wall_ms)
-    const isWaiting = delay_ms > 0 && wall_ms - memory.updated_ms(key) < delay_ms
+    const delay_ms = memory.delay_ms(key, now_ms)
+    const isWaiting = delay_ms > 0 && now_ms - memory.updated_ms(key) < delay_ms
     if (isWaiting) wait_ms = Math.min(wait_ms, delay_ms)
-    else memory.next(key, wall_ms, wall_ms)
+    else memory.next(key, now_ms, now_ms)
     return !isWaiting
   })
   const rolls = managed.create.length + managed.delete.length === 0 && spec.updateStrategy.type === "RollingUpdate"
-  return [rolls ? parts.roll(census) : managed, wait_ms]
+  const changes = rolls ? parts.roll(census) : managed
+  recordDecision(journal, census, changes, rolls)
+  return [changes, wait_ms]
 }
 
 const hashOf = ({ metadata }: ControllerRevision): string => metadata.labels?.[revisionLabel] ?? metadata.name
 
-const act = Effect.fnUntraced(function*(sync: Sync<"daemonsets">, input: SyncInput, { client }: Services) {
+const act = Effect.fnUntraced(function*(sync: Sync<"daemonsets">, input: SyncInput, on: Services) {
   const { expectationsSatisfied, object: set, owned, view, wall_ms } = input
   const { metadata: { generation }, spec, status } = set
-  const revisions = new Revisions(sync, view, client)
+  const revisions = new Revisions(sync, view, on.client)
   yield* revisions.adoptOrphans
   const { matching } = revisions
   const hash = matching === undefined ? templateHash(spec.template, status.collisionCount) : hashOf(matching)
   const census = censusOf(input, hash)
-  const [changes, wait_ms] = expectationsSatisfied ? changesOf(input, census) : [{ create: [], delete: [] }, Infinity]
+  const [changes, wait_ms] = expectationsSatisfied ? changesOf(input, census, on)
+    : [{ create: [], delete: [] }, Infinity]
   const writes: ReadonlyArray<Write> = [
     ...changes.delete.slice(0, limits.burstReplicas_max).map((object): Write =>
       ({ verb: "delete", resource: "pods", object })),

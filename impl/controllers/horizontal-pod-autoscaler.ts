@@ -11,9 +11,14 @@ import { controller as make, type Seen, type Services } from "#impl/controller.t
 import type * as framework from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
 import { Past } from "#impl/controllers/horizontal-pod-autoscaler/behavior.ts"
-import { contradicts, recommend } from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import {
+  contradicts, highestOf, measure, recommend
+} from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import { viewOf } from "#impl/controllers/horizontal-pod-autoscaler/trace-events.ts"
+import { journalOf } from "#impl/journal.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import type { Metrics } from "#impl/ports/metrics.ts"
+import type { MeasuredMetric } from "#model/events/controllers/horizontal-pod-autoscaler.ts"
 import { keyOf, type Resource, resources } from "#model/kinds.ts"
 import { builtInKind, builtInResources, definitions } from "#model/kinds/catalogue.ts"
 import { scaleAttempts, syncPeriod_ms, workers } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
@@ -64,10 +69,12 @@ class Reconciliation {
   readonly #on: Services
   readonly #metrics: Metrics
   readonly #served: ReadonlyArray<string>
+  readonly #record: ReturnType<typeof journalOf<"horizontal-pod-autoscaler.decision">>
 
   constructor(
     sync: Sync<"horizontalpodautoscalers">, input: Input, on: Services, metrics: Metrics, served: ReadonlyArray<string>
   ) {
+    this.#record = journalOf(on.journal, "horizontal-pod-autoscaler.decision", input.object.metadata.uid)
     this.#served = served
     this.status = input.object.status
     this.#sync = sync
@@ -99,8 +106,10 @@ class Reconciliation {
       this.status = current === 0 ? rest : { ...rest, currentReplicas: current }
       const desired = this.#desired(read.success, current, past)
       if (desired === undefined) return undefined
+      this.#record({ type: "autoscaler.decided", replicas: desired }, desired === current ? "idle" : "scaling")
       if (desired !== current) {
         const written = yield* Effect.result(this.#rescale(resource!, read.success, desired))
+        this.#record({ type: Result.isFailure(written) ? "autoscaler.scaleFailed" : "autoscaler.scaled" }, "idle")
         if (Result.isFailure(written)) {
           this.#set("AbleToScale", false, "FailedUpdateScale",
             `the HPA controller was unable to update the target scale: ${messageOf(written.failure)}`)
@@ -120,9 +129,16 @@ class Reconciliation {
   #desired(scale: Scale, current: number, past: Past): number | undefined {
     const { spec } = this.#input.object
     const { maxReplicas, minReplicas = 1 } = spec
-    if (current === 0) return this.#set("ScalingActive", false, "ScalingDisabled") ?? 0
-    if (current > maxReplicas) return maxReplicas
-    if (current < minReplicas) return minReplicas
+    const observed = { type: "autoscaler.observed", view: viewOf(spec, current) } as const
+    if (current === 0) {
+      this.#record(observed, "disabled")
+      return this.#set("ScalingActive", false, "ScalingDisabled") ?? 0
+    }
+    if (current > maxReplicas || current < minReplicas) {
+      this.#record(observed, "outOfBounds")
+      return current > maxReplicas ? maxReplicas : minReplicas
+    }
+    this.#record(observed, "measuring")
     past.selector = scale.status.selector
     const recommended = this.#recommended(scale.status.selector ?? "", current)
     if (recommended === undefined) return undefined
@@ -135,11 +151,10 @@ class Reconciliation {
     return replicas
   }
 
-  /** The highest recommendation. If some metrics fail, the others may scale up but not down. */
   #recommended(selector: string, current: number): number | undefined {
     const { memory, object: { metadata: { namespace }, spec }, parts, view } = this.#input
     if (selector === "") {
-      return this.#set("ScalingActive", false, "InvalidSelector", "the HPA target's scale is missing a selector")
+      return this.#fail([], "InvalidSelector", "the HPA target's scale is missing a selector")
     }
     const isMatch = parseLabelSelector(selector)
     const pods = [...view.of("pods").values()]
@@ -149,22 +164,28 @@ class Reconciliation {
       return other !== undefined && pods.some((pod) => parseLabelSelector(other)(pod.metadata.labels ?? {}))
     })
     if (rivals.length > 1) {
-      return this.#set("ScalingActive", false, "AmbiguousSelector",
+      return this.#fail([], "AmbiguousSelector",
         `pods by selector ${selector} are controlled by multiple HPAs: [${rivals.map(keyOf).join(" ")}]`)
     }
     const samples = this.#metrics.of(this.#sync.key, pods.map(({ metadata }) => metadata.uid))
     const observed = { spec, current, pods, samples, wall_ms: this.#on.process.wall_ms(), ...parts }
     const results = (spec.metrics ?? []).map((metric) => recommend(metric, observed))
     this.status = { ...this.status, currentMetrics: results.map((one) => "status" in one ? one.status : { type: "" }) }
-    const failure = results.find((one) => "error" in one)
-    const [best] = results.filter((one) => "status" in one).toSorted((a, b) => b.replicas - a.replicas)
-    if (failure !== undefined && (best === undefined || best.replicas < current)) {
-      return this.#set("ScalingActive", false, failure.reason,
-        `the HPA was unable to compute the replica count: ${failure.error}`)
+    const metrics = (spec.metrics ?? []).map((metric) => measure(metric, observed))
+    const best = highestOf(results, current)
+    if (best !== undefined && "error" in best) {
+      return this.#fail(metrics, best.reason, `the HPA was unable to compute the replica count: ${best.error}`)
     }
     this.#set("ScalingActive", true, "ValidMetricFound",
       `the HPA was able to successfully calculate a replica count from ${best?.from}`)
+    if (best === undefined) this.#record({ type: "autoscaler.metricsFailed", metrics }, "idle")
+    else this.#record({ type: "autoscaler.recommended", metrics, replicas: best.replicas }, "normalizing")
     return best?.replicas
+  }
+
+  #fail(metrics: ReadonlyArray<MeasuredMetric>, reason: string, message: string): undefined {
+    this.#record({ type: "autoscaler.metricsFailed", metrics }, "idle")
+    return this.#set("ScalingActive", false, reason, message)
   }
 
   #rescale(resource: Resource, scale: Scale, replicas: number, attempt = 1): Effect.Effect<unknown, ApiError> {

@@ -11,10 +11,11 @@ import { controller as make, type Seen, type Services } from "#impl/controller.t
 import type * as framework from "#impl/controller.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import { availableIn_ms, nextAvailableIn_ms } from "#impl/controller/pod-progress.ts"
-import { ownersOfRevision, Revisions, templateIn } from "#impl/controller/revisions.ts"
+import { ownersOfRevision, revisionLabel, Revisions, templateIn } from "#impl/controller/revisions.ts"
 import type { MayNotAdopt, NotYet, Sync } from "#impl/controller/sync.ts"
 import { templateHash } from "#impl/controller/template-hash.ts"
 import { Claims } from "#impl/controllers/stateful-set/claims.ts"
+import { DecisionJournal, type Phase } from "#impl/controllers/stateful-set/trace-events.ts"
 import {
   identityLabels, isDesired, isMember, newPod, ordinalOf, podNameLabel, type Revision, revisionOf, startOf, staysCurrent
 } from "#impl/controllers/stateful-set/identity.ts"
@@ -48,7 +49,7 @@ const compared = ["replicas", "readyReplicas", "availableReplicas", "currentRepl
   "currentRevision", "updateRevision", "observedGeneration"] as const
 
 /** The pod writes of one sync, once its revisions are known. */
-class Replicas {
+export class Replicas {
   /** The number of pods that the rolling update deleted in this sync. */
   replaced = 0
   readonly #sync: Sync<"statefulsets">
@@ -57,8 +58,13 @@ class Replicas {
   readonly #revisions: readonly [current: Revision, update: Revision]
   readonly #pods: Map<number, Pod>
   readonly #isOrdered: boolean
+  readonly #journal: DecisionJournal
 
-  constructor(sync: Sync<"statefulsets">, input: SyncInput, claims: Claims, current: Revision, update: Revision) {
+  constructor(
+    sync: Sync<"statefulsets">, input: SyncInput, claims: Claims, current: Revision, update: Revision,
+    journal: Services["journal"]
+  ) {
+    this.#journal = new DecisionJournal(journal, input.object)
     this.#sync = sync
     this.#input = input
     this.#claims = claims
@@ -68,6 +74,21 @@ class Replicas {
   }
 
   get run(): Effect.Effect<void, ApiError | NotYet> {
+    return Effect.suspend(() => {
+      const { object: set, owned, wall_ms } = this.#input
+      this.#journal.observed(owned, ...this.#revisions, wall_ms)
+      return (set.metadata.deletionTimestamp === undefined ? this.#steps : Effect.void).pipe(
+        Effect.tap(() => Effect.sync(() => this.#journal.ended("statefulSet.decided"))),
+        Effect.tapError(() => Effect.sync(() => this.#journal.ended("statefulSet.aborted"))))
+    })
+  }
+
+  #remove(pod: Pod, phase: Phase): Effect.Effect<void, ApiError> {
+    this.#journal.deletes(pod, phase)
+    return this.#sync.remove("pods", pod)
+  }
+
+  get #steps(): Effect.Effect<void, ApiError | NotYet> {
     return Effect.gen({ self: this }, function*() {
       const { object: set, owned, parts } = this.#input
       const ordinals = Array.from({ length: set.spec.replicas }, (_, i) => startOf(set) + i)
@@ -77,7 +98,7 @@ class Replicas {
       const firstUnavailable = condemned.findLast((pod) => !this.#isAvailable(pod))
       const isWaiting = yield* this.#forAll(condemned, (pod) => isDeleted(pod)
         || (this.#isOrdered && !this.#isAvailable(pod) && pod !== firstUnavailable) ? Effect.succeed(true)
-        : Effect.as(this.#sync.remove("pods", pod), true))
+        : Effect.as(this.#remove(pod, "scalingDown"), true))
       const { rollingUpdate, type } = set.spec.updateStrategy
       if (isWaiting || type === "OnDelete" || !parts.mayRoll(owned)) return
       yield* this.#roll(ordinals.slice(rollingUpdate?.partition ?? 0))
@@ -110,16 +131,21 @@ class Replicas {
       const { object: set, parts } = this.#input
       const pod = this.#pods.get(ordinal)
       if (pod === undefined) {
-        if (this.#claims.areStale(ordinal)) return true
+        if (this.#claims.areStale(ordinal)) {
+          this.#journal.defers(ordinal)
+          return true
+        }
         yield* this.#claims.createMissing(ordinal)
         this.#sync.acts()
-        const created = yield* this.#sync.make("pods", parts.podFor(set, ordinal, ...this.#revisions))
+        const given = parts.podFor(set, ordinal, ...this.#revisions)
+        this.#journal.creates(ordinal, given.metadata?.labels?.[revisionLabel] === this.#revisions[1].name)
+        const created = yield* this.#sync.make("pods", given)
         this.#pods.set(ordinal, created)
         yield* this.#claims.applyRetention(created)
         return true
       }
       if (isOver(pod)) {
-        if (!isDeleted(pod)) yield* this.#sync.remove("pods", pod)
+        if (!isDeleted(pod)) yield* this.#remove(pod, "replenishing")
         return true
       }
       const isPending = pod.status.phase === "Pending"
@@ -141,7 +167,7 @@ class Replicas {
       const pod = this.#pods.get(ordinal)
       if (pod === undefined) break
       if (revisionOf(pod) !== this.#revisions[1].name && !isDeleted(pod)) {
-        return Effect.map(this.#sync.remove("pods", pod), () => {
+        return Effect.map(this.#remove(pod, "updating"), () => {
           this.replaced++
         })
       }
@@ -167,7 +193,7 @@ const statusOf = ({ object: { metadata, spec }, owned, wall_ms }: SyncInput, cur
   }
 }
 
-export const act: OwnParts["act"] = Effect.fnUntraced(function*(sync, input, { client }) {
+export const act: OwnParts["act"] = Effect.fnUntraced(function*(sync, input, { client, journal }) {
   const { object: set, owned, parts, view, wall_ms } = input
   const { minReadySeconds, revisionHistoryLimit, template } = set.spec
   const revisions = new Revisions(sync, view, client)
@@ -183,8 +209,8 @@ export const act: OwnParts["act"] = Effect.fnUntraced(function*(sync, input, { c
   const found = revisions.all.find(({ metadata }) => metadata.name === set.status.currentRevision)
   const current = found === undefined ? update : { name: found.metadata.name, template: templateIn(found) ?? template }
 
-  const replicas = new Replicas(sync, input, new parts.Claims(sync, view, client), current, update)
-  const written = yield* Effect.result(set.metadata.deletionTimestamp === undefined ? replicas.run : Effect.void)
+  const replicas = new Replicas(sync, input, new parts.Claims(sync, view, client), current, update, journal)
+  const written = yield* Effect.result(replicas.run)
   const status = { ...statusOf(input, current.name, update.name, replicas.replaced), collisionCount }
   if (compared.some((field) => (status[field] ?? 0) !== (set.status[field] ?? 0))) yield* sync.reportActing(status)
   const live = new Set([current.name, update.name, ...owned.map(revisionOf)])
@@ -196,7 +222,7 @@ export const act: OwnParts["act"] = Effect.fnUntraced(function*(sync, input, { c
   return nextAvailableIn_ms(owned, minReadySeconds, wall_ms)
 })
 
-const ownParts: OwnParts = {
+export const ownParts: OwnParts = {
   podFor: (set, ordinal, current, update) => newPod(set, ordinal, staysCurrent(set, ordinal) ? current : update),
   condemned: (set, owned) => owned.filter((pod) => !isDesired(set, ordinalOf(pod))),
   mayRoll: () => true, Claims, act

@@ -1,5 +1,6 @@
 /**
- * cron-job: creates Jobs on a schedule. The chart is a CronJob's committed lifecycle.
+ * cron-job: creates Jobs on a schedule. One chart is a CronJob's committed lifecycle, and the other
+ * says what each sync may and must do.
  *
  * States: absent, waiting, running, terminating, removed (initial: absent).
  * Time:   none; the controller follows the schedule on its wall clock.
@@ -10,6 +11,7 @@ import { assign, setup } from "xstate"
 import { absent, live, removed, terminating } from "#model/api-server/life.ts"
 import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
+import { decision } from "#model/controllers/cron-job/decision.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
 
 const { becomes, createdAs, ends, seenAs } = stages<CronJob, "waiting" | "running">({
@@ -40,4 +42,7 @@ const cronJob = setup({
   }
 })
 
-export const charts = { "cron-job.cronJob": cronJob } as const
+export const charts = {
+  "cron-job.cronJob": cronJob,
+  "cron-job.decision": decision
+} as const

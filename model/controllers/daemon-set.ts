@@ -1,5 +1,6 @@
 /**
- * daemon-set: one pod on each eligible node. The chart follows a DaemonSet's committed versions.
+ * daemon-set: one pod on each eligible node. One chart follows a DaemonSet's committed versions, and the other says
+ * what each sync may and must do.
  *
  * States: absent, unobserved, rolling, current, terminating, removed (initial: absent). The live states say whether,
  *         according to the status, every eligible node has a pod of the current template.
@@ -14,6 +15,7 @@ import { absent, live, removed, terminating } from "#model/api-server/life.ts"
 import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
 import { type ChangeRules, ofStatus, stages } from "#model/api-server/stages.ts"
 import { areNatural, keeps, observesByName } from "#model/api-server/status-laws.ts"
+import { decision } from "#model/controllers/daemon-set/decision.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 
@@ -98,4 +100,7 @@ const daemonSet = setup({
   }
 })
 
-export const charts = { "daemon-set.daemonSet": daemonSet } as const
+export const charts = {
+  "daemon-set.daemonSet": daemonSet,
+  "daemon-set.decision": decision
+} as const

@@ -1,5 +1,6 @@
 /**
- * horizontal-pod-autoscaler: scales a workload by its metrics. The chart is the autoscaler's committed lifecycle.
+ * horizontal-pod-autoscaler: scales a workload by its metrics. One chart is the autoscaler's committed lifecycle, and
+ * the other says what each sync may and must do.
  *
  * States: absent, inactive, active, terminating, removed (initial: absent).
  * Time:   none; the controller syncs every 15 s.
@@ -10,6 +11,7 @@ import { assign, setup } from "xstate"
 import { absent, live, removed, terminating } from "#model/api-server/life.ts"
 import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
+import { decision } from "#model/controllers/horizontal-pod-autoscaler/decision.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { HorizontalPodAutoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 
@@ -41,4 +43,7 @@ const autoscaler = setup({
   }
 })
 
-export const charts = { "horizontal-pod-autoscaler.autoscaler": autoscaler } as const
+export const charts = {
+  "horizontal-pod-autoscaler.autoscaler": autoscaler,
+  "horizontal-pod-autoscaler.decision": decision
+} as const

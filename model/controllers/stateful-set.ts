@@ -1,5 +1,6 @@
 /**
- * stateful-set: pods with stable names, managed in order. The chart follows a StatefulSet's committed versions.
+ * stateful-set: pods with stable names, managed in order. One chart follows a StatefulSet's committed versions, and the
+ * other says what each sync may and must do.
  *
  * States: absent, unobserved, rolling, current, terminating, removed (initial: absent). The live states say whether,
  *         according to the status, all pods have the update revision.
@@ -13,6 +14,7 @@ import { absent, live, removed, terminating } from "#model/api-server/life.ts"
 import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
 import { type ChangeRules, ofStatus, stages } from "#model/api-server/stages.ts"
 import { areNatural, keepsAllBut, observesByName } from "#model/api-server/status-laws.ts"
+import { decision } from "#model/controllers/stateful-set/decision.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 
 type StatefulSet = ObservedObjects["statefulsets"]
@@ -92,4 +94,7 @@ const statefulSet = setup({
   }
 })
 
-export const charts = { "stateful-set.statefulSet": statefulSet } as const
+export const charts = {
+  "stateful-set.statefulSet": statefulSet,
+  "stateful-set.decision": decision
+} as const

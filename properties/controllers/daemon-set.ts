@@ -9,6 +9,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isNamedAfter, isSelected } from "#model/controller.ts"
+import { targetOf } from "#model/controllers/daemon-set/view.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { failedPodBackoff_max_ms, failedPodBackoff_ms } from "#model/limits/controllers/daemon-set.ts"
 import { scaled } from "#model/objects/int-or-string.ts"
@@ -29,7 +30,7 @@ import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { outcomes } from "#properties/controllers/daemon-set/outcomes.ts"
 import {
-  type DaemonSet, isSurging, isUpdated, precedes, runsOn, setOf, targetOf
+  type DaemonSet, isSurging, isUpdated, precedes, runsOn, setOf
 } from "#properties/controllers/daemon-set/pods.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"

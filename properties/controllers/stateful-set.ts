@@ -7,6 +7,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isSelected } from "#model/controller.ts"
+import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import {
@@ -22,9 +23,7 @@ import { claimProperties } from "#properties/controllers/stateful-set/claims.ts"
 import { respectsMinReady } from "#properties/controllers/stateful-set/min-ready.ts"
 import { outcomes } from "#properties/controllers/stateful-set/outcomes.ts"
 import { needlessWrites } from "#properties/controllers/stateful-set/needless-writes.ts"
-import {
-  isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
-} from "#properties/controllers/stateful-set/pods.ts"
+import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { updateProperties } from "#properties/controllers/stateful-set/updates.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import {

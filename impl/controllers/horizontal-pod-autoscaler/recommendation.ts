@@ -4,6 +4,7 @@
  * Deviates: A HorizontalPodAutoscaler's utilization ignores pod-level resource requests.
  */
 import type { PodMetrics } from "#impl/ports/metrics.ts"
+import type { MeasuredMetric } from "#model/events/controllers/horizontal-pod-autoscaler.ts"
 import * as limits from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
 import type { HorizontalPodAutoscaler, MetricSpec, MetricStatus } from "#model/objects/horizontal-pod-autoscaler.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -101,6 +102,25 @@ const ofResource = (source: Source, observed: Observed) => {
     current: { averageValue: value, ...isRaw ? {} : { averageUtilization: level(ready) } } }
 }
 
+/** The inputs of `recommend`, as the journal records them. */
+export const measure = ({ containerResource, resource }: MetricSpec, observed: Observed): MeasuredMetric => {
+  const source: Source | undefined = resource ?? containerResource
+  if (source === undefined) return { type: "AverageValue", target: 0, pods: [] }
+  const { averageUtilization, averageValue } = source.target
+  const { missing, ready, unready } = grouped(source, observed)
+  const groups = new Map<Pod, MeasuredMetric["pods"][number]["group"]>()
+  for (const pod of missing) groups.set(pod, "missing")
+  for (const pod of unready) groups.set(pod, "unready")
+  for (const pod of ready.keys()) groups.set(pod, "ready")
+  const pods = observed.pods.map((pod) => {
+    const request = requestOf(source, pod)
+    const measured = { group: groups.get(pod) ?? "ignored", usage: ready.get(pod) ?? 0 }
+    return typeof request === "number" ? { ...measured, request } : measured
+  })
+  return averageValue === undefined ? { type: "Utilization", target: averageUtilization!, pods }
+    : { type: "AverageValue", target: amount(source.name, `${averageValue}`), pods }
+}
+
 export const recommend = (metric: MetricSpec, observed: Observed): Recommendation | Failure => {
   const { containerResource, external, object, pods, resource, type } = metric
   const reason = `FailedGet${type}Metric`
@@ -122,4 +142,13 @@ export const recommend = (metric: MetricSpec, observed: Observed): Recommendatio
     status: container === undefined ? { type, resource: { name, current } }
       : { type, containerResource: { name, container, current } }
   }
+}
+
+/** The highest recommendation. If some metrics fail, the others may scale up but not down. */
+export const highestOf = (
+  results: ReadonlyArray<Recommendation | Failure>, current: number
+): Recommendation | Failure | undefined => {
+  const failure = results.find((one) => "error" in one)
+  const [best] = results.filter((one) => "status" in one).toSorted((a, b) => b.replicas - a.replicas)
+  return failure !== undefined && (best === undefined || best.replicas < current) ? failure : best
 }

@@ -4,6 +4,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { conditionOf } from "#model/api-server/status-laws.ts"
+import { targetOf } from "#model/controllers/daemon-set/view.ts"
 import type { Line } from "#model/events.ts"
 import { scaled } from "#model/objects/int-or-string.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -13,9 +14,7 @@ import { beginsDeletion, isCreation, isDeletion, type Past, pastOfWrite } from "
 import { creationRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { hashOf, hasTemplate } from "#properties/controller/revisions.ts"
 import { recentOutage } from "#properties/controller/staleness.ts"
-import {
-  type DaemonSet, isSurging, isUpdated, runsOn, setOf, targetOf
-} from "#properties/controllers/daemon-set/pods.ts"
+import { type DaemonSet, isSurging, isUpdated, runsOn, setOf } from "#properties/controllers/daemon-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, simulatorOnly

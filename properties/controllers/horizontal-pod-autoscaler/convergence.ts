@@ -2,12 +2,14 @@
  * An autoscaler's target ends with the replicas that its load calls for. A run therefore does not end while a change
  * waits for a stabilization window or a policy.
  */
+import { withinBounds } from "#model/controllers/horizontal-pod-autoscaler/normalization.ts"
+import { recommendationOf } from "#model/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import { metricsOf, viewOf } from "#model/controllers/horizontal-pod-autoscaler/view.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 import { keyOf } from "#model/kinds.ts"
 import { changesByItself } from "#properties/cluster/quiescence.ts"
-import { podsOf, proposalOf, type Target } from "#properties/controllers/horizontal-pod-autoscaler/arithmetic.ts"
-import { withinBounds } from "#properties/controllers/horizontal-pod-autoscaler/decisions.ts"
+import { podsOf, type Target } from "#properties/controllers/horizontal-pod-autoscaler/targets.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { type Context, eventually } from "#properties/property.ts"
 
@@ -51,9 +53,10 @@ export const followsLoad = eventually({
     }
     if (pods.some((pod) => changesByItself(history.programs, pod, pod))) return { name: "pods-change-by-themselves" }
     const wall_ms = history.epoch_ms + served.at_ms
-    const proposal = proposalOf({ spec, current, pods, samples: served.event.pods, wall_ms })
+    const view = viewOf(spec, current)
+    const proposal = recommendationOf(view, metricsOf(spec, pods, served.event.pods, wall_ms))
     if (proposal === undefined) return { name: "no-usable-metric" }
-    const wanted = withinBounds(spec, proposal)
+    const wanted = withinBounds(view, proposal)
     if (wanted === current) return true
     if (spec.behavior?.[wanted > current ? "scaleUp" : "scaleDown"]?.selectPolicy === "Disabled") {
       return { name: "direction-disabled" }

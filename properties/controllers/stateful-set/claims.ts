@@ -4,10 +4,11 @@
  */
 import { Iterable } from "effect"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { ordinalOf } from "#model/controllers/stateful-set/view.ts"
 import type { Line } from "#model/events.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { recentVersions } from "#properties/controller/recent.ts"
-import { desires, ordinalOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
+import { desires, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, type Violation

@@ -9,6 +9,7 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
+import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { mayBePredecessorsStatus } from "#properties/controller/reused-names.ts"
@@ -16,9 +17,7 @@ import {
   lag_ms, recentStates, recentStatesByName, recentVersions, recentRevisions
 } from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
-import {
-  isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
-} from "#properties/controllers/stateful-set/pods.ts"
+import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
 import { satisfied, type MonitorResult } from "#properties/property.ts"
 

@@ -3,10 +3,11 @@
  * Source: pkg/controller/statefulset/stateful_set_control.go updateStatefulSet, v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { recentStatesByName } from "#properties/controller/recent.ts"
-import { desires, ordinalOf, revisionOf } from "#properties/controllers/stateful-set/pods.ts"
+import { desires } from "#properties/controllers/stateful-set/pods.ts"
 import { always, type Property } from "#properties/property.ts"
 
 const ofSyncs = {

@@ -3,13 +3,12 @@
  * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go, v1.36; invariants 85, 86.
  */
 import { controllerOf } from "#model/controller.ts"
+import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isCreation, isUpdate, type Past, pastOfWrite } from "#properties/controller/past.ts"
 import { hasTemplate } from "#properties/controller/revisions.ts"
-import {
-  keepsCurrent, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
-} from "#properties/controllers/stateful-set/pods.ts"
+import { keepsCurrent, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { always, type Property } from "#properties/property.ts"
 
 const isDesired = (set: StatefulSet, ordinal: number): boolean =>

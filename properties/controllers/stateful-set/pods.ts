@@ -13,11 +13,6 @@ export const desires = (set: StatefulSet, ordinal: number): boolean =>
   ordinal >= startOf(set) && ordinal < startOf(set) + (set.spec.replicas ?? 1)
 export const isUp = (pod: Pod): boolean => pod.status.phase === "Running" && isReady(pod)
 
-/** Undefined if the pod is not named after the StatefulSet. */
-export const ordinalOf = ({ metadata: { name } }: Pod, set: StatefulSet): number | undefined => {
-  const text = name.startsWith(`${set.metadata.name}-`) ? name.slice(set.metadata.name.length + 1) : ""
-  return /^(0|[1-9]\d*)$/.test(text) ? Number(text) : undefined
-}
 export const nameOf = ({ metadata: { name, namespace } }: StatefulSet, ordinal: number): string =>
   `${namespace}/${name}-${ordinal}`
 
@@ -26,9 +21,6 @@ export const setOf = ({ now }: History, pod: Pod): StatefulSet | undefined => {
   const reference = controllerOf(pod)
   return reference?.kind === "StatefulSet" ? now.statefulsets.known(reference.uid) : undefined
 }
-
-export const revisionOf = ({ metadata }: Pod): string | undefined =>
-  metadata.labels?.["controller-revision-hash"]
 
 /** True if a new pod at that index gets the current revision, not the update (newVersionedStatefulSetPod). */
 export const keepsCurrent = ({ spec: { updateStrategy }, status }: StatefulSet, index: number): boolean =>

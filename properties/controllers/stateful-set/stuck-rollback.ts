@@ -5,12 +5,11 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
+import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { lag_ms } from "#properties/controller/recent.ts"
-import {
-  isOrdered, isUp, keepsCurrent, ordinalOf, revisionOf, startOf, type StatefulSet
-} from "#properties/controllers/stateful-set/pods.ts"
+import { isOrdered, isUp, keepsCurrent, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import type { History } from "#properties/history.ts"
 
 /**

@@ -4,13 +4,12 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
+import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
-import {
-  isOrdered, isUp, nameOf, ordinalOf, revisionOf, setOf, startOf, type StatefulSet
-} from "#properties/controllers/stateful-set/pods.ts"
+import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { predatesUpdate, stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
 import { stuckRollback } from "#properties/known-defects.ts"
 import { always, eventually, type Property } from "#properties/property.ts"

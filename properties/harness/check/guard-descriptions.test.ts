@@ -40,7 +40,8 @@ it("names only event fields and limits that the chart has", () => {
       .flatMap((event) => event.fields.map(({ name }) => name)).concat(envelope)
     const limits = chart.limits.map((id) => id.split(".")[1])
     const bare = [...text.matchAll(/`([a-z]\w*(?:_ms|_ms_max|_ms_min|Jitter|ExitCode|Threshold))`/g)]
-      .map((match) => match[1]!).filter((name) => !["run_ms", "stop_ms"].includes(name))
+      .map((match) => match[1]!)
+      .filter((name) => !["run_ms", "stop_ms", "since_ms", "started_ms", "wall_ms"].includes(name))
     return [...named(text, "event").filter((field) => !fields.includes(field)),
       ...named(text, "context.limits").filter((limit) => !(limit in (chart.context["limits"] as object))),
       ...bare.filter((limit) => !limits.includes(limit))].map((name) => `${chart.name} ${name}`)

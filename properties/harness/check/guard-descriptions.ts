@@ -10,10 +10,18 @@ import { infrastructure } from "#properties/harness/check/guard-descriptions/inf
 import { node } from "#properties/harness/check/guard-descriptions/node.ts"
 import { objects } from "#properties/harness/check/guard-descriptions/objects.ts"
 import { store } from "#properties/harness/check/guard-descriptions/store.ts"
-import type { ByChart } from "#properties/harness/check/guard-descriptions/texts.ts"
+import type { ByChart, Texts } from "#properties/harness/check/guard-descriptions/texts.ts"
+
+const descriptionsIn = (implementations: object): Texts => Object.fromEntries(Object.entries(implementations)
+  .map(([name, { description }]) => [name, description]))
+
+/** The charts that describe themselves, with model/described.ts and with their terms in `meta`. */
+const ownTexts: ByChart = Object.fromEntries(Object.entries(charts).flatMap(([name, { implementations, root }]) =>
+  root.meta?.terms === undefined ? [] : [[name, { terms: root.meta.terms,
+    guards: descriptionsIn(implementations.guards), actions: descriptionsIn(implementations.actions) }]]))
 
 export const chartTexts: ByChart =
-  { ...infrastructure, ...store, ...clientLibraries, ...controlPlane, ...node, ...objects }
+  { ...infrastructure, ...store, ...clientLibraries, ...controlPlane, ...node, ...objects, ...ownTexts }
 
 export interface GuardDescription {
   /** What the guard requires of the event and the chart's context. It may use the terms of `describeTerms`. */

@@ -16,7 +16,8 @@ const digests = new Map([
   [5, "1fc10fc4a128f79b"],
   [6, "c0ac321848bf6c80"],
   [7, "3af44767546f8dcb"],
-  [8, "afd253429dba0a4a"]
+  [8, "afd253429dba0a4a"],
+  [9, "40adbbf64ee11b8f"]
 ])
 
 it("the simulator writes the bytes of its version", () => {

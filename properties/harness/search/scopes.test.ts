@@ -1,6 +1,7 @@
 /** The properties of each scope hold, and its numbers of states and transitions are as expected. */
 import { describe, expect, it } from "vitest"
 import { scopes } from "#model/cluster.ts"
+import { cronJobConcurrency } from "#model/cluster/cron-job-concurrency.ts"
 import { garbageCollection } from "#model/cluster/garbage-collection.ts"
 import { leaderElection } from "#model/cluster/leader-election.ts"
 import { jobTracking } from "#model/cluster/job-tracking.ts"
@@ -14,6 +15,7 @@ import { rollingUpdate } from "#model/cluster/rolling-update.ts"
 import { scheduling } from "#model/cluster/scheduling.ts"
 import type { Component, View } from "#model/cluster/scope.ts"
 import { serviceEndpoints } from "#model/cluster/service-endpoints.ts"
+import { statefulSetIdentity } from "#model/cluster/stateful-set-identity.ts"
 import { volumeAttachment } from "#model/cluster/volume-attachment.ts"
 import { search } from "#properties/harness/search.ts"
 import { xstateSearch } from "#properties/testing/xstate-search.ts"
@@ -28,6 +30,10 @@ const counts: Readonly<Record<string, readonly [states: number, transitions: num
   "garbage-collection": [11_933, 51_100, 0],
   "volume-attachment": [763, 2_459, 0],
   "job-tracking": [6_456, 12_464, 0],
+  "cron-job-forbid": [4_041, 11_670, 0],
+  "cron-job-replace": [7_534, 23_036, 0],
+  "stateful-set-ordered": [12_012, 39_836, 0],
+  "stateful-set-parallel": [16_014, 55_349, 0],
   "preemption": [8_117, 29_258, 0],
   "rolling-update": [8_218, 18_885, 0],
   "node-replacement": [13_417, 49_807, 0],
@@ -127,6 +133,18 @@ describe("a scope detects", () => {
     const report = search({ ...scope, components: { ...scope.components, cluster: hasty } })
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("no node loses a volume that it has mounted")
+  })
+  it.each([
+    ["a StatefulSet controller that may force a deletion", "stateful-set-identity.at-most-one-pod",
+      statefulSetIdentity({ policy: "OrderedReady", failures: 0, crashes: 0, losses: 0, without: "isGraceful" })],
+    ["a CronJob controller that ignores Forbid", "cron-job-concurrency.jobs-do-not-overlap",
+      cronJobConcurrency({ policy: "Forbid", crashes: 0, isPrompt: true, without: "respectsForbid" })],
+    ["a CronJob controller that keeps the Job that it replaces", "cron-job-concurrency.jobs-do-not-overlap",
+      cronJobConcurrency({ policy: "Replace", crashes: 0, isPrompt: true, without: "respectsReplace" })],
+    ["that Forbid does not hold if a sync is not recorded in time", "cron-job-concurrency.jobs-do-not-overlap",
+      cronJobConcurrency({ policy: "Forbid", crashes: 0, isPrompt: false })]
+  ])("%s", (_, id, scope) => {
+    expect(search(scope).verdicts.filter(({ verdict }) => verdict === "broken")).toMatchObject([{ id }])
   })
   it("that a hung machine is never reset", () => {
     const scope = machinePower({ failures: 1 })

@@ -1,4 +1,5 @@
 /** The charts of the model as data. */
+import { dirname } from "node:path"
 import { type AnyStateMachine, initialTransition } from "xstate"
 import { Structure } from "#properties/harness/check/conformance/structure.ts"
 import { describeAction, describeGuard, describeTerms } from "#properties/harness/check/guard-descriptions.ts"
@@ -32,13 +33,16 @@ export const chartSpec = (name: string, machine: AnyStateMachine, componentFile:
     .map((guard) => ({ name: guard, ...describeGuard(name, guard) }))
   const actions = [...new Set(transitions.flatMap((one) => one.actions))]
     .map((action) => ({ name: action, ...describeAction(name, action, context) }))
+  // A chart that describes itself has its rules in the files beside it.
+  const isOwnFile = (user: string): boolean =>
+    machine.root.meta?.terms === undefined ? user === file : dirname(user) === dirname(file)
   return {
     name, component: name.split(".")[0]!, file, ...file !== componentFile && { header: headerOf(headers[file]!) },
     states: statesOf(structure), type: machine.root.type as ChartSpec["type"], initial: toJson(value),
     context: toJson(context) as JsonObject, contextDescriptions, transitions,
     guards, actions,
     terms: describeTerms(name, [...guards.map((one) => one.requires), ...actions.map((one) => one.description)]),
-    limits: limits.filter(({ users }) => users.includes(file)).map(limitId),
+    limits: limits.filter(({ users }) => users.some(isOwnFile)).map(limitId),
     events: [...new Set(transitions.map(({ event }) => event))]
   }
 }

@@ -23,6 +23,7 @@ import * as kubelet from "#model/limits/kubelet.ts"
 import { examplePod } from "#model/objects/examples.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { ruleVectors } from "#properties/harness/spec/rule-vectors.ts"
+import { simulatedDecisions } from "#properties/testing/simulated-decisions.ts"
 
 const text = JSON.stringify(ruleVectors())
 const files = JSON.parse(text)
@@ -122,7 +123,8 @@ const simulator = {
   },
   "back-off-job": ({ now, pods }) => backoffRemaining_ms(updateBackOff(noBackOff,
     ...["Succeeded", "Failed"].map((phase) => pods.filter(({ status }) => status.phase === phase))), millisOf(now)),
-  "back-off-reflector": reflectorWait(0)
+  "back-off-reflector": reflectorWait(0),
+  ...simulatedDecisions
 }
 
 const isAllowed = (allowed, output) => "oneOf" in allowed ? allowed.oneOf.some((one) => isDeepStrictEqual(one, output))
@@ -141,7 +143,8 @@ describe("the rule vectors", () => {
     expect(text.length).toBeLessThan(2_000_000)
   })
   it("contain only objects that the API server accepts", () => {
-    const groups = { v1: "core.v1", "apps/v1": "apps.v1", "storage.k8s.io/v1": "storage.v1" }
+    const groups = { v1: "core.v1", "apps/v1": "apps.v1", "storage.k8s.io/v1": "storage.v1", "batch/v1": "batch.v1",
+      "autoscaling/v2": "autoscaling.v2" }
     const objects = new Map(Object.values(files).flatMap(({ cases }) => cases)
       .flatMap(({ input }) => Object.values(input).flat()).filter((one) => one.kind !== undefined)
       .map((one) => [JSON.stringify(one), one]))
@@ -204,6 +207,11 @@ describe("a wrong implementation", () => {
     "replica-set-deletion-order": ["annotations", "lastTransitionTime", "containerStatuses", "initContainerStatuses"],
     "job-deletion-order": ["nodeName", "phase", "lastTransitionTime", "containerStatuses", "initContainerStatuses"],
     "deployment-scale-down": ["availableReplicas"],
+    "stateful-set-sync": ["podManagementPolicy", "partition", "ordinals", "minReadySeconds", "deletionTimestamp"],
+    "daemon-set-sync": ["taints", "nodeSelector", "hostNetwork", "maxSurge", "minReadySeconds", "deletionTimestamp"],
+    "cron-job-sync": ["timeZone", "startingDeadlineSeconds", "concurrencyPolicy", "suspend", "lastScheduleTime"],
+    "autoscaler-recommendation": ["tolerance", "deletionTimestamp", "container", "lastTransitionTime"],
+    "autoscaler-normalization": ["behavior", "stabilizationWindowSeconds", "selectPolicy"],
     "back-off-job": ["conditions", "deletionGracePeriodSeconds"]
   }
   it.each([

@@ -30,6 +30,7 @@ describe("reasons", () => {
   it("exist for every guard of every chart", () => {
     const silent = Object.keys(charts).flatMap((chart) => Object.keys(guardsOf(chart) ?? {})
       .filter((guard) => refusals[chart]?.[guard] === undefined && sentences[chart]?.[guard] === undefined)
+      .filter((guard) => guardsOf(chart)[guard].description === undefined)
       .map((guard) => `${chart} ${guard}`))
     expect(silent).toEqual([])
   })

@@ -29,13 +29,15 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     ...selects("machine.diskChanged", "disk", ["becameOk", "becameSlow", "becameFull", "becameReadonly"]),
     ...comesLast("machine.diskChanged", "disk", "becameFaulty")
   },
+  "horizontal-pod-autoscaler.decision": fallsThrough("autoscaler.observed", ["hasNoReplicas", "isOutOfBounds"]),
   "informer.reflector": selects("reflector.failed", "step", ["canResume"]),
   "kubelet.nodeStatus": either("nodeStatus.posted", "ready", "isReady", "isNotReady"),
   "kubelet.shortage": comesLast("shortage.observed", "isHard", "isSoft"),
   "leader-election.lease": either("object.seen", "spec.holderIdentity", "isSeenHeld", "isSeenFree"),
   "node-lifecycle.nodeHealth": selects("nodeHealth.seen", "ready", ["hasNoReady"]),
   "node-lifecycle.taint": either("nodeTaint.added", "key", "isNotReady", "isUnreachable"),
-  "scheduler.queuePod": fallsThrough("schedulingQueue.added", ["isGated"])
+  "scheduler.queuePod": fallsThrough("schedulingQueue.added", ["isGated"]),
+  "stateful-set.decision": fallsThrough("statefulSet.observed", ["isTerminating"])
 }
 
 /** The stored reason until this file has one. The tests do not accept it. */

@@ -10,6 +10,7 @@ import { chartVectors, storedVectors, vectorsFile } from "#properties/harness/sp
 import { generate } from "#properties/harness/spec/chart-vectors/generate.ts"
 import { harvest } from "#properties/harness/spec/chart-vectors/harvest.ts"
 import { unexplained } from "#properties/harness/spec/chart-vectors/missing.ts"
+import { rareSequences } from "#properties/harness/spec/chart-vectors/rare-sequences.ts"
 import { nameOf } from "#properties/harness/spec/chart-vectors/steps.ts"
 
 const log = (line: string): void => void process.stdout.write(`${line}\n`)
@@ -18,7 +19,8 @@ const update = (names: ReadonlyArray<string>, isFresh: boolean): void => {
   const all = new Map(existsSync(vectorsFile) ? storedVectors() : [])
   const sequences = harvest(log)
   for (const name of names) {
-    const vectors = generate(name, sequences[name] ?? [], isFresh || !all.has(name) ? undefined : chartVectors(name))
+    const candidates = [...sequences[name] ?? [], ...rareSequences[name] ?? []]
+    const vectors = generate(name, candidates,  isFresh || !all.has(name) ? undefined : chartVectors(name))
     all.set(name, JSON.stringify(vectors))
     log(`${name}: ${vectors.accepted.length} accepted, ${vectors.rejected.length} rejected`)
     for (const missing of vectors.missing.filter(({ reason }) => reason.startsWith(unexplained))) {

@@ -1,0 +1,87 @@
+/**
+ * Guards and actions that carry their own descriptions. A guard is a rule: a set of named conditions, each with the one
+ * sentence that the exported specification and the failure messages use.
+ */
+import { type AnyStateMachine, assign, type EventObject, type MachineContext } from "xstate"
+import type { Args } from "#model/typed.ts"
+
+export interface Condition<Context, Event> {
+  /** Completes "It requires that …". It names each field that `holds` reads, directly or through a term. */
+  readonly requires: string
+  readonly holds: (context: Context, event: Event) => boolean
+}
+
+/**
+ * All of its conditions must hold. A condition may rely on those before it. Where a state has several rules for one
+ * event, the condition named `applies` says which events a rule is meant for, so that the right rule explains a
+ * failure.
+ */
+export type Rule<Context, Event> = Readonly<Record<string, Condition<Context, Event>>>
+
+const firstUnmet = <Context, Event>(rule: Rule<Context, Event>, context: Context, event: Event): string | undefined => {
+  for (const name in rule) if (!rule[name]!.holds(context, event)) return name
+  return undefined
+}
+
+export const allows = <Context, Event>(rule: Rule<Context, Event>, context: Context, event: Event): boolean =>
+  firstUnmet(rule, context, event) === undefined
+
+/** What the first rule that applies requires in vain. Undefined if one of the rules allows the event. */
+export const unmetRequirement = <Context, Event>(
+  rules: ReadonlyArray<Rule<Context, Event>>,
+  context: Context,
+  event: Event
+): string | undefined => {
+  const unmet = rules.map((rule) => firstUnmet(rule, context, event))
+  if (unmet.includes(undefined)) return undefined
+  const index = unmet.findIndex((name) => name !== "applies")
+  if (index < 0) return rules.map((rule) => rule["applies"]!.requires).join(", or ")
+  return rules[index]![unmet[index]!]!.requires
+}
+
+export interface DescribedGuard<Context, Event> {
+  (args: Args<Context, Event>): boolean
+  readonly rule: Rule<Context, never>
+  readonly description: string
+  /** See `Explained` in api-server/rules.ts. */
+  readonly why: (args: Args<Context, Event>) => string | undefined
+}
+
+const sentence = (text: string): string =>
+  /^[a-z]+ /.test(text) ? `${text[0]!.toUpperCase()}${text.slice(1)}.` : `${text}.`
+
+/** A guard for the events of one type. The chart's transitions give that type. */
+export const guardOf = <Context, Event>(rule: Rule<Context, never>): DescribedGuard<Context, Event> => {
+  const typed = rule as Rule<Context, Event>
+  return Object.assign(({ context, event }: Args<Context, Event>) => allows(typed, context, event), {
+    rule,
+    description: Object.values(rule)
+      .map(({ requires }) => sentence(requires))
+      .join(" "),
+    why: ({ context, event }: Args<Context, Event>) => {
+      const name = firstUnmet(typed, context, event)
+      return name === undefined || name === "applies" ? undefined : `it requires that ${rule[name]!.requires}`
+    }
+  })
+}
+
+/** An action that changes the context for the events of one type. The chart's transitions give that type. */
+export const assignmentOf = <Context extends MachineContext, Event extends EventObject>(
+  description: string,
+  change: (context: Context, event: never) => Partial<Context>
+) =>
+  Object.assign(
+    assign<Context, Event, undefined, Event, never>(({ context, event }) => change(context, event as never)),
+    { description }
+  )
+
+/** The chart without the condition of this name in any guard. A scope uses it to show what the condition prevents. */
+export const withoutCondition = (chart: AnyStateMachine, name: string): AnyStateMachine => {
+  const guards = Object.entries(chart.implementations.guards as Record<string, Partial<DescribedGuard<never, never>>>)
+  const weakened = guards.flatMap(([guard, { rule = {} }]) => {
+    const { [name]: removed, ...others } = rule
+    return removed === undefined ? [] : [[guard, guardOf(others)] as const]
+  })
+  if (weakened.length === 0) throw new Error(`no guard of the chart ${chart.id} has the condition "${name}"`)
+  return chart.provide({ guards: Object.fromEntries(weakened) })
+}
