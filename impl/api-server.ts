@@ -52,6 +52,8 @@ export interface Config extends Flags {
   /** Without it, a webhook with a `url` is not called. */
   readonly webhookPort?: WebhookPort | undefined
   readonly serviceWebhooks?: ServiceWebhooks | undefined
+  /** The Services whose webhooks `webhookPort` calls too. */
+  readonly webhookHosts?: ReadonlyArray<string> | undefined
 }
 type State = StateOf<(typeof charts)["api-server.instance"]>
 
@@ -85,7 +87,7 @@ export const program = (
   const base = { process, draws, storage, parts: allParts, cachers }
   const context: ServerContext = {
     ...base, journal, etcd, gate: new Gate(process), services: new Allocation(base),
-    webhookPort: config.webhookPort, serviceWebhooks: config.serviceWebhooks,
+    webhookPort: config.webhookPort, serviceWebhooks: config.serviceWebhooks, webhookHosts: config.webhookHosts,
     catalogue: new Catalogue(base, (resource) => {
       const cacher = cacherOf(resource)
       cacher.onChange = () => controllers.wake()

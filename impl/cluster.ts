@@ -123,6 +123,8 @@ export interface Topology {
   readonly events?: boolean
   /** The certificate that is published in each namespace as kube-root-ca.crt. */
   readonly rootCertificate?: string
+  /** The Services, as "NAME.NAMESPACE.svc:PORT", whose webhooks are called outside the simulator. */
+  readonly webhookHosts?: ReadonlyArray<string>
 }
 
 /** Override points for planted bugs, by component. */
@@ -252,7 +254,7 @@ const addControlPlane = (
     world.addProcess({
       name: `api-server/${i}`, machine: `cp-${i}`,
       program: apiServer.program({
-        id: i, etcdEndpoints: members, resources: served, ...webhooks,
+        id: i, etcdEndpoints: members, resources: served, ...webhooks, webhookHosts: topology.webhookHosts,
         disabledAdmissionPlugins: topology.disabledAdmissionPlugins
           ?? (topology.programs === undefined ? disabledAdmissionPlugins : []),
         rbac: topology.rbac === true, ...(serviceRange === undefined ? {} : { serviceRange }),

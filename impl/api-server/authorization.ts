@@ -21,7 +21,7 @@ import type { Status } from "#model/objects/status.ts"
 
 type Response = Effect.Effect<ServerFrame | undefined, ApiFailed>
 
-const actionOf = (request: Request): ResourceAction => {
+export const actionOf = (request: Request): ResourceAction => {
   const [resource = "", ...domain] = request.resource.split(".")
   const name = "name" in request ? request.name : ""
   return {

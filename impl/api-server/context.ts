@@ -37,6 +37,7 @@ export interface ServerContext extends Base {
   readonly catalogue: Catalogue
   readonly webhookPort?: WebhookPort | undefined
   readonly serviceWebhooks?: ServiceWebhooks | undefined
+  readonly webhookHosts?: ReadonlyArray<string> | undefined
   /** In the context of a write, the roles and bindings if RBAC is on. */
   readonly rbac?: Policy | undefined
   /** Present in the context of a client's write. */

@@ -3,7 +3,8 @@
  * answer returns as an input.
  *
  * Source: apiserver admission/plugin/webhook/{mutating,validating}/dispatcher.go, v1.36.
- * Deviates: A served cluster does not call a webhook behind a Service; the response has a warning instead.
+ * Deviates: A served cluster calls a webhook behind a Service only if a real controller stands in for its pods.
+ * Otherwise the response has a warning.
  * Validating webhooks are called one after the other. The patch of a Scale, Binding or Eviction is not applied. The
  * built-in plugins run again after the last mutation, not before the second round.
  */
@@ -28,6 +29,7 @@ import { conversionFailure, conversionReview, conversionWebhookOf, convertedBy }
   from "#model/objects/conversion-review.ts"
 import { type Definition, storageVersionOf } from "#model/objects/custom-resource-definition.ts"
 import { equal } from "#model/objects/equality.ts"
+import { webhookUrl } from "#model/objects/webhook-url.ts"
 
 type Failing<A> = Effect.Effect<A, ApiFailed>
 
@@ -82,7 +84,8 @@ export class Webhooks implements RequestWebhooks {
   }
 
   get #conversionWebhook(): ReturnType<typeof conversionWebhookOf> {
-    return this.#context.webhookPort && this.#definition && conversionWebhookOf(this.#definition)
+    const { webhookHosts, webhookPort } = this.#context
+    return webhookPort && this.#definition && conversionWebhookOf(this.#definition, webhookHosts)
   }
 
   get subresource(): string {
@@ -171,8 +174,9 @@ export class Webhooks implements RequestWebhooks {
   }
 
   #review(webhook: Webhook, phase: Phase, version: string, change: Change): Effect.Effect<Decided> {
-    const { admissionReviewVersions, clientConfig: { caBundle, service, url }, name, timeoutSeconds = 10 } = webhook
-    const { cachers, serviceWebhooks } = this.#context
+    const { admissionReviewVersions, clientConfig: { caBundle, service }, name, timeoutSeconds = 10 } = webhook
+    const { cachers, serviceWebhooks, webhookHosts } = this.#context
+    const url = webhookUrl(webhook.clientConfig, webhookHosts)
     if (service !== undefined && serviceWebhooks !== undefined) {
       const isAssumed = serviceWebhooks.assumed.includes(`${service.namespace}/${service.name}`)
       const reason = isAssumed ? undefined : whyUnanswered(cachers, service)

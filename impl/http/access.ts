@@ -22,6 +22,7 @@ import type { User } from "#impl/ports/api.ts"
 import { type Action, denialOf, isPrivileged, type Policy, type Requester } from "#model/objects/rbac.ts"
 
 const tokenPath = /^\/api\/v1\/namespaces\/([^/]+)\/serviceaccounts\/([^/]+)\/token$/
+const podToken_s = 365 * 86_400
 const reviewPath = /^\/apis\/([^/]+)\/v1\/(?:namespaces\/([^/]+)\/)?([a-z]+reviews)$/
 
 /** Answers the creation of an object that is not stored. */
@@ -85,6 +86,13 @@ export class Access {
     }
     this.#identities.set(user, identity)
     return user
+  }
+
+  /** A token of this ServiceAccount, which must exist, that outlasts any run. */
+  tokenFor(backend: Backend, namespace: string, name: string): string {
+    const body = new BodyFields({ spec: { expirationSeconds: podToken_s } })
+    const { status } = this.#tokens.issue(backend, namespace, name, body) as { status: { token: string } }
+    return status.token
   }
 
   /** Sees each call first. Returns undefined to pass it on. Throws Refusal. */

@@ -9,6 +9,8 @@ import type { ProgramRules } from "#model/objects/programs/settings.ts"
 export interface Backend {
   /** Present if the clients are on virtual time. */
   readonly host?: SimulatedHost | undefined
+  /** By "NAME.NAMESPACE.svc:PORT": the loopback port of the process that answers a Service's webhooks. */
+  readonly webhookPorts?: ReadonlyMap<string, number> | undefined
   /** The settings of the simulated programs, by image. */
   readonly programs?: ProgramRules | undefined
   /** The same array for as long as the resources do not change. */

@@ -83,8 +83,12 @@ export const certify = async (certified: Certified, authority?: KeyPair): Promis
   return certificateFor(certified, privateKey, randomBytes(15), authority)
 }
 
-/** The same 32 bytes give the same self-signed certificate, because Ed25519 signs without randomness (RFC 8410). */
-export const certifyFromSeed = (certified: Certified, seed: Buffer): KeyPair => {
+/**
+ * The same 32 bytes give the same certificate, because Ed25519 signs without randomness (RFC 8410). Without
+ * `authority`, which this function made, the certificate is its own authority.
+ */
+export const certifyFromSeed = (certified: Certified, seed: Buffer, authority?: KeyPair): KeyPair => {
   const key = der("sequence", der("integer", Buffer.of(0)), identified("ed25519"), der("octets", der("octets", seed)))
-  return certificateFor(certified, createPrivateKey({ key, format: "der", type: "pkcs8" }), Buffer.alloc(0))
+  const privateKey = createPrivateKey({ key, format: "der", type: "pkcs8" })
+  return certificateFor(certified, privateKey, Buffer.alloc(0), authority)
 }

@@ -98,13 +98,13 @@ class Exchange {
     if ("warnings" in result) this.#warn(result.warnings)
     if (result.type === "status" && paging !== undefined) return this.#sendStatus(paging.failure(result.status))
     if (result.type === "object" && subresource !== "scale") {
-      const [object] = await converted(resource, [result.object as ApiObject], this.#backend.host)
+      const [object] = await converted(resource, [result.object as ApiObject], this.#backend)
       return this.#sendResult({ ...result, object: object! }, form, false)
     }
     if (result.type !== "list") return this.#sendResult(result, form, true)
     const { items, resourceVersion } = result
     const page = paging?.page(items, resourceVersion) ?? { items: inKeyOrder(items), metadata: { resourceVersion } }
-    this.#send(200, listIn(form, { ...page, items: await converted(resource, page.items, this.#backend.host) }))
+    this.#send(200, listIn(form, { ...page, items: await converted(resource, page.items, this.#backend) }))
   }
 
   fail(error: unknown): void {
@@ -169,11 +169,11 @@ class Exchange {
     let written = Promise.resolve()
     const writeConverted = (mail: WatchMail): void => {
       written = written.then(async () => write(mail === "closed" || !("object" in mail) ? mail
-        : { ...mail, object: (await converted(form.resource, [mail.object], this.#backend.host))[0]! }))
+        : { ...mail, object: (await converted(form.resource, [mail.object], this.#backend))[0]! }))
       written.catch((error: unknown) => this.fail(error))
     }
-    const { cancel, result } =
-      this.#backend.send(client, request, hasConversionWebhook(form.resource) ? writeConverted : write)
+    const onMail = hasConversionWebhook(form.resource, this.#backend) ? writeConverted : write
+    const { cancel, result } = this.#backend.send(client, request, onMail)
     response.on("close", cancel)
     const first = await result
     if (first.type === "watching") open()

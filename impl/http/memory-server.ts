@@ -27,6 +27,8 @@ export class MemoryServer {
     this.token = this.#access.token
   }
 
+  readonly tokenFor: Access["tokenFor"] = (...account) => this.#access.tokenFor(...account)
+
   /** Returns the function that serves a connection. */
   acceptorFor(backend: Backend): (connection: Duplex) => void {
     const handle = handlerOf(backend, this.#access)

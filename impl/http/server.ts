@@ -28,6 +28,7 @@ export interface Listening {
   /** The server's certificate in PEM. A generated one is its own authority. */
   readonly certificate: string
   readonly token: string
+  readonly tokenFor: Access["tokenFor"]
   /** Must be called before control returns to the event loop. */
   readonly serve: (backend: Backend) => void
   /** Also ends all connections. */
@@ -62,6 +63,7 @@ export const listen = async (port: number, options: ListenOptions = {}): Promise
   const reachedAt = isWildcard(host) ? loopback : isIPv6(host) ? `[${host}]` : host
   return {
     url: `https://${reachedAt}:${(server.address() as AddressInfo).port}`, certificate: cert, token: access.token,
+    tokenFor: (...account) => access.tokenFor(...account),
     serve: (backend) => void server.on("request", handlerOf(backend, access)),
     close: () => {
       server.close()

@@ -6,12 +6,14 @@
 import type { ApiObject } from "#model/kinds.ts"
 import type { Definition } from "#model/objects/custom-resource-definition.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
+import { webhookUrl } from "#model/objects/webhook-url.ts"
 
 export const conversionTimeout_ms = 30_000
 
-/** Undefined without the strategy Webhook, or if the webhook is behind a Service, whose pods are only simulated. */
-export const conversionWebhookOf = ({ spec: { conversion } }: Definition) => {
-  const { caBundle, url } = conversion?.webhook?.clientConfig ?? {}
+/** Undefined without the strategy Webhook, or if the webhook is behind a Service that is not among `hosts`. */
+export const conversionWebhookOf = ({ spec: { conversion } }: Definition, hosts?: ReadonlyArray<string>) => {
+  const { caBundle, ...client } = conversion?.webhook?.clientConfig ?? {}
+  const url = webhookUrl(client, hosts)
   return conversion?.strategy === "Webhook" && url !== undefined
     ? { url, caBundle, timeout_ms: conversionTimeout_ms } : undefined
 }

@@ -1,6 +1,7 @@
 /** Lists the fields that the simulator stores but does not act on, and that may affect a verdict. */
 import type { Schemas } from "#model/objects/metadata.ts"
 import type { GivenContainer, GivenPodSpec } from "#model/objects/pod.ts"
+import { type WebhookClient, webhookUrl } from "#model/objects/webhook-url.ts"
 import { defaultControllers, defaultPlugins } from "#model/default-components.ts"
 
 /** An object that the API server accepts, with or without defaults. */
@@ -66,14 +67,16 @@ const pathRules: ReadonlyArray<Rule<Manifest>> = [
 const webhookRule: Rule<Manifest> = ["A webhook that answers, or has a url, allows every request unchanged",
   ({ kind }) => kind?.endsWith("WebhookConfiguration")]
 
-interface Webhook { readonly clientConfig?: { readonly service?: object } }
+interface Webhook { readonly clientConfig?: WebhookClient }
 interface WithWebhooks {
   readonly webhooks?: ReadonlyArray<Webhook>
   readonly spec?: { readonly conversion?: { readonly webhook?: Webhook } }
 }
-const servedWebhookRule: Rule<Manifest> = ["A webhook behind a Service is not called", (object) => {
+const servedWebhookRule = (hosts?: ReadonlyArray<string>): Rule<Manifest> =>
+  ["A webhook behind a Service is not called", (object) => {
   const { spec, webhooks } = object as WithWebhooks
-  return [webhooks, spec?.conversion?.webhook].flat().some((webhook) => webhook?.clientConfig?.service)
+  return [webhooks, spec?.conversion?.webhook].flat()
+    .some((webhook) => webhook?.clientConfig?.service && webhookUrl(webhook.clientConfig, hosts) === undefined)
 }]
 
 const volumeRules: ReadonlyArray<Rule<Schemas["io.k8s.api.core.v1.PersistentVolume"]>> = [
@@ -103,15 +106,21 @@ const namesOf = (objects: ReadonlyArray<Manifest>): string => {
   return names.slice(0, names_max).join(", ") + (more > 0 ? ` and ${more} more` : "")
 }
 
-/** Returns one sentence for each such feature, with the objects that use it. A served cluster calls webhooks. */
-export const notSimulated = (objects: ReadonlyArray<Manifest>, isServed = false): ReadonlyArray<string> => {
+/**
+ * Returns one sentence for each such feature, with the objects that use it. A served cluster calls the webhooks that
+ * have a url, or whose Service is among `hosts`.
+ */
+export const notSimulated = (
+  objects: ReadonlyArray<Manifest>, isServed = false, hosts?: ReadonlyArray<string>
+): ReadonlyArray<string> => {
   const sentences = <Subject>(rules: ReadonlyArray<Rule<Subject>>, of: (object: Manifest) => Subject | undefined) =>
     rules.flatMap(([sentence, applies]) => {
       const users = objects.filter((object) => of(object) && applies(of(object)!))
       return users.length === 0 ? [] : [`${sentence}: ${namesOf(users)}`]
     })
   return [
-    ...sentences([...componentRules, ...pathRules, isServed ? servedWebhookRule : webhookRule], (object) => object),
+    ...sentences([...componentRules, ...pathRules], (object) => object),
+    ...sentences([isServed ? servedWebhookRule(hosts) : webhookRule], (object) => object),
     ...sentences(podRules, podSpecOf), ...sentences(serviceRules, ofKind("Service")),
     ...sentences(autoscalerRules, ofKind("HorizontalPodAutoscaler")),
     ...sentences(volumeRules, ofKind("PersistentVolume"))

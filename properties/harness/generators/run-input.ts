@@ -106,7 +106,9 @@ export const Topology = Schema.Struct({
   /** If true, the components write Events, and the controller managers write Endpoints. */
   events: Schema.optionalKey(Schema.Boolean),
   /** If present, the controller managers publish this PEM certificate in each namespace as kube-root-ca.crt. */
-  rootCertificate: Schema.optionalKey(Schema.String)
+  rootCertificate: Schema.optionalKey(Schema.String),
+  /** The Services, as "NAME.NAMESPACE.svc:PORT", whose webhooks a real controller answers. */
+  webhookHosts: Schema.optionalKey(Schema.Array(Schema.String))
 })
 export type Topology = typeof Topology.Type
 

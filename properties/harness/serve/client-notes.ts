@@ -14,6 +14,11 @@ export class ClientNotes {
   /** By message, with the first object that got it. */
   readonly #warnings = new Map<string, Warning>()
   readonly #affected = new Map<string, Manifest>()
+  readonly #webhookHosts: ReadonlyArray<string> | undefined
+
+  constructor(webhookHosts?: ReadonlyArray<string>) {
+    this.#webhookHosts = webhookHosts
+  }
 
   add(request: Request, result: CallResult): void {
     const subject = result.type === "object" ? subjectOf(result.object) : `${request.verb} ${request.resource}`
@@ -30,6 +35,6 @@ export class ClientNotes {
   }
 
   get notSimulated(): ReadonlyArray<string> {
-    return notSimulated([...this.#affected.values()], true)
+    return notSimulated([...this.#affected.values()], true, this.#webhookHosts)
   }
 }

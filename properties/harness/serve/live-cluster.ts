@@ -65,6 +65,7 @@ export interface LiveOptions {
   readonly checks: Options
   /** Present on virtual time. */
   readonly simulation?: Simulation | undefined
+  readonly webhookPorts?: Backend["webhookPorts"]
   readonly files: Pick<SessionFiles, "addEvent" | "addInput" | "flush">
   readonly onViolation: (broken: Broken) => void
   /** The session cannot go on. */
@@ -80,7 +81,7 @@ export interface Finished extends Pick<Run, "released" | "replacedCases"> {
 }
 
 export class LiveCluster implements Backend {
-  readonly notes = new ClientNotes()
+  readonly notes: ClientNotes
   readonly clock: Clock
   readonly host: Simulation | undefined
   readonly #options: LiveOptions
@@ -108,6 +109,7 @@ export class LiveCluster implements Backend {
 
   constructor(options: LiveOptions) {
     this.#options = options
+    this.notes = new ClientNotes(options.input.topology.webhookHosts)
     this.host = options.simulation
     this.clock = options.simulation?.clock ?? realClock
     this.#resources = this.#builtIn = servedResources(options.input.topology.resources).map(builtInApiResource)
@@ -126,7 +128,7 @@ export class LiveCluster implements Backend {
         this.#waiting.delete(id)
         this.#noteWatch(id, false)
       }),
-      called: (id, call) => this.#outgoing.push(() => void callWebhook(call, this.host).then((answer) =>
+      called: (id, call) => this.#outgoing.push(() => void callWebhook(call, this).then((answer) =>
         this.#tick({ type: "webhook", at_ms: this.#readClock(), id, answer })))
     }
     this.#run.advanceTo(this.#now_ms = bootOf(options.input))
@@ -138,6 +140,14 @@ export class LiveCluster implements Backend {
 
   get programs(): Backend["programs"] {
     return this.#options.input.topology.programs
+  }
+
+  get webhookPorts(): Backend["webhookPorts"] {
+    return this.#options.webhookPorts
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen
   }
 
   get requests(): number {
