@@ -17,6 +17,8 @@ export interface Interception {
   readonly keepsWatches?: boolean
   /** A request came, or its answer or an event left, with these objects. */
   readonly onTraffic?: (request: Request, objects: ReadonlyArray<ApiObject>) => void
+  /** The cluster has responded to a request. */
+  readonly onResult?: (request: Request, result: CallResult) => void
   /** The cluster has got a request. */
   readonly onSent?: () => void
 }
@@ -73,6 +75,9 @@ export class Interceptor implements Backend {
   get host(): Backend["host"] {
     return this.#cluster.host
   }
+  get webhookPorts(): Backend["webhookPorts"] {
+    return this.#cluster.webhookPorts
+  }
   get watches(): ReadonlyArray<OpenWatch> {
     return [...this.#watches]
   }
@@ -83,8 +88,8 @@ export class Interceptor implements Backend {
 
   /** The backend for one of several processes, whose writes `onWrite` can then distinguish. */
   forReplica(replica: number): Backend {
-    const { advance, committed, host, now_ms, programs, resources } = this
-    return { advance, committed, host, now_ms, programs, resources,
+    const { advance, committed, host, now_ms, programs, resources, webhookPorts } = this
+    return { advance, committed, host, now_ms, programs, resources, webhookPorts,
       send: (userAgent, request, onMail) => this.send(userAgent, request, onMail, replica) }
   }
 
@@ -145,7 +150,9 @@ export class Interceptor implements Backend {
 
   #send(...given: Parameters<Backend["send"]>): ReturnType<Backend["send"]> {
     const sent = this.#cluster.send(...given)
-    this.#interception.onSent?.()
+    const { onResult, onSent } = this.#interception
+    if (onResult !== undefined) void sent.result.then((result) => onResult(given[1], result))
+    onSent?.()
     return sent
   }
 

@@ -12,11 +12,13 @@ export interface Credentials {
 const name = "plimsoll"
 const heading = "# Written by plimsoll serve. It is valid until that process ends.\n"
 
-export const kubeconfigOf = ({ certificate, token, url }: Credentials): string => heading + stringify({
+export const kubeconfigOf = (
+  { certificate, token, url }: Credentials, namespace?: string
+): string => heading + stringify({
   apiVersion: "v1", kind: "Config", "current-context": name,
   clusters: [{ name, cluster: { server: url, "certificate-authority-data": btoa(certificate) } }],
   users: [{ name, user: { token } }],
-  contexts: [{ name, context: { cluster: name, user: name } }]
+  contexts: [{ name, context: { cluster: name, user: name, namespace } }]
 }, { lineWidth: 0 })
 
 /** Reads what `kubeconfigOf` wrote. */

@@ -9,18 +9,18 @@ export const beginsPanic = (line: string): boolean => /^(panic|fatal error): /.t
 /** Keeps the last lines. Of a Go panic it keeps the first, which have the message and the place. */
 export class LogExcerpt {
   lines: Array<string> = []
-  #hasPanic = false
+  hasPanic = false
 
   processStarts(): void {
-    this.#hasPanic = false
+    this.hasPanic = false
   }
 
   add(line: string): void {
-    if (this.#hasPanic) {
+    if (this.hasPanic) {
       if (this.lines.length < panicLines_max && line !== "") this.lines.push(line)
       return
     }
-    this.#hasPanic = beginsPanic(line)
-    this.lines = this.#hasPanic ? [line] : [...this.lines.slice(1 - lines_max), line]
+    this.hasPanic = beginsPanic(line)
+    this.lines = this.hasPanic ? [line] : [...this.lines.slice(1 - lines_max), line]
   }
 }

@@ -5,9 +5,10 @@ import type { Request } from "#impl/ports/api.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
-import { Supervisor, type SupervisorOptions } from "#properties/harness/serve/supervisor.ts"
+import { type Invocation, Supervisor, type SupervisorOptions } from "#properties/harness/serve/supervisor.ts"
 
-export interface OwnedOptions extends Omit<SupervisorOptions, "backend" | "onExit"> {
+export interface OwnedOptions extends Omit<SupervisorOptions, "backend" | "invocation" | "onExit"> {
+  readonly invocationFor?: (replica: number) => Invocation
   /** On virtual time, each replica has its own. */
   readonly backendFor?: (replica: number) => Backend
   readonly onExit: (how: string, replica: number) => void
@@ -34,6 +35,7 @@ export class OwnedController {
   constructor(options: OwnedOptions) {
     this.#options = options
     this.replicas = [0, 1].map((replica) => new Supervisor({ ...options,
+      invocation: options.invocationFor?.bind(undefined, replica),
       backend: options.backendFor?.(replica) ?? options.cluster, onExit: (how) => options.onExit(how, replica) }))
   }
 

@@ -26,6 +26,7 @@ export interface Endpoint extends Partial<PrivateServer> {
   readonly simulation?: Simulation
   readonly kubeconfig: string
   readonly certificate: string
+  readonly api: Pick<Listening, "certificate" | "token" | "tokenFor" | "url">
 }
 
 /** Without `virtual`, the server listens on a loopback port. */
@@ -34,10 +35,15 @@ export const endpoint = (
   virtual: Omit<SimulationOptions, "rbac"> | undefined
 ): Effect.Effect<Endpoint, BadInput, Scope.Scope> => {
   if (virtual === undefined) {
-    return Effect.map(privateServer({ rbac }), (opened) => ({ ...opened, certificate: opened.server.certificate }))
+    return Effect.map(privateServer({ rbac }), (opened) => ({
+      ...opened,
+      certificate: opened.server.certificate,
+      api: opened.server
+    }))
   }
   return Effect.map(openSimulation({ ...virtual, rbac }), (opened) => ({
     ...opened,
-    certificate: opened.simulation.server.certificate
+    certificate: opened.simulation.server.certificate,
+    api: opened.simulation.server
   }))
 }

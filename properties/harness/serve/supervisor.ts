@@ -9,6 +9,13 @@ import { LogExcerpt } from "#properties/harness/serve/log-excerpt.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 
+/** How a process is started. */
+export interface Invocation {
+  readonly command: ReadonlyArray<string>
+  readonly kubeconfig: string
+  readonly variables?: Readonly<Record<string, string>>
+}
+
 export interface SupervisorOptions {
   /** Closing this scope kills the process and its descendants, and prevents further starts. */
   readonly scope: Scope.Scope
@@ -20,6 +27,8 @@ export interface SupervisorOptions {
   /** "{kubeconfig}" in an argument stands for that path, for a program that ignores KUBECONFIG. */
   readonly command: ReadonlyArray<string>
   readonly kubeconfig: string
+  /** Replaces `command` and `kubeconfig`, and is called for each start. */
+  readonly invocation?: (() => Invocation) | undefined
   /** Receives each line of the standard output and the standard error. */
   readonly onLine?: (text: string) => void
   /** The process ended by itself. `how` is "with code 1" or "by SIGSEGV". */
@@ -91,10 +100,12 @@ export class Supervisor {
 
   /** Returns the function that pauses and resumes the process. */
   #launch(): Effect.Effect<(isPaused: boolean) => void, BadInput, Scope.Scope> {
-    const { cluster, backend = cluster, kubeconfig } = this.#options
-    const command = this.#options.command.map((word) => word.replaceAll("{kubeconfig}", kubeconfig))
+    const { cluster, backend = cluster } = this.#options
+    const invocation: Invocation = this.#options.invocation?.() ?? this.#options
+    const { kubeconfig, variables = {} } = invocation
+    const command = invocation.command.map((word) => word.replaceAll("{kubeconfig}", kubeconfig))
     if (cluster.host === undefined) {
-      return childProcess({ command, kubeconfig, stdio: ["ignore", "pipe", "pipe"], isGroup: true }).pipe(
+      return childProcess({ command, kubeconfig, variables, stdio: ["ignore", "pipe", "pipe"], isGroup: true }).pipe(
         Effect.tap((child) => Effect.forkScoped(this.#follow(child), { startImmediately: true })),
         Effect.map((child) => (isPaused) => child.signal(isPaused ? "SIGSTOP" : "SIGCONT"))
       )
@@ -102,7 +113,7 @@ export class Supervisor {
     const onLine = (text: string): void => this.#onLine(text)
     const onExit = (how: string): void => this.#onExit(how)
     return Effect.map(
-      cluster.host.launch({ command, kubeconfig, backend, onLine, onExit }),
+      cluster.host.launch({ command, kubeconfig, variables, backend, onLine, onExit }),
       (started) => (isPaused) => void (started.isPaused = isPaused)
     )
   }

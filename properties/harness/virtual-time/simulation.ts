@@ -30,6 +30,8 @@ export interface SimulationOptions {
 export interface Launch extends Pick<ProcessOptions, "onExit" | "onLine"> {
   readonly command: ReadonlyArray<string>
   readonly kubeconfig: string
+  /** Those that virtual time needs take precedence, apart from the host name. */
+  readonly variables?: Readonly<Record<string, string>>
   /** Gets this process's requests. */
   readonly backend: Backend
 }
@@ -51,6 +53,8 @@ export class Simulation implements SimulatedHost {
   readonly server: MemoryServer
   /** The names and addresses that a process tried, and that do not exist in the simulation. */
   readonly unreachable = new Set<string>()
+  /** How often a process has tried one. */
+  unreachableAttempts = 0
   /** How far the processes' wall clocks are ahead of the cluster's. */
   skew_ms = 0
   readonly #options: SimulationOptions
@@ -97,16 +101,18 @@ export class Simulation implements SimulatedHost {
     command,
     kubeconfig,
     onExit,
-    onLine
+    onLine,
+    variables: given
   }: Launch): Effect.Effect<VirtualProcess, BadInput, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       const { signal, turn_max_ms } = this.#options
       const identity = this.#bytesFor(`process ${this.#starts++}`, 6)
       const unix_ms = (): number => this.clock.unix_ms() + this.skew_ms
       const variables = {
+        PLIMSOLL_HOSTNAME: `controller-${identity.toString("hex")}`,
+        ...given,
         PLIMSOLL_CLOCK: String(unix_ms()),
         PLIMSOLL_SEED: String(identity.readUIntLE(0, identity.length)),
-        PLIMSOLL_HOSTNAME: `controller-${identity.toString("hex")}`,
         TZ: "UTC",
         GOMAXPROCS: "1",
         GOGC: "off",
@@ -145,6 +151,7 @@ export class Simulation implements SimulatedHost {
   #networkFor(backend: Backend): Network {
     const accept = this.server.acceptorFor(backend)
     const missing = (target: string): undefined => {
+      this.unreachableAttempts++
       if (this.unreachable.size < unreachable_max) this.unreachable.add(target)
     }
     return {
