@@ -1,9 +1,17 @@
 /**
- * The properties of a controller that runs as a real process. They compare a trial with a reference trial, or need real
- * time, so properties/harness/operator/ decides them and records a violation as an event. A replay reports it again.
+ * The properties of a controller that runs as a real process. They compare trials with each other, or need the process,
+ * so properties/harness/operator/ decides them and records a violation as an event. A replay reports it again.
  */
 import { replaceable } from "#model/events/replaceable.ts"
 import { always, type Property } from "#properties/property.ts"
+
+/** These give warnings, unless --only names them. */
+const advisorySentences = {
+  "operator.nothing-retained": "nothing depends on the history, not even immutable fields and credentials",
+  "operator.validates-spec": "no accepted spec has a value that Kubernetes refuses in the controller's objects",
+  "operator.nothing-denied": "the controller's roles allow even its probes, and its work in any namespace",
+  "operator.permissions-used": "the controller needs every resource that its roles name"
+} as const
 
 export const operatorSentences = {
   "operator.converges": "after each step the controller stops changing objects",
@@ -15,12 +23,35 @@ export const operatorSentences = {
   "operator.finalizer-removed": "no finalizer blocks a deletion for ever",
   "operator.no-hot-loop": "the controller does not write one object again and again without changing anything",
   "operator.deposed-leader-stops": "the controller stops writing within a lease duration after it has lost its Lease",
-  "operator.keeps-running": "the controller's process does not exit by itself"
+  "operator.keeps-running": "the controller's process does not exit by itself",
+  "operator.history-independent": "an object that was edited ends as one that was created with the same spec does",
+  "operator.corrected-spec-recovers": "an object recovers when its bad spec is corrected",
+  "operator.restart-changes-nothing": "a restart of the quiescent controller changes nothing",
+  "operator.deleted-child-returns": "the controller creates a deleted child again",
+  "operator.children-deleted": "what the controller created for an object is deleted with it",
+  "operator.objects-independent": "two objects of one kind do not disturb each other",
+  "operator.generation-observed": "an object's observedGeneration catches up with its generation",
+  "operator.no-panic": "the controller does not panic, even if it recovers",
+  "operator.requests-allowed": "the controller's roles allow its requests",
+  "operator.requests-valid": "no request of the controller stays invalid",
+  "operator.no-feedback-loop": "the controller's own writes do not make it write again without end",
+  ...advisorySentences
 } as const
 export type OperatorProperty = keyof typeof operatorSentences
 
+export const isAdvisory = (id: string): boolean => Object.hasOwn(advisorySentences, id)
+
 export const operatorProperties: ReadonlyArray<Property> = Object.entries(operatorSentences).map(([id, says]) =>
-  always(id, says, [], () => ({ event }) => {
-    if (event.type !== "operator.violated" || event.id !== id) return undefined
-    return { found: event.message, objects: event.objects ?? [], field: event.field }
-  }, ["operator.violated"], id === "operator.keeps-running" ? { alsoAbout: replaceable } : {}))
+  always(
+    id,
+    says,
+    [],
+    () =>
+      ({ event }) => {
+        if (event.type !== "operator.violated" || event.id !== id) return undefined
+        return { found: event.message, objects: event.objects ?? [], field: event.field }
+      },
+    ["operator.violated"],
+    id === "operator.keeps-running" ? { alsoAbout: replaceable } : {}
+  )
+)

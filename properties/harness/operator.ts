@@ -1,179 +1,211 @@
-/** A campaign against a real controller: two reference trials, the enumerated faults, and then random combinations. */
-import { Effect } from "effect"
-import { Chance } from "#impl/sim/draws.ts"
+/**
+ * A campaign against a real controller. Two trials without faults come first, then the generated sequences, then the
+ * enumerated faults. Any time that is left goes to combinations of fields and of faults.
+ */
 import { plural } from "#properties/harness/counts.ts"
-import {
-  type Counterexample,
-  counterexampleOf,
-  type Sighting,
-  tries
-} from "#properties/harness/operator/counterexample.ts"
-import { combination, enumerated } from "#properties/harness/operator/enumeration.ts"
-import type { Violation } from "#properties/harness/operator/reference.ts"
-import type { Repair } from "#properties/harness/operator/settle-virtual.ts"
-import type { TrialResult } from "#properties/harness/operator/trial.ts"
-import { hasFailed, referenceOf, type Runner, Trials } from "#properties/harness/operator/trials.ts"
-import type { Workload } from "#properties/harness/operator/workload.ts"
-import { pool } from "#properties/harness/processes/pool.ts"
+import { type Baseline, baselineOf } from "#properties/harness/operator/baseline.ts"
+import { type Counterexample, counterexampleOf } from "#properties/harness/operator/counterexample.ts"
+import { Exploration } from "#properties/harness/operator/exploration.ts"
+import { type FaultChoice, FaultTrials } from "#properties/harness/operator/fault-trials.ts"
+import { Screening } from "#properties/harness/operator/screening.ts"
+import { apply } from "#properties/harness/operator/sequences/sequence.ts"
+import { runAll, type Session } from "#properties/harness/operator/session.ts"
+import { Tally } from "#properties/harness/operator/tally.ts"
+import { referenceOf, type Runner, Trials } from "#properties/harness/operator/trials.ts"
+import { recreation, type Workload } from "#properties/harness/operator/workload.ts"
 import { withTimeLimit } from "#properties/harness/processes/signals.ts"
-import type { Shard } from "#properties/harness/read/shard.ts"
-import type { Broken } from "#properties/harness/run.ts"
-import type { ControllerFault, FaultType } from "#properties/harness/scenario/controller-faults.ts"
-import { refText } from "#properties/object-ref.ts"
+import { type ControllerFault, type FaultType, isOrdinary } from "#properties/harness/scenario/controller-faults.ts"
 
-export interface CampaignOptions {
+export interface CampaignOptions extends Pick<Session, "isWaived" | "seed" | "shard" | "signal" | "width"> {
+  /** Its initial objects are the samples. */
   readonly workload: Workload
-  readonly seed: number
+  /** True if the user wrote the steps. */
+  readonly isScenario: boolean
   readonly types: ReadonlyArray<FaultType>
-  /** A scenario's own faults. They replace the enumeration, and are tried under three seeds. */
+  /** A scenario's own faults. */
   readonly faults: ReadonlyArray<ControllerFault> | undefined
-  /** The limits. If both are Infinity, the campaign ends with the enumeration. */
   readonly trials_max: number
+  readonly sequences_max: number
   readonly limit_ms: number
+  /** False if the campaign ends when the listed sequences and faults have been tried. */
+  readonly fillsLimits: boolean
   readonly shrink_ms: number
-  /** How many trials run side by side. */
-  readonly width: number
   readonly run: Runner
-  /** Every shard runs the two references, and its share of the other trials. */
-  readonly shard: Shard
   readonly selfCheck: boolean
   readonly failFast: boolean
-  readonly signal: AbortSignal
   readonly progress: (done: number, text: string) => void
 }
 
-export interface RepairAfter {
-  readonly repair: Repair
-  readonly faults: ReadonlyArray<ControllerFault>
-}
-
 export interface Campaign {
+  readonly baseline: Baseline
+  readonly tally: Tally
+  readonly exploration: Exploration | undefined
   readonly findings: ReadonlyArray<Counterexample>
   /** The violations that no rerun showed again. */
   readonly unconfirmed: ReadonlyArray<Counterexample>
-  /** The slowest repair within the horizon, for each cause. */
-  readonly repairs: ReadonlyArray<RepairAfter>
   readonly selfCheck: Trials["selfCheck"]
-  /** The first reference trial. */
-  readonly first: TrialResult
   /** What differs without a fault. */
   readonly notCompared: ReadonlyArray<string>
-  /** The trials with faults that ran to their end, and the faults that took place in them. */
-  readonly trials: number
-  readonly injected: ReadonlyArray<ControllerFault>
-  /** The trials in which no fault took place. */
-  readonly missed: number
+  /** What quick trials suspected, and patient ones did not show. */
+  readonly dismissed: ReadonlyArray<string>
   readonly enumerated: number
   readonly enumeratedTried: number
-  /** Of each trial that ran to its end, with or without faults. */
-  readonly exercised: ReadonlyArray<TrialResult["exercised"]>
 }
 
-/** Two trials have the same finding if they violate a property with the same first object, whatever the values. */
-const causeOf = ({ field, id, objects = [] }: Broken | Violation): string =>
-  [id, objects[0] && refText(objects[0]), field].join(" ")
+/** The parts of the time limit by which the listed sequences, and then the enumerated faults, give way. */
+const shares = { sequences: 0.65, faults: 0.85 }
+/** The trials with faults that an edit gets, and the number of such edits in a campaign without limits. */
+const ofEdits = { trials: 12, unlimited: 2 }
 
-/** Yields the faults of each trial. */
-function* plansOf({ faults, limit_ms, seed, trials_max }: CampaignOptions, listed: ReadonlyArray<ControllerFault>) {
-  if (faults !== undefined) return yield* Array.from({ length: tries }, () => faults)
-  yield* listed.map((one) => [one])
-  const stream = new Chance(seed).stream("operator", "faults")
-  const isUnlimited = limit_ms === Infinity && trials_max === Infinity
-  while (!isUnlimited && listed.length > 0) yield combination(listed, (bound) => stream.below(bound))
-}
+class Search {
+  readonly session: Session
+  exploration: Exploration | undefined
+  readonly faultTrials: Array<FaultTrials> = []
+  readonly #options: CampaignOptions
+  readonly #failedFast = new AbortController()
 
-class Tally {
-  readonly sightings = new Map<string, Sighting & { readonly index: number }>()
-  readonly repairs = new Map<string, RepairAfter>()
-  readonly counts = {
-    trials: 0,
-    missed: 0,
-    enumeratedTried: 0,
-    injected: new Array<ControllerFault>(),
-    exercised: new Array<TrialResult["exercised"]>()
-  }
-  readonly #began_ms = performance.now()
-
-  get elapsed_ms(): number {
-    return performance.now() - this.#began_ms
-  }
-
-  /** Keeps the trial with the lowest index for each cause, so that the number of workers changes no finding. */
-  add(trial: TrialResult, index: number): void {
-    if (!trial.isCut) this.counts.exercised.push(trial.exercised)
-    for (const repair of trial.repairs.filter(({ isTooLate }) => !isTooLate)) {
-      const slowest_ms = this.repairs.get(causeOf(repair.wrong))?.repair.delay_ms ?? 0
-      if (repair.delay_ms > slowest_ms) this.repairs.set(causeOf(repair.wrong), { repair, faults: trial.injected })
+  constructor(options: CampaignOptions) {
+    const { isWaived, limit_ms, seed, shard, signal, width } = (this.#options = options)
+    this.session = {
+      isWaived,
+      seed,
+      shard,
+      signal,
+      width,
+      trials: new Trials(options.run, options.selfCheck),
+      tally: new Tally(),
+      stop: AbortSignal.any([withTimeLimit(signal, limit_ms), this.#failedFast.signal]),
+      isDone: () => signal.aborted || this.#failedFast.signal.aborted,
+      onProgress: (activity) => this.#onProgress(activity)
     }
-    if (!hasFailed(trial)) return
-    const cause = causeOf(trial.broken)
-    const known = this.sightings.get(cause) ?? { trial, index, count: 0, found_ms: this.elapsed_ms }
-    this.sightings.set(cause, { ...known, ...(index < known.index && { trial, index }), count: known.count + 1 })
   }
 
-  addWithFaults(trial: TrialResult, index: number, isListed: boolean): void {
-    if (trial.isCut && !hasFailed(trial)) return
-    this.add(trial, index)
-    this.counts.trials++
-    this.counts.enumeratedTried += Number(isListed)
-    this.counts.missed += Number(trial.injected.length === 0)
-    this.counts.injected.push(...trial.injected)
+  async run(baseline: Baseline, screening: Screening): Promise<void> {
+    const { faults, isScenario, types } = this.#options
+    const { created, reference, workload } = baseline
+    const own = faults?.filter(({ type }) => !isOrdinary(type))
+    this.#onProgress("checks without faults")
+    if (isScenario && !own?.length) await screening.examine(workload, faults ?? [])
+    if (!isScenario && created !== undefined) await this.#explore(baseline, screening)
+    const main = this.#addFaultTrials(workload, reference!, { types, own })
+    await main.run(Math.min(main.pending, this.#trialsLeft), () => this.#isBefore(isScenario ? 1 : shares.faults))
+    if (this.#options.fillsLimits) return this.#fill(main)
+    for (let edit = 0; edit < ofEdits.unlimited; edit++) await this.#faultsOfEdit()
+    await main.run(main.pending, () => true)
+    await this.#playSequences(1)
+  }
+
+  async #explore(baseline: Baseline, screening: Screening): Promise<void> {
+    const { created, samples, workload } = baseline
+    if (this.#options.sequences_max === 0 || samples.length === 0) return
+    const generated = { ...workload, initial: [], steps: [apply(...samples)] }
+    if (workload.older !== undefined) {
+      const steps = [...generated.steps, ...recreation({ ...workload, initial: samples })]
+      await screening.examine({ ...generated, steps }, [{ type: "upgrade", step: 2 }])
+    }
+    // What is wrong with the samples themselves would end every sequence.
+    await screening.examine(generated, [])
+    this.exploration = new Exploration(this.session, screening, baseline, created!)
+    await this.#playSequences(shares.sequences)
+  }
+
+  async #fill(main: FaultTrials): Promise<void> {
+    const { exploration, session } = this
+    const done = (): number => session.tally.started + (exploration?.steps ?? 0)
+    for (let before = -1; !session.stop.aborted && before < done();) {
+      before = done()
+      await this.#faultsOfEdit()
+      if (exploration?.pending === 0 && exploration.hasActed) exploration.addCombinations()
+      if (exploration?.pending && this.#sequencesLeft > 0) await exploration.round(this.#sequencesLeft)
+      const count = exploration === undefined ? Infinity : ofEdits.trials * session.shard.count
+      await main.run(Math.min(count, this.#trialsLeft), () => true)
+    }
+  }
+
+  async #playSequences(share: number): Promise<void> {
+    const { exploration } = this
+    while (exploration?.pending && this.#sequencesLeft > 0 && this.#isBefore(share)) {
+      await exploration.round(this.#sequencesLeft)
+      this.#onProgress("generated sequences")
+    }
+  }
+
+  /** The faults hit the edit, its reversal and the deletion. */
+  async #faultsOfEdit(): Promise<void> {
+    const { session } = this
+    const { types } = this.#options
+    const workload = this.exploration?.effective.shift()
+    if (workload === undefined || types.length === 0 || this.#trialsLeft <= 0 || session.stop.aborted) return
+    const plans = [session.seed, session.seed + 1].map((seed) => ({ workload, seed, faults: [] }))
+    const trials = await runAll(session, plans, session.stop)
+    const reference = referenceOf(trials)
+    if (reference === undefined || trials[0]!.records.some(({ refusals }) => refusals.length > 0)) return
+    const ofEdit = this.#addFaultTrials(workload, reference, { types, steps: [3, 4, 5], seed: this.faultTrials.length })
+    await ofEdit.run(Math.min(ofEdit.pending, ofEdits.trials, this.#trialsLeft), () => true)
+  }
+
+  #addFaultTrials(workload: Workload, reference: NonNullable<Baseline["reference"]>, choice: FaultChoice): FaultTrials {
+    this.faultTrials.push(new FaultTrials(this.session, workload, reference, choice))
+    return this.faultTrials.at(-1)!
+  }
+
+  get #trialsLeft(): number {
+    return this.#options.trials_max - this.faultTrials.reduce((sum, { planned }) => sum + planned, 0)
+  }
+
+  get #sequencesLeft(): number {
+    return this.#options.sequences_max - (this.exploration?.sequences ?? 0)
+  }
+
+  #isBefore(share: number): boolean {
+    return !this.session.stop.aborted && this.session.tally.elapsed_ms < share * this.#options.limit_ms
+  }
+
+  #onProgress(activity: string): void {
+    const { failFast, isWaived, limit_ms, progress } = this.#options
+    const { elapsed_ms, sightings, trials } = this.session.tally
+    const found = [...sightings.values()].filter(({ trial }) => !isWaived(trial.broken)).length
+    if (failFast && found > 0) this.#failedFast.abort()
+    const sequences = this.exploration?.sequences ?? 0
+    const pending =
+      (this.faultTrials[0]?.pending ?? 100) + Math.min(this.exploration?.pending ?? 0, this.#sequencesLeft)
+    const counts = [plural(sequences, "sequence"), `${plural(trials, "trial")} with faults`, plural(found, "finding")]
+    const listed =
+      this.#options.fillsLimits && limit_ms < Infinity ? 0 : 1 - pending / (sequences + trials + pending || 1)
+    progress(Math.max(listed, elapsed_ms / limit_ms), `${activity}: ${counts.join(", ")}`)
   }
 }
 
 const isUnconfirmed = (found: Counterexample): boolean =>
   found.tries > 0 && found.repeated === 0 && found.trial.broken.kind !== "crash"
 
-/** Throws BadInput if the command cannot be started, and Stalled. */
+/** Throws BadInput if the controller does not start, and Stalled. */
 export const checkOperator = async (options: CampaignOptions): Promise<Campaign> => {
-  const { failFast, limit_ms, progress, seed, shard, signal, trials_max, types, width, workload } = options
-  const trials = new Trials(options.run, options.selfCheck)
-  const tally = new Tally()
+  const { progress, shrink_ms, signal, width } = options
+  const search = new Search(options)
+  const { session } = search
+  const { tally, trials } = session
   progress(0, "two trials without faults")
-  const failedFast = new AbortController()
-  const stop = AbortSignal.any([withTimeLimit(signal, limit_ms), failedFast.signal])
-  const references = await Effect.runPromise(trials.references(workload, seed, width, stop))
-  const reference = referenceOf(references)
-  if (references[0]!.rejections.length === 0) references.forEach((trial, index) => tally.add(trial, index))
+  const baseline = await baselineOf(session, options.workload, options.isScenario)
+  const screening = new Screening(session, baseline, shrink_ms)
+  if (baseline.reference !== undefined) await search.run(baseline, screening)
 
-  const isEnumerated = reference !== undefined && options.faults === undefined
-  const listed = isEnumerated ? enumerated(workload, reference).filter(({ type }) => types.includes(type)) : []
-  const total = limit_ms === Infinity && trials_max === Infinity ? listed.length || tries : trials_max
-  const planned = Math.ceil((total - shard.index + 1) / shard.count)
-  const onTrial = (trial: TrialResult, index: number): void => {
-    tally.addWithFaults(trial, index, index < listed.length)
-    const { counts, elapsed_ms, sightings } = tally
-    if (failFast && sightings.size > 0) failedFast.abort()
-    const violated = sightings.size === 0 ? "" : `; ${plural(sightings.size, "finding")}`
-    const text = `${counts.trials}${planned === Infinity ? "" : ` of ${planned}`} trials${violated}`
-    progress(Math.max(counts.trials / planned, elapsed_ms / limit_ms), text)
-  }
-  function* faultTrials(): Iterable<Effect.Effect<void>> {
-    let next = 0
-    for (const faults of plansOf(options, listed)) {
-      const index = next++
-      if (reference === undefined || stop.aborted || index >= trials_max) return
-      if (index % shard.count !== shard.index - 1) continue
-      // With the reference's seed, the request that a fault is aimed at is sure to come.
-      const plan = { workload, faults, reference: reference.trials, seed: index < listed.length ? seed : seed + index }
-      yield Effect.map(trials.one(plan, stop), (trial) => onTrial(trial, index))
-    }
-  }
-  await Effect.runPromise(pool(width, faultTrials()))
-
-  const shrinking = withTimeLimit(signal, options.shrink_ms)
+  const shrinking = withTimeLimit(signal, shrink_ms)
   const found: Array<Counterexample> = []
   for (const { index: _index, ...sighting } of [...tally.sightings.values()].sort((a, b) => a.index - b.index)) {
     found.push(await counterexampleOf(sighting, { trials, width, signal, shrinking, progress }))
   }
+  const [main] = search.faultTrials
   return {
-    ...tally.counts,
+    baseline,
+    tally,
+    exploration: search.exploration,
     findings: found.filter((counterexample) => !isUnconfirmed(counterexample)),
     unconfirmed: found.filter(isUnconfirmed),
-    repairs: [...tally.repairs.values()],
     selfCheck: trials.selfCheck,
-    first: references[0]!,
-    notCompared: [...(reference?.unstable ?? []), ...trials.varying],
-    enumerated: listed.length
+    notCompared: [...(baseline.reference?.unstable ?? []), ...trials.varying],
+    dismissed: [...screening.dismissed.values()],
+    enumerated: main?.listed.length ?? 0,
+    enumeratedTried: main?.tried ?? 0
   }
 }

@@ -31,6 +31,7 @@ export interface Scenario extends Prepared {
   readonly origins: ReadonlyArray<{ readonly line: number; readonly manifests: ReadonlyArray<Manifest> }>
   /** The command that deploys the manifests. */
   readonly apply: string
+  readonly chart: ChartOptions
   readonly checks: Pick<Script, "accepted" | "requires" | "expectations" | "checksCluster">
   /** The modules of properties. Files of expectations are in `checks`. */
   readonly modules: ReadonlyArray<string>
@@ -134,7 +135,7 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   }
   return {
     ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
-    cluster, namespace, controllerFaults, steps,
+    chart, cluster, namespace, controllerFaults, steps,
     origins: [{ line: at.lineAt(["manifests"]), manifests: [] },
       ...later.map((manifests, i) => ({ line: at.lineAt(["steps", i]), manifests }))],
     apply: applyCommand(itemsOf(childOf(at, "manifests")).map((item) =>

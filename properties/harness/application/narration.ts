@@ -15,7 +15,7 @@ export const timeText = (ms: number): string => {
     : `${Math.floor(total_s / 60)} min${total_s % 60 === 0 ? "" : ` ${total_s % 60} s`}`
 }
 
-const inNamespace = ({ namespace }: Target): string =>
+const inNamespace = ({ namespace }: Pick<Target, "namespace">): string =>
   namespace === "" || namespace === "default" ? "" : ` -n ${shellWord(namespace)}`
 const named = (target: Target): string => {
   const kind = isCustom(target.resource) ? target.resource : target.kind.toLowerCase()
@@ -27,7 +27,8 @@ const lasting = ({ for_ms }: { readonly for_ms?: number }, lead = "for"): string
 const applyText = ({ objects, prune }: StepOf<"apply">, apply: string): string => {
   const command = prune === true ? "kubectl apply --prune --all" : "kubectl apply"
   if (objects === undefined) return apply.replace(/(?<=^| && )kubectl apply/g, command)
-  const names = objects.map(({ kind, metadata }) => shellWord(`${kind.toLowerCase()}/${metadata.name}`))
+  const names = objects.map(({ kind, metadata: { name, namespace = "" } }) =>
+    shellWord(`${kind.toLowerCase()}/${name}`) + inNamespace({ namespace }))
   return `${command} -f - # ${names.join(" ").replaceAll("\n", " ")}`
 }
 

@@ -13,6 +13,7 @@ import { foreignBackends, gatewayDefinitions } from "#properties/harness/applica
 import { type Labels, outsideSourceOf, selectedBy } from "#properties/harness/application/selectors.ts"
 import { annotatedWaivers, type Waiver, waiverPrefix } from "#properties/harness/application/read-waivers.ts"
 import { nodeCountWarning, requestWarnings } from "#properties/harness/application/size-warnings.ts"
+import { certManagerDefinitions } from "#properties/harness/application/stand-in-definitions.ts"
 import { suppliedFor } from "#properties/harness/application/supplied.ts"
 import { plural } from "#properties/harness/counts.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
@@ -137,9 +138,9 @@ const listLine = (lead: string, list: string): ReadonlyArray<string> => (list ==
 export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions = {}): Prepared => {
   const { cluster = {}, hasControllers = false, later = [], laterImages = [], namespace } = options
   const definitions = objectsOf(given).filter(isDefinition)
-  const routeDefinitions = hasControllers ? [] : gatewayDefinitions([...objectsOf(given), ...later])
+  const standIns = (hasControllers ? certManagerDefinitions : gatewayDefinitions)([...objectsOf(given), ...later])
   const locationOf = ({ apiVersion, kind }: ManifestObject): Located | undefined =>
-    locate(apiVersion, kind, [...definitions, ...routeDefinitions])
+    locate(apiVersion, kind, [...definitions, ...standIns])
   const isStoredOnly = (object: ManifestObject): boolean => !hasEffect(locationOf(object)!, hasControllers)
   const notes: Array<string> = []
   const warnings: Array<Warning> = []
@@ -160,7 +161,7 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
   const unserved = manifests.filter(({ object }) => locationOf(object) === undefined)
   const all = [...objectsOf(manifests), ...later]
   const supplied = suppliedFor(objectsOf(manifests), later, cluster, hasControllers)
-  const kept = [...routeDefinitions, ...supplied.objects, ...objectsOf(served)]
+  const kept = [...standIns, ...supplied.objects, ...objectsOf(served)]
   const { grownFor, topology, ...included } = clusterFor([...kept, ...later], cluster)
   checkPods(manifests, topology.workers.length)
   const missing = missingNamespaces(kept, later)

@@ -1,9 +1,9 @@
 /** What the cluster must supply, and what it must assume, for the routes among the manifests. */
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import { backendsOfRoute, gatewayGroup } from "#properties/application/requests/routes.ts"
-import { groupBy } from "#properties/group-by.ts"
 import { unlessMalformed } from "#properties/harness/application/objects.ts"
 import { operatedIn } from "#properties/harness/application/selectors.ts"
+import { standInDefinition } from "#properties/harness/application/stand-in-definitions.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
 
@@ -15,25 +15,8 @@ export const gatewayDefinitions = (objects: ReadonlyArray<ManifestObject>): Read
   const used = objects.filter(
     ({ apiVersion, kind }) => apiVersion.startsWith(`${gatewayGroup}/`) && routingKinds.includes(kind)
   )
-  return [...groupBy(used, ({ kind }) => kind).keys()].map((kind) => {
-    const plural = `${kind.toLowerCase()}s`
-    const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } }
-    const versions = ["v1", "v1beta1", "v1alpha2"].map((name) => ({
-      name,
-      served: true,
-      storage: name === "v1",
-      schema
-    }))
-    return {
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: {
-        name: `${plural}.${gatewayGroup}`,
-        annotations: { "api-approved.kubernetes.io": "unapproved, simulated" }
-      },
-      spec: { group: gatewayGroup, scope: "Namespaced", names: { kind, plural }, versions }
-    }
-  })
+  const kinds = [...new Set(used.map(({ kind }) => kind))]
+  return kinds.map((kind) => standInDefinition(gatewayGroup, kind, ["v1", "v1beta1", "v1alpha2"], false))
 }
 
 /** The backends of routes that the manifests lack, and that an operator or another namespace's owner may supply. */

@@ -1,7 +1,7 @@
 /** Completes a command line of `check` from plimsoll.yaml. */
 import { existsSync } from "node:fs"
 import { type Given, givenIn, selectedMode } from "#properties/harness/cli/mode-flags.ts"
-import { manifests } from "#properties/harness/modes.ts"
+import { controller, manifests } from "#properties/harness/modes.ts"
 import type { Mode } from "#properties/harness/modes/mode.ts"
 import { reportFlags } from "#properties/harness/modes/shared-flags.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
@@ -17,8 +17,10 @@ const hasDefaultFile = (given: Given): boolean =>
 
 const namesInput = (given: Given): boolean => "filename" in given || "kustomize" in given
 
-/** A flag on the command line replaces the setting. Other modes have no settings. Rejects with BadInput. */
+/** A flag replaces its setting. The check of a controller reads only the waivers. Rejects with BadInput. */
 export const withSettings = async (given: Given, modes: ReadonlyArray<Mode>): Promise<Given> => {
+  if (selectedMode(modes, given) === controller)
+    return hasDefaultFile(given) ? { config: defaultFile, ...given } : given
   const mayCheckManifests =
     selectedMode(modes, given) === manifests ||
     Object.keys(given).every((key) => key in manifests.flags || key in reportFlags)

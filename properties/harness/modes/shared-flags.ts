@@ -53,6 +53,15 @@ export const filename = (description: string): FlagSpec<ReadonlyArray<string>> =
   alias: "f"
 })
 
+export const renderingFlags = {
+  kustomize: { ...list("The directory of a kustomization (may be repeated)"), alias: "k" },
+  values: list("A file of values for the Helm chart (may be repeated)"),
+  set: list("KEY=VALUE for the Helm chart, as in helm --set (may be repeated)"),
+  release: text("Name of the Helm release (default: release-name)")
+}
+
+export const strict = toggle("Fail on warnings too")
+
 export const applicationFlags = {
   namespace: { ...text("Namespace of objects that name none (default: default)"), alias: "n" },
   cluster: text("A cluster description, or the output of `kubectl get nodes -o yaml` (default: 6 nodes in 3 zones)"),

@@ -32,7 +32,7 @@ it("holds for the example on virtual time, and each trial repeats in any worker"
   const faults = { "merge-steps": 1, failover: 1, pause: 1, "clock-skew": 1, "lose-lease": 1, crash: 1 }
   const flags = ["--faults", Object.keys(faults).join(), "--runs", "6", "--self-check", "--jobs", "2"]
   expect(await check("-f", scaling, ...operator, ...flags))
-    .toMatchObject({ status: 0, clock: "virtual", faults, selfCheck: { repeated: 8, divergences: [] } })
+    .toMatchObject({ status: 0, clock: "virtual", faults, selfCheck: { repeated: 11, divergences: [] } })
 })
 
 it("holds for the example in real time", async () => {
@@ -65,11 +65,13 @@ const database = "/apis/example.com/v1/namespaces/default/databases/orders"
 setInterval(() => {}, 1000)
 send("GET", "/api/v1/pods").then(async () => { ${body} })`)
   return ["-f", example("crd.yaml"), "-f", example("database.yaml"), "--quiet-seconds", "0.3", "--shrink-seconds", "0",
+    "--sequences", "0",
     "--", process.execPath, file]
 }
 
 it.concurrent.each([
-  ["operator.keeps-running", 'console.error("giving up"); process.exit(3)', "the process exited with code 3"],
+  ["operator.keeps-running", 'await send("PATCH", database, { metadata: { labels: { a: "b" } } }); process.exit(3)',
+    "the process exited with code 3"],
   ["operator.finalizer-removed", 'await send("PATCH", database, { metadata: { finalizers: ["example.com/x"] } })',
     "with the finalizer example.com/x"],
   ["operator.converges", `for (let i = 0; ; i++) { await new Promise((done) => setTimeout(done, 30))
@@ -83,6 +85,13 @@ it("is inconclusive if the controller writes nothing, and refuses a command that
   expect(await check("--runs", "0", ...program("idle", ""))).toMatchObject({ status: 5, verdict: "unknown" })
   expect(await check("-f", example("workload.scenario.yaml"), "--", join(out, "absent")))
     .toMatchObject({ status: 64, stderr: expect.stringContaining("cannot run") })
+})
+
+it("gives a set-up error with the log and a remedy for a process that does not start", async () => {
+  const { status, stderr } = await check(...program("unstarted",
+    'console.error("unable to find leader election namespace: not running in-cluster"); process.exit(1)'))
+  expect(status).toBe(64)
+  expect(stderr).toMatch(/did not start: it exited with code 1\n +unable to find.*\n.*--leader-elect=false/)
 })
 
 it.each(["SIGINT", "SIGKILL"])("leaves no process behind after %s", async (signal) => {

@@ -1,5 +1,6 @@
 /** Shrinks a failed trial, and repeats it. */
 import { Effect } from "effect"
+import { causeOf } from "#properties/harness/operator/causes.ts"
 import type { TrialPlan, TrialResult } from "#properties/harness/operator/trial.ts"
 import { type Failed, hasFailed, referenceOf, type Trials } from "#properties/harness/operator/trials.ts"
 import { fits } from "#properties/harness/operator/workload.ts"
@@ -11,11 +12,12 @@ export interface Sighting {
   /** When the first trial with this violation ended, and how many had it. */
   readonly found_ms: number
   readonly count: number
+  /** Present if `trial` is already shrunk and confirmed: the steps and faults of the first trial. */
+  readonly before?: { readonly steps: number; readonly faults: number } | undefined
 }
 
 export interface Counterexample extends Sighting {
-  /** The steps and faults of that first trial. */
-  readonly before: { readonly steps: number; readonly faults: number }
+  readonly before: NonNullable<Sighting["before"]>
   /** Of the reruns with a live process. */
   readonly tries: number
   readonly repeated: number
@@ -32,6 +34,8 @@ export interface Concluding {
 
 export const tries = 3
 
+const unreferenced = ({ reference: _reference, pace: _pace, ...plan }: TrialPlan): TrialPlan => plan
+
 /** The plan without a step, which counts from 1, and without the faults of that step. */
 const withoutStep = (plan: TrialPlan, step: number): TrialPlan => {
   const moved = (number: number): number => (number > step ? number - 1 : number)
@@ -40,7 +44,7 @@ const withoutStep = (plan: TrialPlan, step: number): TrialPlan => {
     if (fault.step === step || ("behind" in fault && fault.behind === step)) return []
     return [{ ...fault, step: moved(fault.step), ...("behind" in fault && { behind: moved(fault.behind) }) }]
   })
-  return { seed: plan.seed, workload, faults: faults.filter((fault) => fits(fault, workload)) }
+  return { ...unreferenced(plan), workload, faults: faults.filter((fault) => fits(fault, workload)) }
 }
 
 /** A plan with faults and no reference gets its own, as a scenario does. Undefined if there is none. */
@@ -64,7 +68,8 @@ const shrunk = async (given: Failed, options: Concluding): Promise<Failed> => {
     ...plan.faults.map((_, index) => ({ ...plan, faults: plan.faults.toSpliced(index, 1) })),
     ...steps.map((_, index) => withoutStep(plan, index + 2))
   ].filter(({ faults }) => faults.length > 0 || plan.faults.length === 0)
-  const isSame = (trial: TrialResult | undefined): trial is Failed => trial?.broken?.id === given.broken.id
+  const isSame = (trial: TrialResult | undefined): trial is Failed =>
+    trial?.broken?.id === given.broken.id && trial.records.every(({ refusals }) => refusals.length === 0)
   let isFound = false
   function* attempts(): Iterable<Effect.Effect<TrialResult | undefined>> {
     for (const candidate of candidates) {
@@ -82,9 +87,7 @@ const rerunsOf = async (
   { plan }: Failed,
   { signal, trials, width }: Concluding
 ): Promise<ReadonlyArray<TrialResult>> => {
-  const { faults, seed, workload } = plan
-  const plans =
-    workload.virtual === undefined ? Array.from({ length: tries }, () => plan) : [{ faults, seed, workload }]
+  const plans = plan.workload.virtual === undefined ? Array.from({ length: tries }, () => plan) : [unreferenced(plan)]
   const reruns = await Effect.runPromise(
     pool(
       width,
@@ -97,8 +100,10 @@ const rerunsOf = async (
 export const counterexampleOf = async (first: Sighting, options: Concluding): Promise<Counterexample> => {
   const { id } = first.trial.broken
   const { faults, workload } = first.trial.plan
+  if (first.before !== undefined) return { ...first, before: first.before, tries: 1, repeated: 1 }
   options.progress(1, `shrinking ${id}`)
-  const smallest = await shrunk(first.trial, options)
+  const sought = causeOf(first.trial.broken)
+  const smallest = await shrunk({ ...first.trial, plan: { ...first.trial.plan, sought } }, options)
   options.progress(1, `repeating ${id}`)
   // The two reference trials have shown a violation that needs no fault to come back.
   const isShown = workload.virtual === undefined && faults.length === 0 && first.count === 2

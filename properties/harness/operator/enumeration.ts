@@ -13,17 +13,25 @@ const skew_s = 60
 const polling_max_ms = 60_000
 
 /** Only the writes that both trials made can be aimed at. */
-const ofWrites =
-  (step: number, { conditional, writes }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
+const ofWrites = (
+  step: number,
+  { conditional, writes }: StepRecord,
+  other: StepRecord
+): ReadonlyArray<ControllerFault> =>
   writes.flatMap((request, i): ReadonlyArray<ControllerFault> => {
     const count = (all: ReadonlyArray<string>): number => all.filter((one) => one === request).length
     const nth = count(writes.slice(0, i + 1))
     if (nth > Math.min(repetitions_max, count(other.writes))) return []
-    const aim = { step, request, ...nth > 1 && { nth } }
-    const codes = conditional.includes(request) ? [500, 409, 429] as const : [500, 429] as const
-    return [{ type: "crash", ...aim }, { type: "lose-answer", ...aim }, { type: "stale-write", ...aim },
-      { type: "pause", ...aim }, ...codes.map((code) => ({ type: "refuse" as const, ...aim, code })),
-      ...namedRequest(request).verb === "delete" && nth === 1 ? [{ type: "namesake" as const, ...aim }] : []]
+    const aim = { step, request, ...(nth > 1 && { nth }) }
+    const codes = conditional.includes(request) ? ([500, 409, 429] as const) : ([500, 429] as const)
+    return [
+      { type: "crash", ...aim },
+      { type: "lose-answer", ...aim },
+      { type: "stale-write", ...aim },
+      { type: "pause", ...aim },
+      ...codes.map((code) => ({ type: "refuse" as const, ...aim, code })),
+      ...(namedRequest(request).verb === "delete" && nth === 1 ? [{ type: "namesake" as const, ...aim }] : [])
+    ]
   })
 
 const ofStep = ({ hasReplicas, trials: [records] }: Reference, step: number): ReadonlyArray<ControllerFault> => {
@@ -32,23 +40,30 @@ const ofStep = ({ hasReplicas, trials: [records] }: Reference, step: number): Re
   const everWatched = new Set(records.flatMap((one) => one.watched))
   return [
     ...watched.flatMap((resource) =>
-      (["hold-watch", "expire-watch"] as const).map((type) => ({ type, step, resource }))),
-    ...timedChange_ms <= polling_max_ms ? [{ type: "merge-steps" as const, step }] : [], { type: "downtime", step },
+      (["hold-watch", "expire-watch"] as const).map((type) => ({ type, step, resource }))
+    ),
+    ...(timedChange_ms <= polling_max_ms ? [{ type: "merge-steps" as const, step }] : []),
+    { type: "downtime", step },
     ...[step - 1, step - 2].flatMap((behind) =>
-      (records[behind - 1]?.changed ?? []).filter((one) => everWatched.has(one))
-      .map((resource) => ({ type: "stale-restart" as const, step, resource, behind }))),
-    ...before.holdsLease ? [{ type: "lose-lease" as const, step }] : [],
-    ...before.holdsLease && hasReplicas ? [{ type: "failover" as const, step }] : [],
+      (records[behind - 1]?.changed ?? [])
+        .filter((one) => everWatched.has(one))
+        .map((resource) => ({ type: "stale-restart" as const, step, resource, behind }))
+    ),
+    ...(before.holdsLease ? [{ type: "lose-lease" as const, step }] : []),
+    ...(before.holdsLease && hasReplicas ? [{ type: "failover" as const, step }] : []),
     { type: "restart-api-server", step },
-    ...before.nodes.slice(0, 1).flatMap((node) =>
-      (["lose-node", "kill-containers"] as const).map((type) => ({ type, step, node })))
+    ...before.nodes
+      .slice(0, 1)
+      .flatMap((node) => (["lose-node", "kill-containers"] as const).map((type) => ({ type, step, node })))
   ]
 }
 
 /** Takes one item of each group in turn. */
 const interleaved = <A>(items: ReadonlyArray<A>, groupOf: (item: A) => string): ReadonlyArray<A> =>
-  [...groupBy(items, groupOf).values()].flatMap((group) => group.map((item, turn) => ({ item, turn })))
-    .sort((a, b) => a.turn - b.turn).map(({ item }) => item)
+  [...groupBy(items, groupOf).values()]
+    .flatMap((group) => group.map((item, turn) => ({ item, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ item }) => item)
 
 /** A fault at a creation or a deletion does more harm than one at an update, which the controller simply repeats. */
 const verbRank = (fault: ControllerFault): number => {
@@ -66,27 +81,42 @@ const sortOf = (fault: ControllerFault): string => {
 }
 
 /** A short campaign tries every type of fault, and each type on every sort of request, before it repeats one. */
-export const enumerated =
-  (workload: Workload, reference: Reference): ReadonlyArray<ControllerFault> => {
+export const enumerated = (workload: Workload, reference: Reference): ReadonlyArray<ControllerFault> => {
   const [first, second] = reference.trials
   const all = [
     ...first.flatMap((record, i) => [...ofWrites(i + 1, record, second[i]!), ...ofStep(reference, i + 1)]),
     ...first.flatMap((_, i) =>
-      [skew_s, -skew_s].map((seconds) => ({ type: "clock-skew" as const, step: i + 1, seconds }))),
-    ...recreation(workload.application).length > 0 ? [{ type: "recreate" as const, step: 1 }] : []
+      [skew_s, -skew_s].map((seconds) => ({ type: "clock-skew" as const, step: i + 1, seconds }))
+    ),
+    ...(recreation(workload).length > 0 ? [{ type: "recreate" as const, step: 1 }] : [])
   ].filter((fault) => fits(fault, workload))
-  const byType = groupBy(all.toSorted((a, b) => verbRank(a) - verbRank(b)), ({ type }) => type)
-  return interleaved([...byType.values()].flatMap((own) => interleaved(own, sortOf)), ({ type }) => type)
+  const byType = groupBy(
+    all.toSorted((a, b) => verbRank(a) - verbRank(b)),
+    ({ type }) => type
+  )
+  return interleaved(
+    [...byType.values()].flatMap((own) => interleaved(own, sortOf)),
+    ({ type }) => type
+  )
 }
 
 /** These faults replace the process or hide a whole step, so a trial has one of them at most. */
 const isExclusive = ({ type }: ControllerFault): boolean =>
-  ["merge-steps", "downtime", "lose-lease", "stale-restart", "recreate", "restart-api-server", "failover", "pause"]
-    .includes(type)
+  [
+    "merge-steps",
+    "downtime",
+    "lose-lease",
+    "stale-restart",
+    "recreate",
+    "restart-api-server",
+    "failover",
+    "pause"
+  ].includes(type)
 
 /** Two or three of the enumerated faults. `below` draws an integer below its argument. */
 export const combination = (
-  faults: ReadonlyArray<ControllerFault>, below: (bound: number) => number
+  faults: ReadonlyArray<ControllerFault>,
+  below: (bound: number) => number
 ): ReadonlyArray<ControllerFault> => {
   const drawn = [...new Set(Array.from({ length: 2 + below(2) }, () => faults[below(faults.length)]!))]
   return drawn.filter((one) => !isExclusive(one) || drawn.find(isExclusive) === one).sort((a, b) => a.step - b.step)

@@ -4,7 +4,7 @@ import { ignoresWorkload } from "#properties/harness/operator/exercise.ts"
 import { trialWorkload } from "#properties/harness/operator/workload.ts"
 
 const workload = {
-  application: { objects: [{ metadata: { name: "orders" } }] },
+  initial: [{ metadata: { name: "orders" } }],
   steps: [{ type: "scale" }],
   checks: {}
 }

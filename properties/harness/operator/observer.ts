@@ -3,13 +3,14 @@ import type { Mutation } from "#impl/client/recorder.ts"
 import type { CallResult } from "#impl/client/transport.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { StepRecord, Violation } from "#properties/harness/operator/reference.ts"
 import { namedRequest, requestName } from "#properties/harness/operator/request-name.ts"
 import { type Change, isHeartbeat, StateTracker } from "#properties/harness/operator/state.ts"
 import { durationOf } from "#properties/harness/run/script/faults.ts"
 import type { Clock } from "#properties/harness/serve/clock.ts"
 import { canConflict } from "#properties/harness/serve/interceptor.ts"
+import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { isChange } from "#properties/history.ts"
 
 /** ASSUMED: far more than the retries of an exponential backoff, and 8 seconds at client-go's default rate. */
@@ -39,6 +40,8 @@ export class Observer {
   readonly revisions: Array<Map<string, number>> = []
   /** The changes of the state in this step, each with a reading of the clock. */
   changes: Array<Change & { readonly at_ms: number }> = []
+  /** The controller's writes in this step, each with a reading of the clock. */
+  timedWrites: Array<{ readonly request: string; readonly at_ms: number }> = []
   readonly #clock: Clock
   /** The resources that the running process has watched. A client reopens each watch every few minutes. */
   readonly #opened = new Set<string>()
@@ -48,7 +51,7 @@ export class Observer {
   readonly #repeated = new Map<string, { readonly times: number; readonly version: number; readonly at_ms: number }>()
   /** The uids of the objects that were created since the cluster last settled. */
   readonly #recent = new Set<string>()
-  #writes: Array<string> = []
+  #created: Array<{ readonly resource: string; readonly object: ApiObject }> = []
   #conditional: Array<string> = []
   #watched = new Set<string>()
 
@@ -60,7 +63,8 @@ export class Observer {
   beginStep(): void {
     this.revisions.push(new Map())
     this.changes = []
-    this.#writes = []
+    this.timedWrites = []
+    this.#created = []
     this.#conditional = []
     this.#watched = new Set()
   }
@@ -79,10 +83,23 @@ export class Observer {
     return new Map([...this.#deleted].map(([key, uids]) => [key, uids.size]))
   }
 
-  record(): Omit<StepRecord, "holdsLease" | "nodes"> {
-    return { state: this.tracker.state, writes: [...this.#writes], conditional: [...this.#conditional],
+  record(
+    cluster: LiveCluster
+  ): Pick<StepRecord, "changed" | "conditional" | "created" | "deletions" | "watched" | "writes"> {
+    const created = this.#created.flatMap(({ object: { metadata }, resource }) => {
+      const object = cluster.committed(resource).get(keyOf({ metadata }))
+      return object === undefined
+        ? []
+        : { key: this.tracker.keyFor(resource, metadata.namespace, metadata.name), object }
+    })
+    return {
+      writes: this.timedWrites.map(({ request }) => request),
+      conditional: [...this.#conditional],
       deletions: this.deletions,
-      changed: [...this.revisions.at(-1)!.keys()], watched: [...this.#watched] }
+      created,
+      changed: [...this.revisions.at(-1)!.keys()],
+      watched: [...this.#watched]
+    }
   }
 
   onEvent(line: Line): void {
@@ -121,7 +138,9 @@ export class Observer {
       this.#opened.add(request.resource)
       this.lastProgress_ms = this.lastTraffic_ms
     }
-    for (const { metadata: { name, namespace = "", uid } } of objects) {
+    for (const {
+      metadata: { name, namespace = "", uid }
+    } of objects) {
       const key = `${request.resource} ${namespace}/${name}`
       this.#seen.set(key, (this.#seen.get(key) ?? new Set<string>()).add(uid))
     }
@@ -129,15 +148,23 @@ export class Observer {
 
   /** Returns the write's text, and which one of those it is in this step. */
   onWrite(write: Mutation): { readonly request: string; readonly nth: number } {
-    const { generateName, name: given } = "object" in write ? write.object.metadata as ApiObject["metadata"] : {}
+    const { generateName, name: given } = "object" in write ? (write.object.metadata as ApiObject["metadata"]) : {}
     const name = "name" in write ? write.name : given || `${generateName ?? ""}*`
     const subresource = "subresource" in write ? write.subresource : undefined
     const key = this.tracker.pathFor(write.namespace, name)
     const request = requestName({ verb: write.verb, resource: write.resource, subresource, key })
     this.lastWrite_ms = this.#clock.now_ms()
-    this.#writes.push(request)
+    this.timedWrites.push({ request, at_ms: this.lastWrite_ms })
     if (canConflict(write)) this.#conditional.push(request)
-    return { request, nth: this.#writes.filter((one) => one === request).length }
+    return { request, nth: this.timedWrites.filter((write) => write.request === request).length }
+  }
+
+  /** Receives the API server's response to a write. */
+  onWritten({ resource }: Mutation, result: CallResult): void {
+    if (result.type !== "object") return
+    const object = result.object as ApiObject
+    this.tracker.onWritten(object.metadata.uid, result.code === 201)
+    if (result.code === 201) this.#created.push({ resource, object })
   }
 
   /** Counts a write that came while no fault was in force. */
@@ -147,25 +174,37 @@ export class Observer {
     this.#repeated.set(request, { times, version, at_ms })
     if (times < hotLoop_writes) return undefined
     const { key, resource } = namedRequest(request)
-    return { id: "operator.no-hot-loop", objects: [this.tracker.refFor(resource, key)],
-      message: `the controller sent "${request}" ${times} times in a row, and nothing but timestamps changed` }
+    return {
+      id: "operator.no-hot-loop",
+      objects: [this.tracker.refFor(resource, key)],
+      message: `the controller sent "${request}" ${times} times in a row, and nothing but timestamps changed`
+    }
   }
 
   /** Call when a deletion arrives. The returned function gets its result. */
   deleting(write: Mutation & { readonly verb: "delete" }): (result: CallResult) => Violation | undefined {
     const { name, namespace, resource } = write
-    const seen = [...this.#seen.get(`${resource} ${namespace}/${name}`) ?? []]
+    const seen = [...(this.#seen.get(`${resource} ${namespace}/${name}`) ?? [])]
     return (result) => {
-      const uid = result.type === "object" ? result.object.metadata.uid
-        : result.type === "status" && result.status.status === "Success" ? result.status.details?.uid : undefined
+      const uid =
+        result.type === "object"
+          ? result.object.metadata.uid
+          : result.type === "status" && result.status.status === "Success"
+            ? result.status.details?.uid
+            : undefined
       if (uid === undefined) return undefined
       const key = this.tracker.keyFor(resource, namespace, name)
       // Nothing is lost with an object that the controller created and deleted again before it was done.
       if (!this.#recent.has(uid)) this.#deleted.set(key, (this.#deleted.get(key) ?? new Set<string>()).add(uid))
-      return seen.length === 0 || seen.includes(uid) ? undefined : { id: "operator.deletes-observed-uid",
-        objects: [this.tracker.refFor(resource, this.tracker.pathFor(namespace, name))],
-        message: `the controller deleted ${key} with the uid ${uid}, but it had seen only the uid ${seen.at(-1)}; ` +
-          "a uid precondition prevents that" }
+      return seen.length === 0 || seen.includes(uid)
+        ? undefined
+        : {
+            id: "operator.deletes-observed-uid",
+            objects: [this.tracker.refFor(resource, this.tracker.pathFor(namespace, name))],
+            message:
+              `the controller deleted ${key} with the uid ${uid}, but it had seen only the uid ${seen.at(-1)}; ` +
+              "a uid precondition prevents that"
+          }
     }
   }
 }

@@ -68,7 +68,7 @@ it("reports a deletion that the reference did not make", () => {
 
 it("aims faults at the writes of both reference trials, creations first", () => {
   const writes = ["update widgets/status default/a", "create secrets default/a"]
-  const faults = enumerated({ steps: [], application: { objects: [] } },
+  const faults = enumerated({ steps: [], initial: [], application: { objects: [] } },
     new Reference([record([], { writes: [...writes, "patch pods default/once"] })], [record([], { writes })]))
   expect(faults.filter(({ type }) => type === "crash").map(({ request }) => request)).toEqual(writes.toReversed())
   expect(faults.flatMap(({ code }) => code ?? [])).not.toContain(409)

@@ -1,4 +1,5 @@
 /** What two trials without faults agree on, and how another trial differs from that. */
+import type { ApiObject } from "#model/kinds.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { differingPaths, type Entry, type State } from "#properties/harness/operator/state.ts"
 import type { ObjectRef } from "#properties/object-ref.ts"
@@ -10,6 +11,8 @@ export interface Violation {
   /** Without uids and generated names, so that two trials can agree on them. */
   readonly objects?: ReadonlyArray<ObjectRef>
   readonly field?: string
+  /** True if it gives only a warning, although its property is not advisory. */
+  readonly isAdvice?: boolean
 }
 
 /** One object or field that violates a property. */
@@ -23,6 +26,12 @@ interface Difference {
 /** What a trial saw in one step. */
 export interface StepRecord {
   readonly state: State
+  readonly isFailing: boolean
+  readonly isCutOff: boolean
+  /** The objects for which the API server refused a generated step. */
+  readonly refusals: ReadonlyArray<{ readonly subject: string; readonly message: string }>
+  /** The objects that the controller created in this step, as they were stored at its end. */
+  readonly created: ReadonlyArray<{ readonly key: string; readonly object: ApiObject }>
   /** The controller's writes in order, as "create secrets default/db". */
   readonly writes: ReadonlyArray<string>
   /** Those of them that had a precondition. */
@@ -56,12 +65,24 @@ const shown_max = 4
 const clipped = (value: string | undefined): string =>
   value === undefined ? "absent" : JSON.stringify(value.length > 60 ? `${value.slice(0, 59)}…` : value)
 const joined = (all: ReadonlyArray<string>): string =>
-  [...all.slice(0, shown_max), ...all.length > shown_max ? [`and ${all.length - shown_max} more`] : []].join("; ")
+  [...all.slice(0, shown_max), ...(all.length > shown_max ? [`and ${all.length - shown_max} more`] : [])].join("; ")
 
 /** The values of each field over the objects of one key. */
 const fieldsOf = (entries: ReadonlyArray<Entry> = []): ReadonlyMap<string, string> =>
-  new Map([...groupBy(entries.flatMap(({ fields }) => [...fields]), ([path]) => path)]
-    .map(([path, all]) => [path, all.map(([, value]) => value).sort().join(", ")]))
+  new Map(
+    [
+      ...groupBy(
+        entries.flatMap(({ fields }) => [...fields]),
+        ([path]) => path
+      )
+    ].map(([path, all]) => [
+      path,
+      all
+        .map(([, value]) => value)
+        .sort()
+        .join(", ")
+    ])
+  )
 
 /** The first difference decides the property and the field. */
 const violationOf = (differences: ReadonlyArray<Difference>): Violation | undefined => {
@@ -73,10 +94,16 @@ const violationOf = (differences: ReadonlyArray<Difference>): Violation | undefi
 }
 
 export const blockedIn = (state: State): Violation | undefined =>
-  violationOf(state.filter(({ blockedBy }) => blockedBy.length > 0).map(({ blockedBy, key, ref }) => ({
-    id: "operator.finalizer-removed", ref, field: "metadata.finalizers",
-    text: `${key} is still terminating, with the finalizer ${blockedBy.join(", ")}`
-  })))
+  violationOf(
+    state
+      .filter(({ blockedBy }) => blockedBy.length > 0)
+      .map(({ blockedBy, key, ref }) => ({
+        id: "operator.finalizer-removed",
+        ref,
+        field: "metadata.finalizers",
+        text: `${key} is still terminating, with the finalizer ${blockedBy.join(", ")}`
+      }))
+  )
 
 const countDifference = ({ key, ref }: Entry, should: number, does: number): Difference => {
   if (does < should) {
@@ -95,8 +122,11 @@ const valuesText = ({ kind }: ObjectRef, actual: string | undefined, wanted: str
 }
 
 /** The properties that compare states, the most specific first. */
-export const precedence: ReadonlyArray<OperatorProperty> =
-  ["operator.nothing-created-twice", "operator.nothing-leaked", "operator.end-state-matches"]
+export const precedence: ReadonlyArray<OperatorProperty> = [
+  "operator.nothing-created-twice",
+  "operator.nothing-leaked",
+  "operator.end-state-matches"
+]
 
 const timesText = (times: number): string => ["never", "once"][times] ?? `${times} times`
 
@@ -111,7 +141,9 @@ export class Reference {
   readonly #varying: ReadonlyArray<Varying>
 
   constructor(
-    first: ReadonlyArray<StepRecord>, second: ReadonlyArray<StepRecord>, varying: ReadonlyArray<Varying> = []
+    first: ReadonlyArray<StepRecord>,
+    second: ReadonlyArray<StepRecord>,
+    varying: ReadonlyArray<Varying> = []
   ) {
     this.#varying = varying
     this.#scheduled = new Set([...first, ...second].flatMap(({ scheduled = [] }) => scheduled))
@@ -133,6 +165,15 @@ export class Reference {
     }
   }
 
+  /** `unstable`, and the families in which names differ. */
+  get instability(): ReadonlySet<string> {
+    return new Set([...this.unstable, ...this.#unnamed])
+  }
+
+  get scheduled(): ReadonlyArray<string> {
+    return [...this.#scheduled]
+  }
+
   /** True if the controller elects a leader, and each of its processes has an identity of its own. */
   get hasReplicas(): boolean {
     return this.trials[0].at(-1)?.identity !== this.trials[1].at(-1)?.identity
@@ -148,8 +189,14 @@ export class Reference {
 
   #grouped(state: State): ReadonlyMap<string, ReadonlyArray<Entry>> {
     const compared = state.filter(({ family, ref }) => !this.#scheduled.has(family) && !this.#varies(ref))
-    return groupBy(compared.map((entry) => this.#named.has(entry.key) || !this.#unnamed.has(entry.family) ? entry
-      : { ...entry, key: entry.family, ref: { ...entry.ref, name: "*" }, fields: new Map() }), ({ key }) => key)
+    return groupBy(
+      compared.map((entry) =>
+        this.#named.has(entry.key) || !this.#unnamed.has(entry.family)
+          ? entry
+          : { ...entry, key: entry.family, ref: { ...entry.ref, name: "*" }, fields: new Map() }
+      ),
+      ({ key }) => key
+    )
   }
 
   /** Compares a state with that after the step, which counts from 0. */
@@ -159,7 +206,7 @@ export class Reference {
       .filter((key) => !this.unstable.has(key))
       .flatMap((key) => this.#differences(expected.get(key) ?? [], found.get(key) ?? []))
       .sort((a, b) => precedence.indexOf(a.id) - precedence.indexOf(b.id))
-    return differences.length === 0 ? undefined : blockedIn(state) ?? violationOf(differences)
+    return differences.length === 0 ? undefined : (blockedIn(state) ?? violationOf(differences))
   }
 
   /** Compares the objects of one key. */
@@ -170,12 +217,15 @@ export class Reference {
     const wanted = fieldsOf(expected)
     const actual = fieldsOf(found)
     // A controller may add a condition only once it has been true, or after an error.
-    const isOptional = (path: string): boolean => path.startsWith("status.conditions.")
-      && (!wanted.has(path) || (!actual.has(path) && wanted.get(path) === "False"))
+    const isOptional = (path: string): boolean =>
+      path.startsWith("status.conditions.") &&
+      (!wanted.has(path) || (!actual.has(path) && wanted.get(path) === "False"))
     return differingPaths(wanted, actual)
       .filter((field) => !this.unstable.has(`${key} ${field}`) && !isOptional(field) && !this.#varies(ref, field))
       .map((field) => ({
-        id: "operator.end-state-matches", ref, field,
+        id: "operator.end-state-matches",
+        ref,
+        field,
         text: `${key} ${field} ${valuesText(ref, actual.get(field), wanted.get(field))}`
       }))
   }

@@ -5,7 +5,12 @@
 import { groupBy } from "#properties/group-by.ts"
 import { periodic_ms } from "#properties/harness/operator/observer.ts"
 import type { StepRecord, Violation } from "#properties/harness/operator/reference.ts"
-import { currentViolation, type Expectation, notConverged } from "#properties/harness/operator/settle.ts"
+import {
+  currentViolation,
+  type Expectation,
+  reportNotConverged,
+  reportWrong
+} from "#properties/harness/operator/settle.ts"
 import { type Stage, unchanged_min_ms } from "#properties/harness/operator/stage.ts"
 import type { PendingTimer } from "#properties/harness/virtual-time/process.ts"
 import type { Simulation } from "#properties/harness/virtual-time/simulation.ts"
@@ -35,6 +40,10 @@ export interface Settled extends Required<Pick<StepRecord, "ended_ms" | "timedCh
 const effect_ms = 1_000
 /** ASSUMED: a repair by an earlier timer is an ordinary retry. */
 const retry_max_ms = 60_000
+/** ASSUMED: longer than the usual interval at which a controller polls for progress. */
+const quickHorizon_ms = 32_000
+/** The same for a controller with a schedule, whose finest step is a minute. */
+const scheduledHorizon_ms = 62_000
 /** Changes without a break are a violation after this time, or after a minute if there are very many. */
 const changing_max = { duration_ms: 600_000, changes: 2_000, earliest_ms: 60_000 }
 /** After a violation, timers up to this far ahead are fired early, to see whether one repairs the state. */
@@ -85,8 +94,9 @@ export class VirtualSettling {
     const wrong = this.#wrong()
     if (stage.signal.aborted) return { ...timing, repair: undefined }
     if (wrong === undefined) return { ...timing, repair: this.#repair }
-    stage.violated(wrong)
-    return { ...timing, repair: stage.signal.aborted ? await this.#laterRepair(wrong) : undefined }
+    await reportWrong(stage, this.#expectation, wrong)
+    const looksAhead = stage.signal.aborted && this.#expectation.explained === undefined
+    return { ...timing, repair: looksAhead ? await this.#laterRepair(wrong) : undefined }
   }
 
   /** Waits until the controller is able to work and nothing changes for a moment. Returns false if that never comes. */
@@ -106,20 +116,20 @@ export class VirtualSettling {
       return this.#now_ms - began_ms > (hasMany ? changing_max.earliest_ms : changing_max.duration_ms)
     }
     await stage.until(() => isBreak() || isOverdue())
-    if (!isBreak()) stage.violated(notConverged(stage, this.#now_ms - began_ms, this.#wrong()))
+    if (!isBreak()) reportNotConverged(stage, this.#now_ms - began_ms, this.#wrong())
     return isBreak()
   }
 
   /** Returns true at the next change or fault, and false at the end of the step. */
   async #awaitChange(began_ms: number): Promise<boolean> {
     const stage = this.#stage
-    const { awaitsTimers, horizon_ms, isKnown } = this.#expectation
+    const { awaitsTimers, horizon_ms, isQuick } = this.#expectation
     const wrong = this.#wrong()
     if (wrong === undefined && !awaitsTimers) return false
     const since_ms = this.#disturbed_ms
-    const right_ms = isKnown ? unchanged_min_ms.expected : unchanged_min_ms.unknown
-    const cluster_ms = wrong === undefined ? right_ms : unchanged_min_ms.wrong
-    const horizonEnd_ms = began_ms + horizon_ms
+    const cluster_ms = this.#clusterTime_ms(wrong)
+    const quick_ms = stage.workload.scheduled?.length ? scheduledHorizon_ms : quickHorizon_ms
+    const horizonEnd_ms = began_ms + (isQuick?.(wrong) === true ? Math.min(quick_ms, horizon_ms) : horizon_ms)
     // The cluster gets its own time after each change, but changes on a schedule must not prolong the step for ever.
     const clusterEnd_ms = Math.min(since_ms, horizonEnd_ms) + cluster_ms
     const { version } = stage.observer.tracker
@@ -134,6 +144,14 @@ export class VirtualSettling {
       return true
     }
     return false
+  }
+
+  /** How long the cluster gets after a change. */
+  #clusterTime_ms(wrong: Violation | undefined): number {
+    const { isKnown, isQuick } = this.#expectation
+    if (isQuick?.(undefined) === true) return unchanged_min_ms[this.#stage.isClusterBusy ? "unknown" : "expected"]
+    if (wrong !== undefined) return unchanged_min_ms.wrong
+    return unchanged_min_ms[isKnown ? "expected" : "unknown"]
   }
 
   #noteCause(timers: ReadonlyArray<PendingTimer>, wrong: Violation | undefined, since_ms: number): void {

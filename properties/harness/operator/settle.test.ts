@@ -26,6 +26,7 @@ const violationWith = async (events: ReadonlyArray<object>, right_s: number, qui
     clock,
     observer,
     busy: 0,
+    requests: { version: 0 },
     isWorking: true,
     workload: { quiet_ms, skipsTime: false },
     get unchanged_ms() {

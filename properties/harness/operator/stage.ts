@@ -1,20 +1,24 @@
 /** The cluster, the server and the process of one trial, and the waiting for them. */
 import { createHash, type Hash } from "node:crypto"
+import { dirname } from "node:path"
 import { Effect, Exit, Scope } from "effect"
 import type { Line } from "#model/events.ts"
-import { scriptChecks } from "#properties/harness/application/checks.ts"
-import { runInputFor } from "#properties/harness/application/run-input.ts"
-import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { causeOf } from "#properties/harness/operator/causes.ts"
+import { Requests } from "#properties/harness/operator/checks/requests.ts"
+import { ControllerLog } from "#properties/harness/operator/log.ts"
+import { Installation } from "#properties/harness/operator/shipped/installation.ts"
+import { hasRbac, trialChecks, trialInput } from "#properties/harness/operator/trial-input.ts"
+import type { Invocation } from "#properties/harness/serve/supervisor.ts"
+import { isAdvisory } from "#properties/operator.ts"
 import { Observer } from "#properties/harness/operator/observer.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type Clock, poll_ms, realClock } from "#properties/harness/serve/clock.ts"
 import { type Interception, Interceptor } from "#properties/harness/serve/interceptor.ts"
-import { LiveCluster, startingNow } from "#properties/harness/serve/live-cluster.ts"
+import { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { OwnedController } from "#properties/harness/serve/owned-controller.ts"
 import { type Endpoint, endpoint } from "#properties/harness/serve/private-server.ts"
-import { sessionInput } from "#properties/harness/serve/session-input.ts"
 import type { Step, Warning } from "#model/events/steps.ts"
 
 export interface StageOptions {
@@ -25,6 +29,14 @@ export interface StageOptions {
   readonly onWrite: Interception["onWrite"]
   readonly onExit: (how: string, replica: number) => void
   readonly hasDigest: boolean
+  /** The causes of the violations after which the trial goes on. */
+  readonly tolerated: ReadonlySet<string>
+  readonly onPanic: () => void
+}
+
+export interface Rejection {
+  readonly subject: string
+  readonly message: string
 }
 
 /** ASSUMED: by then a controller has reacted to an event. If it has not, simulated time merely passes sooner. */
@@ -35,19 +47,12 @@ export const unchanged_min_ms = { expected: 5_000, unknown: 90_000, wrong: 600_0
 export const quietPeriods = { patience: 5, limit: 30 }
 /** ASSUMED: the simulated time in which most requests are answered. It passes at once, which saves many timers. */
 const latency_ms = 20
+/** ASSUMED: far longer than a kubelet waits between two attempts to mount a volume. */
+const podStart_ms = 180_000
 const noFiles = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
 const hasTimeLimit = (step: Step | undefined): boolean =>
   ["advance", "wait", "drain", "upgrade"].some((type) => type === step?.type)
-
-const inputOf = (workload: Workload, seed: number, rootCertificate: string, clock: Clock): RunInput => {
-  const { application, checks, steps } = workload
-  const { healed_ms, script } = runInputFor(application, steps, seed, checks)
-  const { topology, ...input } = startingNow(sessionInput(seed, { topology: application.topology }), clock)
-  // A server that is behind is simulated by lists at old revisions, so etcd keeps them.
-  return { ...input, healed_ms, script: { ...script!, isLive: true },
-    topology: { ...topology, rbac: false, rootCertificate, etcdCompaction_ms: input.safety_ms } }
-}
 
 export class Stage {
   readonly workload: Workload
@@ -58,9 +63,18 @@ export class Stage {
   readonly controller: OwnedController
   /** Of all events. */
   readonly digest: Hash | undefined
-  /** The API server's refusals of the manifests. */
+  readonly log: ControllerLog
+  readonly requests: Requests
   readonly warnings: Array<Warning> = []
-  readonly rejections: Array<{ readonly subject: string; readonly message: string }> = []
+  /** The API server's refusals of the manifests, and those of the current step. */
+  readonly rejections: Array<Rejection> = []
+  refusals: Array<Rejection> = []
+  /** The violations that did not end the trial, one for each step and cause: advisory and tolerated ones. */
+  readonly noted = new Map<string, { readonly violation: Violation; readonly step: number }>()
+  /** Why the controller could not start. */
+  startFailure: string | undefined
+  /** True while the version before an upgrade runs. Its violations do not count. */
+  isOlder = false
   /** Aborted at the first violation, and by Ctrl-C. */
   readonly signal: AbortSignal
   /** The faults that are in force. */
@@ -69,19 +83,29 @@ export class Stage {
   readonly #options: StageOptions
   /** Holds the server, the kubeconfig and the process. */
   readonly #scope: Scope.Closeable
+  readonly #installation: Installation | undefined
   readonly #checked: ReadonlySet<string>
   #steps = { allowed: 0, returned: 0 }
   #openStep: Step | undefined
   /** The error of the last call of a webhook in this step, if that failed. */
   #webhookError: string | undefined
+  #stepBegan_ms = 0
   #failure: unknown
 
   static open(options: StageOptions): Promise<Stage> {
     const scope = Scope.makeUnsafe()
-    const { seed, signal, workload: { virtual } } = options
+    const {
+      seed,
+      signal,
+      workload,
+      workload: { virtual }
+    } = options
     let stage: Stage
-    return endpoint(false, virtual && { ...virtual, seed, signal, onFailure: (error) => stage.fail(error) }).pipe(
-      Effect.map((opened) => stage = new Stage(options, opened, scope)),
+    return endpoint(
+      hasRbac(workload),
+      virtual && { ...virtual, seed, signal, onFailure: (error) => stage.fail(error) }
+    ).pipe(
+      Effect.map((opened) => (stage = new Stage(options, opened, scope))),
       Scope.provide(scope),
       Effect.onError(() => Scope.close(scope, Exit.void)),
       Effect.runPromise
@@ -89,25 +113,58 @@ export class Stage {
   }
 
   constructor(options: StageOptions, opened: Endpoint, scope: Scope.Closeable) {
-    const { certificate, kubeconfig, server, simulation } = opened
-    const { onExit, onWrite, seed, signal, workload } = this.#options = options
+    const { api, certificate, kubeconfig, server, simulation } = opened
+    const { onExit, onWrite, seed, signal, workload } = (this.#options = options)
     this.workload = workload
     this.clock = simulation?.clock ?? realClock
     this.digest = options.hasDigest ? createHash("sha256") : undefined
-    const input = inputOf(workload, seed, certificate, this.clock)
-    const observer = this.observer = new Observer(input.topology.workers.map(({ name }) => name), this.clock)
+    const input = trialInput(workload, seed, certificate, this.clock)
+    const observer = (this.observer = new Observer(
+      input.topology.workers.map(({ name }) => name),
+      this.clock
+    ))
     this.#scope = scope
     this.signal = AbortSignal.any([signal, this.#ended.signal])
-    const checks = scriptChecks(input.script!, workload.choice)
+    const checks = trialChecks(workload, input.script!)
+    const {
+      executable: { command },
+      shipped
+    } = workload
+    const onFailure = (error: unknown): void => this.fail(error)
     this.#checked = new Set(checks.properties.map(({ id }) => id))
-    this.cluster = new LiveCluster({ input, checks, simulation, files: noFiles, onEvent: (line) => this.#onEvent(line),
-      onViolation: () => this.#ended.abort(), onFailure: (error) => this.fail(error) })
-    this.interceptor = new Interceptor(this.cluster, { onWrite, onTraffic: observer.onTraffic.bind(observer),
-      keepsWatches: workload.skipsTime, onSent: () => workload.skipsTime && void this.cluster.advance(latency_ms) })
+    this.cluster = new LiveCluster({
+      input,
+      checks,
+      simulation,
+      files: noFiles,
+      onEvent: (line) => this.#onEvent(line),
+      onViolation: () => this.#ended.abort(),
+      onFailure,
+      webhookPorts: shipped?.webhookPorts
+    })
+    const { cluster } = this
+    this.#installation =
+      shipped && new Installation({ shipped, cluster, api, directory: dirname(kubeconfig), onFailure })
+    this.log = new ControllerLog(this.clock)
+    this.requests = new Requests(cluster, observer.tracker)
+    this.interceptor = new Interceptor(this.cluster, {
+      onWrite,
+      onTraffic: observer.onTraffic.bind(observer),
+      onResult: (request, result) => this.requests.onResult(request, result),
+      keepsWatches: workload.skipsTime,
+      onSent: () => workload.skipsTime && void this.cluster.advance(latency_ms)
+    })
     server?.serve(this.interceptor)
-    const { command } = workload
-    this.controller = new OwnedController({ scope, cluster: this.cluster, command, kubeconfig, onExit,
-      backendFor: (replica) => this.interceptor.forReplica(replica) })
+    this.controller = new OwnedController({
+      scope,
+      cluster: this.cluster,
+      command,
+      kubeconfig,
+      onExit,
+      onLine: (text) => this.log.add(text) && options.onPanic(),
+      invocationFor: (replica) => this.#invocation(kubeconfig, replica),
+      backendFor: (replica) => this.interceptor.forReplica(replica)
+    })
   }
 
   /** False while the process starts, or waits for its Lease. */
@@ -115,10 +172,44 @@ export class Stage {
     return this.observer.isReading && !this.controller.isStandby
   }
 
-  /** Ends the trial, unless --only or --skip leaves the property out. */
+  /** True while a pod is starting, or an object is being deleted. */
+  get isClusterBusy(): boolean {
+    return this.observer.tracker.state.some(
+      ({ fields, ref }) =>
+        fields.has("metadata.terminating") || (ref.kind === "Pod" && fields.get("status.conditions.Ready") !== "True")
+    )
+  }
+
+  /** False if --only or --skip leaves the property out. */
+  checks(id: Violation["id"]): boolean {
+    return this.#checked.has(id) && !this.isOlder
+  }
+
+  /** True if the violation would end the trial. */
+  counts(violation: Violation): boolean {
+    const { id } = violation
+    if ((isAdvisory(id) || violation.isAdvice === true) && !this.workload.enforced.includes(id)) return false
+    return this.checks(id) && !this.#options.tolerated.has(causeOf(violation))
+  }
+
+  /** Ends the trial without a violation. */
+  end(): void {
+    this.#ended.abort()
+  }
+
+  cannotStart(cause: string): void {
+    if (!this.signal.aborted) this.startFailure = cause
+    this.#ended.abort()
+  }
+
+  /** Ends the trial if the violation counts. */
   violated(violation: Violation | undefined): void {
-    if (violation === undefined || this.signal.aborted || !this.#checked.has(violation.id)) return
-    this.cluster.note({ type: "operator.violated", ...violation })
+    if (violation === undefined || this.signal.aborted || !this.checks(violation.id)) return
+    const step = this.observer.revisions.length
+    const key = `${step} ${causeOf(violation)}`
+    if (!this.counts(violation)) return void this.noted.set(key, this.noted.get(key) ?? { violation, step })
+    const { isAdvice: _isAdvice, ...event } = violation
+    this.cluster.note({ type: "operator.violated", ...event })
     this.#ended.abort()
   }
 
@@ -129,9 +220,26 @@ export class Stage {
   }
 
   async start(): Promise<void> {
+    await this.#awaitPod()
     if (this.signal.aborted) return
     this.observer.processStarts()
     await this.controller.start()
+  }
+
+  async #awaitPod(): Promise<void> {
+    const installation = this.#installation
+    if (installation === undefined || this.signal.aborted || installation.hasPod()) return
+    await installation.issueCertificates()
+    const end_ms = this.cluster.elapsed_ms + podStart_ms
+    await this.until(() => installation.hasPod() || this.cluster.elapsed_ms > end_ms)
+    if (!installation.hasPod()) this.cannotStart(installation.whyNoPod)
+  }
+
+  /** The older version may need permissions that the manifests no longer give. */
+  #invocation(kubeconfig: string, replica: number): Invocation {
+    const { executable, older } = this.workload
+    const chosen = this.isOlder ? older! : executable
+    return this.#installation?.invocation(chosen, replica, this.isOlder) ?? { command: chosen.command, kubeconfig }
   }
 
   /** The simulated time since the state last changed. It is negative while a fault of the cluster lasts. */
@@ -147,12 +255,16 @@ export class Stage {
     const hasReturned = (): boolean => this.#steps.returned >= this.#steps.allowed
     const { quiet_ms } = this.workload
     this.#webhookError = this.#openStep = undefined
+    this.refusals = []
     this.cluster.allowStep(this.#steps.allowed++)
     // Skipped time would use up the timeout of a `wait` before the controller has had its time.
     const patient_ms = this.clock.now_ms() + quietPeriods.patience * quiet_ms
     const isAwaited = (): boolean => this.#openStep?.type === "wait" && this.clock.now_ms() < patient_ms
-    await this.until(() => hasReturned() || this.#webhookError !== undefined, Infinity,
-      () => isAwaited() ? unchanged_min_ms.expected : Infinity)
+    await this.until(
+      () => hasReturned() || this.#webhookError !== undefined,
+      Infinity,
+      () => (isAwaited() ? unchanged_min_ms.expected : Infinity)
+    )
     await release()
     await this.#awaitAdmission(hasReturned)
   }
@@ -176,13 +288,16 @@ export class Stage {
   async until(condition: () => boolean, limit_ms = Infinity, skip_ms = (): number => Infinity): Promise<boolean> {
     const { clock, cluster, observer, signal } = this
     const isOver = (): boolean => signal.aborted || condition()
-    if (!this.workload.skipsTime) return await clock.until(isOver, limit_ms) && !signal.aborted
+    if (!this.workload.skipsTime) return (await clock.until(isOver, limit_ms)) && !signal.aborted
     const end_ms = clock.now_ms() + limit_ms
     while (!isOver()) {
       if (clock.now_ms() > end_ms) return false
       const { commits } = observer
-      const maySkip = (): boolean => observer.commits === commits && this.unchanged_ms < skip_ms()
-        && clock.now_ms() - observer.lastTraffic_ms >= reaction_ms && clock.now_ms() < end_ms
+      const maySkip = (): boolean =>
+        observer.commits === commits &&
+        this.unchanged_ms < skip_ms() &&
+        clock.now_ms() - observer.lastTraffic_ms >= reaction_ms &&
+        clock.now_ms() < end_ms
       while (maySkip() && !this.#isStarting && !isOver()) await cluster.advance(500)
       await clock.until(() => false, poll_ms / 2)
     }
@@ -196,7 +311,11 @@ export class Stage {
 
   /** Gives the cluster `cluster_ms` to follow the controller's actions. In real time, that lasts `real_ms`. */
   async allow(cluster_ms: number, real_ms: number): Promise<void> {
-    await this.until(() => false, this.clock.isVirtual ? cluster_ms : real_ms, () => cluster_ms)
+    await this.until(
+      () => false,
+      this.clock.isVirtual ? cluster_ms : real_ms,
+      () => cluster_ms
+    )
   }
 
   /** Time that is skipped now would count as downtime of the controller. */
@@ -216,14 +335,23 @@ export class Stage {
     throw this.#failure
   }
 
+  /** A webhook that answers with an internal error makes a step repeat its write too. */
+  #repeatedCall(): string | undefined {
+    const isLate = this.cluster.elapsed_ms - this.#stepBegan_ms > 60_000 && !hasTimeLimit(this.#openStep)
+    return isLate ? "it answers with an internal error" : undefined
+  }
+
   #onEvent(line: Line): void {
     const { entity, event } = line
     this.observer.onEvent(line)
     this.digest?.update(JSON.stringify(line))
     if (event.type === "step.began") this.#openStep = event.step
-    if (event.type === "webhook.returned") this.#webhookError = event.error
+    this.#installation?.onEvent(line)
+    if (event.type === "webhook.returned") this.#webhookError = event.error ?? this.#repeatedCall()
     if (event.type === "step.rejected" && entity === "0") this.rejections.push(event)
-    if (event.type === "step.ended") this.warnings.push(...event.warnings ?? [])
+    if (event.type === "step.rejected" && entity !== "0") this.refusals.push(event)
+    if (event.type === "step.began") this.#stepBegan_ms = line.at_ms
+    if (event.type === "step.ended") this.warnings.push(...(event.warnings ?? []))
     if (event.type === "step.ended") this.#steps.returned = Math.max(this.#steps.returned, Number(entity) + 1)
   }
 }

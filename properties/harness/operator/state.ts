@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { builtInKind, isCustom } from "#model/kinds/catalogue.ts"
 import { generateName_max } from "#model/limits/api-server.ts"
+import { valuesAt } from "#properties/harness/application/objects.ts"
 import { leaderAnnotation } from "#properties/harness/serve/owned-controller.ts"
 import { isChange } from "#properties/history.ts"
 import { type ObjectRef, refOfKey } from "#properties/object-ref.ts"
@@ -18,6 +19,18 @@ export interface Entry {
   readonly fields: ReadonlyMap<string, string>
   /** Of a terminating object: the finalizers that are not Kubernetes' own. */
   readonly blockedBy: ReadonlyArray<string>
+  /** The same as `fields`, before the values are joined. */
+  readonly values: ReadonlyMap<string, ReadonlyArray<string>>
+  readonly resource: string
+  readonly uid: string
+  /** True if the controller created the object, and if it has written it at all. */
+  readonly isCreated: boolean
+  readonly isWritten: boolean
+  readonly generation: number | undefined
+  /** That of the status, or else the newest of its conditions. */
+  readonly observedGeneration: number | undefined
+  /** A workload's pod template as it is stored. */
+  readonly template: string | undefined
 }
 /** A change of the state. `paths` is absent if the object came or went. */
 export interface Change {
@@ -28,8 +41,19 @@ export type State = ReadonlyArray<Entry>
 type Fields = Readonly<Record<string, unknown>>
 
 /** What is stored here records the past, or where pods happen to run. */
-const incidental: ReadonlySet<string> = new Set(["events", "leases", "nodes", "csinodes", "endpoints", "endpointslices",
-  "controllerrevisions", "ipaddresses", "ranges", "persistentvolumes", "volumeattachments"])
+const incidental: ReadonlySet<string> = new Set([
+  "events",
+  "leases",
+  "nodes",
+  "csinodes",
+  "endpoints",
+  "endpointslices",
+  "controllerrevisions",
+  "ipaddresses",
+  "ranges",
+  "persistentvolumes",
+  "volumeattachments"
+])
 const ofKubernetes = /^(?!app\.)([^/]*\.)?(kubernetes|k8s)\.io\//
 const incidentalField = /(^|\.)(observedGeneration|generation|resourceVersion|nodePort|healthCheckNodePort)$/
 /** The Unix time, in seconds or minutes, in the name of an object that is created on a schedule. */
@@ -38,29 +62,48 @@ const suffixLength = 5
 
 /** True of what a process writes all the time: Leases, Events, and the objects that old elections use as locks. */
 export const isHeartbeat = (resource: string, object?: { readonly metadata?: object }): boolean =>
-  resource === "leases" || resource === "events"
-  || (object?.metadata as ApiObject["metadata"] | undefined)?.annotations?.[leaderAnnotation] !== undefined
+  resource === "leases" ||
+  resource === "events" ||
+  (object?.metadata as ApiObject["metadata"] | undefined)?.annotations?.[leaderAnnotation] !== undefined
 
-const isIncidental = (resource: string, object: ApiObject): boolean => incidental.has(resource)
-  || isHeartbeat(resource, object)
-  || (resource === "replicasets" && object.metadata.ownerReferences?.[0]?.kind === "Deployment")
-  || (object.kind === "Pod" && ["Succeeded", "Failed"].includes(object.status.phase))
+const isIncidental = (resource: string, object: ApiObject): boolean =>
+  incidental.has(resource) ||
+  isHeartbeat(resource, object) ||
+  (resource === "replicasets" && object.metadata.ownerReferences?.[0]?.kind === "Deployment") ||
+  (object.kind === "Pod" && ["Succeeded", "Failed"].includes(object.status.phase))
 
 /** A built-in kind's status is its controller's, apart from how it has ended. */
 const comparedPart = (resource: string, object: ApiObject): Fields => {
-  const { metadata: { annotations = {}, deletionTimestamp, finalizers, labels, ownerReferences }, ...rest } = object
+  const {
+    metadata: { annotations = {}, deletionTimestamp, finalizers, labels, ownerReferences },
+    ...rest
+  } = object
   const { apiVersion: _apiVersion, kind: _kind, status = {}, ...content } = rest as Fields & { status?: Fields }
   const { conditions, ...ownStatus } = status ?? {}
-  const kept = [conditions ?? []].flat().map((one) => Object(one) as Fields)
+  const kept = [conditions ?? []]
+    .flat()
+    .map((one) => Object(one) as Fields)
     .filter(({ type }) => isCustom(resource) || ["Ready", "Complete", "Failed"].includes(String(type)))
   return {
-    metadata: { terminating: deletionTimestamp && true, finalizers, labels: object.kind === "Pod" ? undefined : labels,
+    metadata: {
+      terminating: deletionTimestamp && true,
+      finalizers,
+      labels: object.kind === "Pod" ? undefined : labels,
       annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => !ofKubernetes.test(key))),
-      owners: ownerReferences?.map(({ kind, name }) => `${kind} ${name}`) },
-    ...object.kind === "Pod" ? { images: object.spec.containers.map(({ image }) => image) } : content,
-    status: { ...isCustom(resource) ? ownStatus : { phase: ownStatus["phase"] },
-      conditions: Object.fromEntries(kept.map((one) => [one["type"], one["status"]])) }
+      owners: ownerReferences?.map(({ kind, name }) => `${kind} ${name}`)
+    },
+    ...(object.kind === "Pod" ? { images: object.spec.containers.map(({ image }) => image) } : content),
+    status: {
+      ...(isCustom(resource) ? ownStatus : { phase: ownStatus["phase"] }),
+      conditions: Object.fromEntries(kept.map((one) => [one["type"], one["status"]]))
+    }
   }
+}
+
+const observedGenerationOf = (object: ApiObject): number | undefined => {
+  const numbersAt = (path: string): ReadonlyArray<number> => valuesAt(object, path).map(({ value }) => Number(value))
+  const ofConditions = numbersAt("status.conditions.observedGeneration")
+  return numbersAt("status.observedGeneration")[0] ?? (ofConditions.length > 0 ? Math.max(...ofConditions) : undefined)
 }
 
 export const differingPaths = (a: Entry["fields"], b: Entry["fields"]): ReadonlyArray<string> =>
@@ -98,6 +141,13 @@ export class StateTracker {
     return refOfKey(this.#kinds.get(resource) ?? builtInKind(resource)?.kind ?? resource, path)
   }
 
+  /** The controller has written the object. */
+  onWritten(uid: string, isCreation: boolean): void {
+    const entry = this.#entries.get(uid)
+    if (entry === undefined || (entry.isWritten && !isCreation)) return
+    this.#entries.set(uid, { ...entry, isWritten: true, isCreated: entry.isCreated || isCreation })
+  }
+
   onEvent({ event }: Line): Change | undefined {
     if (!isChange(event)) return undefined
     const [object, { resource }] = [event.object as ApiObject, event]
@@ -110,7 +160,7 @@ export class StateTracker {
       if (this.#entries.delete(uid)) this.version++
       return before && { entry: before }
     }
-    const entry = this.#entryOf(resource, object)
+    const entry = this.#entryOf(resource, object, before)
     this.#entries.set(uid, entry)
     const paths = before && differingPaths(before.fields, entry.fields)
     if (paths?.length === 0) return undefined
@@ -119,32 +169,49 @@ export class StateTracker {
   }
 
   #plain(text: string): string {
-    return text.length > 10_000 ? text : text
-      .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>")
-      .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*(Z|[+-]\d\d:?\d\d)?/g, "<time>")
-      .replace(/\b10(\.\d{1,3}){3}\b/g, "<address>")
-      .replace(/[a-z0-9][a-z0-9-]*/g, (word) => this.#nodes.has(word) ? "<node>" : this.#generated.get(word) ?? word)
-      .replace(scheduledSuffix, "-<time>")
+    // Everything that is replaced has a digit or a dash, unless a node's name has none.
+    return text.length > 10_000 || (!/[\d-]/.test(text) && !this.#nodes.has(text))
+      ? text
+      : text
+          .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>")
+          .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*(Z|[+-]\d\d:?\d\d)?/g, "<time>")
+          .replace(/\b10(\.\d{1,3}){3}\b/g, "<address>")
+          .replace(/[a-z0-9][a-z0-9-]*/g, (word) =>
+            this.#nodes.has(word) ? "<node>" : (this.#generated.get(word) ?? word)
+          )
+          .replace(scheduledSuffix, "-<time>")
   }
 
-  #entryOf(resource: string, object: ApiObject): Entry {
+  #entryOf(resource: string, object: ApiObject, before: Entry | undefined): Entry {
     const values = new Map<string, Array<string>>()
     const visit = (value: unknown, path: string): void => {
       if (value === undefined || value === null || incidentalField.test(path)) return
       if (Array.isArray(value)) for (const item of value) visit(item, `${path}[]`)
       else if (typeof value === "object") {
         for (const [key, item] of Object.entries(value)) visit(item, path === "" ? key : `${path}.${this.#plain(key)}`)
-      } else values.set(path, [...values.get(path) ?? [], this.#plain(String(value))])
+      } else values.set(path, [...(values.get(path) ?? []), this.#plain(String(value))])
     }
     // The schemas of a definition are large, and no controller changes them.
     if (resource !== "customresourcedefinitions") visit(comparedPart(resource, object), "")
-    const { deletionTimestamp, finalizers = [], name, namespace } = object.metadata
+    const { deletionTimestamp, finalizers = [], generation, name, namespace, uid } = object.metadata
+    const template = isCustom(resource) ? undefined : valuesAt(object, "spec.template.spec")[0]?.value
     return {
-      key: this.keyFor(resource, namespace, name), family: this.keyFor(resource, namespace, "*"),
+      resource,
+      uid,
+      generation,
+      values,
+      observedGeneration: observedGenerationOf(object),
+      isCreated: before?.isCreated ?? false,
+      isWritten: before?.isWritten ?? false,
+      template: template === undefined ? undefined : JSON.stringify(template),
+      key: this.keyFor(resource, namespace, name),
+      family: this.keyFor(resource, namespace, "*"),
       ref: this.refFor(resource, this.pathFor(namespace, name)),
       fields: new Map([...values].map(([path, all]) => [path, all.sort().join(", ")])),
-      blockedBy: deletionTimestamp === undefined ? []
-        : finalizers.filter((one) => !ofKubernetes.test(one) && one !== "orphan" && one !== "foregroundDeletion")
+      blockedBy:
+        deletionTimestamp === undefined
+          ? []
+          : finalizers.filter((one) => !ofKubernetes.test(one) && one !== "orphan" && one !== "foregroundDeletion")
     }
   }
 }

@@ -12,7 +12,9 @@ export type Failed = TrialResult & { readonly broken: Broken }
 export const hasFailed = (result: TrialResult): result is Failed => result.broken !== undefined
 
 export const referenceOf = (trials: ReadonlyArray<TrialResult>): Reference | undefined => {
-  if (trials.some((trial) => hasFailed(trial) || trial.isCut || trial.rejections.length > 0)) return undefined
+  const isWhole = (trial: TrialResult): boolean =>
+    !hasFailed(trial) && !trial.isCut && trial.rejections.length === 0 && trial.startFailure === undefined
+  if (!trials.every(isWhole)) return undefined
   return new Reference(trials[0]!.records, trials[1]!.records)
 }
 
@@ -43,6 +45,8 @@ export class Trials {
   readonly varying = new Set<string>()
   /** With --self-check: how many trials were run twice, and where those that differed did so. */
   readonly selfCheck = { repeated: 0, divergences: new Array<string>() }
+  /** The causes of the findings after which trials go on. */
+  readonly tolerated = new Set<string>()
   readonly #run: Runner
   readonly #repeats: boolean
   readonly #controls = new Map<string, Promise<boolean | undefined>>()
@@ -54,7 +58,9 @@ export class Trials {
 
   /** An interruption ends the trial as the signal does, and waits until its process has ended. */
   one(plan: TrialPlan, signal: AbortSignal): Effect.Effect<TrialResult> {
-    return abortable((interrupted) => this.#controlled(plan, AbortSignal.any([signal, interrupted])))
+    const tolerated = new Set([...this.tolerated, ...(plan.tolerated ?? [])])
+    tolerated.delete(plan.sought ?? "")
+    return abortable((interrupted) => this.#controlled({ ...plan, tolerated }, AbortSignal.any([signal, interrupted])))
   }
 
   /** The seeds differ, so that what is random differs too. */

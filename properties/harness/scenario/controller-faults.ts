@@ -29,21 +29,27 @@ export const ControllerFault = Schema.Union([
   fault("recreate", step),
   fault("failover", step),
   fault("pause", request),
-  fault("clock-skew", { ...step, seconds: Schema.Int.check(Schema.isBetween({ minimum: -86_400, maximum: 86_400 })) })
+  fault("clock-skew", { ...step, seconds: Schema.Int.check(Schema.isBetween({ minimum: -86_400, maximum: 86_400 })) }),
+  fault("overlap", step),
+  fault("upgrade", step)
 ])
 export type ControllerFault = typeof ControllerFault.Type
 export type FaultType = ControllerFault["type"]
 export type RequestFault = Extract<ControllerFault, { readonly request: string }>
 
-export const faultTypes: ReadonlyArray<FaultType> = ControllerFault.members.map(({ fields }) => fields.type.literal)
+/** True of what people do to a healthy cluster. Generated sequences have it, and it needs no reference trial. */
+export const isOrdinary = (type: FaultType): boolean => type === "overlap" || type === "upgrade"
+
+export const faultTypes: ReadonlyArray<FaultType> =
+  ControllerFault.members.map(({ fields }) => fields.type.literal).filter((type) => !isOrdinary(type))
 
 export const needsVirtualTime = (type: FaultType): boolean => ["failover", "pause", "clock-skew"].includes(type)
 
 /** Why the fault does not fit a scenario with this many steps. The process starts only after the first. */
 export const stepProblemOf = (one: ControllerFault, steps: number): string | undefined => {
-  const fitsFirstStep = "request" in one || one.type === "recreate" || one.type === "clock-skew"
+  const fitsFirstStep = "request" in one || one.type === "recreate" || one.type === "clock-skew" || isOrdinary(one.type)
   const first = "behind" in one ? one.behind + 1 : fitsFirstStep ? 1 : 2
-  const last = one.type === "recreate" ? 1 : one.type === "merge-steps" ? steps - 1 : steps
+  const last = one.type === "recreate" ? 1 : ["merge-steps", "overlap"].includes(one.type) ? steps - 1 : steps
   return one.step >= first && one.step <= last ? undefined
     : `${one.type} needs a step from ${first} to ${last}; step 1 is the creation of the manifests`
 }
@@ -69,6 +75,8 @@ const whatHappens = (one: ControllerFault): string => {
     case "recreate": return "afterwards the custom objects are deleted and created again under their names"
     case "failover": return "the leader is killed, and a second replica must win the election"
     case "pause": return `the process is paused after ${aimed} is committed, while a second replica takes any Lease`
+    case "overlap": return "the next step follows a second later, while this one is still rolled out"
+    case "upgrade": return "the older version runs until this step has settled, and is then replaced"
     case "clock-skew":
       return `the controller's clock is set ${Math.abs(one.seconds)} s ${one.seconds < 0 ? "back" : "ahead"}`
   }

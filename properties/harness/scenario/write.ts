@@ -2,7 +2,8 @@
 import { existsSync, statSync } from "node:fs"
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path"
 import { Document, isMap, isSeq } from "yaml"
-import type { Accepted, RequirementName, Script, Step, Target } from "#model/events/steps.ts"
+import type { Accepted, RequirementName, Script, ScriptObject, Step, Target } from "#model/events/steps.ts"
+import { groupBy } from "#properties/group-by.ts"
 import { withPreexisting } from "#properties/harness/application/deployed.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { Filter } from "#properties/harness/check/selection.ts"
@@ -10,7 +11,7 @@ import { packageFile } from "#properties/harness/package-files.ts"
 import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
 import { nameOf } from "#properties/harness/read/files/bad-input.ts"
 import type { ChartOptions } from "#properties/harness/read/manifests/helm.ts"
-import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
+import { type Manifest, originOf } from "#properties/harness/read/manifests/manifest.ts"
 import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 import { findKind, namespacesOf } from "#properties/harness/scenario/names.ts"
 import { forms } from "#properties/harness/scenario/schema.ts"
@@ -175,9 +176,21 @@ export interface ControllerCounterexample
   readonly choice: Filter
   /** A file of expectations or module of properties that `checks` does not contain. */
   readonly properties: string | undefined
+  readonly chart: ChartOptions
+  /** False for a sample that the first step does not create as it is. */
+  readonly isKept: (manifest: Manifest) => boolean
+  /** The objects of the first step that the manifests lack. */
+  readonly added: ReadonlyArray<ScriptObject>
   /** The scenario that the manifests may be written in. */
   readonly source: string | undefined
 }
+
+/** A file, chart or kustomization is named if all its objects are kept. Otherwise the kept ones are written out. */
+const keptManifests = (file: string, { isKept, manifests, source }: ControllerCounterexample): ReadonlyArray<unknown> =>
+  [...groupBy(manifests, originOf)].flatMap(([path, own]): ReadonlyArray<unknown> => {
+    const isWhole = own.every(isKept) && path !== source && existsSync(path) && !isStream(path)
+    return isWhole ? [pathFrom(file, path)] : own.filter(isKept).map(({ object }) => object)
+  })
 
 /** The same for a trial of a real controller. */
 export const controllerScenarioText = (file: string, given: ControllerCounterexample): string => {
@@ -186,12 +199,14 @@ export const controllerScenarioText = (file: string, given: ControllerCounterexa
     checks: { checksCluster, expectations, requires = [] },
     choice: { only = [], skip = [] }
   } = given
-  const isFile = ({ chart, file: path, kustomization }: Manifest): boolean =>
-    (chart ?? kustomization) === undefined && path !== given.source && existsSync(path) && !isStream(path)
+  const { release, set = [], values = [] } = given.chart
   return documentText(file, given.broken, "check -f FILE -- COMMAND", {
     cluster: given.cluster,
     namespace: given.namespace === "default" ? undefined : given.namespace,
-    manifests: [...new Set(given.manifests.map((one) => (isFile(one) ? pathFrom(file, one.file) : one.object)))],
+    manifests: [...given.added, ...keptManifests(file, given)],
+    ...(values.length > 0 && { values: values.map((path) => pathFrom(file, path)) }),
+    ...(set.length > 0 && { set }),
+    release,
     ...(requires.length > 0 && { requirements: requires }),
     expectations: expectations?.map((one) => one.expectation),
     properties: given.properties && pathFrom(file, given.properties),

@@ -9,8 +9,8 @@ import { duration } from "#properties/harness/report/terminal.ts"
 import { faultText } from "#properties/harness/scenario/controller-faults.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
-export const clockFact = ({ first, selfCheck }: Campaign, { whyReal }: Program): Fact => {
-  const { quiet_ms, skipsTime, virtual } = first.plan.workload
+export const clockFact = ({ baseline, selfCheck }: Campaign, { whyReal }: Program): Fact => {
+  const { quiet_ms, skipsTime, virtual } = baseline.workload
   if (virtual !== undefined) {
     const { divergences, repeated } = selfCheck
     const same = `${repeated - divergences.length} of ${plural(repeated, "trial")} repeated byte for byte`
@@ -29,15 +29,16 @@ export const clockFact = ({ first, selfCheck }: Campaign, { whyReal }: Program):
 export const repairText = ({ delay_ms, isResync }: Repair): string =>
   `only ${isResync ? "the periodic resync" : "a timer of the controller"} repairs this, after ${duration(delay_ms)}`
 
-export const repairWarnings = ({ repairs }: Campaign): ReadonlyArray<Warning> =>
-  repairs.map(({ faults, repair }) => ({
+export const repairWarnings = ({ tally }: Campaign): ReadonlyArray<Warning> =>
+  [...tally.repairs.values()].map(({ faults, repair }) => ({
     id: "controller.late-repair",
     message: `${repair.wrong.message}; ${repairText(repair)} (${faults.map(faultText).join("; ") || "no fault"})`
   }))
 
-export const notCheckedOnClock = ({ first: { plan, unreachable } }: Campaign): ReadonlyArray<string> => {
+export const notCheckedOnClock = ({ baseline: { workload }, tally }: Campaign): ReadonlyArray<string> => {
+  const unreachable = [...tally.unreachable].slice(0, 20)
   const sentences: Array<string> = []
-  if (plan.workload.skipsTime && plan.workload.steps.some(({ type }) => type === "advance")) {
+  if (workload.skipsTime && workload.steps.some(({ type }) => type === "advance")) {
     sentences.push("`advance` moved only the cluster's clock; the controller's timers need --go or --real-time")
   }
   if (unreachable.length > 0) {

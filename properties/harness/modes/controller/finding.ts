@@ -1,16 +1,22 @@
 /** Describes a failed trial of a controller as a finding, and writes its files. */
-import { scriptChecks } from "#properties/harness/application/checks.ts"
+import type { ScriptObject, Step } from "#model/events/steps.ts"
 import { record } from "#properties/harness/modes/checks.ts"
 import { repairText } from "#properties/harness/modes/controller/clock-report.ts"
 import { type ControllerFlags, controllerFlags } from "#properties/harness/modes/controller/flags.ts"
 import type { ControllerInput } from "#properties/harness/modes/controller/input.ts"
 import { stepLines } from "#properties/harness/modes/manifests/finding.ts"
 import { sourceOf } from "#properties/harness/modes/manifests/sources.ts"
+import type { Campaign } from "#properties/harness/operator.ts"
+import { causeOf } from "#properties/harness/operator/causes.ts"
+import { changesFrom } from "#properties/harness/operator/intent.ts"
+import { shortened } from "#properties/harness/operator/log.ts"
+import { trialChecks } from "#properties/harness/operator/trial-input.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import type { Counterexample } from "#properties/harness/operator/counterexample.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
 import { writeText } from "#properties/harness/report/outcome.ts"
 import { type OutputDirectory, writtenIfPossible } from "#properties/harness/report/output-directory.ts"
-import { type Finding, findingOf } from "#properties/harness/report/report.ts"
+import { type Finding, findingOf, listed } from "#properties/harness/report/report.ts"
 import { duration, plural } from "#properties/harness/report/terminal.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { faultText } from "#properties/harness/scenario/controller-faults.ts"
@@ -20,22 +26,46 @@ import { refText } from "#properties/object-ref.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { TrialPlan } from "#properties/harness/operator/trial.ts"
 
-const logLine_max = 200
+type Given = Pick<ControllerInput, "apply" | "install" | "samples">
 
-const stepsWithFaults = ({ faults, workload }: TrialPlan, apply: string): ReadonlyArray<string> =>
-  stepLines(workload.steps, apply).map((command, index) => {
-    const types = faults.filter(({ step }) => step === index + 1).map(({ type }) => type)
-    return types.length === 0 ? command : `${command}  # fault: ${types.join(", ")}`
+const logLine_max = 300
+const fields_max = 8
+
+/** What a step's objects have that the samples lack, as a merge patch. */
+const departures = (step: Step | undefined, samples: ReadonlyArray<ScriptObject>): string => {
+  const changes = (step?.type === "apply" ? (step.objects ?? []) : []).flatMap((object) => {
+    const sample = samples.find((other) => subjectOf(other) === subjectOf(object))
+    const patch = sample === undefined || object.kind === "Secret" ? {} : changesFrom(sample, object)
+    return Object.keys(patch).length === 0 ? [] : [JSON.stringify(patch)]
   })
+  return changes.length === 0 ? "" : `, the sample with ${changes.join(" and ")}`
+}
 
-const detailsOf = ({ before, count, found_ms, repeated, trial, tries }: Counterexample): ReadonlyArray<Fact> => {
-  const { broken, log, plan } = trial
+const stepsWithFaults = ({ faults, workload }: TrialPlan, given: Given): ReadonlyArray<string> => {
+  const hasSamples = workload.initial.length > 0 || given.samples.length === 0
+  return stepLines(workload.steps, hasSamples ? given.apply : given.install).map((command, index) => {
+    const types = faults.filter(({ step }) => step === index + 1).map(({ type }) => type)
+    const comment = departures(workload.steps[index - 1], given.samples)
+    return `${command}${comment}${types.length === 0 ? "" : `  # fault: ${types.join(", ")}`}`
+  })
+}
+
+/** The end of the log for a process that has ended, and otherwise the errors of the last step. */
+const logOf = ({ broken, errors, log }: Counterexample["trial"]): ReadonlyArray<string> => {
+  const lines =
+    broken.id === "operator.keeps-running" || (broken.id === "operator.converges" && errors.length === 0) ? log : errors
+  return lines.map((line) => shortened(knownSecrets.mask(line), logLine_max))
+}
+
+const detailsOf = (found: Counterexample, alsoSeen: ReadonlyArray<string>): ReadonlyArray<Fact> => {
+  const { before, count, found_ms, repeated, trial, tries } = found
+  const { log, plan } = trial
   const details: Array<Fact> = [["Fault", plan.faults.map(faultText).join("\n") || "none"]]
   const repair = trial.repairs.find(({ isTooLate }) => isTooLate)
   if (repair !== undefined) details.push(["Repair", repairText(repair)])
-  if (["operator.keeps-running", "operator.converges"].includes(broken.id) && log.length > 0) {
-    details.push(["Log", ...log.map((line) => knownSecrets.mask(line).slice(0, logLine_max))])
-  }
+  details.push(...listed("Log", logOf(trial)))
+  const more = alsoSeen.length > fields_max ? ` and ${alsoSeen.length - fields_max} more` : ""
+  if (alsoSeen.length > 1) details.push(["Edits", `seen with ${alsoSeen.slice(0, fields_max).join(", ")}${more}`])
   if (plan.workload.virtual === undefined && log.some((line) => line.includes("address already in use"))) {
     details.push(["Hint", "Trials run side by side. Let the controller open no fixed port, or pass --jobs 1."])
   }
@@ -53,41 +83,85 @@ const detailsOf = ({ before, count, found_ms, repeated, trial, tries }: Countere
 }
 
 /** Has the flags that change what a trial does. */
-const replayCommand = (scenario: string, flags: ControllerFlags): string => {
-  const keys = ["go", "clock", "realTime", "horizonMinutes", "quietSeconds", "turnSeconds"] as const
+const replayCommand = (scenario: string, { faults, workload }: TrialPlan, flags: ControllerFlags): string => {
+  const keys = ["go", "clock", "realTime", "horizonMinutes", "quietSeconds", "turnSeconds", "administrator"] as const
   const changed = keys.filter((key) => flags[key] !== controllerFlags[key].default).map((key) => [key, flags[key]])
-  return commandText(["check"], { filename: scenario, ...Object.fromEntries(changed), command: flags.command })
+  const implied = flags.go === undefined ? workload.shipped?.workload.metadata.name : undefined
+  return commandText(["check"], {
+    filename: scenario,
+    ...Object.fromEntries(changed),
+    deployment: flags.deployment ?? implied,
+    from: faults.some(({ type }) => type === "upgrade") ? flags.from : undefined,
+    command: flags.command
+  })
+}
+
+const scenarioText = (
+  path: string,
+  { broken, input, plan }: Counterexample["trial"],
+  given: ControllerInput
+): string => {
+  const { faults, seed, workload } = plan
+  const { application, initial, isGenerated } = workload
+  const unchanged = initial.filter((object) => given.samples.includes(object) && given.sources.has(subjectOf(object)))
+  const left = given.samples.filter((sample) => !unchanged.includes(sample))
+  const isSame = ({ kind, metadata }: ScriptObject, sample: ScriptObject): boolean =>
+    kind === sample.kind &&
+    metadata.name === sample.metadata.name &&
+    (metadata.namespace ?? sample.metadata.namespace) === sample.metadata.namespace
+  const own = (ids: ReadonlyArray<string> = []): ReadonlyArray<string> => ids.filter((id) => id.startsWith("operator."))
+  const later = workload.steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))
+  return controllerScenarioText(path, {
+    ...given,
+    application: { objects: [...application.objects, ...initial, ...later] },
+    steps: workload.steps,
+    checks: isGenerated ? {} : { ...workload.checks, requires: input.script!.requires ?? [] },
+    ...(isGenerated && {
+      properties: undefined,
+      choice: { only: own(given.choice.only), skip: own(given.choice.skip) }
+    }),
+    isKept: ({ object }) => !left.some((sample) => isSame(object, sample)),
+    added: [...application.objects, ...initial].filter(
+      (object) => !given.application.objects.includes(object) && !unchanged.includes(object)
+    ),
+    broken,
+    faults,
+    seed
+  })
+}
+
+export interface Context {
+  readonly input: ControllerInput
+  readonly campaign: Campaign
+  readonly flags: ControllerFlags
+  readonly out: OutputDirectory
 }
 
 /** The files may hold the Secrets that the controller wrote, and its log. */
-export const writtenFinding = (
-  found: Counterexample,
-  given: ControllerInput,
-  flags: ControllerFlags,
-  out: OutputDirectory
-): Finding => {
+export const writtenFinding = (found: Counterexample, { campaign, flags, input: given, out }: Context): Finding => {
   const { broken, input, plan } = found.trial
-  const { faults, seed, workload } = plan
   const paths = out.pathsFor(broken.id)
   const trace = writtenIfPossible(paths.trace, () => {
-    const { text } = record(input, scriptChecks(input.script!, given.choice), { why: "a trial of a controller" })
+    const { text } = record(input, trialChecks(plan.workload, input.script!), { why: "a trial of a controller" })
     writeText(paths.trace, text, true)
   })
   const scenario = writtenIfPossible(paths.scenario, () => {
-    const checks = { ...workload.checks, requires: input.script!.requires ?? [] }
-    const text = controllerScenarioText(paths.scenario, { ...given, ...workload, checks, broken, faults, seed })
-    writeText(paths.scenario, text, true)
+    writeText(paths.scenario, scenarioText(paths.scenario, found.trial, given), true)
   })
-  const [object] = broken.objects
+  const sources = broken.objects.map((object, index) =>
+    sourceOf(given, refText(object), index === 0 ? broken.field : undefined)
+  )
   return {
     ...findingOf(broken),
-    source: object && sourceOf(given, refText(object), broken.field),
-    steps: stepsWithFaults(plan, given.apply),
-    details: detailsOf(found),
+    // The field is that of the first object.
+    ...(sources[0] === undefined && sources.some(Boolean) && { field: undefined }),
+    source: sources.find(Boolean),
+    steps: stepsWithFaults(plan, { ...given, samples: campaign.baseline.samples }),
+    details: detailsOf(found, [...(campaign.tally.alsoSeen.get(causeOf(broken)) ?? [])]),
     runs: found.count,
     trace,
     scenario,
     page: trace && writePageBeside(trace),
-    replay: scenario && replayCommand(scenario, flags)
+    replay: scenario && replayCommand(scenario, plan, flags)
   }
 }

@@ -1,5 +1,5 @@
 /** The flags of `check -f FILE -- COMMAND`. */
-import { defaulted, integer, number, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
+import { defaulted, integer, list, number, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
 import { programFlags } from "#properties/harness/modes/program-flags.ts"
 import {
   applicationFlags,
@@ -7,17 +7,28 @@ import {
   failFast,
   filename,
   minutes,
+  renderingFlags,
   seed,
   selectionFlags,
-  shrinkSeconds
+  shrinkSeconds,
+  strict
 } from "#properties/harness/modes/shared-flags.ts"
 
 export const controllerFlags = {
   command: command("the controller to run and check, or with --go its arguments"),
   ...programFlags,
-  filename: filename("A scenario, or the manifests of the workload"),
+  filename: filename("The controller's manifests or chart, and sample objects; or a scenario"),
+  ...renderingFlags,
+  deployment: text(
+    "Run it as the pod of this Deployment: NAME, NAME/CONTAINER or none (default with --go, -k or a chart: found)"
+  ),
+  administrator: toggle("Let the controller act as an administrator, instead of as its pod's ServiceAccount"),
+  from: list("Also check the upgrade from this version: a program, a Go package, or a git revision of --go"),
+  config: text("A file with waivers (default: plimsoll.yaml, if it exists)"),
+  strict,
   ...applicationFlags,
   faults: text("A list of faults, such as crash,namesake,lose-node (default: all)"),
+  sequences: integer("Most generated sequences of edits (default: as --runs; without it and --minutes, 300)", 0),
   runs: integer("Most trials with faults (default without --minutes: one for each enumerated fault)", 0),
   jobs: integer("Number of trials at a time (default: 1 per core; in real time 3 per core, at most 12)", 1),
   shard: text("Run shard I/N of the trials, which gives its own verdict (default: 1/1)"),
@@ -32,7 +43,7 @@ export const controllerFlags = {
   ),
   realTime: toggle("Use the real clock, and do not skip the time in which the controller is silent"),
   seed,
-  minutes,
+  minutes: { ...minutes, description: "Wall time limit, in minutes (default: none; 10 for a controller with a pod)" },
   failFast,
   shrinkSeconds,
   ...selectionFlags

@@ -10,6 +10,21 @@ import { writtenIfPossible } from "#properties/harness/report/output-directory.t
 import { writtenFinding } from "#properties/harness/modes/controller/finding.ts"
 import type { ControllerInput } from "#properties/harness/modes/controller/input.ts"
 import { placedWarnings } from "#properties/harness/modes/manifests/sources.ts"
+import { applyWaivers } from "#properties/harness/modes/controller/waivers.ts"
+import {
+  addedNotes,
+  adviceWarnings,
+  fieldsByOutcome,
+  installationFacts,
+  notCheckedSamples,
+  permissionWarnings,
+  sequenceFacts
+} from "#properties/harness/modes/controller/workload-report.ts"
+import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
+import { entryOf } from "#properties/harness/operator/checks/transition.ts"
+import { isCustomObject } from "#properties/harness/operator/samples.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { isAdvisory } from "#properties/operator.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { unexercisedConditions, withConditions } from "#properties/harness/modes/requirement-claims.ts"
 import type { Campaign } from "#properties/harness/operator.ts"
@@ -18,10 +33,18 @@ import { fits } from "#properties/harness/operator/workload.ts"
 import { ignoresWorkload, writesIn } from "#properties/harness/operator/exercise.ts"
 import { addedCases, claimsOf, requestedIn } from "#properties/harness/report/claims.ts"
 import { reasonsOf } from "#properties/harness/report/conclude.ts"
-import { campaignCase, type Claim, listed, optionalRow, type Report } from "#properties/harness/report/report.ts"
+import {
+  campaignCase,
+  type Claim,
+  type Finding,
+  listed,
+  optionalRow,
+  type Report,
+  type Warning
+} from "#properties/harness/report/report.ts"
 import { limited } from "#properties/harness/report/summary.ts"
 import { countsText, duration } from "#properties/harness/report/terminal.ts"
-import { faultText, type FaultType } from "#properties/harness/scenario/controller-faults.ts"
+import { faultText, type FaultType, isOrdinary } from "#properties/harness/scenario/controller-faults.ts"
 import { secretWarnings } from "#properties/harness/report/secret-values.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import type { Property } from "#properties/property.ts"
@@ -46,20 +69,22 @@ const whyAbsent = (condition: Condition): string =>
   `no trial had the disruption "${condition}"; add it to a scenario as a step`
 
 const claimsIn = ({ campaign, input, properties, requires }: Checked): ReadonlyArray<Claim> => {
-  const { exercised, findings, first } = campaign
+  const { baseline, findings, tally } = campaign
   const requested = requestedIn({ ...input.checks, requires }, input.choice)
-  const claims = claimsOf(properties, addedCases(exercised.map(({ cases }) => cases)), requested)
+  const claimed = properties.filter(({ id }) => !isAdvisory(id) || input.choice.only?.includes(id) === true)
+  const claims = claimsOf(claimed, addedCases(tally.exercised.map(({ cases }) => cases)), requested)
   if (findings.length > 0) return claims
-  const conditional = (first.plan.workload.requirements ?? []).filter(({ isNamed }) => isNamed)
-  return withConditions(claims, unexercisedConditions(conditional, exercised, whyAbsent))
+  const conditional = (baseline.workload.requirements ?? []).filter(({ isNamed }) => isNamed)
+  return withConditions(claims, unexercisedConditions(conditional, tally.exercised, whyAbsent))
 }
 
-const whyNoFault = ({ campaign, input }: Checked): string => {
-  if (input.faults?.length === 0) return "the scenario lists none; remove its controllerFaults to try all"
-  if (input.faults?.some((fault) => fits(fault, campaign.first.plan.workload)) === false) {
+/** Undefined if the user has asked for no fault. */
+const whyNoFault = ({ campaign, flags, input }: Checked): string | undefined => {
+  if (input.faults?.every(({ type }) => isOrdinary(type)) ?? flags.faults === "none") return undefined
+  if (input.faults?.some((fault) => fits(fault, campaign.baseline.workload)) === false) {
     return "the scenario's faults need virtual time, or would hide a change from the step that asserts it"
   }
-  if (campaign.trials > 0) return "the requests that the faults were aimed at did not come"
+  if (campaign.tally.trials > 0) return "the requests that the faults were aimed at did not come"
   if (campaign.enumerated > 0 || input.faults !== undefined) return "--runs or --minutes ended the campaign first"
   return "--faults selects none that fits the controller's requests"
 }
@@ -75,8 +100,8 @@ const selfCheckFailures = ({ campaign, flags, program }: Checked): ReadonlyArray
 }
 
 /** Returns the path of the controller's output in the first trial without faults, if it had any. */
-const writtenLog = ({ first }: Campaign, { out }: ModeContext): string | undefined => {
-  const lines = first.input.external!.flatMap((input) =>
+const writtenLog = ({ baseline: { first } }: Campaign, { out }: ModeContext): string | undefined => {
+  const lines = (first.input.external ?? []).flatMap((input) =>
     input.type === "event" && input.event.type === "operator.logged" ? [`${knownSecrets.mask(input.event.text)}\n`] : []
   )
   if (lines.length === 0) return undefined
@@ -84,67 +109,134 @@ const writtenLog = ({ first }: Campaign, { out }: ModeContext): string | undefin
   return writtenIfPossible(path, () => writeText(path, lines.join(""), true))
 }
 
-const undecidedOf = (checked: Checked, { signal }: ModeContext): ReadonlyArray<string> => {
-  const { exercised, findings, first, injected, unconfirmed } = checked.campaign
-  if (signal.aborted) return ["the campaign was interrupted"]
-  const doubts = [...unconfirmed.map(unconfirmedText), ...selfCheckFailures(checked)]
-  if (findings.length > 0 || doubts.length > 0) return doubts.map((doubt) => knownSecrets.mask(doubt))
-  if (first.isCut) return ["--minutes ended the campaign in its first trial"]
-  if (writesIn(first.records) === 0) return ["the controller wrote nothing, so there was nothing to check"]
-  const reasons = exercised.flatMap(({ undecided }) => undecided)
-  if (injected.length === 0) reasons.unshift(`no fault took place: ${whyNoFault(checked)}`)
-  if (ignoresWorkload(first.records, first.plan.workload)) {
-    reasons.unshift("the controller wrote only at its start, and no step caused a write; check what it watches")
+/** Why the trials say little about the controller, if they do. */
+const whyIdle = ({ campaign: { baseline, exploration }, input }: Checked): string | undefined => {
+  const { created, first, samples, workload } = baseline
+  if (exploration?.hasActed !== true) {
+    if (writesIn(first.records) === 0) return "the controller wrote nothing, so there was nothing to check"
+    if (samples.length === 0 && input.source === undefined) return "there is no sample object; add one with -f"
+    if (exploration !== undefined || ignoresWorkload(first.records, workload)) {
+      return "the controller wrote only at its start, and no step caused a write; check what it watches"
+    }
   }
-  return reasons
+  if (input.source !== undefined || created?.isFailing !== true) return undefined
+  if (created.isCutOff) return `the controller keeps failing, and cannot reach ${first.unreachable.join(", ")}`
+  const hasChildren = first.records.some((record) => record.created.length > 0 && record !== first.records[0])
+  const fails = samples
+    .filter(isCustomObject)
+    .every((sample) => reportsProblem(entryOf(created.state, subjectOf(sample))))
+  return hasChildren && !fails ? undefined : "the controller keeps failing on the samples; its log has the errors"
 }
 
-const factsOf = (
-  { campaign, flags, input, program, seed, wall_ms }: Checked,
-  faults: Counts,
-  isVerbose: boolean
-): ReadonlyArray<Fact> => {
-  const { enumerated, enumeratedTried, first, missed, notCompared, trials } = campaign
-  const trialLines = [`2 without faults and ${count(trials)} with faults (seed ${seed}) in ${duration(wall_ms)}`]
-  const combinations = trials > enumeratedTried ? `, and ${plural(trials - enumeratedTried, "random combination")}` : ""
-  if (enumerated > 0)
-    trialLines.push(`${count(enumeratedTried)} of ${plural(enumerated, "enumerated fault")}${combinations}`)
+const undecidedOf = (
+  checked: Checked,
+  findings: ReadonlyArray<Finding>,
+  { signal }: ModeContext
+): ReadonlyArray<string> => {
+  const { baseline, exploration, tally, unconfirmed } = checked.campaign
+  if (signal.aborted) return ["the campaign was interrupted"]
+  const doubts = [...unconfirmed.map(unconfirmedText), ...selfCheckFailures(checked)]
+  if (findings.some(({ waiver }) => waiver === undefined) || doubts.length > 0) {
+    return doubts.map((doubt) => knownSecrets.mask(doubt))
+  }
+  if (baseline.reference === undefined) {
+    return [
+      findings.length > 0 ? "a waived violation ends every trial" : "--minutes ended the campaign in its first trial"
+    ]
+  }
+  const reasons = [
+    whyIdle(checked),
+    exploration?.sequences === 0 && exploration.pending > 0
+      ? "--minutes ended the campaign before any sequence"
+      : undefined,
+    tally.injected.length === 0 && whyNoFault(checked) ? `no fault took place: ${whyNoFault(checked)}` : undefined
+  ]
+  return [...reasons.filter((reason) => reason !== undefined), ...tally.exercised.flatMap(({ undecided }) => undecided)]
+}
+
+const factsOf = (checked: Checked, faults: Counts, isVerbose: boolean): ReadonlyArray<Fact> => {
+  const { campaign, flags, input, program, seed, wall_ms } = checked
+  const { baseline, dismissed, enumerated, enumeratedTried, notCompared } = campaign
+  const { exercised, missed, trials } = campaign.tally
+  const without = count(Math.max(0, exercised.length - trials))
+  const trialLines = [
+    `${without} without faults and ${count(trials)} with faults (seed ${seed}) in ${duration(wall_ms)}`
+  ]
+  const others = trials > enumeratedTried ? `, and ${count(trials - enumeratedTried)} in combinations and edits` : ""
+  if (enumerated > 0) trialLines.push(`${count(enumeratedTried)} of ${plural(enumerated, "enumerated fault")}${others}`)
   if (flags.shard !== undefined) trialLines.push(`shard ${flags.shard}`)
   if (missed > 0) trialLines.push(`in ${count(missed)} the request that the fault was aimed at did not come`)
-  const unstable = limited(notCompared, unstableShown_max, isVerbose)
-  const writes = plural(writesIn(first.records), "write")
+  // Certificates and other objects that the controller has not written are of no interest.
+  const unwritten = baseline.first.records.at(-1)?.state.filter(({ isWritten }) => !isWritten) ?? []
+  const own = notCompared.filter((part) => !unwritten.some(({ key }) => part.startsWith(`${key} `)))
+  const unstable = limited(own, unstableShown_max, isVerbose)
+  const steps = plural(baseline.workload.steps.length + 1, "step")
+  const workload = `${steps}, in which the controller made ${plural(writesIn(baseline.first.records), "write")}`
   return [
-    ["Workload", `${plural(input.steps.length + 1, "step")}, in which the controller made ${writes}`, ...input.notes],
+    ...installationFacts(campaign, input),
+    ["Workload", workload, ...input.notes, ...addedNotes(campaign, isVerbose)],
+    ...sequenceFacts(campaign, isVerbose),
     clockFact(campaign, program),
     ["Trials", ...trialLines],
     ["Faults", countsText(faults)],
-    ...listed("Not compared", unstable.length === 0 ? [] : ["what differs without faults too:", ...unstable])
+    ...listed("Not compared", unstable.length === 0 ? [] : ["what differs without faults too:", ...unstable]),
+    ...listed(
+      "Not confirmed",
+      dismissed.map((message) => knownSecrets.mask(message))
+    )
   ]
 }
 
+const findingJson = ({ trial, ...counts }: Counterexample, finding: Finding): object => {
+  const { kind, message, page, property, says, scenario, trace } = finding
+  const { faults, workload } = trial.plan
+  const repairedAfter_ms = trial.repairs.find(({ isTooLate }) => isTooLate)?.delay_ms
+  const { log } = trial
+  return {
+    id: property,
+    kind,
+    says,
+    message,
+    faults,
+    steps: workload.steps,
+    log,
+    repairedAfter_ms,
+    ...counts,
+    trace,
+    scenario,
+    page
+  }
+}
+
 export const controllerReport = (checked: Checked, context: ModeContext): Report => {
-  const { campaign, input, namedFaults, properties, seed, wall_ms } = checked
-  const { enumerated, enumeratedTried, exercised, injected, missed, notCompared, trials } = campaign
-  const findings = campaign.findings.map((found) => writtenFinding(found, input, checked.flags, context.out))
+  const { campaign, flags, input, namedFaults, program, properties, seed, wall_ms } = checked
+  const { baseline, enumerated, enumeratedTried, exploration, notCompared, tally } = campaign
+  const found = campaign.findings.map((one) => writtenFinding(one, { campaign, flags, input, out: context.out }))
+  const isSelected = ({ id }: { readonly id: string }): boolean => properties.some((property) => property.id === id)
+  const warnings = [
+    ...placedWarnings(baseline.first.warnings, input),
+    ...repairWarnings(campaign),
+    ...[...adviceWarnings(campaign, input), ...permissionWarnings(campaign, input)].filter(isSelected)
+  ]
+  const failsOn = ({ id }: Warning): boolean => flags.strict || input.choice.only?.includes(id) === true
+  const waived = applyWaivers(input, { findings: found, warnings }, failsOn)
   const logFile = writtenLog(campaign, context)
-  const faults = addedCounts(injected.map(({ type }) => ({ [type]: 1 })))
+  const faults = addedCounts(tally.injected.map(({ type }) => ({ [type]: 1 })))
+  const missing = namedFaults.filter((type) => !(type in faults) && !isOrdinary(type))
   return {
     claims: claimsIn(checked),
     only: input.choice.only,
-    findings,
-    undecided: undecidedOf(checked, context),
+    findings: waived.findings,
+    undecided: undecidedOf(checked, waived.findings, context),
     notChecked: [
-      ...namedFaults.filter((type) => !(type in faults)).map((type) => `the fault ${type} never took place`),
+      ...missing.map((type) => `the fault ${type} never took place`),
       ...notCheckedOnClock(campaign),
-      ...campaign.first.notSimulated
+      ...notCheckedSamples(campaign, input),
+      ...baseline.first.notSimulated
     ],
-    warnings: [
-      ...placedWarnings(campaign.first.warnings, input),
-      ...repairWarnings(campaign),
-      ...secretWarnings(findings.length > 0 && !knownSecrets.isEmpty)
-    ],
-    facts: [...factsOf(checked, faults, context.isVerbose), ...optionalRow("Log", logFile)],
-    statistics: { runs: exercised.length, faults },
+    warnings: [...waived.warnings, ...secretWarnings(found.length > 0 && !knownSecrets.isEmpty)],
+    facts: [...factsOf(checked, faults, context.isVerbose), ...waived.facts, ...optionalRow("Log", logFile)],
+    statistics: { runs: tally.exercised.length, faults },
     seed,
     input: input.source ?? input.manifests[0]?.file,
     isPrivate: true,
@@ -152,37 +244,22 @@ export const controllerReport = (checked: Checked, context: ModeContext): Report
     json: (conclusion) => ({
       undecided: reasonsOf(conclusion),
       seed,
-      trials,
-      missed,
+      trials: tally.trials,
+      missed: tally.missed,
       enumerated,
       enumeratedTried,
+      sequences: exploration?.sequences ?? 0,
+      fields: fieldsByOutcome(campaign),
       wall_ms,
       faults,
       properties: properties.map(({ id }) => id),
       notCompared,
-      clock: clockOf(checked.program),
-      whyRealTime: checked.program.whyReal,
-      horizon_ms: campaign.first.plan.workload.virtual?.horizon_ms,
-      selfCheck: checked.flags.selfCheck ? campaign.selfCheck : undefined,
+      clock: clockOf(program),
+      whyRealTime: program.whyReal,
+      horizon_ms: baseline.workload.virtual?.horizon_ms,
+      selfCheck: flags.selfCheck ? campaign.selfCheck : undefined,
       logFile,
-      findings: campaign.findings.map(({ trial, ...counts }, index) => {
-        const { kind, message, page, property, says, scenario, trace } = findings[index]!
-        const { faults, workload } = trial.plan
-        return {
-          id: property,
-          kind,
-          says,
-          message,
-          faults,
-          steps: workload.steps,
-          log: trial.log,
-          repairedAfter_ms: trial.repairs.find(({ isTooLate }) => isTooLate)?.delay_ms,
-          ...counts,
-          trace,
-          scenario,
-          page
-        }
-      })
+      findings: campaign.findings.map((one, index) => findingJson(one, found[index]!))
     })
   }
 }

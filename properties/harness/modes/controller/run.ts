@@ -2,9 +2,11 @@
 import { availableParallelism } from "node:os"
 import { Effect } from "effect"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
-import { parseFaults, parseRequirements } from "#properties/harness/application/flags.ts"
+import { parseFaults, parseRequirements, type Requirements } from "#properties/harness/application/flags.ts"
 import type { ControllerFlags } from "#properties/harness/modes/controller/flags.ts"
-import { readControllerInput } from "#properties/harness/modes/controller/input.ts"
+import { type ControllerInput, readControllerInput } from "#properties/harness/modes/controller/input.ts"
+import { executableOf, olderVersion } from "#properties/harness/modes/controller/older-version.ts"
+import { checkWaivers, waiverFor } from "#properties/harness/modes/controller/waivers.ts"
 import { controllerReport } from "#properties/harness/modes/controller/report.ts"
 import { runnerOf } from "#properties/harness/modes/controller/worker.ts"
 import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
@@ -12,7 +14,7 @@ import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { clockOf, type Program, withProgram } from "#properties/harness/modes/program.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser } from "#properties/harness/modes/user-properties.ts"
-import { type Campaign, checkOperator } from "#properties/harness/operator.ts"
+import { type Campaign, type CampaignOptions, checkOperator } from "#properties/harness/operator.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
 import { parseFaultList } from "#properties/harness/read/fault-list.ts"
@@ -20,11 +22,13 @@ import { shardOf } from "#properties/harness/read/shard.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
 import { warn } from "#properties/harness/report/output-directory.ts"
 import type { Report } from "#properties/harness/report/report.ts"
-import { faultTypes, needsVirtualTime } from "#properties/harness/scenario/controller-faults.ts"
+import { faultTypes } from "#properties/harness/scenario/controller-faults.ts"
 
 /** ASSUMED: a trial in real time waits for about two thirds of its time. */
 const trialsPerCore = 3
 const cores_max = 4
+const shippedMinutes = 10
+const defaultSequences = 300
 
 const timingOf = (flags: ControllerFlags, program: Program): Pick<Workload, "quiet_ms" | "skipsTime" | "virtual"> => {
   const quiet_ms = flags.quietSeconds * 1_000
@@ -33,72 +37,119 @@ const timingOf = (flags: ControllerFlags, program: Program): Pick<Workload, "qui
   return { quiet_ms, skipsTime: false, virtual }
 }
 
-const defaultJobs = (program: Program): number =>
-  clockOf(program) === "virtual" ? availableParallelism() : trialsPerCore * Math.min(cores_max, availableParallelism())
+/** In real time, the ports of a pod are ports of the host, so only one trial can have them. */
+const defaultJobs = (program: Program, { shipped }: ControllerInput): number => {
+  if (clockOf(program) === "virtual") return availableParallelism()
+  const listens =
+    shipped !== undefined && (shipped.webhookPorts.size > 0 || /[pP]ort"/.test(JSON.stringify(shipped.workload)))
+  return listens ? 1 : trialsPerCore * Math.min(cores_max, availableParallelism())
+}
 
-export const checkController = async (flags: ControllerFlags, context: ModeContext): Promise<Report> => {
-  const { out, progress } = context
-  const { failFast, minutes = Infinity, runs = Infinity } = flags
-  requirePosix("checking a controller")
+type Limits = Pick<CampaignOptions, "fillsLimits" | "limit_ms" | "sequences_max" | "trials_max">
+
+const limitsOf = (flags: ControllerFlags, { shipped }: ControllerInput): Limits => {
+  const { minutes, runs, sequences } = flags
+  const fillsLimits = minutes !== undefined || runs !== undefined
+  return {
+    fillsLimits,
+    limit_ms: (minutes ?? (shipped === undefined || fillsLimits ? Infinity : shippedMinutes)) * 60_000,
+    trials_max: runs ?? Infinity,
+    sequences_max: sequences ?? runs ?? (minutes === undefined ? defaultSequences : Infinity)
+  }
+}
+
+/** Throws BadInput. */
+const checkFlags = (flags: ControllerFlags, { faults }: ControllerInput): void => {
   if (flags.realTime && flags.clock === "virtual") {
     throw new BadInput({ message: "--real-time cannot be combined with --clock virtual" })
   }
-  const shard = shardOf(flags.shard)
   if (flags.shard !== undefined && flags.seed === undefined) {
     throw new BadInput({ message: "--shard needs --seed N: all shards of a campaign use the same seed" })
   }
+  if (flags.from.length === 0 && faults?.some(({ type }) => type === "upgrade") === true) {
+    throw new BadInput({ message: "the scenario has an upgrade, so --from must name the older version" })
+  }
+  if (faults !== undefined && flags.faults !== undefined) {
+    warn("--faults has no effect on a scenario with controllerFaults")
+  }
+}
+
+interface Setup extends Pick<CampaignOptions, "seed" | "types"> {
+  readonly flags: ControllerFlags
+  readonly input: ControllerInput
+  readonly requirements: Requirements
+  readonly namedFaults: CampaignOptions["types"]
+}
+
+const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promise<Campaign> =>
+  Effect.gen(function* () {
+    const { flags, input, namedFaults, requirements, seed, types } = setup
+    const { application, checks, choice, faults, samples, shipped, steps } = input
+    const workload: Workload = {
+      ...timingOf(flags, program),
+      application,
+      initial: samples,
+      steps,
+      isGenerated: false,
+      checks,
+      requirements,
+      choice,
+      shipped,
+      executable: executableOf(program, flags),
+      older: yield* olderVersion(flags, program, context),
+      enforced: [...(choice.only ?? []), ...(namedFaults.includes("namesake") ? ["operator.deletes-observed-uid"] : [])]
+    }
+    // --minutes does not count a build.
+    const spent_ms = flags.go === undefined && flags.from.length === 0 ? performance.now() - context.began_ms : 0
+    const limits = limitsOf(flags, input)
+    const width = flags.jobs ?? defaultJobs(program, input)
+    const options: CampaignOptions = {
+      ...limits,
+      limit_ms: limits.limit_ms - spent_ms,
+      workload,
+      isScenario: input.source !== undefined,
+      seed,
+      types,
+      faults,
+      width,
+      run: yield* runnerOf(workload, input.choiceSource, width),
+      shard: shardOf(flags.shard),
+      failFast: flags.failFast,
+      selfCheck: flags.selfCheck && clockOf(program) === "virtual",
+      shrink_ms: flags.shrinkSeconds * 1_000,
+      signal: context.signal,
+      isWaived: (broken) => waiverFor(input, broken) !== undefined,
+      progress: (done, text) => context.progress.update(done, text)
+    }
+    return yield* Effect.promise(() => checkOperator(options))
+  }).pipe(Effect.scoped, Effect.runPromise)
+
+export const checkController = async (flags: ControllerFlags, context: ModeContext): Promise<Report> => {
+  requirePosix("checking a controller")
+  shardOf(flags.shard)
   const faultList = parseFaultList(flags.faults ?? "all", { faults: faultTypes })
   const requirements = parseRequirements(flags.expect, parseFaults())
   const input = await readControllerInput(flags)
-  const { application, checks, choice, faults, steps } = input
-  if (faults !== undefined && flags.faults !== undefined)
-    warn("--faults has no effect on a scenario with controllerFaults")
+  const { checks, choice, faults } = input
+  checkFlags(flags, input)
+  checkWaivers(input)
   const requires = [...new Set([...(checks.requires ?? []), ...requirements.map(({ name }) => name)])]
   const { properties } = scriptChecks({ ...checks, requires, isLive: true }, choice)
-  probeDirectory(out.path)
+  probeDirectory(context.out.path)
 
   const seed = flags.seed ?? input.seed ?? randomSeed()
-  const campaignOf = (program: Program, limit_ms: number): Promise<Campaign> =>
-    Effect.gen(function* () {
-      const { command } = program
-      const workload = { application, steps, checks, requirements, choice, command, ...timingOf(flags, program) }
-      const width = flags.jobs ?? defaultJobs(program)
-      const run = yield* runnerOf(workload, input.choiceSource, width)
-      return yield* Effect.promise(() =>
-        checkOperator({
-          workload,
-          seed,
-          types: faultList.faults,
-          faults,
-          failFast,
-          signal: context.signal,
-          trials_max: runs,
-          limit_ms,
-          shrink_ms: flags.shrinkSeconds * 1_000,
-          width,
-          run,
-          shard,
-          selfCheck: flags.selfCheck && clockOf(program) === "virtual",
-          progress: (done, text) => progress.update(done, text)
-        })
-      )
-    }).pipe(Effect.scoped, Effect.runPromise)
-
-  // --minutes does not count a build.
-  let began_ms = flags.go === undefined ? context.began_ms : undefined
+  const namedFaults = faults === undefined ? faultList.named : faults.map(({ type }) => type)
+  const setup = { flags, input, namedFaults, requirements, seed, types: faultList.faults }
   return withProgram({ ...flags, clock: flags.realTime ? "real" : flags.clock }, context, async (program) => {
-    began_ms ??= performance.now()
-    const campaign = await campaignOf(program, minutes * 60_000 - (performance.now() - began_ms))
-    refuseInvalid(campaign.first, input)
+    const campaign = await campaignOf(setup, program, context)
+    const { baseline, findings, tally, unconfirmed } = campaign
+    refuseInvalid(baseline.first, input)
+    if (baseline.samples.length === 0) refuseInvalid({ rejections: baseline.refused }, input)
     blameUser(
-      [...campaign.findings, ...campaign.unconfirmed].map(({ trial }) => trial.broken),
+      [...findings, ...unconfirmed].map(({ trial }) => trial.broken),
       choice
     )
-    const namedFaults = faults === undefined ? faultList.named : faults.map(({ type }) => type).filter(needsVirtualTime)
-    const wall_ms = performance.now() - began_ms
-    return controllerReport(
-      { campaign, flags, program, input, properties, requires, namedFaults, seed, wall_ms },
-      context
-    )
+    const checked = { campaign, flags, program, input, properties, requires, namedFaults, seed }
+    return controllerReport({ ...checked, wall_ms: tally.elapsed_ms }, context)
   })
 }

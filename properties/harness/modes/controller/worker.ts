@@ -1,5 +1,7 @@
 /** Runs trials on virtual time in worker processes, because each keeps a core busy. */
 import { Effect, type Scope } from "effect"
+import type { ScriptObject } from "#model/events/steps.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { type ChoiceSource, choiceFrom } from "#properties/harness/modes/controller/input.ts"
 import { runTrial, type TrialPlan, type TrialResult } from "#properties/harness/operator/trial.ts"
 import type { Runner } from "#properties/harness/operator/trials.ts"
@@ -13,10 +15,22 @@ interface Setup {
   readonly workload: Omit<Workload, "choice">
   readonly source: ChoiceSource
 }
-type Task = Omit<TrialPlan, "workload"> & Pick<Workload, "steps">
+/** What differs between the workloads of a campaign. `added` has the objects that the setup's application lacks. */
+interface Variation extends Pick<Workload, "initial" | "isGenerated" | "scheduled" | "steps"> {
+  readonly added: ReadonlyArray<ScriptObject>
+}
+type Task = Omit<TrialPlan, "workload"> & { readonly variation: Variation }
 type Outcome = Omit<TrialResult, "plan"> | { readonly stalled: string }
 
-/** At most `jobs` trials may be open at one time. Their workloads may differ from this one only in their steps. */
+/** The input is large. Only traces, the log, --self-check and the masking of Secrets in messages need it. */
+const needsInput = (
+  { examined, hasDigest, reference }: TrialPlan,
+  { broken, noted }: Omit<TrialResult, "plan">
+): boolean => broken !== undefined || noted.length > 0 || hasDigest === true || (reference ?? examined) === undefined
+
+const withoutContent = ({ external: _external, script: _script, ...input }: RunInput): RunInput => input
+
+/** At most `jobs` trials may be open at one time. */
 export const runnerOf = (
   { choice: _choice, ...workload }: Workload,
   source: ChoiceSource,
@@ -29,23 +43,25 @@ export const runnerOf = (
     const delegate = yield* taskWorkers<Task, Outcome>({ args, setup, count: jobs, youngGeneration_mib: 32 })
     return async (plan: TrialPlan, signal: AbortSignal) => {
       const { workload: own, ...rest } = plan
-      const outcome = signal.aborted
-        ? undefined
-        : await Effect.runPromise(delegate({ ...rest, steps: own.steps }, signal))
+      const { application, initial, isGenerated, scheduled = [], steps } = own
+      const added = application.objects.filter((object) => !workload.application.objects.includes(object))
+      const variation = { added, initial, isGenerated, scheduled, steps }
+      const outcome = signal.aborted ? undefined : await Effect.runPromise(delegate({ ...rest, variation }, signal))
       if (outcome === undefined) return runTrial(plan, AbortSignal.abort())
       if ("stalled" in outcome) throw new Stalled(outcome.stalled)
-      if (outcome.broken !== undefined || plan.reference === undefined || plan.hasDigest)
-        knownSecrets.add(outcome.input)
+      knownSecrets.add(outcome.input)
       return { ...outcome, plan }
     }
   })
 
 const prepare = async ({ source, workload }: Setup): Promise<(task: Task, signal: AbortSignal) => Promise<Outcome>> => {
   const choice = await choiceFrom(source)
-  return async ({ steps, ...rest }, signal) => {
+  return async ({ variation: { added, ...varied }, ...rest }, signal) => {
+    const application = { ...workload.application, objects: [...added, ...workload.application.objects] }
     try {
-      const { plan: _plan, ...outcome } = await runTrial({ ...rest, workload: { ...workload, choice, steps } }, signal)
-      return outcome
+      const plan = { ...rest, workload: { ...workload, ...varied, application, choice } }
+      const { plan: _plan, ...outcome } = await runTrial(plan, signal)
+      return needsInput(plan, outcome) ? outcome : { ...outcome, input: withoutContent(outcome.input) }
     } catch (error) {
       if (error instanceof Stalled) return { stalled: error.message }
       throw error

@@ -14,21 +14,20 @@ import {
   failFast,
   filename,
   minutes,
+  renderingFlags,
   secretValues,
   selectionFlags,
-  shrinkSeconds
+  shrinkSeconds,
+  strict
 } from "#properties/harness/modes/shared-flags.ts"
 
 export const manifestsFlags = {
   filename: filename("The manifests, a Helm chart or a kustomization"),
   config: text("A file with these flags, and waivers (default: plimsoll.yaml, if it exists)"),
-  kustomize: { ...list("The directory of a kustomization (may be repeated)"), alias: "k" },
-  values: list("A file of values for the Helm chart (may be repeated)"),
-  set: list("KEY=VALUE for the Helm chart, as in helm --set (may be repeated)"),
-  release: text("Name of the Helm release (default: release-name)"),
+  ...renderingFlags,
   from: list("The old version, from which to upgrade: as for -f, or a git revision of the same paths"),
   failOn: defaulted(choice("With --from: fail on all findings, or only on those that are new", ["all", "new"]), "all"),
-  strict: toggle("Fail on warnings too"),
+  strict,
   suggest: toggle("Search for the smallest edit that fixes each finding; no file is changed"),
   suggestSeconds: defaulted(number("Total time for --suggest, in seconds", 0), 120),
   ...applicationFlags,

@@ -46,7 +46,7 @@ export const checkWaivers = (
   }
 }
 
-const warningFinding = ({ id, message, source }: Warning, subject = ""): Finding => {
+export const warningFinding = ({ id, message, source }: Warning, subject = ""): Finding => {
   const says = "the manifests cause no such warning"
   const objects = subject === "" ? [] : [refOfText(subject)]
   return {
@@ -55,7 +55,7 @@ const warningFinding = ({ id, message, source }: Warning, subject = ""): Finding
   }
 }
 
-const staleWarning = ({ object, property, source }: Waiver, { sources }: Sources): Warning => {
+export const staleWarning = ({ object, property, source }: Waiver, { sources }: Sources): Warning => {
   const cause = sources.has(object)
     ? "the check found nothing for it to waive"
     : `the manifests have no such object${nearestHint("object", object, [...sources.keys()])}`

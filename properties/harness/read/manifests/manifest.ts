@@ -21,6 +21,9 @@ export interface Manifest {
   lineOf(fieldPath: string): number
 }
 
+/** The path that the user gave for it, or its file in such a directory. */
+export const originOf = ({ chart, file, kustomization }: Manifest): string => chart ?? kustomization ?? file
+
 /** Follows a field path through the object, because a key of a map may contain dots. */
 const pathIn = (value: unknown, fieldPath: string): Path => {
   const rest = fieldPath.replace(/^\./, "")

@@ -1,0 +1,115 @@
+/** The parts of a controller's report about its installation, its samples and the generated sequences. */
+import { isDefinition } from "#model/kinds/catalogue.ts"
+import { isStandIn } from "#properties/harness/application/stand-in-definitions.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { count, plural } from "#properties/harness/counts.ts"
+import type { ControllerInput } from "#properties/harness/modes/controller/input.ts"
+import { sourceOf } from "#properties/harness/modes/manifests/sources.ts"
+import type { Campaign } from "#properties/harness/operator.ts"
+import { unusedResources } from "#properties/harness/operator/checks/permissions.ts"
+import { type FieldOutcome, fieldOutcomes } from "#properties/harness/operator/field-coverage.ts"
+import { rulesFor } from "#properties/harness/operator/shipped/controller-workload.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+import { listed, type Warning } from "#properties/harness/report/report.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
+import { type ObjectRef, refOfText, refText } from "#properties/object-ref.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+
+export type ObjectWarning = Warning & { readonly objects: ReadonlyArray<ObjectRef> }
+
+const names_max = 6
+
+const namesText = (names: ReadonlyArray<string>, isVerbose: boolean): string => {
+  const shown = isVerbose ? names : names.slice(0, names_max)
+  return shown.join(", ") + (shown.length < names.length ? ` and ${names.length - shown.length} more` : "")
+}
+
+export const installationFacts = ({ baseline }: Campaign, { shipped }: ControllerInput): ReadonlyArray<Fact> => {
+  if (shipped === undefined) return []
+  const { account, container, isAdministrator, workload } = shipped
+  const identity = isAdministrator ? "an administrator" : `the ServiceAccount ${account}`
+  const calls = baseline.first.input.external?.some(({ type }) => type === "webhook") === true
+  return [
+    ["Controller", `${subjectOf(workload)}, container ${container}, as ${identity}${calls ? ", with webhooks" : ""}`]
+  ]
+}
+
+export const addedNotes = ({ baseline: { added } }: Campaign, isVerbose: boolean): ReadonlyArray<string> => {
+  const definitions = added.filter(isDefinition).map(({ metadata }) => metadata.name)
+  const objects = added.filter((object) => !isDefinition(object)).map(subjectOf)
+  return [
+    ...(definitions.length === 0 ? [] : [`added definitions without a schema: ${namesText(definitions, isVerbose)}`]),
+    ...(objects.length === 0 ? [] : [`made up ${namesText(objects, isVerbose)}`])
+  ]
+}
+
+/** The paths of the fields, by outcome. */
+export const fieldsByOutcome = ({ exploration }: Campaign): Readonly<Record<FieldOutcome, ReadonlyArray<string>>> => {
+  const groups = groupBy(exploration?.coverage.outcomes ?? [], ([, outcome]) => outcome)
+  const lists = fieldOutcomes.map((outcome) => [outcome, (groups.get(outcome) ?? []).map(([field]) => field)])
+  return Object.fromEntries(lists) as Record<FieldOutcome, ReadonlyArray<string>>
+}
+
+export const sequenceFacts = (campaign: Campaign, isVerbose: boolean): ReadonlyArray<Fact> => {
+  const { exploration } = campaign
+  if (exploration === undefined) return []
+  const { coverage, kinds, pending, sequences, steps } = exploration
+  const fields = fieldsByOutcome(campaign)
+  const left = pending === 0 ? "" : `; ${count(pending)} more were planned`
+  const exercised = fields.effect.length + fields["no effect"].length
+  const lineOf = (outcome: FieldOutcome): ReadonlyArray<string> => {
+    const paths = fields[outcome].map((field) => (kinds.size === 1 ? field.replace(/^\S+ /, "") : field))
+    return paths.length === 0 ? [] : [`${outcome}: ${namesText(paths, isVerbose)}`]
+  }
+  const effects = `${count(fields.effect.length)} with an effect`
+  const summary = `${count(exercised)} of ${count(coverage.outcomes.size)} exercised, ${effects}`
+  const lines = [summary, ...lineOf("no effect"), ...lineOf("refused"), ...lineOf("not tried")]
+  return [
+    ["Sequences", `${count(sequences)} generated, with ${plural(steps, "step")}${left}`],
+    ...listed("Fields", coverage.outcomes.size === 0 ? [] : lines)
+  ]
+}
+
+export const notCheckedSamples = (
+  { baseline, exploration }: Campaign,
+  input: ControllerInput
+): ReadonlyArray<string> => {
+  const definitions = input.application.objects.filter((object) => isDefinition(object) && !isStandIn(object))
+  const kinds = definitions.map((definition) => String(fieldOf(definition, "spec.names.kind")))
+  const unsampled = exploration === undefined ? [] : kinds.filter((kind) => !exploration.kinds.has(kind))
+  return [
+    ...baseline.refused.map(({ message, subject }) => `${subject} was left out, because it is refused: ${message}`),
+    ...input.kindsWithoutDefinition.map((kind) => `each ${kind} was skipped, because its definition is missing`),
+    ...(unsampled.length === 0 ? [] : [`kinds without a sample: ${unsampled.join(", ")}`])
+  ]
+}
+
+export const adviceWarnings = ({ tally }: Campaign, input: ControllerInput): ReadonlyArray<ObjectWarning> =>
+  [...tally.advice.values()].map(({ id, message, objects = [] }) => ({
+    id,
+    objects,
+    message: knownSecrets.mask(message),
+    source: objects.map((object) => sourceOf(input, refText(object), undefined)).find(Boolean)
+  }))
+
+/** Only a campaign that has tried every field knows what the controller needs. */
+export const permissionWarnings = (
+  { exploration, tally }: Campaign,
+  input: ControllerInput
+): ReadonlyArray<ObjectWarning> => {
+  const { application, shipped } = input
+  if (shipped === undefined || exploration?.hasActed !== true) return []
+  const unused = unusedResources(rulesFor(shipped.workload, application.objects), [...tally.actions.values()])
+  if (unused.length === 0) return []
+  const subject = subjectOf(shipped.workload)
+  const message = `no request in these trials needed the permissions of ${shipped.account} on ${unused.join(", ")}`
+  return [
+    {
+      id: "operator.permissions-used",
+      objects: [refOfText(subject)],
+      message,
+      source: sourceOf(input, subject, undefined)
+    }
+  ]
+}

@@ -1,0 +1,41 @@
+/** Decides which violations are one finding. */
+import { type ObjectRef, refText } from "#properties/object-ref.ts"
+
+interface Violated {
+  readonly id: string
+  readonly objects?: ReadonlyArray<ObjectRef> | undefined
+  readonly field?: string | undefined
+}
+
+/** One mistake in the handling of a kind shows in many fields and objects, and under several of these properties. */
+const sharedCauses: Readonly<Record<string, string>> = {
+  "operator.history-independent": "edit",
+  "operator.corrected-spec-recovers": "edit",
+  "operator.restart-changes-nothing": "event",
+  "operator.deleted-child-returns": "event",
+  "operator.children-deleted": "deletion",
+  "operator.objects-independent": "neighbour",
+  "operator.generation-observed": "generation",
+  "operator.no-feedback-loop": "loop",
+  "operator.no-hot-loop": "loop",
+  "operator.converges": "loop",
+  "operator.finalizer-removed": "finalizer",
+  "operator.requests-valid": "request",
+  "operator.deletes-observed-uid": "uid",
+  "operator.nothing-retained": "retention",
+  "operator.validates-spec": "validation"
+}
+
+/** Their field is the place in the source, or the action. */
+const byField = ["operator.no-panic", "operator.keeps-running", "operator.requests-allowed", "operator.nothing-denied"]
+
+export const causeOf = ({ field, id, objects = [] }: Violated): string => {
+  const [object] = objects
+  if (byField.includes(id)) return `${id} ${field}`
+  return id in sharedCauses ? `${sharedCauses[id]} ${object?.kind}` : [id, object && refText(object), field].join(" ")
+}
+
+/** True if a trial can go on after this violation without showing its consequences as further ones. */
+export const isHarmless = ({ id, objects = [] }: Violated): boolean =>
+  ["edit", "event", "deletion", "neighbour", "generation"].includes(sharedCauses[id] ?? "") ||
+  (id === "operator.requests-allowed" && objects[0]?.kind === "Event")

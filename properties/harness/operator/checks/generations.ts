@@ -1,0 +1,34 @@
+/** An object's observedGeneration catches up with its generation. */
+import { isCustom } from "#model/kinds/catalogue.ts"
+import {
+  hasFinished,
+  hasUnreadyPod,
+  isPaused,
+  reportsProblem
+} from "#properties/harness/operator/checks/conventions.ts"
+import type { Snapshot } from "#properties/harness/operator/checks/transition.ts"
+import type { Intent } from "#properties/harness/operator/intent.ts"
+import type { Violation } from "#properties/harness/operator/reference.ts"
+import type { State } from "#properties/harness/operator/state.ts"
+import { refText } from "#properties/object-ref.ts"
+
+/** The user's objects whose generation the controller should have observed. Many note it only after a success. */
+export const observedObjects = ({ isCutOff, isFailing, state }: Snapshot, intent: Intent): State => {
+  if (isFailing || isCutOff || hasUnreadyPod(state)) return []
+  return state.filter((entry) => {
+    if (!isCustom(entry.resource) || entry.observedGeneration === undefined || !intent.has(refText(entry.ref)))
+      return false
+    const isTerminating = entry.fields.has("metadata.terminating")
+    return !isTerminating && !isPaused(intent.get(refText(entry.ref))) && !hasFinished(entry) && !reportsProblem(entry)
+  })
+}
+
+export const staleGenerations = (snapshot: Snapshot, intent: Intent): ReadonlyArray<Violation> =>
+  observedObjects(snapshot, intent)
+    .filter(({ generation = 0, observedGeneration = 0 }) => observedGeneration < generation)
+    .map(({ generation, observedGeneration, ref }) => ({
+      id: "operator.generation-observed",
+      objects: [ref],
+      field: "status.observedGeneration",
+      message: `${refText(ref)} has generation ${generation}, but observedGeneration stays ${observedGeneration}`
+    }))

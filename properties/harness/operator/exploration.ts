@@ -1,0 +1,245 @@
+/** Chooses the generated sequences, plays them a few in each trial, and derives further ones from what they show. */
+import type { ScriptObject, Step } from "#model/events/steps.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { type Baseline, existingIn, homeOf } from "#properties/harness/operator/baseline.ts"
+import { causeOf } from "#properties/harness/operator/causes.ts"
+import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
+import { entryOf, findOwner } from "#properties/harness/operator/checks/transition.ts"
+import { inCreationOrder } from "#properties/harness/operator/confirmation.ts"
+import { FieldCoverage, hasEffect } from "#properties/harness/operator/field-coverage.ts"
+import { intentOf } from "#properties/harness/operator/intent.ts"
+import type { StepRecord } from "#properties/harness/operator/reference.ts"
+import { isCustomObject, names } from "#properties/harness/operator/samples.ts"
+import type { Screening } from "#properties/harness/operator/screening.ts"
+import { type Batch, batchOf } from "#properties/harness/operator/sequences/batch.ts"
+import {
+  combinedSequences,
+  type Editable,
+  editablesOf,
+  fieldSequences
+} from "#properties/harness/operator/sequences/edits.ts"
+import { referencedBy } from "#properties/harness/operator/sequences/references.ts"
+import { apply, deletion, type Material, type Sequence } from "#properties/harness/operator/sequences/sequence.ts"
+import {
+  childSequences,
+  namespaceSequence,
+  neighbourSequences,
+  overlapSequences,
+  referenceSequences,
+  type Subject
+} from "#properties/harness/operator/sequences/situations.ts"
+import { runAll, type Session } from "#properties/harness/operator/session.ts"
+import type { TrialResult } from "#properties/harness/operator/trial.ts"
+import { targetIn, type Workload } from "#properties/harness/operator/workload.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
+
+/** A round's size is fixed, so that the number of workers changes nothing. The first are short, for early findings. */
+const roundSizes = [2, 4, 6]
+/** ASSUMED: by then the start of a trial is a small part of its cost. */
+const batchSteps_min = 20
+/** How many of a sample's effective edits are also overlapped with another step. */
+const overlapped_max = 2
+const combined = 24
+
+export class Exploration {
+  readonly coverage = new FieldCoverage()
+  /** The sequences and the steps that were played. */
+  sequences = 0
+  steps = 0
+  /** True once the controller has written something because of a sample. */
+  hasActed = false
+  /** Short workloads with an edit that has an effect, for trials with faults. */
+  readonly effective: Array<Workload> = []
+  readonly #session: Session
+  readonly #screening: Screening
+  readonly #baseline: Baseline
+  readonly #created: StepRecord
+  readonly #material: Material
+  readonly #subjects: ReadonlyArray<ScriptObject>
+  readonly #editables: ReadonlyArray<Editable>
+  /** The keys of the children, and the subjects of the references, that have their sequences. */
+  readonly #covered = new Set<string>()
+  readonly #effectiveEdits = new Map<ScriptObject, number>()
+  #queue: Array<Sequence> = []
+  #rounds = 0
+  #batches = 0
+
+  constructor(session: Session, screening: Screening, baseline: Baseline, created: StepRecord) {
+    const { samples, workload } = baseline
+    this.#session = session
+    this.#screening = screening
+    this.#baseline = baseline
+    this.#created = created
+    const existing = new Set([...existingIn(workload, created), ...samples.map(subjectOf)])
+    const supportsFor = (version: ScriptObject): ReadonlyArray<ScriptObject> =>
+      referencedBy(version, homeOf(workload)).filter((object) => !existing.has(subjectOf(object)))
+    const material = (this.#material = { application: workload.application, samples, supportsFor })
+    const watched = new Set(baseline.first.actions.map(({ resource }) => resource))
+    const isWatched = (sample: ScriptObject): boolean =>
+      watched.has(targetIn(workload.application, sample).resource.split(".")[0]!)
+    const custom = samples.filter(isCustomObject)
+    this.#subjects = custom.length > 0 ? custom : samples.filter(isWatched)
+    const kinds = [...groupBy(this.#subjects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`).values()]
+    const editables = kinds.map((same) => editablesOf(same, material))
+    this.#editables = editables.flat()
+    for (const { field, sample } of this.#editables) this.coverage.note(sample.kind, field.path, "not tried")
+    const listed = editables.flatMap((own) =>
+      own.flatMap((editable, position) => fieldSequences(material, editable, position))
+    )
+    for (const [sample] of kinds) this.#addSituations({ sample: sample!, version: sample!, supports: [] }, created)
+    if (watched.has("namespaces") && kinds.length > 0) this.#queue.push(namespaceSequence(material, kinds[0]![0]!))
+    const { count, index } = session.shard
+    this.#queue = [...this.#queue, ...listed].filter((_, position) => position % count === index - 1)
+  }
+
+  get pending(): number {
+    return this.#queue.length
+  }
+
+  /** The kinds of custom objects that were edited. */
+  get kinds(): ReadonlySet<string> {
+    return new Set(this.#subjects.map(({ kind }) => kind))
+  }
+
+  /** Adds sequences that edit several fields at once. */
+  addCombinations(): void {
+    const seed = this.#session.seed + 1_000 * this.#session.shard.index + this.#rounds
+    this.#queue.push(...combinedSequences(this.#material, this.#editables, { count: combined, seed }))
+  }
+
+  /** Plays at most `limit` sequences. */
+  async round(limit: number): Promise<void> {
+    const session = this.#session
+    const batches = this.#nextBatches(roundSizes[Math.min(this.#rounds++, roundSizes.length - 1)]!, limit)
+    const plans = batches.map(({ faults, steps }) =>
+      this.#screening.planFor(
+        { ...this.#baseline.workload, initial: [], steps },
+        faults,
+        session.seed + this.#batches++
+      )
+    )
+    const trials = await runAll(session, plans, session.stop)
+    for (const [index, trial] of trials.entries()) {
+      this.#learn(batches[index]!, trial)
+      if (!session.isDone()) await this.#screening.conclude(trial)
+    }
+  }
+
+  #nextBatches(count: number, limit: number): ReadonlyArray<Batch> {
+    const batches: Array<Batch> = []
+    this.#queue.sort((a, b) => (a.rank === b.rank ? 0 : a.rank - b.rank))
+    for (let left = limit; batches.length < count && this.#queue.length > 0 && left > 0;) {
+      const { sample } = this.#queue[0]!
+      const chosen: Array<Sequence> = []
+      for (const sequence of this.#queue.filter((candidate) => candidate.sample === sample)) {
+        if (left === 0 || chosen.flatMap(({ steps }) => steps).length >= batchSteps_min) break
+        chosen.push(sequence)
+        left--
+      }
+      this.#queue = this.#queue.filter((sequence) => !chosen.includes(sequence))
+      batches.push(batchOf(this.#surroundingsOf(sample), chosen))
+    }
+    return batches
+  }
+
+  /** The other samples are left out if they have children of their own, and neither names the other. */
+  #surroundingsOf(sample: ScriptObject): ReadonlyArray<ScriptObject> {
+    const { samples } = this.#material
+    const intent = intentOf(samples)
+    const owners = new Set(
+      this.#created.state.filter(({ isCreated }) => isCreated).map((entry) => findOwner(entry, intent, []))
+    )
+    const isApart = (other: ScriptObject): boolean => this.#subjects.includes(other) && owners.has(subjectOf(other))
+    const kept = new Set(samples.filter((other) => other === sample || names(other, sample) || !isApart(other)))
+    for (const object of kept) for (const other of samples) if (names(object, other)) kept.add(other)
+    return samples.filter((other) => kept.has(other))
+  }
+
+  #addSituations(subject: Subject, record: StepRecord): void {
+    const material = this.#material
+    const { sample, supports, version } = subject
+    const isNew = (key: string): boolean => !this.#covered.has(key) && this.#covered.add(key).size > 0
+    const intent = intentOf(material.samples)
+    const isOwn = (key: string): boolean =>
+      record.state.some(
+        (entry) => entry.key === key && findOwner(entry, intent, [subjectOf(sample)]) === subjectOf(sample)
+      )
+    // Of children that differ only in a number or a namespace, one is enough.
+    const children = record.created.filter(
+      ({ key }) => isOwn(key) && isNew(key.replace(/ [^/]*\//, " ").replace(/\d+/g, ""))
+    )
+    const needed = [...material.samples, ...supports].filter(
+      (other) => names(version, other) && other.kind !== "Namespace"
+    )
+    const unnamed = version === sample ? material.samples.filter((other) => !this.#subjects.includes(other)) : []
+    const references = [...needed, ...unnamed.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap")]
+    this.#queue.push(
+      ...children.flatMap(({ object }) => childSequences(material, subject, object)),
+      ...references
+        .filter((other) => isNew(supports.includes(other) ? JSON.stringify(version) : subjectOf(other)))
+        .flatMap((other) => referenceSequences(material, subject, other))
+    )
+  }
+
+  #addAfterEffect(subject: Subject, record: StepRecord): void {
+    const material = this.#material
+    const { sample, supports, version } = subject
+    const count = (this.#effectiveEdits.get(sample) ?? 0) + 1
+    this.#effectiveEdits.set(sample, count)
+    this.#addSituations(subject, record)
+    const surroundings = this.#surroundingsOf(sample)
+    if (count === 1) {
+      const needed = surroundings.filter(
+        (other) => other !== sample && (!this.#subjects.includes(other) || names(sample, other))
+      )
+      const childNames = this.#created.created.map(({ object }) => object.metadata.name)
+      this.#queue.push(...neighbourSequences(material, { sample, edited: version, needed, childNames }))
+    }
+    if (count <= overlapped_max) this.#queue.push(...overlapSequences(material, subject))
+    const creation = apply(...inCreationOrder([...supports, ...surroundings]))
+    const steps: ReadonlyArray<Step> = [creation, apply(version), apply(sample), deletion(material, sample)]
+    this.effective.push({ ...this.#baseline.workload, initial: [], steps, isGenerated: true })
+  }
+
+  /** Sequences that the trial did not reach are played again, unless it reached none. */
+  #learn({ placed }: Batch, trial: TrialResult): void {
+    const { broken, isCut, noted, records, step: last } = trial
+    const begun = placed.filter(({ first }) => first <= last)
+    if (begun.length > 0) this.#queue.push(...placed.slice(begun.length).map(({ sequence }) => sequence))
+    this.steps += Math.max(0, records.length - 1)
+    this.hasActed ||= records.slice(1).some(({ writes }) => writes.length > 0)
+    for (const { first, sequence } of begun) {
+      const end = first + sequence.steps.length
+      if (isCut && last < end) continue
+      this.sequences++
+      const failures = [...noted, ...(broken === undefined ? [] : [{ violation: broken, step: last }])]
+      const own = failures.filter(({ step }) => first <= step && step < end)
+      for (const { violation } of own) this.#alsoSeen(causeOf(violation), sequence)
+      for (const index of sequence.edit?.creations ?? []) {
+        const isSettled = first + index < last || (broken === undefined && !isCut)
+        if (isSettled) this.#learnEdit(sequence, index, records[first + index - 1]!, records[1]!, own.length === 0)
+      }
+    }
+  }
+
+  #alsoSeen(cause: string, { edit }: Sequence): void {
+    const { alsoSeen } = this.#session.tally
+    if (edit?.paths.length === 1) alsoSeen.set(cause, (alsoSeen.get(cause) ?? new Set<string>()).add(edit.paths[0]!))
+  }
+
+  #learnEdit(sequence: Sequence, index: number, record: StepRecord, base: StepRecord, isClean: boolean): void {
+    const { edit, sample, supports } = sequence
+    const [path, other] = edit!.paths
+    if (other !== undefined) return
+    if (record.refusals.length > 0) return this.coverage.note(sample.kind, path!, "refused")
+    const isEffective = hasEffect(base.state, record.state, subjectOf(sample), this.#baseline.reference!.instability)
+    const isFirst = this.coverage.outcomes.get(`${sample.kind} ${path}`) !== "effect"
+    const isHealthy = !record.isFailing && !reportsProblem(entryOf(record.state, subjectOf(sample)))
+    this.coverage.note(sample.kind, path!, isEffective ? "effect" : "no effect")
+    const step = sequence.steps[index]!
+    if (!isEffective || !isHealthy || step.type !== "apply") return
+    const subject = { sample, version: step.objects![0]!, supports }
+    if (isFirst && isClean) this.#addAfterEffect(subject, record)
+    else this.#addSituations(subject, record)
+  }
+}

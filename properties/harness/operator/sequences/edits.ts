@@ -1,0 +1,111 @@
+/**
+ * The sequences that edit a sample's fields. Each creates a version of the object, edits it to the version before, and
+ * edits it back. So every edit ends in a spec with which the object has also been created.
+ */
+import fc from "fast-check"
+import type { ScriptObject, Step } from "#model/events/steps.ts"
+import { equal } from "#model/objects/equality.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { type Field, fieldsOf, withValue } from "#properties/harness/operator/sequences/fields.ts"
+import { schemaOfObject } from "#properties/harness/operator/sequences/schemas.ts"
+import { apply, deletion, type Material, type Sequence } from "#properties/harness/operator/sequences/sequence.ts"
+import { arbitraryOf, atBounds, bad, meaningful } from "#properties/harness/operator/sequences/values.ts"
+
+/** A field with the sample in which it is edited, and its values in the other samples. */
+export interface Editable {
+  readonly sample: ScriptObject
+  readonly field: Field
+  readonly elsewhere: ReadonlyArray<unknown>
+}
+
+/** How many of the field's ancestors the sample lacks. */
+const distanceOf = ({ parts }: Field): number => parts.filter(({ slot }) => slot.current === undefined).length
+
+const costOf = (field: Field): number => {
+  // A struct that the sample has is edited as a whole only after its fields.
+  const isWhole = field.slot.schema.properties !== undefined && field.slot.current !== undefined && field.isRequired
+  return Math.max(0, distanceOf(field) - 1) + field.parts.length / 4 + (field.isEmbedded ? 3 : 0) + (isWhole ? 2 : 0)
+}
+
+/** Each field of one kind once, in the sample that comes nearest to having it. The cheap and likely ones are first. */
+export const editablesOf = (samples: ReadonlyArray<ScriptObject>, material: Material): ReadonlyArray<Editable> => {
+  const all = samples.flatMap((sample) =>
+    fieldsOf(sample, schemaOfObject(sample, material.application.objects)).map((field) => ({ sample, field }))
+  )
+  const byPath = groupBy(all, ({ field }) => field.path)
+  return [...byPath.values()]
+    .map((same) => {
+      const [nearest, ...others] = same.toSorted((a, b) => distanceOf(a.field) - distanceOf(b.field))
+      const isScalar = typeof nearest!.field.slot.current !== "object"
+      const values = others.map(({ field }) => field.slot.current).filter((value) => isScalar && value !== undefined)
+      return { ...nearest!, elsewhere: values.filter((value) => !equal(value, nearest!.field.slot.current)) }
+    })
+    .sort((a, b) => costOf(a.field) - costOf(b.field))
+}
+
+const sequenceOf = (
+  material: Material,
+  { rank, sample }: Pick<Sequence, "rank" | "sample">,
+  fields: ReadonlyArray<Field>,
+  versions: ReadonlyArray<ScriptObject>
+): Sequence => {
+  const steps: Array<Step> = []
+  const creations: Array<number> = []
+  for (const [index, version] of versions.entries()) {
+    steps.push(deletion(material, sample))
+    creations.push(steps.length)
+    steps.push(apply(version))
+    if (!fields.some(({ isFixed }) => isFixed)) steps.push(apply(versions[index - 1] ?? sample), apply(version))
+  }
+  if (fields.some(({ isFixed }) => isFixed)) steps.push(deletion(material, sample))
+  const supports = versions.flatMap(material.supportsFor)
+  return { sample, rank, supports, steps, edit: { paths: fields.map(({ path }) => path), creations } }
+}
+
+/** `position` is that of the field among the editable ones. Each field gets one value before many get further ones. */
+export const fieldSequences = (material: Material, editable: Editable, position: number): ReadonlyArray<Sequence> => {
+  const { elsewhere, field, sample } = editable
+  const { current, schema } = field.slot
+  const withValues = (rank: number, ...values: ReadonlyArray<unknown>): Sequence =>
+    sequenceOf(
+      material,
+      { sample, rank },
+      [field],
+      values.map((value) => withValue(sample, field, value))
+    )
+  const values = [...elsewhere.slice(0, 1), ...meaningful(field.slot)]
+  const [first, second] = values
+  const further = schema.enum === undefined ? [] : values.slice(2)
+  const later = 2 * position + 10
+  return [
+    ...(first === undefined ? [] : [withValues(position, first)]),
+    ...(field.isRequired || current === undefined ? [] : [withValues(position, undefined)]),
+    ...(second === undefined ? [] : [withValues(later, first, second)]),
+    ...[...further, ...atBounds(field.slot)].map((value, index) => withValues(later + index, value)),
+    ...bad(field.slot).map((value, index) => withValues(3 * position + 5 + 40 * index, value))
+  ]
+}
+
+/** Versions in which several fields differ at once. */
+export const combinedSequences = (
+  material: Material,
+  editables: ReadonlyArray<Editable>,
+  { count, seed }: { readonly count: number; readonly seed: number }
+): ReadonlyArray<Sequence> => {
+  const bySample = [...groupBy(editables, ({ sample }) => sample)]
+  const edits = ([sample, own]: (typeof bySample)[number]) => {
+    const assignment = fc
+      .constantFrom(...own.map(({ field }) => field))
+      .chain((field) => arbitraryOf(field.slot, field.isRequired).map((value) => ({ field, value })))
+    const version = fc.array(assignment, { minLength: 1, maxLength: 4 })
+    return fc.record({ sample: fc.constant(sample), versions: fc.array(version, { minLength: 1, maxLength: 2 }) })
+  }
+  if (bySample.length === 0) return []
+  return fc.sample(fc.oneof(...bySample.map(edits)), { seed, numRuns: count }).map(({ sample, versions }) => {
+    const objects = versions.map((all) =>
+      all.reduce((object, { field, value }) => withValue(object, field, value), sample)
+    )
+    const fields = versions.flat().map(({ field }) => field)
+    return sequenceOf(material, { sample, rank: Infinity }, fields, objects)
+  })
+}

@@ -1,0 +1,136 @@
+/** Lists the fields of a sample object that sequences edit, and gives the object with another value of one. */
+import type { ScriptObject } from "#model/events/steps.ts"
+import { builtInResourceOf } from "#model/kinds/catalogue.ts"
+import { isRecord } from "#model/objects/custom-schema.ts"
+import { knownTypeOf } from "#properties/harness/operator/sequences/known-types.ts"
+import { entrySchemaOf, type FieldSchema, inferred } from "#properties/harness/operator/sequences/schemas.ts"
+import { childSlot, completed, itemSlot, type Slot } from "#properties/harness/operator/sequences/values.ts"
+
+/** A field, or the first item of a list. */
+interface Part {
+  readonly key: string | 0
+  readonly slot: Slot
+}
+
+export interface Field {
+  /** "spec.ports[].name". */
+  readonly path: string
+  readonly parts: ReadonlyArray<Part>
+  readonly slot: Slot
+  readonly isRequired: boolean
+  /** True if its description says that it is read only when the object is created. */
+  readonly isFixed: boolean
+  /** True inside one of Kubernetes' own types, which a controller mostly copies. */
+  readonly isEmbedded: boolean
+}
+
+const depth_max = 10
+const fixedDescriptions = [
+  /immutable|(can ?not|can't|may not|must not|should not) be (changed|updated|modified)/i,
+  /only (be )?(\w+ ){0,2}(at|on|during|when) (the )?(\w+ )?(creat|initiali|bootstrap|first)/i
+]
+const switchName = /^(enabled?|create)$/
+
+const pathOf = (parts: ReadonlyArray<Part>): string =>
+  parts.map(({ key }, index) => (key === 0 ? "[]" : index === 0 ? key : `.${key}`)).join("")
+
+const innerParts = (slot: Slot): ReadonlyArray<Part> => {
+  const { current, schema } = slot
+  const known = knownTypeOf(schema)
+  if (known !== undefined && known.fields === undefined) return []
+  if (schema.type === "array") return [{ key: 0, slot: itemSlot(slot) }]
+  const entry = entrySchemaOf(schema)
+  if (entry !== undefined) {
+    const keys = Object.keys(isRecord(current) ? current : {})
+    const shown = keys.length === 0 && entry.properties !== undefined ? ["alpha"] : keys.slice(0, 4)
+    return shown.map((key) => ({ key, slot: childSlot(slot, key, entry) }))
+  }
+  return Object.entries(schema.properties ?? {})
+    .filter(([key]) => (known?.fields?.includes(key) ?? true) && key !== "status")
+    .map(([key, inner]) => ({ key, slot: childSlot(slot, key, inner) }))
+}
+
+function* fieldsBelow(parent: Field): Iterable<Field> {
+  if (parent.parts.length >= depth_max) return
+  for (const part of innerParts(parent.slot)) {
+    const parts = [...parent.parts, part]
+    const { description = "", type } = part.slot.schema
+    const field: Field = {
+      path: pathOf(parts),
+      parts,
+      slot: part.slot,
+      isRequired: part.key === 0 || parent.slot.schema.required?.includes(part.key) === true,
+      isFixed:
+        parent.isFixed ||
+        (type !== "object" && fixedDescriptions.some((pattern) => pattern.test(description)) && !parent.isEmbedded),
+      isEmbedded: parent.isEmbedded || knownTypeOf(parent.slot.schema)?.fields !== undefined
+    }
+    // The list itself stands for a new item, or one that is a struct.
+    const isItem = part.key === 0 && (part.slot.current === undefined || type === "object")
+    // Without its containers, or with made-up ones, a pod template is only a bad value.
+    const holdsContainers = type === "object" && JSON.stringify(part.slot.current ?? "").includes('"containers":')
+    if (!isItem && !holdsContainers) yield field
+    yield* fieldsBelow(field)
+  }
+}
+
+/** A controller of a built-in kind is usually told what to do by labels and annotations. */
+const metadataSchema = (object: ScriptObject): FieldSchema => {
+  const { annotations = {}, labels = {} } = object.metadata as { annotations?: object; labels?: object }
+  const own = Object.fromEntries(Object.entries(annotations).filter(([key]) => !key.startsWith("plimsoll/")))
+  const isBuiltIn = builtInResourceOf(object.apiVersion, object.kind) !== undefined
+  return inferred({
+    ...(Object.keys(own).length > 0 && { annotations: own }),
+    ...(isBuiltIn && Object.keys(labels).length > 0 && { labels })
+  })
+}
+
+export const rootSlot = (object: ScriptObject, schema: FieldSchema): Slot => {
+  const { apiVersion: _apiVersion, kind: _kind, status: _status, ...content } = schema.properties ?? {}
+  const required = (schema.required ?? []).filter((key) => key in content && key !== "metadata")
+  const properties = { ...content, metadata: metadataSchema(object) }
+  return { name: "", schema: { type: "object", properties, required }, current: object }
+}
+
+export const fieldsOf = (object: ScriptObject, schema: FieldSchema): ReadonlyArray<Field> => {
+  const root = {
+    path: "",
+    parts: [],
+    slot: rootSlot(object, schema),
+    isRequired: true,
+    isFixed: false,
+    isEmbedded: false
+  }
+  const isBuiltIn = builtInResourceOf(object.apiVersion, object.kind) !== undefined
+  // Most fields of a built-in kind mean nothing to a controller, so those that the sample lacks are left out.
+  return [...fieldsBelow(root)].filter(
+    ({ path, slot }) => path !== "metadata" && (!isBuiltIn || slot.current !== undefined)
+  )
+}
+
+/** A struct that the field needs and the object lacks is created, and switched on if it has a switch. */
+const filled = (slot: Slot, value: unknown): Readonly<Record<string, unknown>> => {
+  const struct = isRecord(value) ? value : completed({ ...slot, current: undefined })
+  const own = Object.entries(slot.schema.properties ?? {}).find(
+    ([key, { type }]) => switchName.test(key) && type === "boolean"
+  )
+  return {
+    ...(isRecord(struct) && entrySchemaOf(slot.schema) === undefined ? struct : (value as object)),
+    ...(own && { [own[0]]: true })
+  }
+}
+
+const replaced = (parent: Slot, value: unknown, [part, ...rest]: ReadonlyArray<Part>, wanted: unknown): unknown => {
+  if (part === undefined) return wanted
+  if (part.key === 0) {
+    const [first, ...others] = Array.isArray(value) ? (value as ReadonlyArray<unknown>) : []
+    return [replaced(part.slot, first, rest, wanted), ...others]
+  }
+  const { [part.key]: inner, ...others } = filled(parent, value)
+  const next = replaced(part.slot, inner, rest, wanted)
+  return next === undefined ? others : { ...others, [part.key]: next }
+}
+
+/** Undefined omits the field. */
+export const withValue = (object: ScriptObject, { parts }: Field, value: unknown): ScriptObject =>
+  replaced({ name: "", schema: {}, current: object }, object, parts, value) as ScriptObject

@@ -1,0 +1,97 @@
+import { expect, it } from "vitest"
+import { validateValue } from "#model/objects/custom-schema.ts"
+import { withRequiredFields } from "#properties/harness/operator/samples.ts"
+import { combinedSequences, editablesOf, fieldSequences } from "#properties/harness/operator/sequences/edits.ts"
+import { referencedBy, withChangedData } from "#properties/harness/operator/sequences/references.ts"
+
+const text = { type: "string" }
+const struct = (properties, required = []) => ({ type: "object", properties, required })
+const quantities = { type: "object", additionalProperties: { "x-kubernetes-int-or-string": true } }
+const spec = struct(
+  {
+    replicas: { type: "integer", minimum: 0, maximum: 5 },
+    shards: { type: "integer", maximum: 10_000 },
+    mode: { ...text, enum: ["fast", "safe", "off"] },
+    code: { ...text, pattern: "^[A-Z]{3}-[0-9]$" },
+    engine: { ...text, description: "The engine. This field is immutable." },
+    resources: struct({ limits: quantities, requests: quantities }),
+    backup: struct({ enabled: { type: "boolean" }, schedule: text, bucket: text }, ["bucket"]),
+    users: { type: "array", items: struct({ name: text, secretRef: struct({ name: text, key: text }) }, ["name"]) },
+    free: { type: "object", "x-kubernetes-preserve-unknown-fields": true }
+  },
+  ["replicas"]
+)
+const schema = struct({ spec }, ["spec"])
+const definition = {
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: "stores.example.com" },
+  spec: {
+    group: "example.com",
+    scope: "Namespaced",
+    names: { kind: "Store", plural: "stores" },
+    versions: [{ name: "v1", served: true, schema: { openAPIV3Schema: schema } }]
+  }
+}
+const store = (given) => ({
+  apiVersion: "example.com/v1",
+  kind: "Store",
+  metadata: { name: "a", namespace: "shop" },
+  spec: given
+})
+const sample = store({ replicas: 2, mode: "fast", free: { depth: 3 } })
+const application = { objects: [definition] }
+const material = { application, samples: [sample], supportsFor: (version) => referencedBy(version, "default") }
+const editables = editablesOf([sample], material)
+const sequencesOf = (path) =>
+  fieldSequences(
+    material,
+    editables.find(({ field }) => field.path === path),
+    0
+  )
+const versionsIn = (sequences) =>
+  sequences.flatMap(({ edit, steps }) => edit.creations.map((at) => steps[at].objects[0]))
+const valuesOf = (key, path = `spec.${key}`) => versionsIn(sequencesOf(path)).map((version) => version.spec[key])
+
+it("generates only objects that the schema allows", () => {
+  const listed = editables.flatMap((editable) => fieldSequences(material, editable, 0))
+  const versions = versionsIn([...listed, ...combinedSequences(material, editables, { count: 50, seed: 1 })])
+  expect(versions.length).toBeGreaterThan(100)
+  expect(versions.flatMap((version) => validateValue(spec, version.spec))).toEqual([])
+})
+
+it("sets, changes and omits a field, and tries its bounds", () => {
+  expect(new Set(valuesOf("replicas"))).toEqual(new Set([3, 1, 0, 5]))
+  expect(new Set(valuesOf("mode"))).toEqual(new Set(["safe", "off", undefined]))
+  expect(Math.max(...valuesOf("shards"))).toBeLessThan(10)
+  expect(valuesOf("code")[0]).toMatch(/^[A-Z]{3}-\d$/)
+  expect(valuesOf("free", "spec.free.depth")[0]).toEqual({ depth: 4 })
+})
+
+it("edits one of Kubernetes' types as a whole, and switches a struct on for its fields", () => {
+  expect(valuesOf("resources")[0]).toMatchObject({ requests: { cpu: "100m" } })
+  expect(editables.filter(({ field }) => field.path.startsWith("spec.resources."))).toEqual([])
+  expect(valuesOf("backup", "spec.backup.schedule")[0]).toEqual({
+    enabled: true,
+    bucket: "alpha",
+    schedule: "0 3 * * *"
+  })
+})
+
+it("edits to a spec only after it was created, and only creates an immutable field", () => {
+  const specs = (path) => sequencesOf(path)[0].steps.map((step) => step.objects?.[0].spec.replicas ?? step.type)
+  expect(specs("spec.replicas")).toEqual(["delete", 3, 2, 3])
+  expect(specs("spec.engine")).toEqual(["delete", 2, "delete"])
+})
+
+it("makes up what a spec names, with its key, but not an output or the absent name", () => {
+  const users = [{ secretRef: { name: "login", key: "pin" } }, { secretRef: { name: "absent" } }]
+  const [secret, ...others] = referencedBy(store({ users, targetSecretName: "made" }), "default")
+  expect({ secret, others }).toMatchObject({ secret: { metadata: { name: "login", namespace: "shop" } }, others: [] })
+  expect(withChangedData(secret).data.pin).not.toBe(secret.data.pin)
+})
+
+it("completes a scaffolded sample, and leaves a whole one as it is", () => {
+  expect(withRequiredFields(store(null), application).spec).toEqual({ replicas: 2 })
+  expect(withRequiredFields(sample, application)).toBe(sample)
+})

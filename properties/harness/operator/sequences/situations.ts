@@ -1,0 +1,148 @@
+/** The sequences for what people and clusters do around an object: to its children, references and neighbours. */
+import type { ScriptObject, Step } from "#model/events/steps.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { builtInResourceOf } from "#model/kinds/catalogue.ts"
+import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRetainedKind } from "#properties/harness/operator/checks/conventions.ts"
+import { withChangedData } from "#properties/harness/operator/sequences/references.ts"
+import { apply, deletion, type Material, type Sequence } from "#properties/harness/operator/sequences/sequence.ts"
+import { targetIn } from "#properties/harness/operator/workload.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
+
+/** A sample, or a version of it with the objects that it needs. */
+export interface Subject {
+  readonly sample: ScriptObject
+  readonly version: ScriptObject
+  readonly supports: ReadonlyArray<ScriptObject>
+}
+
+const secondName = "second"
+const secondNamespace: ScriptObject = { apiVersion: "v1", kind: "Namespace", metadata: { name: "elsewhere" } }
+
+const sequenceOf = (material: Material, subject: Subject, steps: ReadonlyArray<Step>, rank = 0): Sequence => {
+  const { sample, supports, version } = subject
+  const lead = version === sample ? [] : [deletion(material, sample), apply(version)]
+  return { sample, supports, rank, steps: [...lead, ...steps] }
+}
+
+/** What a person might change in a child by mistake. */
+const driftOf = (child: ScriptObject): object | undefined => {
+  const replicas = fieldOf(child, "spec.replicas")
+  if (typeof replicas === "number") return { spec: { replicas: replicas + 1 } }
+  if (child.kind === "Service" && fieldOf(child, "spec.selector")) return { spec: { selector: { edited: "true" } } }
+  const data = withChangedData(child)?.["data"]
+  // A changed credential is the user's choice.
+  return child.kind === "ConfigMap" && data !== undefined ? { data } : undefined
+}
+
+/** Deletes the child, and edits it. A child with a generated name has another in each trial. */
+export const childSequences = (material: Material, subject: Subject, stored: ApiObject): ReadonlyArray<Sequence> => {
+  const child = stored as unknown as ScriptObject
+  if (stored.metadata.generateName !== undefined || isRetainedKind(child.kind)) return []
+  const patch = driftOf(child)
+  const target = targetIn(material.application, child)
+  const edits: ReadonlyArray<Step> = patch === undefined ? [] : [{ type: "patch", target, patch, patchType: "merge" }]
+  const recreation = [deletion(material, subject.sample), apply(subject.version)]
+  return [[deletion(material, child)], edits]
+    .filter((steps) => steps.length > 0)
+    .map((steps, index) => sequenceOf(material, subject, [...steps, ...(index > 0 ? recreation : [])], 4 * index))
+}
+
+/** The referenced object comes late, changes, goes and comes back, or goes before the object that needs it. */
+export const referenceSequences = (
+  material: Material,
+  subject: Subject,
+  needed: ScriptObject
+): ReadonlyArray<Sequence> => {
+  const { sample, version } = subject
+  const changed = withChangedData(needed)
+  const goes = deletion(material, needed)
+  const leaves = deletion(material, sample)
+  return [
+    [leaves, goes, apply(version), apply(needed)],
+    ...(changed === undefined ? [] : [[apply(changed), apply(needed)]]),
+    [goes, apply(needed)],
+    [goes, leaves, apply(needed), apply(version)]
+  ].map((steps, index) => sequenceOf(material, subject, steps, index))
+}
+
+const mapTexts = (value: unknown, change: (text: string) => string): unknown => {
+  if (typeof value === "string") return change(value)
+  if (Array.isArray(value)) return value.map((item) => mapTexts(item, change))
+  return isRecord(value)
+    ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapTexts(item, change)]))
+    : value
+}
+
+/** The copy asks for other names where the spec gives the names of children, and has its own name in its labels. */
+const renamed = (object: ScriptObject, name: string, childNames: ReadonlyArray<string>): ScriptObject => {
+  const isOwn = (text: string): boolean => childNames.includes(text) || text === object.metadata.name
+  const spec = mapTexts(object["spec"], (text) =>
+    isOwn(text) ? text.replace(object.metadata.name, "").concat(name).replace(/^-/, "") : text
+  )
+  return { ...object, metadata: { ...object.metadata, name }, ...(spec !== undefined && { spec }) }
+}
+
+const moved = (object: ScriptObject): ScriptObject => {
+  const { name: namespace } = secondNamespace.metadata
+  const spec = mapTexts(object["spec"], (text) =>
+    text === object.metadata.namespace && text !== "default" ? namespace : text
+  )
+  return { ...object, metadata: { ...object.metadata, namespace }, ...(spec !== undefined && { spec }) }
+}
+
+export interface Neighbourhood {
+  readonly sample: ScriptObject
+  /** A version of the sample whose edit has an effect. */
+  readonly edited: ScriptObject
+  /** The other samples that it needs. */
+  readonly needed: ReadonlyArray<ScriptObject>
+  readonly childNames: ReadonlyArray<string>
+}
+
+/** A second object in the same namespace, a namesake in another that is then deleted, and a long name. */
+export const neighbourSequences = (material: Material, given: Neighbourhood): ReadonlyArray<Sequence> => {
+  const { childNames, edited, needed, sample } = given
+  const subject = { sample, version: sample, supports: material.supportsFor(edited) }
+  const names = childNames.filter((name) => !needed.some(({ metadata }) => metadata.name === name))
+  const beside = (object: ScriptObject): ScriptObject => renamed(object, secondName, names)
+  const long = renamed(sample, "a-long-name-".repeat(5).concat("end"), names)
+  const sequences = [
+    sequenceOf(material, subject, [apply(beside(sample)), apply(beside(edited)), deletion(material, beside(sample))]),
+    sequenceOf(material, subject, [deletion(material, sample), apply(long), deletion(material, long)], 30)
+  ]
+  if (sample.metadata.namespace === undefined) return sequences
+  // Two built-in objects with one name may ask for the same thing, such as a copy in every namespace.
+  const isBuiltIn = builtInResourceOf(sample.apiVersion, sample.kind) !== undefined
+  const away = (object: ScriptObject): ScriptObject => moved(isBuiltIn ? beside(object) : object)
+  const local = [...needed, ...subject.supports].filter(
+    ({ metadata }) => metadata.namespace === sample.metadata.namespace
+  )
+  const steps = [apply(secondNamespace, ...local.map(moved)), apply(away(sample)), apply(away(edited))]
+  return [
+    ...sequences,
+    sequenceOf(material, subject, [...steps, deletion(material, secondNamespace)]),
+    sequenceOf(material, subject, [...steps, deletion(material, away(sample)), deletion(material, secondNamespace)], 8)
+  ]
+}
+
+/** For a controller that watches namespaces. */
+export const namespaceSequence = (material: Material, sample: ScriptObject): Sequence =>
+  sequenceOf(material, { sample, version: sample, supports: [] }, [
+    apply(secondNamespace),
+    deletion(material, secondNamespace)
+  ])
+
+/** The object is deleted, or edited back, while an edit or its creation is still rolled out. */
+export const overlapSequences = (
+  material: Material,
+  { sample, supports, version }: Subject
+): ReadonlyArray<Sequence> => {
+  const leaves = deletion(material, sample)
+  const common = { sample, supports, rank: 6 }
+  return [
+    { ...common, steps: [apply(version), leaves], overlapAt: 0 },
+    { ...common, steps: [apply(version), apply(sample)], overlapAt: 0 },
+    { ...common, steps: [leaves, apply(version), leaves], overlapAt: 1 }
+  ]
+}
