@@ -7,7 +7,11 @@ import { isCustomObject } from "#properties/harness/operator/samples.ts"
 import { inventedSamples } from "#properties/harness/operator/sequences/invented-samples.ts"
 import { referencedBy } from "#properties/harness/operator/sequences/references.ts"
 import { runAll, type Session, tolerate } from "#properties/harness/operator/session.ts"
-import { missingDefinitions, startError } from "#properties/harness/operator/shipped/start-problems.ts"
+import {
+  filesOfOtherContainers,
+  missingDefinitions,
+  startError
+} from "#properties/harness/operator/shipped/start-problems.ts"
 import type { Rejection } from "#properties/harness/operator/stage.ts"
 import type { TrialResult } from "#properties/harness/operator/trial.ts"
 import { hasFailed, referenceOf } from "#properties/harness/operator/trials.ts"
@@ -80,7 +84,7 @@ class Preparation {
     const first = trials[0]!
     const failure = trials.find(({ startFailure }) => startFailure !== undefined)?.startFailure
     if (failure !== undefined) {
-      if (this.#addDefinitions(missingDefinitions(failure))) return true
+      if (this.#addDefinitions(missingDefinitions(failure)) || this.#omitFiles(failure)) return true
       throw startError(failure, this.workload)
     }
     if (first.isCut || first.rejections.length > 0) return false
@@ -100,6 +104,15 @@ class Preparation {
     this.added.push(...added)
     this.#given = { ...this.#given, application: { ...application, objects: [...added, ...application.objects] } }
     return true
+  }
+
+  #omitFiles(failure: NonNullable<TrialResult["startFailure"]>): boolean {
+    const { shipped } = this.#given
+    if (shipped === undefined) return false
+    const known = shipped.absentFiles ?? []
+    const absentFiles = [...new Set([...known, ...filesOfOtherContainers(failure, shipped)])]
+    this.#given = { ...this.#given, shipped: { ...shipped, absentFiles } }
+    return absentFiles.length > known.length
   }
 
   #dropRefused(first: TrialResult): boolean {

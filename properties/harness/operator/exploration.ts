@@ -228,10 +228,13 @@ export class Exploration {
   }
 
   #learnEdit(sequence: Sequence, index: number, record: StepRecord, base: StepRecord, isClean: boolean): void {
-    const { edit, sample, supports } = sequence
+    const { edit, fallback, sample, supports } = sequence
     const [path, other] = edit!.paths
     if (other !== undefined) return
-    if (record.refusals.length > 0) return this.coverage.note(sample.kind, path!, "refused")
+    if (record.refusals.length > 0) {
+      if (fallback !== undefined) this.#queue.push(fallback)
+      return this.coverage.note(sample.kind, path!, "refused")
+    }
     const isEffective = hasEffect(base.state, record.state, subjectOf(sample), this.#baseline.reference!.instability)
     const isFirst = this.coverage.outcomes.get(`${sample.kind} ${path}`) !== "effect"
     const isHealthy = !record.isFailing && !reportsProblem(entryOf(record.state, subjectOf(sample)))

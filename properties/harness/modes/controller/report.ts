@@ -16,7 +16,7 @@ import {
   adviceWarnings,
   fieldsByOutcome,
   installationFacts,
-  notCheckedSamples,
+  notCheckedParts,
   permissionWarnings,
   sequenceFacts
 } from "#properties/harness/modes/controller/workload-report.ts"
@@ -231,7 +231,7 @@ export const controllerReport = (checked: Checked, context: ModeContext): Report
     notChecked: [
       ...missing.map((type) => `the fault ${type} never took place`),
       ...notCheckedOnClock(campaign),
-      ...notCheckedSamples(campaign, input),
+      ...notCheckedParts(campaign, input),
       ...baseline.first.notSimulated
     ],
     warnings: [...waived.warnings, ...secretWarnings(found.length > 0 && !knownSecrets.isEmpty)],

@@ -71,14 +71,13 @@ export const sequenceFacts = (campaign: Campaign, isVerbose: boolean): ReadonlyA
   ]
 }
 
-export const notCheckedSamples = (
-  { baseline, exploration }: Campaign,
-  input: ControllerInput
-): ReadonlyArray<string> => {
+export const notCheckedParts = ({ baseline, exploration }: Campaign, input: ControllerInput): ReadonlyArray<string> => {
   const definitions = input.application.objects.filter((object) => isDefinition(object) && !isStandIn(object))
   const kinds = definitions.map((definition) => String(fieldOf(definition, "spec.names.kind")))
   const unsampled = exploration === undefined ? [] : kinds.filter((kind) => !exploration.kinds.has(kind))
+  const absentFiles = baseline.workload.shipped?.absentFiles ?? []
   return [
+    ...absentFiles.map((path) => `the controller was not given ${path}, because another container writes that file`),
     ...baseline.refused.map(({ message, subject }) => `${subject} was left out, because it is refused: ${message}`),
     ...input.kindsWithoutDefinition.map((kind) => `each ${kind} was skipped, because its definition is missing`),
     ...(unsampled.length === 0 ? [] : [`kinds without a sample: ${unsampled.join(", ")}`])

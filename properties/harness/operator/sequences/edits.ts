@@ -9,7 +9,7 @@ import { groupBy } from "#properties/group-by.ts"
 import { type Field, fieldsOf, withValue } from "#properties/harness/operator/sequences/fields.ts"
 import { schemaOfObject } from "#properties/harness/operator/sequences/schemas.ts"
 import { apply, deletion, type Material, type Sequence } from "#properties/harness/operator/sequences/sequence.ts"
-import { arbitraryOf, atBounds, bad, meaningful } from "#properties/harness/operator/sequences/values.ts"
+import { arbitraryOf, atBounds, bad, distinct, meaningful } from "#properties/harness/operator/sequences/values.ts"
 
 /** A field with the sample in which it is edited, and its values in the other samples. */
 export interface Editable {
@@ -62,6 +62,24 @@ const sequenceOf = (
   return { sample, rank, supports, steps, edit: { paths: fields.map(({ path }) => path), creations } }
 }
 
+/** The field's first value. If that is refused, it is set in other manners. */
+const withFallbacks = (
+  material: Material,
+  editable: Editable,
+  rank: number,
+  values: ReadonlyArray<unknown>
+): Sequence => {
+  const { field, sample } = editable
+  const versions = [
+    withValue(sample, field, values[0]),
+    withValue(sample, field, values[0], { isAlone: true }),
+    withValue(sample, field, values[1] ?? values[0], { variant: 1 })
+  ]
+  return distinct(versions)
+    .map((version) => sequenceOf(material, { sample, rank }, [field], [version]))
+    .reduceRight((fallback, sequence) => ({ ...sequence, fallback }))
+}
+
 /** `position` is that of the field among the editable ones. Each field gets one value before many get further ones. */
 export const fieldSequences = (material: Material, editable: Editable, position: number): ReadonlyArray<Sequence> => {
   const { elsewhere, field, sample } = editable
@@ -78,7 +96,7 @@ export const fieldSequences = (material: Material, editable: Editable, position:
   const further = schema.enum === undefined ? [] : values.slice(2)
   const later = 2 * position + 10
   return [
-    ...(first === undefined ? [] : [withValues(position, first)]),
+    ...(first === undefined ? [] : [withFallbacks(material, editable, position, values)]),
     ...(field.isRequired || current === undefined ? [] : [withValues(position, undefined)]),
     ...(second === undefined ? [] : [withValues(later, first, second)]),
     ...[...further, ...atBounds(field.slot)].map((value, index) => withValues(later + index, value)),

@@ -108,9 +108,17 @@ export const fieldsOf = (object: ScriptObject, schema: FieldSchema): ReadonlyArr
   )
 }
 
+/** How a field is set. A webhook or a rule may refuse the usual way. */
+export interface Manner {
+  /** Chooses other values for the structs that are created on the way. */
+  readonly variant?: number
+  /** If true, a new field replaces its optional siblings, as in a struct that allows only one of them. */
+  readonly isAlone?: boolean
+}
+
 /** A struct that the field needs and the object lacks is created, and switched on if it has a switch. */
-const filled = (slot: Slot, value: unknown): Readonly<Record<string, unknown>> => {
-  const struct = isRecord(value) ? value : completed({ ...slot, current: undefined })
+const filled = (slot: Slot, value: unknown, { variant }: Manner): Readonly<Record<string, unknown>> => {
+  const struct = isRecord(value) ? value : completed({ ...slot, current: undefined }, variant)
   const own = Object.entries(slot.schema.properties ?? {}).find(
     ([key, { type }]) => switchName.test(key) && type === "boolean"
   )
@@ -120,17 +128,19 @@ const filled = (slot: Slot, value: unknown): Readonly<Record<string, unknown>> =
   }
 }
 
-const replaced = (parent: Slot, value: unknown, [part, ...rest]: ReadonlyArray<Part>, wanted: unknown): unknown => {
-  if (part === undefined) return wanted
-  if (part.key === 0) {
-    const [first, ...others] = Array.isArray(value) ? (value as ReadonlyArray<unknown>) : []
-    return [replaced(part.slot, first, rest, wanted), ...others]
-  }
-  const { [part.key]: inner, ...others } = filled(parent, value)
-  const next = replaced(part.slot, inner, rest, wanted)
-  return next === undefined ? others : { ...others, [part.key]: next }
-}
-
 /** Undefined omits the field. */
-export const withValue = (object: ScriptObject, { parts }: Field, value: unknown): ScriptObject =>
-  replaced({ name: "", schema: {}, current: object }, object, parts, value) as ScriptObject
+export const withValue = (object: ScriptObject, field: Field, wanted: unknown, manner: Manner = {}): ScriptObject => {
+  const replaced = (parent: Slot, value: unknown, [part, ...rest]: ReadonlyArray<Part>): unknown => {
+    if (part === undefined) return wanted
+    if (part.key === 0) {
+      const [first, ...others] = Array.isArray(value) ? (value as ReadonlyArray<unknown>) : []
+      return [replaced(part.slot, first, rest), ...others]
+    }
+    const { [part.key]: inner, ...all } = filled(parent, value, manner)
+    const isAlone = manner.isAlone === true && inner === undefined && isRecord(value) && value !== object
+    const others = Object.entries(all).filter(([key]) => !isAlone || parent.schema.required?.includes(key))
+    const next = replaced(part.slot, inner, rest)
+    return Object.fromEntries(next === undefined ? others : [...others, [part.key, next]])
+  }
+  return replaced({ name: "", schema: {}, current: object }, object, field.parts) as ScriptObject
+}

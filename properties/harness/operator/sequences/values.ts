@@ -99,7 +99,7 @@ const bounds = ({ name, schema }: Slot): ReadonlyArray<unknown> => {
 
 const isValid = ({ schema }: Slot, value: unknown): boolean => validateValue(schema as CustomSchema, value).length === 0
 
-const distinct = (values: ReadonlyArray<unknown>, but: ReadonlyArray<unknown> = []): ReadonlyArray<unknown> =>
+export const distinct = <A>(values: ReadonlyArray<A>, but: ReadonlyArray<unknown> = []): ReadonlyArray<A> =>
   values.filter((value, index) => ![...but, ...values.slice(0, index)].some((other) => equal(other, value)))
 
 /** Texts that fit a pattern which no meaningful text fits. */
@@ -122,9 +122,13 @@ export const itemSlot = ({ current, name, schema }: Slot): Slot => {
   return { name, schema: schemaWith(schema.items ?? {}, first), current: first }
 }
 
-/** Kubernetes' schemas call the spec of a template optional, but a template without one is only a bad value. */
-const requiredKeysOf = ({ properties = {}, required = [] }: FieldSchema): ReadonlyArray<string> =>
-  "metadata" in properties && "spec" in properties ? [...new Set([...required, "spec"])] : required
+/** Schemas often call the spec of a template optional, and the name in a reference. Without it, the value is bad. */
+const requiredKeysOf = ({ current, name, schema }: Slot): ReadonlyArray<string> => {
+  const { properties = {}, required = [] } = schema
+  const isReference = /(ref|reference|secret|configmap)s?$/i.test(name)
+  const implied = "metadata" in properties && !isReference ? ["spec"] : isReference ? ["name", "key"] : []
+  return isRecord(current) ? required : [...new Set([...required, ...implied.filter((key) => key in properties)])]
+}
 
 /** The slot's value with every required field, or else its first meaningful value. `variant` chooses another. */
 export const completed = (slot: Slot, variant = 0, depth = 0): unknown => {
@@ -136,7 +140,7 @@ export const completed = (slot: Slot, variant = 0, depth = 0): unknown => {
     const values = isAbsent ? meaningful(slot, depth + 1) : [current]
     return values[variant % values.length] ?? {}
   }
-  const required = requiredKeysOf(schema).filter((key) => schema.properties![key]?.default === undefined)
+  const required = requiredKeysOf(slot).filter((key) => schema.properties![key]?.default === undefined)
   const fields = required.map((key) => [
     key,
     completed(childSlot(slot, key, schema.properties![key] ?? {}), variant, depth + 1)
@@ -181,8 +185,9 @@ export const meaningful = (slot: Slot, depth = 0): ReadonlyArray<unknown> => {
     if (schema.type === "array") return depth > depth_max ? [[]] : meaningfulItems(slot, depth)
     if (entry !== undefined) return depth > depth_max ? [{}] : meaningfulMaps(slot, entry, depth)
     if (schema.type === "object" && (schema.properties === undefined || depth > depth_max)) return [{}]
-    if (schema.type === "object")
-      return knownTypeOf(schema)?.values ?? [completed({ ...slot, current: undefined }, 0, depth)]
+    if (schema.type === "object") {
+      return knownTypeOf(schema)?.values ?? [0, 1].map((n) => completed({ ...slot, current: undefined }, n, depth))
+    }
     const isNumber = schema["x-kubernetes-int-or-string"] === true && schema.pattern === undefined
     return isNumber
       ? [...meaningfulNumbers({ ...slot, current: Number(current) || undefined }), "50%"]

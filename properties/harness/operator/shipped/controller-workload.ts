@@ -23,6 +23,8 @@ export interface Shipped {
   readonly webhookPorts: ReadonlyMap<string, number>
   /** False if the controller issues certificates itself. */
   readonly needsIssuer: boolean
+  /** Files that another container would write. The arguments and variables that name one are left out. */
+  readonly absentFiles?: ReadonlyArray<string>
 }
 
 export interface Wanted {

@@ -16,6 +16,7 @@ import {
   type Container,
   environmentOf,
   type PodContext,
+  withoutFiles,
   withoutOverridden
 } from "#properties/harness/operator/shipped/pod-environment.ts"
 import { PodFiles } from "#properties/harness/operator/shipped/pod-files.ts"
@@ -118,14 +119,14 @@ export class Installation {
 
   /** A second replica has a name of its own, because it may be its identity in an election. */
   invocation({ argumentsAt, command, readsMounts }: Executable, replica: number, isAdministrator = false): Invocation {
-    const { api, cluster } = this.#options
+    const { api, cluster, shipped } = this.#options
     const files = this.#files
     const name = this.#pod!.metadata.name
     const metadata = { ...this.#pod!.metadata, name: replica === 0 ? name : `${name}b` }
     // The process can listen only on an address that it has.
     const status = { ...this.#pod!.status, podIP: "127.0.0.1", podIPs: [{ ip: "127.0.0.1" }] }
     const pod = { ...this.#pod!, metadata, status }
-    const environment = environmentOf(this.#contextOf(pod))
+    const environment = withoutFiles(environmentOf(this.#contextOf(pod)), shipped.absentFiles ?? [])
     const adapted = (text: string): string => {
       const located = readsMounts ? text : files.relocated(text)
       return cluster.clock.isVirtual ? located : onLoopback(located)

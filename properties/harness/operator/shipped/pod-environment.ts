@@ -100,6 +100,15 @@ export const environmentOf = (context: PodContext): PodEnvironment => {
   }
 }
 
+/** Leaves out each flag and variable whose value is one of the files. */
+export const withoutFiles = ({ args, variables }: PodEnvironment, files: ReadonlyArray<string>): PodEnvironment => ({
+  args: args.filter((word, index) => {
+    const value = word.startsWith("-") && !word.includes("=") ? args[index + 1] : word.replace(/^-[^=]*=/, "")
+    return !files.includes(value ?? "")
+  }),
+  variables: Object.fromEntries(Object.entries(variables).filter(([, value]) => !files.includes(value)))
+})
+
 const flagOf = (word: string): string | undefined => /^--?([^=]+)/.exec(word)?.[1]
 
 /** The pod's arguments without those that the user's command line has, or gives another value. */

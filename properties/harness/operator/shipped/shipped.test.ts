@@ -3,9 +3,9 @@ import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { ControllerLog } from "#properties/harness/operator/log.ts"
 import { findController } from "#properties/harness/operator/shipped/controller-workload.ts"
-import { environmentOf, withoutOverridden } from "#properties/harness/operator/shipped/pod-environment.ts"
+import { environmentOf, withoutFiles, withoutOverridden } from "#properties/harness/operator/shipped/pod-environment.ts"
 import { PodFiles } from "#properties/harness/operator/shipped/pod-files.ts"
-import { missingDefinitions } from "#properties/harness/operator/shipped/start-problems.ts"
+import { filesOfOtherContainers, missingDefinitions } from "#properties/harness/operator/shipped/start-problems.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 const root = newDirectory()
@@ -46,6 +46,18 @@ it("gives the pod's arguments and variables, but no way to another cluster", () 
   expect(args).toEqual(["run", "--config=/etc/app/app.yaml", "--level", "debug", "--elect"])
   expect(variables).toEqual({ HOSTNAME: "pod-1", LEVEL: "debug", APP: "web", CPUS: "2", PIN: "1234" })
   expect(withoutOverridden(args, ["./manager", "run", "--level=info", "-elect=false"])).toEqual([args[1]])
+})
+
+it("leaves out the flags for a file that an init container would have written", () => {
+  const volumeMounts = [{ name: "shared", mountPath: "/shared" }]
+  const args = ["--roots=/shared/roots", "--list", "/shared/list", "--socket=/shared/socket", "--key=/etc/key"]
+  const spec = { initContainers: [{ volumeMounts }], containers: [{ name: "manager", args, volumeMounts }] }
+  const log = ["/shared/roots", "/shared/list", "/etc/key"].map((path) => `open ${path}: no such file or directory`)
+  const files = filesOfOtherContainers({ log }, { workload: { spec: { template: { spec } } }, container: "manager" })
+  expect(withoutFiles({ args, variables: { ROOTS: "/shared/roots" } }, files)).toEqual({
+    args: ["--socket=/shared/socket", "--key=/etc/key"],
+    variables: {}
+  })
 })
 
 it("writes the volumes below its own directory, and follows a change", () => {

@@ -1,15 +1,20 @@
 /** Explains from its log why a controller did not start. Only the log has the cause, in the words of Go's libraries. */
+import { posix } from "node:path"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { standInDefinition } from "#properties/harness/application/stand-in-definitions.ts"
 import { isErrorLine, shortened } from "#properties/harness/operator/log.ts"
+import type { Shipped } from "#properties/harness/operator/shipped/controller-workload.ts"
+import type { Container } from "#properties/harness/operator/shipped/pod-environment.ts"
 import type { TrialResult } from "#properties/harness/operator/trial.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
+import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { LogExcerpt } from "#properties/harness/serve/log-excerpt.ts"
 
 type StartFailure = NonNullable<TrialResult["startFailure"]>
+type PodContainers = Readonly<Partial<Record<"containers" | "initContainers", ReadonlyArray<Container>>>>
 
 const shown_max = 6
 const line_max = 400
@@ -57,10 +62,14 @@ const remedies: ReadonlyArray<readonly [RegExp, (workload: Workload) => string |
   ]
 ]
 
+/** Many programs print their flags after any error. */
+const isUsageLine = (line: string): boolean => /^\s+--?\w|^ {4}\t/.test(line)
+
 const relevantLines = (log: ReadonlyArray<string>): ReadonlyArray<string> => {
   const excerpt = new LogExcerpt()
   for (const line of log) excerpt.add(line)
-  const matters = (line: string): boolean => isErrorLine(line) || remedies.some(([pattern]) => pattern.test(line))
+  const matters = (line: string): boolean =>
+    !isUsageLine(line) && (isErrorLine(line) || remedies.some(([pattern]) => pattern.test(line)))
   const errors = new Map(log.filter(matters).map((line) => [line.replace(/\d+/g, ""), line]))
   const lines =
     errors.size === 0 || excerpt.hasPanic
@@ -80,6 +89,21 @@ export const startError = ({ cause, log }: StartFailure, workload: Workload): Ba
     ...(isOfPod ? [] : [remedy ?? general])
   ]
   return new BadInput({ message: parts.join("\n") })
+}
+
+/** The files that the controller could not open, in volumes that another container of its pod would fill. */
+export const filesOfOtherContainers = ({ log }: StartFailure, shipped: Shipped): ReadonlyArray<string> => {
+  const { containers = [], initContainers = [] } = fieldOf(shipped.workload, "spec.template.spec") as PodContainers
+  const own = containers.find(({ name }) => name === shipped.container)!
+  const others = [...initContainers, ...containers].filter((container) => container !== own)
+  const sharedNames = others.flatMap(({ volumeMounts = [] }) => volumeMounts.map(({ name }) => name))
+  const shared = (own.volumeMounts ?? []).filter(({ name }) => sharedNames.includes(name))
+  const values = [...(own.command ?? []), ...(own.args ?? []), ...(own.env ?? []).map(({ value = "" }) => value)]
+  const errors = log.filter((line) => /no such file/i.test(line))
+  return values
+    .map((value) => value.replace(/^-[^=]*=/, ""))
+    .filter((path) => shared.some(({ mountPath }) => path.startsWith(posix.join(mountPath, "/"))))
+    .filter((path) => errors.some((line) => line.includes(path)))
 }
 
 /** Definitions for the kinds of other projects that the controller could not find. */
