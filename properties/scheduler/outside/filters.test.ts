@@ -196,7 +196,7 @@ describe("a pod is reported as unschedulable", () => {
     expect(outcome(oneFree().reject("p").bind("r", "b"))).toBe("held")
   })
   it("wrongly if the node is taken much later", () => {
-    expect(outcome(oneFree().reject("p").wait().pod("s").bind("r", "b"))).toContain("fits on b")
+    expect(outcome(oneFree().reject("p").wait().bind("r", "b"))).toContain("fits on b")
   })
 })
 

@@ -17,13 +17,17 @@ import {
   type Exemption,
   type Invariants,
   type MonitorResult,
-  satisfied
+  satisfied,
+  type Violation
 } from "#properties/property.ts"
 import type { Need } from "#properties/required-events.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 import { attemptedVersions, type Decision, isWaiting } from "#properties/scheduler/outside/decisions.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
+
+/** A client whose rate limiter holds requests back sends several in this time. */
+const break_ms = 500 // ASSUMED
 
 /** A pod that the scheduler may count on a node, although its view does not show it there. */
 export interface Unconfirmed {
@@ -60,9 +64,10 @@ export class Hindsight {
     this.#requests = history.part(SchedulerRequests)
     this.#since_ms = views.observedUntil_ms("pods")
     this.#waiting = waitingPods(history, decision).filter(({ metadata }) => metadata.uid !== pod.metadata.uid)
-    const { exited_ms, unreached_ms } = this.#requests
+    const { exited_ms, sent_ms, unreached_ms } = this.#requests
+    const until_ms = Math.min(history.at_ms, Math.max(line.at_ms + viewLag_ms, sent_ms + break_ms))
     this.isIncomplete =
-      views.wasDelayed(history.at_ms) ||
+      views.wasDelayed(until_ms) ||
       exited_ms >= line.at_ms ||
       // The write of a nomination that was lost is repeated at the pod's next attempt.
       unreached_ms >= this.#since_ms - slow(flush_ms)
@@ -136,27 +141,23 @@ interface DecisionRule {
   readonly make: (history: History) => Judge
 }
 
-/** A client whose rate limiter holds requests back sends several in this time. */
-const break_ms = 500 // ASSUMED
-
 const isDue = ({ line }: Decision, at_ms: number, { sent_ms }: SchedulerRequests): boolean => {
   if (writerOf(line) === undefined) return at_ms - line.at_ms >= sync_ms
   return at_ms - line.at_ms >= viewLag_ms && at_ms - sent_ms >= break_ms
 }
 
-/** A property that checks decisions with hindsight. Lease renewals let it notice that time has passed. */
+/** These show that time has passed, also in a cluster without Leases. */
+const ticks = ["leases.updated", "request.sent", "serverWatch.bookmarked", "phase.began"]
+
+/** A property that checks decisions with hindsight. */
 export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule): Always => {
   const monitor: Always["make"] = (history, _, exempted) => {
     const requests = history.part(SchedulerRequests)
     const { decisionAt, judge } = make(history)
     const doubtful: Array<Decision> = []
-    return (line): MonitorResult => {
+    const judgeDue = (): number | Violation => {
       let cases = 0
-      const decision = committed(line, "pods") && decisionAt(line)
-      const atOnce = decision && judge(decision, undefined)
-      if (atOnce === true) cases += satisfied
-      else if (atOnce !== undefined) doubtful.push(decision!)
-      while (doubtful.length > 0 && isDue(doubtful[0]!, line.at_ms, requests)) {
+      while (doubtful.length > 0 && isDue(doubtful[0]!, history.at_ms, requests)) {
         const due = doubtful.shift()!
         const result = judge(due, new Hindsight(history, due))
         if (typeof result === "string") {
@@ -166,9 +167,18 @@ export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule
         if (result === true) cases += satisfied
         else if (result !== undefined) exempted?.(result)
       }
-      return cases === 0 ? undefined : cases
+      return cases
+    }
+    return (line): MonitorResult => {
+      // The event comes too late to explain a decision that is due.
+      const earlier = doubtful.length === 0 ? 0 : history.justBefore(judgeDue)
+      const decision = committed(line, "pods") && decisionAt(line)
+      const atOnce = decision && judge(decision, undefined)
+      if (atOnce !== true && atOnce !== undefined) doubtful.push(decision!)
+      if (typeof earlier !== "number") return earlier
+      return earlier + Number(atOnce === true) || undefined
     }
   }
-  const property = always(id, says, invariants, monitor, ["pods.", "leases.updated"], { renewals: "ticks" })
+  const property = always(id, says, invariants, monitor, ["pods.", ...ticks], { renewals: "ticks" })
   return { ...property, needs: ["pods", "nodes", "times", ...needs], optional: ["leases", "persistentvolumeclaims"] }
 }
