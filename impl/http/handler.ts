@@ -18,6 +18,7 @@ import { gnosticOf } from "#impl/http/openapi/gnostic.ts"
 import { openApiV2 } from "#impl/http/openapi/v2.ts"
 import { inKeyOrder, Paging, withoutToken } from "#impl/http/pages.ts"
 import { targetOf } from "#impl/http/paths.ts"
+import { podMetricsAt } from "#impl/http/pod-metrics.ts"
 import { encodeProtobuf, encodeWatchEvent } from "#impl/http/protobuf/encode.ts"
 import { invalidRequest, notAcceptable, Refusal } from "#impl/http/refusals.ts"
 import { requestOf } from "#impl/http/requests.ts"
@@ -73,8 +74,8 @@ class Exchange {
     const document = discoveryAt(path, resources, isAggregated) ?? openApiAt(path, resources)
     if (document !== undefined && method !== "GET") throw new Refusal(methodNotAllowed)
     if (document !== undefined) return this.#send(200, document, isAggregated ? aggregated : mediaType)
-    const computed = componentStatusAt(call, as === "Table")
-    return computed === undefined ? this.#forward(call, as) : this.#reply(computed)
+    const computed = componentStatusAt(call, as === "Table") ?? podMetricsAt(call)
+    return computed === undefined ? this.#forward(call, as) : this.#reply(await computed)
   }
 
   /** Sends the request to the simulated API server. */

@@ -8,13 +8,15 @@
 import type { Metrics, PodMetrics } from "#impl/ports/metrics.ts"
 import type { EventOf, StoreChange } from "#model/events.ts"
 import type { OperationOf } from "#model/events/operations.ts"
-import { isKind } from "#model/kinds.ts"
+import { isKind, keyOf } from "#model/kinds.ts"
 import { idleCpu_m, idleMemory_bytes, metricsWindow_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
-import { selects } from "#model/objects/label-selector.ts"
+import { selectorText, selects } from "#model/objects/label-selector.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/objects/pod/phase.ts"
 import { lastingOf } from "#model/objects/pod/roles.ts"
+import { parseLabelSelector } from "#model/objects/selector-text.ts"
+import { timeOf } from "#model/objects/time.ts"
 import { amount } from "#model/objects/quantity.ts"
 
 export type Load = Pick<OperationOf<"load.set">, "namespace" | "kind" | "name" | "cpu_m" | "memory_mib">
@@ -38,6 +40,8 @@ export class SimMetrics implements Metrics {
   /** Both by "<kind>/<namespace>/<name>". */
   readonly #loads = new Map<string, Load>()
   readonly #selectors = new Map<string, LabelSelector>()
+  /** The target of each HorizontalPodAutoscaler, by the autoscaler's key. */
+  readonly #targets = new Map<string, string>()
   /** By uid. */
   readonly #running = new Map<string, { readonly pod: Pod; readonly since_ms: number }>()
 
@@ -55,6 +59,10 @@ export class SimMetrics implements Metrics {
       const { uid } = object.metadata
       if (value === undefined || object.status.phase !== "Running") this.#running.delete(uid)
       else this.#running.set(uid, { pod: object, since_ms: this.#running.get(uid)?.since_ms ?? this.#on.now_ms() })
+    } else if (isKind(object, "HorizontalPodAutoscaler")) {
+      const { kind, name } = object.spec.scaleTargetRef
+      if (value === undefined) this.#targets.delete(keyOf(object))
+      else this.#targets.set(keyOf(object), `${kind}/${object.metadata.namespace}/${name}`)
     } else if (object !== undefined && workloadKinds.has(object.kind) && object.apiVersion === "apps/v1") {
       const key = `${object.kind}/${object.metadata.namespace}/${object.metadata.name}`
       if (value === undefined) this.#selectors.delete(key)
@@ -77,6 +85,25 @@ export class SimMetrics implements Metrics {
     })
     this.#on.wrote(reader, { type: "metrics.served", pods })
     return pods
+  }
+
+  /** PodMetrics objects for an external client. It counts as the autoscaler whose target has this selector. */
+  list(namespace: string, selector: string): ReadonlyArray<object> {
+    const isSelected = parseLabelSelector(selector)
+    const uids = [...this.#running.values()]
+      .filter(({ pod: { metadata } }) => metadata.namespace === namespace && isSelected(metadata.labels ?? {}))
+      .map(({ pod }) => pod.metadata.uid)
+    const [reader = `${namespace}/`] = [...this.#targets].find(([key, target]) => {
+      const own = this.#selectors.get(target)
+      return key.startsWith(`${namespace}/`) && own !== undefined && selectorText(own) === selector
+    }) ?? []
+    return this.of(reader, uids).map(({ containers, uid, wall_ms }) => ({
+      metadata: { name: this.#running.get(uid)!.pod.metadata.name, namespace },
+      timestamp: timeOf(wall_ms),
+      window: `${metricsWindow_ms / 1_000}s`,
+      containers: containers.map(({ cpu_m, memory_bytes, name }) =>
+        ({ name, usage: { cpu: `${cpu_m}m`, memory: String(memory_bytes) } }))
+    }))
   }
 
   #isUp({ spec: { nodeName = "" } }: Pod): boolean {

@@ -11,11 +11,13 @@ import { isJournalled, kindOf, type Mutation, recorderOf } from "#impl/client/re
 import { type CallResult, Transport, type WatchMail } from "#impl/client/transport.ts"
 import type { Cluster } from "#impl/cluster.ts"
 import { Journal } from "#impl/journal.ts"
+import { podMetricsResource } from "#impl/ports/metrics.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { WebhookAnswer, WebhookCall, WebhookPort } from "#impl/ports/webhooks.ts"
 import { Network, Process } from "#impl/ports.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { type Relay, relayMachine } from "#model/events/replaceable.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ExternalInput } from "#properties/harness/generators/run-input.ts"
 import type { Report } from "#properties/harness/run/users.ts"
@@ -121,8 +123,15 @@ export class ExternalClients {
       else if (input.type === "webhook") this.#calls.get(id)?.(input.answer)
       else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
       else if (input.type === "cancel") ports.process.after(0, () => this.#watches.get(id)?.())
+      else if (input.request.resource as string === podMetricsResource) this.#listMetrics(input)
       else ports.process.fork(input.request.verb === "watch" ? this.#watch(ports, input) : this.#call(ports, input))
     }
+  }
+
+  #listMetrics({ id, request }: Requested): void {
+    const { labelSelector, namespace } = request as { readonly labelSelector: string; readonly namespace: string }
+    const items = (this.#world.metrics?.list(namespace, labelSelector) ?? []) as ReadonlyArray<ApiObject>
+    this.listener?.answered(id, { type: "list", id, resourceVersion: "", items })
   }
 
   #transportOf({ network, process, transports }: Ports, userAgent: string): Transport {

@@ -85,3 +85,13 @@ it("is inconclusive if no client takes the place", async () => {
   expect(await finish())
     .toEqual({ released: 0, violated: [], undecided: ["no client took the place of controller-manager"] })
 })
+
+it("an external autoscaler gets the usage of the running pods that it selects", async () => {
+  const { advance, send } = await without("horizontal-pod-autoscaler")
+  for (const name of ["web", "db"]) await send("POST", pods, { metadata: { name, labels: { app: name } }, spec })
+  await advance(40)
+  const metrics = "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods?labelSelector="
+  expect((await send("GET", `${metrics}app%3Dweb`)).body.items).toMatchObject(
+    [{ metadata: { name: "web" }, containers: [{ name: "c", usage: { cpu: expect.stringMatching(/^\d+m$/) } }] }])
+  expect((await send("GET", `${metrics}app%20in`)).code).toBe(400)
+})
