@@ -5,6 +5,7 @@
  * container runtime and a kube-proxy on each worker; a load balancer "api-server" in front of the API servers.
  */
 import { standInKubelet } from "#impl/cluster/stand-in-kubelet.ts"
+import { componentsIn, partsOf, type Replaced } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import { addCloud, type CloudConfig, type CloudParts } from "#impl/cluster/cloud.ts"
 import * as apiServer from "#impl/api-server.ts"
@@ -114,6 +115,8 @@ export interface Topology {
   readonly epoch_ms?: number
   /** If present, only these controllers are started. */
   readonly controllers?: ReadonlyArray<string>
+  /** The components whose places external processes take. */
+  readonly replaced?: Replaced
   readonly disabledAdmissionPlugins?: ReadonlyArray<string>
   /** --service-cluster-ip-range. */
   readonly serviceRange?: string
@@ -290,7 +293,7 @@ const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd
 
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, programs, rig }: Topology
+  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, programs, replaced, rig }: Topology
 ): void => {
   const isOfCloud = cloud !== undefined
   world.addMachine({
@@ -306,7 +309,10 @@ const addWorker = (
   }
   const runtime = containerRuntime.program({}, parts.containerRuntime)
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
-  const agent = kubelet.program({ node: name, programs, heartbeats: heartbeatsEvery(nodeHeartbeat_s) }, parts.kubelet)
+  const hasExternalAttacher =
+    componentsIn(replaced).flatMap(partsOf).includes("persistentvolume-attach-detach-controller")
+  const heartbeats = heartbeatsEvery(nodeHeartbeat_s)
+  const agent = kubelet.program({ node: name, programs, heartbeats, hasExternalAttacher }, parts.kubelet)
   world.addProcess({ name: `kubelet/${name}`, machine: name,
     program: events === true ? withEvents("kubelet", agent) : agent })
   if (disabled.includes("kube-proxy")) return

@@ -96,7 +96,9 @@ const connect = (
   return hasRuntime
 }
 
-const run = (parts: Parts, programs: ProgramRules | undefined, heartbeats: Heartbeats) => Effect.gen(function*() {
+const run = (
+  parts: Parts, programs: ProgramRules | undefined, heartbeats: Heartbeats, hasExternalAttacher: boolean
+) => Effect.gen(function*() {
   const [process, machine, journal, draws] = [yield* Process, yield* Machine, yield* Journal, yield* Draws]
   const api = yield* client.Client
   const runtime = new RuntimeClient(process, yield* Network, `container-runtime/${machine.name}`, parts.hears)
@@ -112,12 +114,12 @@ const run = (parts: Parts, programs: ProgramRules | undefined, heartbeats: Heart
   const nodeVolumes = parts.mounts(yield* NodeVolumes)
   const evictions = new Evictions({ process, machine, journal, images, volumes: nodeVolumes })
   const agent = new NodeAgent({ process, machine, ip, draws, client: api, journal, problem, hasPods: () => isReady,
-    heartbeats, images: () => images.listed,
+    heartbeats, hasExternalAttacher, images: () => images.listed,
     pressures: () => evictions.pressures })
   const podCidr = new PodCidr(process, runtime, () => agent.postNow())
   const informers = yield* parts.informers
   const node = informers.of("nodes", { fieldSelector: `metadata.name=${machine.name}` })
-  const volumes = new VolumeManager({ process, draws, client: api, volumes: nodeVolumes, node,
+  const volumes = new VolumeManager({ process, draws, client: api, volumes: nodeVolumes, node, hasExternalAttacher,
     post: (inUse, version) => agent.post(inUse, version) })
   const workers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
@@ -171,13 +173,14 @@ const run = (parts: Parts, programs: ProgramRules | undefined, heartbeats: Heart
 })
 
 export const program = (
-  { heartbeats = heartbeatsEvery(), programs }: {
+  { hasExternalAttacher = false, heartbeats = heartbeatsEvery(), programs }: {
     readonly node?: string; readonly programs?: ProgramRules | undefined; readonly heartbeats?: Heartbeats
+    readonly hasExternalAttacher?: boolean
   } = {},
   replaced: Partial<Parts> = {}
 ): Effect.Effect<never, never, Process | Network | NodeNetwork | NodeVolumes | Disk | Machine | Draws | Journal> =>
   Effect.gen(function*() {
     const api = yield* client.make("kubelet")
-    const running = run({ ...defaultParts, ...replaced }, programs, heartbeats)
+    const running = run({ ...defaultParts, ...replaced }, programs, heartbeats, hasExternalAttacher)
     return yield* Effect.provideService(running, client.Client, api)
   })

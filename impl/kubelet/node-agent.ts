@@ -33,6 +33,8 @@ export interface NodeAgentDependencies {
   readonly client: Client["Service"]
   readonly journal: Journal["Service"]
   readonly heartbeats: Heartbeats
+  /** A real attach-detach controller manages only the Nodes that have its annotation. */
+  readonly hasExternalAttacher: boolean
   /** The resources that are under pressure. */
   readonly pressures: () => Readonly<Record<"memory" | "disk" | "pid", boolean>>
   /** The images on the machine. */
@@ -54,6 +56,8 @@ const versionOf = ({ metadata }: Node): number => Number(metadata.resourceVersio
 const defaultLabel = /^([a-z.-]+\.)?kubernetes\.io\/(hostname|os|arch|zone|region|instance-type)$/
 
 const leaseNamespace = "kube-node-lease"
+
+const managedByController = "volumes.kubernetes.io/controller-managed-attach-detach"
 
 export class NodeAgent {
   readonly #on: NodeAgentDependencies
@@ -130,7 +134,8 @@ export class NodeAgent {
     return {
       apiVersion: "v1",
       kind: "Node",
-      metadata: { name, labels: { "kubernetes.io/hostname": name, ...limits.platformLabels, ...labels } },
+      metadata: { name, labels: { "kubernetes.io/hostname": name, ...limits.platformLabels, ...labels },
+        ...this.#on.hasExternalAttacher && { annotations: { [managedByController]: "true" } } },
       spec: taints.length === 0 ? {} : { taints },
       status: {
         capacity, allocatable: capacity, conditions: this.#conditions().own, addresses: this.#addresses(),

@@ -14,6 +14,7 @@
  * Deviates: The kubelet mounts no terminating claim; Kubernetes mounts one that still has its protection finalizer. A
  * pod whose volume exceeds the driver's attach limit keeps waiting; Kubernetes rejects it.
  */
+import { createHash } from "node:crypto"
 import { Effect, Semaphore } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Informer } from "#impl/informer.ts"
@@ -30,6 +31,8 @@ import {
 } from "#model/objects/volume-constants.ts"
 
 export interface Dependencies extends LocalDependencies {
+  /** True if a real attach-detach controller names the VolumeAttachments. */
+  readonly hasExternalAttacher: boolean
   readonly node: Informer<Node>
   /** Posts the Node's status with this list, conditional on the resourceVersion. */
   readonly post: (volumesInUse: ReadonlyArray<string>, resourceVersion: string) => Effect.Effect<Node, ApiError>
@@ -43,6 +46,9 @@ type OnCancel = (cancel: () => void) => void
 
 const nameOf = ({ handle }: Mounted): string => `kubernetes.io/csi/${driver}^${handle}`
 
+/** Source: pkg/volume/csi/csi_attacher.go getAttachmentName, v1.36. */
+const hashedNameOf = ({ spec: { csi } }: PersistentVolume, node: string): string =>
+  `csi-${createHash("sha256").update(csi!.volumeHandle + csi!.driver + node).digest("hex")}`
 /** The Node's status.volumesInUse, sorted. */
 const inUseOf = ({ status: { volumesInUse = [] } }: Node): ReadonlyArray<string> => volumesInUse.toSorted()
 
@@ -111,9 +117,10 @@ export class VolumeManager {
   }
 
   /** Checks the VolumeAttachment: volumesAttached may miss a pending detach (csi_attacher.go WaitForAttach). */
-  #verify({ metadata: { name } }: PersistentVolume): Effect.Effect<void, ApiError | RuntimeFailed> {
-    const { client, process } = this.#on
-    return Effect.flatMap(client.get("volumeattachments", "", attachmentNameOf(name, process.machine)),
+  #verify(volume: PersistentVolume): Effect.Effect<void, ApiError | RuntimeFailed> {
+    const { client, hasExternalAttacher, process: { machine } } = this.#on
+    const name = hasExternalAttacher ? hashedNameOf(volume, machine) : attachmentNameOf(volume.metadata.name, machine)
+    return Effect.flatMap(client.get("volumeattachments", "", name),
       ({ metadata: { deletionTimestamp }, status: { attached } }) =>
         deletionTimestamp === undefined && attached ? Effect.void : notYet)
   }

@@ -9,7 +9,7 @@ import { ownValue } from "#model/objects/own.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { volumeReferences } from "#model/objects/pod/references.ts"
-import { attachmentNameOf, claimsOf, contentOf, driver, uniqueNameOf } from "#model/objects/volume-constants.ts"
+import { claimsOf, contentOf, driver, uniqueNameOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -20,6 +20,7 @@ import {
   about, always, type Context, eventually, type LineOf, type MonitorResult, type Property, satisfied, withTraits
 } from "#properties/property.ts"
 import { volumesOf } from "#properties/storage/attachments.ts"
+import { attachmentOf } from "#properties/storage/attachment-of.ts"
 
 type Files = Readonly<Record<string, string>>
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
@@ -199,7 +200,7 @@ class Waiting {
     }
     const node = this.#now.nodes.named(nodeName)
     if (node?.status.volumesAttached?.some((one) => one.name === name) !== true) return false
-    const attachment = this.#now.volumeattachments.named(attachmentNameOf(volume.metadata.name, nodeName))
+    const attachment = attachmentOf(this.#now, volume.metadata.name, nodeName)
     return attachment?.status.attached !== true || attachment.metadata.deletionTimestamp !== undefined ? undefined
       : readyOf(node) === "True"
   }

@@ -8,12 +8,13 @@ import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { attachmentNameOf, claimsOf } from "#model/objects/volume-constants.ts"
+import { claimsOf } from "#model/objects/volume-constants.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import type { History, Part } from "#properties/history.ts"
 import type { Exemption } from "#properties/property.ts"
+import { attachmentOf } from "#properties/storage/attachment-of.ts"
 
 export interface Mount {
   readonly node: string
@@ -68,9 +69,9 @@ export class Attachments implements Part {
       unfenced = unfenced.filter((one) => one !== node)
     } else {
       if (!nodes.includes(node)) nodes = [...nodes, node]
-      const name = attachmentNameOf(volumeAt(this.#history, entity)?.metadata.name ?? "", node)
+      const volume = volumeAt(this.#history, entity)?.metadata.name
       const hasJustResumed = at_ms - this.#resumed_ms <= storageCall_ms_max + request_ms
-      if (hasJustResumed && now.volumeattachments.named(name) === undefined) unfenced = [...unfenced, node]
+      if (hasJustResumed && attachmentOf(now, volume, node) === undefined) unfenced = [...unfenced, node]
     }
     values.set(seq, { mounts, nodes, unfenced })
   }

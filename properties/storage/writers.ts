@@ -4,7 +4,6 @@
 import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import type { Line } from "#model/events.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
-import { attachmentNameOf } from "#model/objects/volume-constants.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { backTo } from "#properties/history/versioned.ts"
@@ -13,6 +12,7 @@ import { clockSkew } from "#properties/exemptions.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 import { isReady } from "#properties/scheduler/fit.ts"
 import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } from "#properties/storage/attachments.ts"
+import { attachmentOf } from "#properties/storage/attachment-of.ts"
 
 const oneNodeWrites = always({
   id: "storage.concurrent-writers-need-force-detach",
@@ -105,7 +105,7 @@ const wasUnreported = ({ now }: History, handle: string, { node, nodeUid }: Moun
  */
 const decidedAt = (history: History, { at_ms, entity }: Line, node: string): number => {
   const { volumeattachments } = history.now
-  const one = volumeattachments.named(attachmentNameOf(volumeAt(history, entity)?.metadata.name ?? "", node))
+  const one = attachmentOf(history.now, volumeAt(history, entity)?.metadata.name, node)
   return one === undefined ? at_ms : volumeattachments.versions(one.metadata.uid)
     .find(({ object }) => object?.metadata.deletionTimestamp !== undefined)?.at_ms ?? at_ms
 }

@@ -40,8 +40,9 @@ const endpointsFor = (
   { commands, signal, turn_max_ms }: ComponentOptions,
   onFailure: (error: unknown) => void
 ): Effect.Effect<ReadonlyArray<Endpoint>, BadInput, Scope.Scope> => {
-  if (topology.externalClock === "real") return Effect.forEach(commands, () => endpoint(true, undefined))
-  return Effect.map(endpoint(true, { seed, signal, turn_max_ms, onFailure }), (shared) => commands.map(() => shared))
+  const rbac = topology.rbac === true
+  if (topology.externalClock === "real") return Effect.forEach(commands, () => endpoint(rbac, undefined))
+  return Effect.map(endpoint(rbac, { seed, signal, turn_max_ms, onFailure }), (shared) => commands.map(() => shared))
 }
 
 /** `given` comes from `withExternalProcesses`. Fails if a command does not reach the cluster. */

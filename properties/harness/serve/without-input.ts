@@ -68,7 +68,8 @@ const adaptedTopology = (given: Topology, replaced: Replaced, externalClock: Ext
     schedulers: Math.max(1, topology.schedulers),
     disabled: (topology.disabled ?? []).filter((name) => !parts.includes(name)),
     resources: builtInResources,
-    rbac: true
+    // The bootstrap roles are a third of a short run's objects, and they delay the nodes by ten seconds.
+    rbac: externalClock === "real" || topology.rbac === true
   }
 }
 
