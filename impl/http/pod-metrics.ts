@@ -3,17 +3,17 @@
  *
  * Deviates: metrics.k8s.io serves only the list of a namespace's pods, and is not in discovery.
  */
-import { parseSelector } from "#impl/api-server/selectors.ts"
 import { failure, methodNotAllowed } from "#impl/api-server/status.ts"
 import type { Call, Reply } from "#impl/http/call.ts"
-import { Refusal } from "#impl/http/refusals.ts"
+import { invalidRequest, Refusal } from "#impl/http/refusals.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { podMetricsResource } from "#impl/ports/metrics.ts"
+import { labelRequirement, labelTerms } from "#model/objects/selector-text.ts"
 
 const list = async ({ backend, client, query, user }: Call, namespace: string): Promise<Reply> => {
   const labelSelector = query.get("labelSelector") ?? ""
-  const parsed = parseSelector({ resource: "pods", labelSelector })
-  if ("error" in parsed) throw new Refusal(parsed.error)
+  const invalid = labelTerms(labelSelector).find((term) => labelRequirement(term) === undefined)
+  if (invalid !== undefined) throw invalidRequest(`labelSelector: cannot parse "${invalid}"`)
   const request = { verb: "list", resource: podMetricsResource, namespace, labelSelector, user } as unknown as Request
   const result = await backend.send(client, request).result
   if (result.type !== "list") throw new Refusal(failure(503, "ServiceUnavailable", "no metrics are available"))
