@@ -5,6 +5,7 @@
 import { plural } from "#properties/harness/counts.ts"
 import { type Baseline, baselineOf } from "#properties/harness/operator/baseline.ts"
 import { type Counterexample, counterexampleOf } from "#properties/harness/operator/counterexample.ts"
+import { writesIn } from "#properties/harness/operator/exercise.ts"
 import { Exploration } from "#properties/harness/operator/exploration.ts"
 import { type FaultChoice, FaultTrials } from "#properties/harness/operator/fault-trials.ts"
 import { Screening } from "#properties/harness/operator/screening.ts"
@@ -87,6 +88,9 @@ class Search {
     this.#onProgress("checks without faults")
     if (isScenario && !own?.length) await screening.examine(workload, faults ?? [])
     if (!isScenario && created !== undefined) await this.#explore(baseline, screening)
+    // Faults show nothing of a controller that ignores its objects.
+    const isIdle = this.exploration?.hasActed === false && writesIn(baseline.first.records) === 0
+    if (isIdle && this.exploration!.pending === 0) return
     const main = this.#addFaultTrials(workload, reference!, { types, own })
     await main.run(Math.min(main.pending, this.#trialsLeft), () => this.#isBefore(isScenario ? 1 : shares.faults))
     if (this.#options.fillsLimits) return this.#fill(main)

@@ -82,10 +82,10 @@ export class Exploration {
     const kinds = [...groupBy(this.#subjects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`).values()]
     const editables = kinds.map((same) => editablesOf(same, material))
     this.#editables = editables.flat()
-    for (const { field, sample } of this.#editables) this.coverage.note(sample.kind, field.path, "not tried")
     const listed = editables.flatMap((own) =>
       own.flatMap((editable, position) => fieldSequences(material, editable, position))
     )
+    for (const { edit, sample } of listed) this.coverage.note(sample.kind, edit!.paths[0]!, "not tried")
     for (const [sample] of kinds) this.#addSituations({ sample: sample!, version: sample!, supports: [] }, created)
     if (watched.has("namespaces") && kinds.length > 0) this.#queue.push(namespaceSequence(material, kinds[0]![0]!))
     const { count, index } = session.shard

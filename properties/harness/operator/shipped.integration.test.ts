@@ -61,7 +61,7 @@ const cases = [
   ["needs-secret", "operator.finalizer-removed", [apply(protectedSite), remove(site)]]
 ]
 
-const trialOf = (args, steps, changes = {}) => {
+const trialOf = (args, steps, changes = {}, faults = []) => {
   const workload = {
     ...input,
     initial: [],
@@ -75,7 +75,7 @@ const trialOf = (args, steps, changes = {}) => {
     ...changes
   }
   const examined = { isQuick: true, unstable: new Set() }
-  return runTrial({ workload, seed: 1, faults: [], examined }, new AbortController().signal)
+  return runTrial({ workload, seed: 1, faults, examined }, new AbortController().signal)
 }
 
 it.each(cases)("the bug %s violates %s", async (bug, id, steps) => {
@@ -92,6 +92,15 @@ it("the correct operator holds on all those steps, and each check applies", asyn
   expect(cases.map(([, id]) => id).filter((id) => exercised.cases[id].premises === 0)).toEqual([])
   // Only the webhook sets the port.
   expect(records[1].state.find(({ ref }) => ref.kind === "Website").fields.get("spec.port")).toBe("8080")
+})
+
+it.each([
+  [["--bug", "selector"], "operator.requests-valid"],
+  [[], undefined]
+])("the upgrade to a version with %j violates %s", async (args, id) => {
+  const older = { command: [binary], argumentsAt: 1, readsMounts: true }
+  const { broken, injected } = await trialOf(args, [apply(site)], { older }, [{ type: "upgrade", step: 2 }])
+  expect([broken?.id, injected.length]).toEqual([id, 1])
 })
 
 it("an administrator needs no role", async () => {

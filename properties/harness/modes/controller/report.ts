@@ -144,12 +144,12 @@ const undecidedOf = (
       findings.length > 0 ? "a waived violation ends every trial" : "--minutes ended the campaign in its first trial"
     ]
   }
+  const noFault = tally.injected.length === 0 ? whyNoFault(checked) : undefined
   const reasons = [
-    whyIdle(checked),
+    whyIdle(checked) ?? (noFault && `no fault took place: ${noFault}`),
     exploration?.sequences === 0 && exploration.pending > 0
       ? "--minutes ended the campaign before any sequence"
-      : undefined,
-    tally.injected.length === 0 && whyNoFault(checked) ? `no fault took place: ${whyNoFault(checked)}` : undefined
+      : undefined
   ]
   return [...reasons.filter((reason) => reason !== undefined), ...tally.exercised.flatMap(({ undecided }) => undecided)]
 }
