@@ -16,7 +16,7 @@ const ordinaryError = /the object has been modified|already exists|Plimsoll inje
 const libraryFrame = /(?:^|\/)(?:src\/(?:runtime|net|reflect)|runtime|apimachinery|client-go|controller-runtime)[@/]/
 
 const kept_max = 400
-const shown_max = 3
+const errors_max = 20
 /** ASSUMED: a stack follows its message within this many lines. */
 const stackLines_max = 80
 
@@ -84,7 +84,7 @@ export class ControllerLog {
   /** The last errors of this step that differ in more than their numbers and ids. */
   get errors(): ReadonlyArray<string> {
     const byShape = new Map(this.#errors.map(({ text }) => [text.replace(/[\da-f-]*\d[\da-f-]*/g, ""), text]))
-    return [...byShape.values()].slice(-shown_max)
+    return [...byShape.values()].slice(-errors_max)
   }
 
   /** Returns the panic that was logged since the last call. Its place is the violation's field. */

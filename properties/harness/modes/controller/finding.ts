@@ -28,6 +28,7 @@ import type { TrialPlan } from "#properties/harness/operator/trial.ts"
 
 type Given = Pick<ControllerInput, "apply" | "install" | "samples">
 
+const logLines_max = 3
 const logLine_max = 300
 const fields_max = 8
 
@@ -50,10 +51,12 @@ const stepsWithFaults = ({ faults, workload }: TrialPlan, given: Given): Readonl
   })
 }
 
-/** The end of the log for a process that has ended, and otherwise the errors of the last step. */
+/** The end of the log for a process that has ended. Otherwise the last step's errors that name one of the objects. */
 const logOf = ({ broken, errors, log }: Counterexample["trial"]): ReadonlyArray<string> => {
-  const lines =
-    broken.id === "operator.keeps-running" || (broken.id === "operator.converges" && errors.length === 0) ? log : errors
+  const naming = errors.filter((line) => broken.objects.some(({ name }) => line.includes(name.replace(/\*$/, ""))))
+  const relevant = (broken.objects.length === 0 ? errors : naming).slice(-logLines_max)
+  const hasEnded = broken.id === "operator.keeps-running" || (broken.id === "operator.converges" && errors.length === 0)
+  const lines = hasEnded ? log : relevant
   return lines.map((line) => shortened(knownSecrets.mask(line), logLine_max))
 }
 

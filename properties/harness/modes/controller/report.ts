@@ -181,7 +181,7 @@ const factsOf = (checked: Checked, faults: Counts, isVerbose: boolean): Readonly
     ["Faults", countsText(faults)],
     ...listed("Not compared", unstable.length === 0 ? [] : ["what differs without faults too:", ...unstable]),
     ...listed(
-      "Not confirmed",
+      "Unconfirmed",
       dismissed.map((message) => knownSecrets.mask(message))
     )
   ]
