@@ -222,10 +222,14 @@ class NodeLifecycle implements Host {
     return health.hasTaintWork || health.clear !== undefined || health.isExpired(now_ms)
   }
 
-  reconsider(health: Health): void {
+  #noteTaintWork(health: Health): void {
     const desiredKey = evictingKeyOf(health.ready)
     health.hasTaintWork = noScheduleChange(health.node) !== undefined
       || evictingKeys(health.node).some((key) => key !== desiredKey)
+  }
+
+  reconsider(health: Health): void {
+    this.#noteTaintWork(health)
     if (this.#needsWork(health, this.#process.monotonic_ms())) this.#queue.add(health.name)
   }
 
@@ -257,6 +261,7 @@ class NodeLifecycle implements Host {
 
   #reconcile(health: Health) {
     return Effect.gen({ self: this }, function*() {
+      const before = health.node
       let hasJustMarked = false
       // A heartbeat since the last pass counts (tryUpdateNodeHealth reads the Lease).
       this.#observeLease(health)
@@ -274,7 +279,9 @@ class NodeLifecycle implements Host {
       yield* this.#correctEvictingTaints(health)
       if (this.#mustMark(health, hasJustMarked)) yield* this.#markAllPods(health)
       else if (health.arrivals.size > 0) yield* this.#markArrivals(health)
-      this.reconsider(health)
+      // A live read may show that the Node has been replaced. The next pass or event retries, as in Kubernetes.
+      if (health.node === before) this.#noteTaintWork(health)
+      else this.reconsider(health)
     })
   }
 

@@ -17,7 +17,8 @@ const digests = new Map([
   [6, "c0ac321848bf6c80"],
   [7, "3af44767546f8dcb"],
   [8, "afd253429dba0a4a"],
-  [9, "40adbbf64ee11b8f"]
+  [9, "40adbbf64ee11b8f"],
+  [10, "13378e3b494c9d63"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
