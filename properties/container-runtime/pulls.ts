@@ -13,14 +13,15 @@ import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { always, satisfied } from "#properties/property.ts"
 
 /**
- * The earliest time at which the kubelet may have decided what its runtime does now: a slow runtime or a pause of the
- * kubelet comes in between. EnsureImageExists (image_manager.go v1.36) checks only once whether an image is present.
+ * The earliest time at which the kubelet may have decided what its runtime does now: a slow runtime or a pause of
+ * either comes in between. EnsureImageExists (image_manager.go v1.36) checks only once whether an image is present.
  */
 export const decidedAt_ms = (history: History, node: string): number => {
   const decided_ms = history.at_ms - history.part(NodeFaults).latency_ms(node, history.at_ms)
-  const pause = history.processes.periods(`kubelet/${node}`, "paused").at(-1)
-  return pause !== undefined && decided_ms - pause.to_ms <= pullRace_ms
-    ? Math.min(decided_ms, pause.from_ms) : decided_ms
+  const pauses = [`kubelet/${node}`, `container-runtime/${node}`]
+    .flatMap((process) => history.processes.periods(process, "paused").at(-1) ?? [])
+    .filter(({ to_ms }) => decided_ms - to_ms <= pullRace_ms)
+  return Math.min(decided_ms, ...pauses.map(({ from_ms }) => from_ms))
 }
 
 /**

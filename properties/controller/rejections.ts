@@ -1,6 +1,7 @@
 /**
  * Determines whether a controller's creations may be rejected: the namespace is terminating, a ResourceQuota is
- * exhausted, a LimitRange forbids the pod, or the pod's ServiceAccount is missing. Invariant 79 exempts these cases.
+ * exhausted, a LimitRange forbids the pod, or its ServiceAccount or PriorityClass is missing. Invariant 79 exempts
+ * these cases.
  *
  * After a rejection the controller retries with backoff. No event notifies it of freed quota, which may not even be
  * visible until the quota's usage is recalculated.
@@ -15,6 +16,7 @@ import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import { defaultAccount } from "#model/limits/controllers/service-account.ts"
 import type { LimitRange } from "#model/objects/limit-range.ts"
 import { quantity } from "#model/objects/quantity.ts"
+import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
 import type { KeptResource } from "#model/observed.ts"
@@ -101,6 +103,14 @@ export const isNamespaceTerminating = (history: History, namespace = ""): boolea
     : last.object === undefined || last.object.metadata.deletionTimestamp !== undefined
 }
 
+/** Admission rejects a pod whose PriorityClass is missing. Source: plugin/pkg/admission/priority, v1.36. */
+const namesMissingClass = ({ now, programs }: History, owner: object): boolean => {
+  const name = (owner as Partial<ReplicaSet>).spec?.template?.spec?.priorityClassName
+  if (name === undefined || name === "" || name.startsWith("system-")) return false
+  // A recording may lack the classes, and shows the rejection in a condition.
+  return programs.areGeneric && now.priorityclasses.named(name) === undefined
+}
+
 /** True if the object's creations, or all in its namespace, may be rejected now. */
 export const mayBeRejected = (history: History, object: Placed): boolean => {
   const { namespace } = object.metadata
@@ -108,7 +118,7 @@ export const mayBeRejected = (history: History, object: Placed): boolean => {
   if (isNamespaceTerminating(history, namespace) || (history.end_ms !== undefined && reportsFailure(object))) {
     return true
   }
-  if (createsInvalidPods(object)) return true
+  if (createsInvalidPods(object) || namesMissingClass(history, object)) return true
   if (!history.part(Restrictions).has(namespace)) return false
   const { limitranges, resourcequotas, serviceaccounts } = history.now
   // A ServiceAccount that was created and deleted during a watch outage is not recreated.

@@ -141,7 +141,7 @@ const statusMatchesRecentState = always({
     const seen = [nodes.all(), ...[...new Set(earlier)].map((revision) => history.at(revision).nodes.all())]
     const isCurrent = isUpdated(history, set)
     for (const revision of recentRevisions(history, "pods", line)) {
-      const pods = history.at(revision).pods.by("owner", entity)
+      const pods = history.at(revision).pods.by("owner", entity).filter((pod) => isSelected(set.spec.selector, pod))
       if (seen.some((nodeSet) =>
         checkStatusCounts(set, countsOf(set, nodeSet, pods, isCurrent)) === undefined)) return true
     }

@@ -16,6 +16,7 @@ import {
   always, eventually, leadsTo, type Property, satisfied, sharing, type Traits, type Unless
 } from "#properties/property.ts"
 import { meetsRequest, namesUnusableVolume } from "#properties/storage/attachments.ts"
+import { classNotObserved, isBoundWithoutClass } from "#properties/storage/unobserved-class.ts"
 
 const immediateIsBound = leadsTo({
   id: "persistent-volume.immediate-claim-bound",
@@ -78,7 +79,8 @@ const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod
       if (created?.type === "object.created" && isClaimedNow(history, keyOf(created.object))) claimed.add(entity)
       const claim = givenTo(history, line)
       if (claim === undefined) return undefined
-      return claimed.has(claim.metadata.uid) ? satisfied
+      if (claimed.has(claim.metadata.uid)) return satisfied
+      return isBoundWithoutClass(history, line, claim) ? classNotObserved
         : `${claim.metadata.name} was bound to ${entity} before any pod used it`
     }
   }, ["persistentvolumes.", "persistentvolumeclaims.", "pods.", "podBinding.began"], { alsoAbout: ["scheduler"] })

@@ -107,7 +107,9 @@ const statusMatchesRecentPods = always({
   check: (set, context) => {
     const { entity, history, line } = context
     for (const revision of recentRevisions(history, "pods", line)) {
-      const counts = countsOf(set, history.at(revision).pods.by("owner", entity))
+      // A terminating StatefulSet keeps a pod that it no longer selects, and does not count it (ClaimObject, v1.36).
+      const pods = history.at(revision).pods.by("owner", entity).filter((pod) => isSelected(set.spec.selector, pod))
+      const counts = countsOf(set, pods)
       // A pod that the sync has just deleted no longer counts.
       if ([counts, { ...counts, currentReplicas: counts.currentReplicas - 1 }]
         .some((one) => checkStatusCounts(set, one) === undefined)) return true

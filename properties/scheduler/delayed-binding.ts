@@ -20,6 +20,7 @@ import { backTo, type Version } from "#properties/history/versioned.ts"
 import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
 import { meetsRequest } from "#properties/storage/attachments.ts"
+import { classNotObserved, isBoundWithoutClass } from "#properties/storage/unobserved-class.ts"
 
 export const assignsUsableVolumes = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
@@ -43,6 +44,7 @@ export const assignsUsableVolumes = (history: History): (line: Line) => MonitorR
     const isUsable = terms === undefined || nodes.some((node) => [...now.nodes.history(node)].some(({ object }) =>
       object !== undefined && isSelectedBy(terms, object)))
     const fits = meetsRequest(change.object, claim)
+    if (fits && !isUsable && isBoundWithoutClass(history, line, claim)) return classNotObserved
     return isUsable && fits ? satisfied : about([change.object, claim],
       `claim ${claim.metadata.name} got volume ${name}, which ${
       fits ? `is not usable on ${nodes.join(" or ")}` : "does not match its size, class or access modes"}`)

@@ -8,6 +8,8 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { driverRetry_ms_max, storageTimeout_ms, volumesPerNode_max } from "#model/limits/storage.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
+import type { Node } from "#model/objects/node.ts"
+import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import {
@@ -24,10 +26,10 @@ import { refOfKey } from "#properties/object-ref.ts"
 import { eventually, leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 import { isHeldUpByContainer } from "#properties/scheduler/eventually-runs.ts"
-import { hasDefaultScheduler, isReady, nodeOf } from "#properties/scheduler/fit.ts"
+import { hasDefaultScheduler, isReady, isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
-  Attachments, isInZones, namesUnusableVolume, unfencedAttachment, volumeAt, zonesOf
+  Attachments, isInZones, meetsRequest, namesUnusableVolume, unfencedAttachment, volumeAt, zonesOf
 } from "#properties/storage/attachments.ts"
 import { isAllowedFor } from "#properties/storage/allowed-topologies.ts"
 
@@ -83,17 +85,26 @@ class Claimers {
       return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase !== "Lost"
         && !isForeignClaim(pod, claim)
         && (!isPlaced || claim.status.phase === "Bound") && !namesUnusableVolume({ now: this.#now }, claim)
-        && !this.#hasDeletionTimestamp(claim.spec.volumeName) && !this.#lacksStaticVolume(claim)
+        && !this.#hasDeletionTimestamp(claim.spec.volumeName)
         && ![...this.pods.values()].some((other) => other.metadata.uid !== uid
           && isUsedBy(namespace, claim.metadata.name, other))
     })
   }
-  /** A class without a provisioner has only the volumes that an administrator creates (FindPodVolumes, v1.36). */
-  #lacksStaticVolume({ spec: { storageClassName = "", volumeName } }: PersistentVolumeClaim): boolean {
+  /**
+   * True if the claim's volume can be used on the node. A class without a provisioner has only the volumes that an
+   * administrator creates (FindPodVolumes, v1.36).
+   */
+  #isUsableOn(claim: PersistentVolumeClaim, node: Node): boolean {
     const { persistentvolumes, storageclasses } = this.#now
-    return volumeName === undefined && storageclasses.named(storageClassName)?.provisioner === noProvisioner
-      && !persistentvolumes.all().some((one) => one.spec.storageClassName === storageClassName
-        && one.spec.claimRef === undefined && !hasDeletionTimestamp(one))
+    const { storageClassName = "", volumeName } = claim.spec
+    const reaches = (volume: PersistentVolume | undefined): boolean => {
+      const terms = volume?.spec.nodeAffinity?.required?.nodeSelectorTerms
+      return terms === undefined || isSelectedBy(terms, node)
+    }
+    if (volumeName !== undefined) return reaches(persistentvolumes.named(volumeName))
+    if (storageclasses.named(storageClassName)?.provisioner !== noProvisioner) return true
+    return persistentvolumes.all().some((volume) => volume.spec.claimRef === undefined
+      && !hasDeletionTimestamp(volume) && meetsRequest(volume, claim) && reaches(volume))
   }
   /** A claim may keep a terminating volume, with or without its data, but no driver attaches it any more. */
   #hasDeletionTimestamp(volume = ""): boolean {
@@ -129,6 +140,7 @@ class Claimers {
     // A WaitForFirstConsumer claim may already have a selected node, which may be full by now.
     return this.#now.nodes.all().every(({ metadata: { name } }) => this.#hasCapacity(name, pod))
       && this.#now.nodes.all().some((node) => isInZones(node, zones) && isAllowedFor(this.#now, pod, node)
+        && claimsOf(pod).every((key) => this.#isUsableOn(this.#now.persistentvolumeclaims.named(key)!, node))
         && this.#bound.takes(node.metadata.name, pod))
   }
 }
