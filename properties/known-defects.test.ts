@@ -4,6 +4,7 @@ import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
 import { container, create, podSpecWith, workload } from "#properties/harness/generators/sessions/steps.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
 import { Run } from "#properties/harness/run.ts"
+import { eventually } from "#properties/property.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
@@ -202,15 +203,25 @@ describe("rejected pods that accumulate", () => {
   })
   it.each([
     ["daemonsets", { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } }], ["replicasets", {}]
-  ])("are known for %s with %j, and end the run", (resource, spec) => {
+  ])("are known for %s with %j, and a user deletes the workload", (resource, spec) => {
     const pod = podSpecWith({ nodeName: "worker-1" }, container({ resources: { requests: { cpu: "64" } } }))
     const steps = [create(resource, workload("large", spec, pod))]
     const session = { type: "api.session", id: 1, at_ms: 10_000, topic: "pod.rejected", steps } as const
     const input = { ...smallRun([]), operations: [session] }
     const run = new Run({ ...input, topology: { ...input.topology, resources: ["daemonsets"] } }, judging().options)
     while (run.step()) continue
-    expect(run.result()).toMatchObject({ verdict: "held", rested: false })
+    expect(run.result()).toMatchObject({ verdict: "held", rested: true })
     expect(Object.keys(run.cases()[id]!.exempted)).toEqual(["rejected-pods-pile-up"])
+  })
+  it("do not hide a liveness violation", () => {
+    const pod = podSpecWith({ nodeName: "worker-1" }, container({ resources: { requests: { cpu: "64" } } }))
+    const steps = [create("deployments", workload("large", {}, pod))]
+    const session = { type: "api.session", id: 1, at_ms: 10_000, topic: "deployment.rejected", steps } as const
+    const never = eventually("test.never", "is never true", [], () => ({ holds: () => "it is false" }))
+    const run = new Run({ ...smallRun([]), operations: [session] }, { properties: [never] })
+    while (run.step()) continue
+    expect(run.result()).toMatchObject({ verdict: "liveness", broken: { id: "test.never" } })
+    expect(run.result().counts.operations).toMatchObject({ ok: 3 })
   })
 })
 

@@ -30,7 +30,7 @@ import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import type { Topic } from "#properties/harness/campaign/run-sources.ts"
 import { WorkDivision } from "#properties/harness/campaign/work-division.ts"
 import { Random } from "#properties/harness/generators/directed/random.ts"
-import { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
+import { Tried } from "#properties/harness/generators/directed/tried.ts"
 
 export interface CampaignOptions extends Options {
   readonly seed: number
@@ -117,7 +117,7 @@ class Campaign {
   readonly #feedback = new Feedback()
   readonly #tally: Tally
   readonly #division: WorkDivision
-  readonly #situations = new SituationCounts()
+  readonly #tried = new Tried()
   readonly #kept: KeptInputs | undefined
   readonly #memory: Pick<Memory, "isFull">
   /** Aborts with the caller's signal, and at the end of the overtime. */
@@ -197,8 +197,8 @@ class Campaign {
       this.#learn(input)
       return ran !== undefined
     }
-    const earlier = coverage === undefined ? new SituationCounts() : this.#situations
-    const { director, input } = source.generate(new Random(seed, `run ${index}`), earlier)
+    const tried = coverage === undefined ? new Tried() : this.#tried
+    const { director, input } = source.generate(new Random(seed, `run ${index}`), tried)
     const reachedBefore = coverage?.transitions.reached ?? 0
     const ran = await this.#runOne(input, { ...which, component: source.component }, { ...this.#options, director })
     if (ran === undefined) return false

@@ -120,7 +120,7 @@ export class Run {
       phases.end(this.#now_ms)
       return false
     }
-    if (phases.phase === "safety" && this.#workload.player?.isOver === true) phases.ends_ms = this.#now_ms
+    if (phases.phase === "safety" && this.#isWorkloadOver()) phases.ends_ms = this.#now_ms
     if (phases.phase !== "safety" || this.#now_ms >= phases.ends_ms) checker.flush()
     if (!checker.isDecided && this.#options.patient !== true) phases.check(this.#now_ms)
     if (checker.isDecided) phases.phase = "over"
@@ -133,6 +133,15 @@ export class Run {
     while (signal?.aborted !== true && this.step()) yield
     this.#isStopped = !this.#isOver()
     if (this.#isStopped) this.#checker.flush()
+  }
+
+  #isWorkloadOver(): boolean {
+    const { directed, player } = this.#workload
+    if (directed === undefined) return player?.isOver === true
+    return directed.endsSafetyPhase(this.#now_ms, (ignored) => {
+      this.#checker.flush()
+      return this.#checker.monitors.firstUnmet(this.#now_ms, ignored)
+    })
   }
 
   #sliceEnd_ms(): number {

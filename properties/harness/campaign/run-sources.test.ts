@@ -1,13 +1,11 @@
 import { campaign } from "#properties/harness/campaign.ts"
-import { always } from "#properties/property.ts"
+import { always, eventually } from "#properties/property.ts"
 import { expect, it } from "vitest"
-import { componentInput } from "#properties/harness/campaign/component-input.ts"
-import { sourcesAbout } from "#properties/harness/campaign/run-sources.ts"
-import { Random } from "#properties/harness/generators/directed/random.ts"
-import { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
+import { componentRun } from "#properties/harness/campaign/component-run.ts"
+import type { Topic } from "#properties/harness/campaign/run-sources.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
-import { type Options, Run, run } from "#properties/harness/run.ts"
+import { type Options, Run } from "#properties/harness/run.ts"
 import { isNamed } from "#properties/harness/strength/bug-search.ts"
 import { bugs } from "#properties/harness/strength/bugs/catalogue.ts"
 
@@ -18,26 +16,47 @@ const finished = (input: RunInput, options: Options): { readonly ran: Run; reado
   return { ran, lines }
 }
 
+const directed = (topic: Topic, seed: number, options: Options) => {
+  const { director, input } = componentRun(topic, seed, 0)
+  return finished(input, { ...options, director })
+}
+
+/** The input of the first run in which the planted bug violates its property. */
+const finding = (topic: Topic, id: string): RunInput => {
+  const bug = bugs.find((candidate) => candidate.id === id)!
+  for (let seed = 0; seed < 100; seed++) {
+    const { ran } = directed(topic, seed, { ...judging(bug.parts).options, collect: true })
+    if (ran.result().all.some((broken) => isNamed(bug, broken))) return ran.input
+  }
+  throw new Error(`no run found ${id}`)
+}
+
 it.each(["etcd", "api-server", "kubelet", "scheduler"] as const)(
   "a run about %s finds its targets, and replays without its director",
   (topic) => {
-    const { director, input } = sourcesAbout(topic)[0]!.generate(new Random(1, topic), new SituationCounts())
-    const { lines, ran } = finished({ ...input, core_ms: 0, healed_ms: 0 }, { properties: [], director })
+    const { lines, ran } = directed(topic, 1, { properties: [] })
     const { NotFound = 0, ok = 0 } = ran.result().counts.operations
-    expect(ran.input.operations.length).toBeGreaterThan(input.operations.length)
+    const stepsOf = ({ faults, operations }: RunInput): number => faults.length + operations.length
+    expect(stepsOf(ran.input)).toBeGreaterThan(stepsOf(componentRun(topic, 1, 0).input))
     expect(NotFound).toBeLessThan(ok / 4)
     expect(finished(JSON.parse(JSON.stringify(ran.input)), { properties: [] }).lines).toEqual(lines)
   }
 )
 
+it("a wrong state that a later operation would repair ends the operations, and is reported", () => {
+  const isWrong = ({ now }) => now.deployments.all().some(({ metadata }) => metadata.generation === 2)
+  const property = eventually("test.generation", "no Deployment has generation 2", [], (history) => ({
+    holds: () => (isWrong(history) ? "one has" : 1)
+  }))
+  const options = { properties: [property] }
+  const isFoundOnlyByWaiting = (seed: number): boolean =>
+    directed("deployments", seed, options).ran.result().verdict === "liveness" &&
+    finished(directed("deployments", seed, { properties: [] }).ran.input, options).ran.result().verdict === "held"
+  expect([1, 2, 3, 4, 5, 6, 7, 8].some(isFoundOnlyByWaiting)).toBe(true)
+})
+
 it("the etcd rig finds a planted bug, and without it holds and checks linearizability", () => {
-  const bug = bugs.find(({ id }) => id === "ETCD-15")!
-  const options = { ...judging(bug.parts).options, collect: true }
-  const index = [...Array(100).keys()].find((candidate) =>
-    run(componentInput("etcd", 1, candidate), options).all.some((broken) => isNamed(bug, broken))
-  )
-  expect(index).toBeDefined()
-  const { ran } = finished(componentInput("etcd", 1, index!), judging().options)
+  const { ran } = finished(finding("etcd", "ETCD-15"), judging().options)
   expect(ran.result().verdict).toBe("held")
   expect(ran.cases()["cluster.keys-linearizable"]!.premises).toBeGreaterThan(0)
 })
@@ -46,13 +65,7 @@ it.each([
   ["kubelet", "KLT-15", "scheduler/0"],
   ["scheduler", "SCH-14", "container-runtime/worker-1"]
 ] as const)("the %s rig finds %s, and without it holds and has no %s", (rig, id, absent) => {
-  const bug = bugs.find((candidate) => candidate.id === id)!
-  const options = { ...judging(bug.parts).options, collect: true }
-  const seed = [...Array(20).keys()].find((candidate) =>
-    run(componentInput(rig, candidate, 0), options).all.some((broken) => isNamed(bug, broken))
-  )
-  expect(seed).toBeDefined()
-  const { lines, ran } = finished(componentInput(rig, seed!, 0), judging().options)
+  const { lines, ran } = finished(finding(rig, id), judging().options)
   expect(ran.result().verdict).toBe("held")
   expect(lines.filter((line) => line.includes(`"actor":"${absent}"`))).toEqual([])
   expect(ran.cases()["replica-set.converges"]).toBeUndefined()

@@ -6,7 +6,7 @@ import { etcdRig } from "#properties/harness/generators/directed/etcd-rig.ts"
 import { lifeCycleRun } from "#properties/harness/generators/directed/life-cycle.ts"
 import { type Profile, profiles } from "#properties/harness/generators/directed/profiles.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
-import type { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
+import type { Tried } from "#properties/harness/generators/directed/tried.ts"
 import type { FocusArea } from "#properties/harness/generators/focus-area-names.ts"
 
 /** What --about selects. */
@@ -15,7 +15,7 @@ export type Topic = ComponentName | FocusArea
 export interface RunSource {
   readonly component: ComponentName
   readonly weight: number
-  readonly generate: (random: Random, earlier: SituationCounts) => DirectedRun
+  readonly generate: (random: Random, tried: Tried) => DirectedRun
 }
 
 const ofEtcd: RunSource = { component: "etcd", weight: 11, generate: etcdRig } // ASSUMED: the weight.
@@ -27,7 +27,7 @@ const sourcesOf = (profile: Profile, hasRigs: boolean): ReadonlyArray<RunSource>
   const source = (share: number, rig?: Rig): RunSource => ({
     component: profile.component,
     weight: share * profile.weight,
-    generate: (random, earlier) => lifeCycleRun(random, profile, earlier, rig)
+    generate: (random, tried) => lifeCycleRun(random, profile, tried, rig)
   })
   const rig = rigs.find((name) => name === profile.component)
   return hasRigs && rig !== undefined ? [source(rigShare, rig), source(1 - rigShare)] : [source(1)]

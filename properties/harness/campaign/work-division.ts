@@ -13,6 +13,8 @@ const shares = { example: 0.23, variation: 0.02, wholeCluster: 0.3 }
 const wholeClusterEvery = 12 // ASSUMED
 /** A source that reaches new transitions in every run gets up to this many times its share. */
 const bonus_max = 2 // ASSUMED
+/** A source waits for its first run as if it had made a part of one, so that a short campaign keeps the shares too. */
+const firstRun_cost = 2_000 // ASSUMED
 
 interface Account {
   readonly source: RunSource
@@ -32,7 +34,7 @@ export class WorkDivision {
     this.#seed = seed
     this.#accounts = sourcesAbout(topic, hasRigs).map((source) => ({
       source,
-      charged: random.below(100) / source.weight
+      charged: random.below(firstRun_cost) / source.weight
     }))
     this.#hasWholeCluster = topic === undefined || focusAreaNames.some((area) => area === topic)
   }

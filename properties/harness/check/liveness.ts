@@ -150,7 +150,8 @@ export class Liveness {
     const last = this.#unmet && this.#firstUnmet(now_ms)
     const isUnmet = last !== undefined && last.id === this.#unmet?.id
     if (isUnmet && !this.#checks.isOnlyAwaited(last.id)) return this.#checks.add(last)
-    const reason = isUnmet ? last.message : awaited
+    const starting = now_ms < this.#started_ms ? "the processes of a machine were still starting" : undefined
+    const reason = isUnmet ? last.message : (awaited ?? starting)
     if (reason === undefined) return
     this.unsettled = `the cluster was not quiescent ${(now_ms - this.#began_ms) / 1000} s after the faults: ${reason}`
   }

@@ -334,6 +334,30 @@ export class Monitors {
     return undefined
   }
 
+  /** The id of a liveness property that is not true yet, whatever its deadline. It counts no case. */
+  firstUnmet(now_ms: number, ignored: ReadonlySet<string>): string | undefined {
+    this.#history.advanceTo(now_ms)
+    const isUnmet = ({ holds, open, property }: Monitor): boolean => {
+      if (ignored.has(property.id)) return false
+      const isBinding = (objects: Obligation["objects"] = []): boolean =>
+        !this.released.covers(property, refsOf(objects), this.store)
+      try {
+        for (const obligation of open()) {
+          const { state } = deadlineOf(this.#history, obligation, now_ms, now_ms)
+          if (state !== "exempt" && isBinding(obligation.objects)) return true
+        }
+        const result = holds()
+        return typeof result === "string" || (isViolation(result) && isBinding(result.objects))
+      } catch {
+        // The healed phase reports an exception that persists.
+        return true
+      }
+    }
+    const unlisted = scheduledWork(this.#history)
+    const unmet = this.#leadsTo.find(isUnmet) ?? this.#history.without(unlisted, () => this.#eventually.find(isUnmet))
+    return unmet?.property.id
+  }
+
   /** At the end of external input: the overdue obligations, and the properties that do not hold at quiescence. */
   atEnd(now_ms: number, { faultFreeSince_ms, isAtRest }: {
     readonly faultFreeSince_ms: number; readonly isAtRest: boolean

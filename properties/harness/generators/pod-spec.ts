@@ -174,16 +174,14 @@ const builtInSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"):
   }))
 }
 
-const specFor = (on: Swarm, topology: Topology, restarts: "Always" | "any", isBare: boolean) => {
+export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> => {
   const spec = builtInSpec(on, topology, restarts)
-  return topology.programs === undefined ? spec : spec.chain((one) => withUnknownImages(one, isBare))
+  return topology.programs === undefined ? spec : spec.chain(withUnknownImages)
 }
-export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> =>
-  specFor(on, topology, restarts, false)
 
 /** The spec of a bare pod. */
 export const ownPodSpec = (on: Swarm, topology: Topology): fc.Arbitrary<GivenPodSpec> =>
-  fc.tuple(specFor(on, topology, "any", true), barePodFields(on, topology)).map(([all, own]) => ({ ...all, ...own }))
+  fc.tuple(podSpec(on, topology, "any"), barePodFields(on, topology)).map(([all, own]) => ({ ...all, ...own }))
 
 /** Shrink candidates, the simplest first. */
 export const plainer = (spec: GivenPodSpec): ReadonlyArray<GivenPodSpec> => {

@@ -71,7 +71,7 @@ const atStart = aims(Object.fromEntries(["kubelet", "scheduler", "controller-man
   .map((component) => [component, "list *, watch *, list pods, watch pods, list nodes, * *"])))
 const restarts = /^(process\.(crash|restart)|machine\.(reboot|powerLoss|kernelPanic))$/
 
-const outcomesOf = ({ process, verb }: Aim): ReadonlyArray<RequestFault["outcome"]> => {
+export const outcomesOf = ({ process, verb }: Aim): ReadonlyArray<RequestFault["outcome"]> => {
   if (process === "api-server") return verb === "watch" ? ["error"] : ["error", "timeout", "timeout", "lost", "stall"]
   const ofAny = ["error", "error", "refused", "throttled", "timeout", "stall"] as const
   if (verb === "get" || verb === "list" || verb === "watch") return [...ofAny, "lost"]
@@ -86,8 +86,8 @@ const durationOf = (outcome: RequestFault["outcome"]): fc.Arbitrary<number> =>
   : fc.oneof({ weight: 2, arbitrary: fc.constant(0) }, { weight: 1, arbitrary: logUniform(20, 40_000) })
 
 /** A fault on one of the first requests of this kind from `at_ms` on. */
-export const requestFault = (aim: Aim, at_ms: number): fc.Arbitrary<Fault> =>
-  fc.constantFrom(...outcomesOf(aim)).chain((outcome) => fc.record({
+export const requestFault = (aim: Aim, at_ms: number, outcomes = outcomesOf(aim)): fc.Arbitrary<Fault> =>
+  fc.constantFrom(...outcomes).chain((outcome) => fc.record({
     id, duration_ms: durationOf(outcome),
     nth: logUniform(1, aim.process === "user" ? 2 : aim.verb === undefined && aim.resource === undefined ? 8 : 3)
   }).map((drawn): Fault => ({ type: "request.fail", at_ms, ...aim, outcome, ...drawn })))

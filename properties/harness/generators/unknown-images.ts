@@ -32,12 +32,11 @@ const volumesOf = ({ isSecret, key, name, optional, use }: Reference): GivenPodS
     sources: [{ [isSecret ? "secret" : "configMap"]: { name, optional, items: [{ key, path: "value" }] } }] } }]
   : undefined
 
-/** A ReplicaSet's pods get no class: while it is missing, their creation would fail for ever. */
 const className = fc.constantFrom(undefined, undefined, "source-0", "system-cluster-critical", "system-node-critical")
 
 /** Gives the first container an unknown image and a reference, and replaces the priority with a class. */
-export const withUnknownImages = (spec: GivenPodSpec, isBare: boolean): fc.Arbitrary<GivenPodSpec> =>
-  fc.tuple(image, reference, isBare ? className : fc.constant(undefined)).map(([name, one, priorityClassName]) => {
+export const withUnknownImages = (spec: GivenPodSpec): fc.Arbitrary<GivenPodSpec> =>
+  fc.tuple(image, reference, className).map(([name, one, priorityClassName]) => {
     const { containers: [main, ...others], priority: _priority, ...rest } = spec
     const first = { ...main!, ...isMissing(main!.image ?? "") ? {} : { image: name }, ...fieldsOf(one) }
     return { ...rest, containers: [first, ...others], ...defined({ priorityClassName, volumes: volumesOf(one) }) }

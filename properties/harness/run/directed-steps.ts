@@ -7,7 +7,7 @@ import type { Line } from "#model/events.ts"
 import { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
 import { Operation } from "#model/events/operations.ts"
-import type { Director } from "#properties/harness/generators/directed/director.ts"
+import type { Director, UnmetProperty } from "#properties/harness/generators/directed/director.ts"
 import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { userCount } from "#properties/harness/run/users.ts"
@@ -51,7 +51,7 @@ export class DirectedSteps {
   onEvent(line: Line, isTaken: boolean): Pick<RunInput, "faults" | "operations"> | undefined {
     this.#lines.push(line)
     if (line.event.type === "object.created") this.#names.onEvent(line)
-    const reactions = this.#director(line)
+    const reactions = this.#director.onEvent(line)
     if (reactions === undefined || isTaken) return undefined
     const at_ms = Math.max(0, line.at_ms - lead_ms)
     const trigger = this.#triggerOf(line, at_ms)
@@ -68,6 +68,13 @@ export class DirectedSteps {
     const faults = validFaults(proposed, input.topology)
     this.input = { ...input, operations: [...input.operations, ...operations], faults: [...input.faults, ...faults] }
     return { operations, faults }
+  }
+
+  /** True if the director ends the safety phase now. The input then has that length. */
+  endsSafetyPhase(now_ms: number, unmet: UnmetProperty): boolean {
+    if (this.#director.isDone?.(now_ms, unmet) !== true) return false
+    this.input = { ...this.input, safety_ms: now_ms }
+    return true
   }
 
   #triggerOf({ actor, entity, event }: Line, from_ms: number): Omit<Moment, "delay_ms"> {

@@ -1,5 +1,4 @@
 /** The phases of a run: when each begins and ends, and what is healed then. */
-import { RejectedPods } from "#properties/cluster/rejected-pods.ts"
 import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/faults.ts"
@@ -10,6 +9,7 @@ import type { Checker } from "#properties/harness/run/checker.ts"
 import type { Workload } from "#properties/harness/run/workload.ts"
 
 const coreDuration_min_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
+const rejectedPods_max = 1_000 // ASSUMED: a run with more takes minutes.
 
 export class Phases {
   phase: "safety" | "core" | "healed" | "over" = "safety"
@@ -20,8 +20,6 @@ export class Phases {
   readonly #checker: Checker
   readonly #workload: Workload
   readonly #checksDuringScript: boolean
-  readonly #rejectedPods = new RejectedPods()
-  #havePodsPiledUp = false
   #coreBegan_ms = 0
   #core: ReadonlySet<string> = new Set()
   /** True if an etcd member of the core has found its data lost, so that the core is no majority after all. */
@@ -42,7 +40,6 @@ export class Phases {
   /** Receives each event after it has been checked. */
   onEvent(line: Line): void {
     this.liveness.onEvent(line)
-    if (this.#rejectedPods.onEvent(line)?.isTooMany === true) this.#havePodsPiledUp = true
     const { type } = line.event
     if (type === "member.dataLost" && this.phase === "core" && this.#core.has(machineOf(line.actor))) {
       this.#coreLostMember = true
@@ -57,9 +54,10 @@ export class Phases {
       if (this.phase === "safety" && now_ms % safetyCheck_ms !== 0 && !isLast) return
       if (liveness.checkReplaced(now_ms)) this.phase = "over"
       else if (isLast) this.end(now_ms)
-    } else if (this.#havePodsPiledUp && this.#isGenerated) {
-      // Kubernetes goes on to create thousands of pods, and does not become quiescent. The report counts the defect.
+    } else if ((this.#workload.runaways?.excess ?? 0) > rejectedPods_max) {
       this.#checker.flush()
+      liveness.unsettled = `liveness was not checked: the kubelets rejected over ${rejectedPods_max} pods of workloads `
+        + "that a user could not delete"
       this.phase = "over"
     } else if (this.phase === "healed") {
       if (liveness.checkHealed(now_ms, isLast)) this.phase = "over"
@@ -68,11 +66,6 @@ export class Phases {
     // A run with an external process goes on after other violations, but would now wait until its time limit.
     const isVirtual = this.#input.topology.externalClock === "virtual"
     if (isVirtual && this.#checker.violations.some(({ kind }) => kind === "liveness")) this.phase = "over"
-  }
-
-  get #isGenerated(): boolean {
-    const { external, script, topology } = this.#input
-    return script === undefined && (external === undefined || topology.externalClock === "virtual")
   }
 
   /** A user's deadlines count whenever no fault is in force, because a script goes on for hours. */

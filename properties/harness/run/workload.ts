@@ -11,6 +11,7 @@ import { relaysOf, type RunInput } from "#properties/harness/generators/run-inpu
 import { EventTriggers, triggeredBy } from "#properties/harness/run/event-triggers.ts"
 import { ExternalClients } from "#properties/harness/run/external-clients.ts"
 import { Membership } from "#properties/harness/run/membership.ts"
+import { RunawayWorkloads } from "#properties/harness/run/runaway-workloads.ts"
 import { ScriptPlayer } from "#properties/harness/run/script.ts"
 import { Shells } from "#properties/harness/run/shells.ts"
 import { type Report, user, userCount } from "#properties/harness/run/users.ts"
@@ -29,11 +30,14 @@ export class Workload {
   player: ScriptPlayer | undefined
   /** Present if the input comes from `plimsoll serve`. */
   external: ExternalClients | undefined
+  /** Absent if the workloads are those of a script or of external clients, which the run must leave alone. */
+  readonly runaways: RunawayWorkloads | undefined
+  /** Present if the run has a director. */
+  readonly directed: DirectedSteps | undefined
   readonly #world: Cluster["world"]
   readonly #input: RunInput
   readonly #triggers = new EventTriggers()
   readonly #shells: Shells
-  readonly #directed: DirectedSteps | undefined
   /** By user: starts an operation. */
   readonly #begin = new Map<number, (operation: Operation) => void>()
   readonly #hasTraffic: boolean
@@ -56,7 +60,10 @@ export class Workload {
   }
 
   constructor({ world }: Cluster, input: RunInput, director?: Director) {
-    this.#directed = director && new DirectedSteps(input, director)
+    this.directed = director && new DirectedSteps(input, director)
+    const { external, script, topology } = input
+    const isGenerated = script === undefined && (external === undefined || topology.externalClock === "virtual")
+    this.runaways = isGenerated ? new RunawayWorkloads() : undefined
     this.#world = world
     this.#input = input
     this.#shells = new Shells(world, usersMachine)
@@ -64,7 +71,7 @@ export class Workload {
   }
 
   get input(): RunInput {
-    return this.#directed?.input ?? this.#input
+    return this.directed?.input ?? this.#input
   }
 
   /** The operations by outcome; "pending" counts those that have not completed. */
@@ -79,11 +86,19 @@ export class Workload {
     if (this.isActive) this.#trigger(line)
     this.membership.onEvent(line)
     this.player?.onEvent(line)
+    const deletions = this.runaways?.onEvent(line)
+    if (deletions !== undefined) this.#performInAnyPhase(deletions)
+  }
+
+  #performInAnyPhase(operations: ReadonlyArray<Operation>): void {
+    const [begin] = this.#begin.values()
+    const at_ms = this.#world.now_ms + triggerDelay_min_ms
+    for (const operation of operations) this.#world.at(at_ms, () => begin?.(operation))
   }
 
   #trigger(line: Line): void {
     const hasFired = this.#triggers.onEvent(line)
-    const added = this.#directed?.onEvent(line, hasFired)
+    const added = this.directed?.onEvent(line, hasFired)
     if (added === undefined) return
     for (const operation of added.operations) this.#after(line, operation, () => this.#perform(operation))
     for (const fault of added.faults) this.#after(line, fault, () => this.#inject(triggeredBy(fault, line)))

@@ -98,10 +98,15 @@ export const directorWithRelays = (director: Director, replaced: Replaced): Dire
   const relays: ReadonlyArray<string> = componentsIn(replaced).map(relayOf)
   const asSimulated = (line: Line): Line =>
     relays.includes(line.actor) ? { ...line, actor: `${componentOf(line.actor)}/0` } : line
-  return (line) => {
-    if (line.event.type.startsWith("operator.")) return undefined
-    return director(asSimulated(line))?.map((reaction) =>
-      "fault" in reaction ? { ...reaction, fault: withTarget(reaction.fault, replaced) } : reaction
-    )
+  return {
+    onEvent: (line) => {
+      if (line.event.type.startsWith("operator.")) return undefined
+      return director
+        .onEvent(asSimulated(line))
+        ?.map((reaction) =>
+          "fault" in reaction ? { ...reaction, fault: withTarget(reaction.fault, replaced) } : reaction
+        )
+    },
+    isDone: (now_ms, unmet) => director.isDone?.(now_ms, unmet) === true
   }
 }

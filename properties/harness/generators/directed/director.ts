@@ -10,8 +10,16 @@ export type Reaction = { readonly delay_ms: number } & (
   | { readonly fault: FaultBody }
 )
 
-/** Receives each event of the safety phase. It has state, so it serves one run. */
-export type Director = (line: Line) => ReadonlyArray<Reaction> | undefined
+/** Returns the id of a liveness property that does not hold yet, other than the ignored ones. */
+export type UnmetProperty = (ignored: ReadonlySet<string>) => string | undefined
+
+/** It has state, so it serves one run. */
+export interface Director {
+  /** Receives each event of the safety phase. */
+  readonly onEvent: (line: Line) => ReadonlyArray<Reaction> | undefined
+  /** Called every simulated second. True ends the safety phase, which requires that all its faults have ended. */
+  readonly isDone?: (now_ms: number, unmet: UnmetProperty) => boolean
+}
 
 export interface DirectedRun {
   /** The cluster and the first operations, of which there is at least one. */

@@ -88,7 +88,7 @@ const faultsOf = (
   }
 }
 
-const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean): Director => {
+const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean): Director["onEvent"] => {
   const possible = topology.etcds > 1 ? faultKinds : (["crash", "pause", "slowDisk", "power"] as const)
   const kinds = random.several(possible, 1 + random.below(4))
   const burst = etcdSession["etcd.session"].generate({ on: new Set(), topology })
@@ -189,6 +189,6 @@ export const etcdRig = (random: Random): DirectedRun => {
       healed_ms: 400_000,
       endsEarly: true
     },
-    director: directorOf(random, topology, hasLastingFault)
+    director: { onEvent: directorOf(random, topology, hasLastingFault) }
   }
 }

@@ -1,35 +1,72 @@
 /**
- * Takes a few objects through their lives, in episodes with pauses between them in which the component can settle. An
- * episode is one change that may be interrupted, or several changes during a fault. All numbers are ASSUMED.
+ * Takes a few objects through their lives, in episodes. An episode is one change, perhaps with its undoing or with
+ * further changes, during one fault or interrupted by it. Most are followed by a wait until the cluster has settled.
+ * All numbers are ASSUMED.
  */
 import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
-import type { Reaction } from "#properties/harness/generators/directed/director.ts"
-import { type FaultPattern, NextFault } from "#properties/harness/generators/directed/next-fault.ts"
+import type { Director, Reaction, UnmetProperty } from "#properties/harness/generators/directed/director.ts"
+import { NextFault } from "#properties/harness/generators/directed/next-fault.ts"
 import { NextOperation } from "#properties/harness/generators/directed/next-operation.ts"
-import type { Profile } from "#properties/harness/generators/directed/profiles.ts"
+import type { FaultPattern, Profile } from "#properties/harness/generators/directed/profiles.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
-import { type SituationCounts, Situations } from "#properties/harness/generators/directed/situations.ts"
-import { Targets } from "#properties/harness/generators/directed/targets.ts"
+import { Settling } from "#properties/harness/generators/directed/settling.ts"
+import { Situations } from "#properties/harness/generators/directed/situations.ts"
 import type { Subject } from "#properties/harness/generators/directed/subjects.ts"
-import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+import { Targets } from "#properties/harness/generators/directed/targets.ts"
+import type { Tried } from "#properties/harness/generators/directed/tried.ts"
 import { WriteSweep } from "#properties/harness/generators/directed/write-sweep.ts"
+import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+
+/** How much happens in one episode. Each list has the numbers to pick from. */
+export interface Pace {
+  readonly episodes: ReadonlyArray<number>
+  readonly followUps: ReadonlyArray<number>
+  readonly followUpsInFault: ReadonlyArray<number>
+  readonly interruptions: ReadonlyArray<number>
+  /** Scales the probabilities of concurrent operations, and of interruptions between episodes. */
+  readonly disorder: number
+}
+
+/** A further change often repairs what the first has left wrong. But some bugs need many changes at once. */
+export const paces = {
+  calm: {
+    episodes: [10, 16],
+    followUps: [0, 0, 0, 1],
+    followUpsInFault: [0, 0, 1, 1, 2],
+    interruptions: [0, 0, 1],
+    disorder: 0.4
+  },
+  busy: {
+    episodes: [5, 9],
+    followUps: [0, 1, 1, 2],
+    followUpsInFault: [1, 2, 3],
+    interruptions: [1, 1, 2],
+    disorder: 1.2
+  }
+} as const satisfies Record<string, Pace>
 
 export interface LifeCyclePlan {
+  readonly pace: Pace
   readonly profile: Profile
   readonly scene: Scene
   readonly patterns: ReadonlyArray<FaultPattern>
-  /** The first operation comes at `from_ms`, and the last before `until_ms`. */
+  /** The first operation comes at `from_ms`, and those with fixed times before `until_ms`. */
   readonly from_ms: number
   readonly until_ms: number
   readonly episodes: number
+  /** The operations that follow the first one at once. */
+  readonly further: ReadonlyArray<Operation["type"]>
+  /** The mean time from one episode to the next, without the wait for the cluster to settle. */
+  readonly gap_ms: number
 }
 
-const operations_max = 45
-/** A restart repairs what a bug has left wrong in memory, so some runs have few faults. */
-const faultLimits = [3, 6, 12, 12]
-/** A run's last part deletes little, so that its final state has objects to check. */
-const lastPart = 0.7
+const operations_max = 36
+const faults_max = 18
+/** Further episodes take place during a fault that lasts longer than this. */
+const longFault_ms = 40_000
+/** The episodes that begin without a fault. In some the component is interrupted after its writes. */
+const withoutFault = ["none", "none", "none", "none", "rareWrites", "rareWrites", "sweep"] as const
 
 /** Undoes an operation that would keep pods from running for the rest of the run. */
 const repairOf = (operation: Operation): Reaction | undefined => {
@@ -48,21 +85,32 @@ const repairOf = (operation: Operation): Reaction | undefined => {
   }
 }
 
-export class LifeCycleDirector {
+/** The time from the current event until the step is over. */
+const lengthOf = (reaction: Reaction): number => {
+  if (!("fault" in reaction)) return reaction.delay_ms
+  const { duration_ms = 0, restart_ms = 0 } = reaction.fault as { duration_ms?: number; restart_ms?: number }
+  return reaction.delay_ms + duration_ms + restart_ms
+}
+
+export class LifeCycleDirector implements Director {
   readonly operations: NextOperation
   readonly #random: Random
   readonly #plan: LifeCyclePlan
+  readonly #tried: Tried
   readonly #targets: Targets
   readonly #faults: NextFault
   readonly #situations: Situations
+  readonly #sweep: WriteSweep
+  readonly #settling: Settling
   readonly #waiting: Array<Operation["type"]>
   /** The operations in progress that create their object again themselves. */
   readonly #replacing = new Set<number>()
   readonly #repairs: Array<Reaction> = []
-  readonly #sweep: WriteSweep | undefined
-  readonly #faults_max: number
-  #mustLoseNode: boolean
+  /** Some properties apply only until the first fault, so some runs begin with episodes that have none. */
+  readonly #faultFreeEpisodes: number
+  #episodes = 0
   #nextEpisode_ms: number
+  #mustSettle = true
   /** What is left of the current episode. */
   #interruptions = 1
   #followUps = 0
@@ -70,95 +118,147 @@ export class LifeCycleDirector {
   #operationCount = 0
   #faultCount = 0
 
-  constructor(random: Random, plan: LifeCyclePlan, earlier: SituationCounts) {
-    const { from_ms, profile, scene, until_ms } = plan
+  constructor(random: Random, plan: LifeCyclePlan, tried: Tried) {
+    const { from_ms, patterns, profile, scene } = plan
     this.#random = random
     this.#plan = plan
-    this.#faults_max = random.pick(faultLimits)
+    this.#tried = tried
+    this.#faultFreeEpisodes = patterns.length === 0 ? Infinity : tried.pick(random, "fault-free", [0, 0, 1, 3])
     this.#targets = new Targets(random)
-    this.operations = new NextOperation(random, profile, scene, this.#targets)
-    this.#faults = new NextFault(random, profile, scene, until_ms / 3)
-    this.#situations = new Situations(profile, earlier)
-    this.#sweep = plan.patterns.length > 0 && random.chance(0.3) ? new WriteSweep(random, profile) : undefined
-    this.#mustLoseNode = plan.patterns.includes("lostNode")
-    this.#waiting = profile.first.slice(1)
+    this.operations = new NextOperation(random, profile, scene, this.#targets, tried)
+    this.#faults = new NextFault(random, profile, scene, tried)
+    this.#situations = new Situations(profile, tried)
+    this.#sweep = new WriteSweep(random, profile, tried)
+    this.#settling = new Settling(random, tried)
+    this.#waiting = [...plan.further]
     this.#nextEpisode_ms = from_ms + 5_000
   }
 
   onEvent(line: Line): ReadonlyArray<Reaction> | undefined {
+    const reactions = this.#reactionsTo(line)
+    for (const reaction of reactions ?? []) this.#settling.disturbUntil(line.at_ms + lengthOf(reaction))
+    return reactions
+  }
+
+  isDone(now_ms: number, unmet: UnmetProperty): boolean {
+    const { episodes, until_ms } = this.#plan
+    const mayEnd = now_ms > Math.max(this.#settling.disturbed_ms, until_ms)
+    if (now_ms < this.#nextEpisode_ms) return false
+    if (this.#episodes >= episodes) return mayEnd
+    if (!this.#mustSettle) return false
+    const state = this.#settling.stateAt(now_ms, unmet)
+    if (state === "settled") this.#mustSettle = false
+    return state === "stuck" && mayEnd
+  }
+
+  #reactionsTo(line: Line): ReadonlyArray<Reaction> | undefined {
     const { at_ms, event } = line
-    const { from_ms, until_ms } = this.#plan
     const focus = this.#targets.onEvent(line)
-    if (at_ms < from_ms) return undefined
     this.#faults.onEvent(line)
-    this.operations.isEnding = at_ms > lastPart * until_ms
-    if (event.type === "operation.invoked" && /\.(recreate|replace|move)$/.test(event.operation.type)) {
-      this.#replacing.add(event.operation.id)
-    }
+    if (at_ms < this.#plan.from_ms) return undefined
+    if (event.type === "operation.invoked") return this.#invoked(event.operation, line)
     if (event.type === "operation.completed") {
       this.#replacing.delete(event.operation.id)
       const repair = event.outcome === "ok" ? repairOf(event.operation) : undefined
       if (repair !== undefined && this.#random.chance(0.8)) this.#repairs.push(repair)
-      return this.#followUp(line)
+      return this.#followUp()
     }
-    const swept = this.#sweep?.onEvent(line)
-    if (swept !== undefined) return [{ delay_ms: 0, fault: swept }]
+    const swept = this.#mayInject ? this.#sweep.onEvent(line) : undefined
+    if (swept !== undefined) {
+      this.#faultCount++
+      return [{ delay_ms: 0, fault: swept }]
+    }
     if (event.type === "object.deleted" && focus !== undefined && this.#replacing.size === 0) {
-      const recreation = this.#random.chance(0.7) ? this.operations.recreation(focus) : undefined
-      if (recreation !== undefined) return [...this.#fault(0.2, line, focus), ...this.#operation(recreation, 1_000)]
+      const recreation = this.#random.chance(0.6) ? this.operations.recreation(focus) : undefined
+      if (recreation !== undefined) return [...this.#fault(0.1, line, focus), ...this.#operation(recreation, 1_000)]
     }
-    if (at_ms >= this.#nextEpisode_ms && at_ms <= until_ms) return this.#episode(line)
-    return this.#interruption(line, focus)
+    const isDue = at_ms >= this.#nextEpisode_ms && !this.#mustSettle && this.#episodes < this.#plan.episodes
+    return isDue ? this.#episode(line) : this.#interruption(line, focus)
+  }
+
+  #invoked(operation: Operation, line: Line): ReadonlyArray<Reaction> | undefined {
+    if (/\.(recreate|replace|move)$/.test(operation.type)) this.#replacing.add(operation.id)
+    const isFirst = line.at_ms === this.#plan.from_ms && operation.type === this.#plan.profile.first[0]
+    return isFirst ? this.#faultDuring(operation.type, line) : undefined
   }
 
   #episode(line: Line): ReadonlyArray<Reaction> {
     const random = this.#random
-    if (this.#mustLoseNode && random.chance(0.3)) {
-      this.#mustLoseNode = false
-      return this.#faults.of("lostNode", line)
+    const { pace } = this.#plan
+    this.#episodes++
+    // Two writes to one Node at the same time would conflict.
+    const due = random.chance(0.8) ? this.#repairs.splice(0, 2) : []
+    const repairs = due.map((repair, index) => ({ ...repair, delay_ms: 100 * index }))
+    const operation = (random.chance(0.7) ? this.operations.correction() : undefined) ?? this.#undoOrAny(0.15)
+    const faults = operation === undefined ? [] : this.#faultDuring(operation.type, line)
+    const window_ms = Math.min(longFault_ms, Math.max(0, ...faults.map(lengthOf)))
+    const isInLongFault = window_ms === longFault_ms || this.#settling.disturbed_ms > line.at_ms + longFault_ms
+    this.#nextEpisode_ms = line.at_ms + random.below(2 * (isInLongFault ? longFault_ms / 2 : this.#plan.gap_ms))
+    this.#mustSettle = random.chance(isInLongFault ? 0.4 : 0.9)
+    this.#interruptions = random.pick(pace.interruptions) - (faults.length > 0 ? 1 : 0)
+    // The changes during a fault share its cost.
+    this.#followUps = random.pick(window_ms > 1_000 ? pace.followUpsInFault : pace.followUps)
+    this.#followUpWithin_ms = random.pick(window_ms > 1_000 ? [100, window_ms / 2, window_ms] : [100, 3_000, 10_000])
+    if (this.#plan.profile.patterns !== undefined) {
+      this.#followUps = 0
+      return [...repairs, ...faults, ...this.#operation(random.chance(0.3) ? operation : undefined, window_ms + 20)]
     }
-    const repairs = random.chance(0.6) ? this.#repairs.splice(0, 1) : []
-    const faults = this.#fault(0.4, line)
-    this.#nextEpisode_ms = line.at_ms + random.below((2 * this.#plan.until_ms) / this.#plan.episodes)
-    this.#interruptions = random.pick([0, 1, 1, 2])
-    this.#followUps = random.pick(faults.length > 0 ? [0, 1, 1, 2] : [0, 0, 0, 1, 2])
-    this.#followUpWithin_ms = random.pick([100, 3_000])
-    const concurrent = random.chance(0.15) ? this.#operation(this.operations.any(), 20) : []
-    return [...repairs, ...faults, ...this.#operation(this.operations.any(), 20), ...concurrent]
+    const concurrent = random.chance(0.15 * pace.disorder) ? this.#operation(this.operations.any(), 20) : []
+    return [...repairs, ...faults, ...this.#operation(operation, 20), ...concurrent]
+  }
+
+  /** Each type of operation meets each pattern of faults in turn. */
+  #faultDuring(type: Operation["type"], line: Line): ReadonlyArray<Reaction> {
+    if (!this.#mayInject) return []
+    const { patterns, profile } = this.#plan
+    const others = profile.patterns === undefined ? withoutFault : []
+    const pattern = this.#tried.pick(this.#random, `during ${type}`, [...patterns, ...others])
+    // A restart would repair what the episode's own fault has caused.
+    this.#sweep.interrupt(pattern === "sweep" || pattern === "rareWrites" ? pattern : "none")
+    if (pattern === "sweep" || pattern === "rareWrites" || pattern === "none") return []
+    this.#faultCount++
+    return this.#faults.of(pattern, line)
   }
 
   /** A rare situation is interrupted even between episodes, because a timer may have caused it. */
   #interruption(line: Line, focus?: Subject): ReadonlyArray<Reaction> | undefined {
     const random = this.#random
     const weight = this.#situations.weightOf(line, focus)
-    if (weight === 0) return undefined
-    const probability = Math.max(this.#interruptions > 0 ? 0.05 * weight : 0, 0.006 * weight ** 2)
+    if (weight === 0 || this.#waiting.length > 0) return undefined
+    const probability = Math.max(
+      this.#interruptions > 0 ? 0.05 * weight : 0,
+      0.005 * this.#plan.pace.disorder * weight ** 2
+    )
     if (!random.chance(Math.min(0.5, probability))) return undefined
     this.#interruptions--
-    const faults = this.#fault(0.6, line, focus)
-    if (faults.length > 0 && random.chance(0.6)) return faults
-    return [...faults, ...this.#operation(this.operations.any(focus), 300)]
+    const faults = this.#fault(0.4, line, focus)
+    if (this.#plan.profile.patterns !== undefined || (faults.length > 0 && random.chance(0.5))) return faults
+    return [...faults, ...this.#operation(this.#undoOrAny(0.3, focus), 300)]
   }
 
-  #followUp(line: Line): ReadonlyArray<Reaction> | undefined {
+  #followUp(): ReadonlyArray<Reaction> | undefined {
     const type = this.#waiting.shift()
     if (type !== undefined) return this.#operation(this.operations.ofType(type), 300)
-    if (this.#followUps-- <= 0) return undefined
-    return [...this.#fault(0.15, line), ...this.#operation(this.operations.any(), this.#followUpWithin_ms)]
+    return this.#followUps-- > 0 ? this.#operation(this.#undoOrAny(0.45), this.#followUpWithin_ms) : undefined
+  }
+
+  #undoOrAny(undoShare: number, focus?: Subject): OperationBody | undefined {
+    return (this.#random.chance(undoShare) ? this.operations.undoOfLast() : undefined) ?? this.operations.any(focus)
   }
 
   #operation(operation: OperationBody | undefined, within_ms: number): ReadonlyArray<Reaction> {
     if (operation === undefined || this.#operationCount++ >= operations_max) return []
-    return [{ operation, delay_ms: this.#random.chance(0.3) ? 0 : this.#random.logUniform(within_ms / 30, within_ms) }]
+    if (this.#operationCount === operations_max) this.#episodes = this.#plan.episodes
+    return [{ operation, delay_ms: this.#random.chance(0.2) ? 0 : this.#random.logUniform(within_ms / 30, within_ms) }]
   }
 
-  /** The faults are spread over the run, so that some are left for objects that have settled. */
+  get #mayInject(): boolean {
+    return this.#episodes >= this.#faultFreeEpisodes && this.#faultCount < faults_max
+  }
+
   #fault(probability: number, line: Line, focus?: Subject): ReadonlyArray<Reaction> {
-    const { patterns, until_ms } = this.#plan
-    const allowed =
-      (this.#sweep === undefined ? this.#faults_max : this.#faults_max / 4) * Math.min(1, 0.1 + line.at_ms / until_ms)
-    if (patterns.length === 0 || this.#faultCount >= allowed || !this.#random.chance(probability)) return []
+    if (!this.#mayInject || !this.#random.chance(probability)) return []
     this.#faultCount++
-    return this.#faults.of(this.#random.pick(patterns), line, focus)
+    return this.#faults.of(this.#tried.pick(this.#random, "interruption", this.#plan.patterns), line, focus)
   }
 }

@@ -4,14 +4,15 @@ import { rigTopology, unavailableIn } from "#properties/harness/generators/direc
 import type { Operation } from "#model/events/operations.ts"
 import { phasesOf, topology as generatedTopology } from "#properties/harness/generators.ts"
 import type { DirectedRun } from "#properties/harness/generators/directed/director.ts"
-import { LifeCycleDirector } from "#properties/harness/generators/directed/life-cycle-director.ts"
-import { type FaultPattern, faultPatterns } from "#properties/harness/generators/directed/next-fault.ts"
+import { LifeCycleDirector, paces } from "#properties/harness/generators/directed/life-cycle-director.ts"
+import { faultPatterns } from "#properties/harness/generators/directed/next-fault.ts"
 import { enabledTypes } from "#properties/harness/generators/directed/next-operation.ts"
-import type { Profile } from "#properties/harness/generators/directed/profiles.ts"
+import type { FaultPattern, Profile } from "#properties/harness/generators/directed/profiles.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
-import type { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
+import type { Tried } from "#properties/harness/generators/directed/tried.ts"
 import { about, type FocusArea, isFeatureOf } from "#properties/harness/generators/focus-areas.ts"
 import { sequencesOfFocusArea } from "#properties/harness/generators/operation-sequences.ts"
+import { operationKinds } from "#properties/harness/generators/operations/table.ts"
 import type { RunInput, Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import { sessionsIn } from "#properties/harness/generators/sessions.ts"
 import { sizeIn, small } from "#properties/harness/generators/sizes.ts"
@@ -37,18 +38,27 @@ const likelihoodOf = (profile: Profile, area: FocusArea | undefined, option: str
   }
 }
 
-const swarmOf = (random: Random, profile: Profile, rig?: Rig): Swarm => {
-  const area: FocusArea | undefined = random.pick(profile.areas)
+const swarmOf = (random: Random, profile: Profile, tried: Tried, rig?: Rig): Swarm => {
+  const area: FocusArea | undefined = profile.areas.length === 0 ? undefined : tried.pick(random, "area", profile.areas)
   const on = new Set([
     small,
     ...(area === undefined ? [] : [about(area)]),
     ...(profile.options ?? []),
     ...profile.first.map((type) => `operation:${type}`),
     ...(profile.faults ?? []).map((type) => `fault:${type}`),
-    ...[...features.keys()].filter((option) => random.chance(likelihoodOf(profile, area, option)))
+    ...[...features.keys()].filter((option) =>
+      tried.chance(random, `${area} ${option}`, likelihoodOf(profile, area, option))
+    )
   ])
   if (!on.has("program:job") || random.chance(0.5)) on.add("program:server")
   return new Set([...on].filter((option) => rig === undefined || !unavailableIn[rig].test(option)))
+}
+
+/** Objects that select the pods of a run's first workload, so that the same changes also test their controllers. */
+const bystandersOf = (random: Random, { first, patterns }: Profile, tried: Tried): ReadonlyArray<Operation["type"]> => {
+  if (patterns !== undefined || !/^(replicaSet|deployment|statefulSet|daemonSet)\.create$/.test(first[0]!)) return []
+  const types = ["service.create", "budget.create"] as const
+  return types.filter((type) => !first.includes(type) && tried.chance(random, type, 0.2))
 }
 
 const topologyOf = (random: Random, profile: Profile, on: Swarm, patterns: ReadonlyArray<FaultPattern>): Topology => {
@@ -69,6 +79,8 @@ const topologyOf = (random: Random, profile: Profile, on: Swarm, patterns: Reado
 
 /** The cluster has started by then. */
 const from_ms = 3_000
+/** The director usually ends the safety phase long before. */
+const safety_max_ms = 1_200_000
 
 /** With two API servers, the components connect to the first, and a user connects to each. */
 const connections = ({ apiServers }: Topology): Pick<RunInput, "faults" | "operations"> => {
@@ -90,27 +102,43 @@ const connections = ({ apiServers }: Topology): Pick<RunInput, "faults" | "opera
 /** Gives a node the label that pods select. */
 const labelling: Operation = { type: "node.label", id: 2, at_ms: from_ms, node: "worker-1", present: true }
 
-export const lifeCycleRun = (random: Random, profile: Profile, earlier: SituationCounts, rig?: Rig): DirectedRun => {
-  const on = swarmOf(random, profile, rig)
+export const lifeCycleRun = (random: Random, profile: Profile, ofCampaign: Tried, rig?: Rig): DirectedRun => {
+  const tried = ofCampaign.within(`${profile.component} ${profile.areas} ${profile.first}`)
+  const bystanders = rig === undefined ? bystandersOf(random, profile, tried) : []
+  const needed = bystanders.flatMap((type) => operationKinds[type].needs ?? [])
+  const on = new Set([...swarmOf(random, profile, tried, rig), ...needed])
   // A rig has no controller that reacts to a lost node.
-  const patterns = faultPatterns(random, profile).filter((pattern) => rig === undefined || pattern !== "lostNode")
-  const isSlow = patterns.includes("lostNode") || random.chance(profile.hasLongTimers === true ? 0.5 : 0.1)
-  // A later operation often repairs a wrong state, which is checked only at quiescence. So many runs are short.
-  const episodes = random.pick([7, 12, 18])
-  const until_ms = isSlow ? random.logUniform(120_000, 300_000) : 10_000 + episodes * random.logUniform(2_000, 6_000)
+  const patterns = faultPatterns(random, profile, tried).filter(
+    (pattern) => rig === undefined || pattern !== "lostNode"
+  )
+  const isSlow = tried.chance(random, "slow", profile.hasLongTimers === true ? 0.5 : 0.1)
+  const pace = paces[tried.pick(random, "pace", ["calm", "busy"])]
+  const episodes = random.pick(pace.episodes)
+  const gap_ms = isSlow ? random.logUniform(7_000, 18_000) : random.logUniform(1_000, 2_500)
+  const until_ms = 10_000 + episodes * gap_ms
   const cluster = topologyOf(random, profile, on, patterns)
   const whole = { on, topology: rig === undefined ? cluster : rigTopology(rig, cluster) }
-  const sequences = random.chance(0.35) ? random.sample(sequencesOfFocusArea(whole, until_ms)) : []
+  const sequences = tried.chance(random, "sequences", 0.35) ? random.sample(sequencesOfFocusArea(whole, until_ms)) : []
   const topics = on.has("operation:api.session") ? sessionsIn(whole).map(([topic]) => topic) : []
   const disabled = idleComponents(
-    [...enabledTypes(whole), ...sequences.map(({ type }) => type), ...topics],
+    [...enabledTypes(whole), ...bystanders, ...sequences.map(({ type }) => type), ...topics],
     whole.topology
   )
   const topology = { ...whole.topology, disabled }
   const director = new LifeCycleDirector(
     random,
-    { profile, scene: { on, topology }, patterns, from_ms, until_ms, episodes },
-    earlier
+    {
+      pace,
+      profile,
+      scene: { on, topology },
+      patterns,
+      from_ms,
+      until_ms,
+      episodes,
+      gap_ms,
+      further: [...profile.first.slice(1), ...bystanders]
+    },
+    tried
   )
   const first = { ...director.operations.ofType(profile.first[0]!), id: random.id(), at_ms: from_ms } as Operation
   const { faults, operations } = connections(topology)
@@ -122,10 +150,10 @@ export const lifeCycleRun = (random: Random, profile: Profile, earlier: Situatio
       operations: [...operations, ...(on.has("spec:selectors") ? [labelling] : []), first, ...sequences],
       faults,
       choices: [],
-      safety_ms: until_ms + (isSlow && random.chance(0.3) ? 400_000 : 30_000),
+      safety_ms: safety_max_ms,
       ...phasesOf(topology),
       endsEarly: true
     },
-    director: (line) => director.onEvent(line)
+    director
   }
 }

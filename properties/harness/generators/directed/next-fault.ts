@@ -2,47 +2,58 @@
 import type { Line } from "#model/events.ts"
 import { requestVerbs } from "#model/events/faults/requests.ts"
 import { nodeMonitorGracePeriod_ms } from "#model/limits.ts"
+import { lasting } from "#properties/faults.ts"
 import type { Reaction } from "#properties/harness/generators/directed/director.ts"
-import type { Profile } from "#properties/harness/generators/directed/profiles.ts"
+import type { FaultPattern, Profile } from "#properties/harness/generators/directed/profiles.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import { faultKinds } from "#properties/harness/generators/faults.ts"
 import { type FaultBody, type Targets, targetsOf } from "#properties/harness/generators/faults/kind.ts"
 import type { Subject } from "#properties/harness/generators/directed/subjects.ts"
+import type { Tried } from "#properties/harness/generators/directed/tried.ts"
 import type { Scene } from "#properties/harness/generators/operations/operation-kind.ts"
-import { type Aim, requestFault } from "#properties/harness/generators/request-faults.ts"
+import { type Aim, outcomesOf, requestFault } from "#properties/harness/generators/request-faults.ts"
 
+/** Repetition makes one likelier. A stale watch costs no events, and a restart as many as an operation. */
 const ofEveryComponent = [
   "crash",
-  "crash",
   "restart",
+  "outage",
+  "outage",
+  "outage",
   "pause",
   "staleWatch",
   "staleWatch",
   "staleWatch",
+  "staleWatch",
+  "staleWatch",
+  "staleWatch",
   "relist",
   "relist",
-  "staleServer",
   "connection",
-  "request",
   "request",
   "request"
 ] as const
-export type FaultPattern = (typeof ofEveryComponent)[number] | "environment" | "lostNode"
 
-/** The few patterns of one run. Some runs have none, because many deadlines count only fault-free time. */
-export const faultPatterns = (
-  random: Random,
-  { component, faults, hasNodes }: Profile
-): ReadonlyArray<FaultPattern> => {
-  if (random.chance(0.12)) return []
-  const patterns: Array<FaultPattern> = [...random.several(ofEveryComponent, 2 + random.below(3))]
-  if (random.chance(0.6)) patterns.push("crash")
-  if (faults !== undefined && random.chance(faults.length > 1 ? 0.75 : 0.2)) patterns.push("environment")
-  if (component === "node-lifecycle" || random.chance(hasNodes === true ? 0.35 : 0.1)) patterns.push("lostNode")
-  if (component === "leader-election") patterns.push("pause")
-  if (component === "api-server" && random.chance(0.7)) patterns.push("staleServer")
+/** The patterns of one run. Some runs have none, because many deadlines count only fault-free time. */
+export const faultPatterns = (random: Random, profile: Profile, tried: Tried): ReadonlyArray<FaultPattern> => {
+  const { component, faults = [], hasNodes } = profile
+  if (tried.chance(random, "no faults", 0.12)) return []
+  if (profile.patterns !== undefined) return profile.patterns
+  // A few patterns meet each other more often.
+  const hasFew = tried.chance(random, "few patterns", 0.2)
+  const patterns: Array<FaultPattern> = [...(hasFew ? random.several(ofEveryComponent, 3) : ofEveryComponent)]
+  for (const _ of faults.slice(0, 5)) patterns.push("environment")
+  // These two need a more expensive cluster, so a run that has one uses it often.
+  const losesNodes = tried.chance(random, "lostNode", hasNodes === true ? 0.35 : 0.15)
+  if (component === "node-lifecycle" || losesNodes) patterns.push("lostNode", "lostNode", "lostNode", "lostNode")
+  if (tried.chance(random, "staleServer", component === "api-server" ? 0.7 : 0.2)) {
+    patterns.push(...Array<FaultPattern>(component === "api-server" ? 14 : 6).fill("staleServer"))
+  }
   return patterns
 }
+
+/** Most faults cover one change. Some outlast the timeouts of requests and Leases, and a few those of controllers. */
+const durations = { short: [2_000, 12_000], long: [15_000, 70_000], veryLong: [370_000, 450_000] } as const
 
 /** Every component depends on the work of these. */
 const neighbours = ["controller-manager", "kubelet"]
@@ -53,23 +64,25 @@ export class NextFault {
   readonly #random: Random
   readonly #profile: Profile
   readonly #targets: Targets
-  /** The longest duration of a fault. */
-  readonly #longest_ms: number
+  readonly #tried: Tried
   /** The kinds of requests that the component has sent. */
   readonly #requests = new Map<string, Aim>()
 
+  /** Each process with a resource that it watches. */
+  readonly #watches = new Set<string>()
   /** The times until which API servers were stale, and until which a node is lost. */
   readonly #staleUntil_ms: Array<number> = []
   #lostUntil_ms = 0
 
-  constructor(random: Random, profile: Profile, { on, topology }: Scene, longest_ms: number) {
+  constructor(random: Random, profile: Profile, { on, topology }: Scene, tried: Tried) {
     this.#random = random
     this.#profile = profile
     this.#targets = targetsOf(topology, on)
-    this.#longest_ms = longest_ms
+    this.#tried = tried
   }
 
   onEvent({ actor, event }: Line): void {
+    if (event.type === "reflector.listed") this.#watches.add(`${actor} ${event.resource}`)
     if (event.type !== "request.sent" || !this.#profile.resources.includes(event.resource)) return
     const verb = requestVerbs.find((known) => known === event.verb)
     if (verb === undefined || verb === "list" || verb === "watch") return
@@ -79,21 +92,23 @@ export class NextFault {
 
   of(pattern: FaultPattern, { actor, at_ms }: Line, focus?: Subject): ReadonlyArray<Reaction> {
     const random = this.#random
-    const components = random.chance(0.1) ? neighbours : this.#profile.processes
-    const instances = this.#instancesOf(random.pick(components))
+    const components = random.chance(0.06) ? neighbours : this.#profile.processes
+    const instances = this.#instancesOf(this.#tried.pick(random, `target of ${pattern}`, components))
     if (instances.length === 0) return []
     const process = instances.includes(actor) ? actor : random.pick(instances)
-    const duration_ms = random.logUniform(this.#longest_ms / random.pick([3, 10, 50]), this.#longest_ms)
+    const duration_ms = this.#durationOf(pattern)
     // No operation succeeds while a server is away.
     const away_ms = /^(api-server|etcd)\//.test(process) ? Math.ceil(duration_ms / 10) : duration_ms
     switch (pattern) {
       case "crash":
       case "restart":
-        return [now({ type: `process.${pattern}`, process, restart_ms: random.pick([100, away_ms]) })]
+        return [now({ type: `process.${pattern}`, process, restart_ms: random.pick([100, 100, away_ms]) })]
+      case "outage":
+        return [now({ type: "process.crash", process, restart_ms: away_ms })]
       case "pause":
         return [now({ type: "process.pause", process, duration_ms: away_ms })]
       case "staleWatch":
-        return [this.#hold(process, duration_ms, focus)]
+        return [this.#hold(process, duration_ms, focus), ...this.#shorterHolds(process, duration_ms)]
       case "relist":
         // The restart empties the watch caches, so the process misses every state in between.
         return [
@@ -113,6 +128,14 @@ export class NextFault {
     }
   }
 
+  #durationOf(pattern: FaultPattern): number {
+    const { hasLongTimers, patterns } = this.#profile
+    const isLong = this.#tried.chance(this.#random, `long ${pattern}`, patterns === undefined ? 0.15 : 0.7)
+    const isVeryLong = isLong && hasLongTimers === true && pattern === "staleWatch" && this.#random.chance(0.5)
+    const [least_ms, most_ms] = isVeryLong ? durations.veryLong : durations[isLong ? "long" : "short"]
+    return this.#random.logUniform(least_ms, most_ms)
+  }
+
   #instancesOf(component: string): ReadonlyArray<string> {
     return this.#targets.processes.filter((process) => process.startsWith(`${component}/`))
   }
@@ -123,18 +146,30 @@ export class NextFault {
 
   #hold(process: string, duration_ms: number, focus?: Subject): Reaction {
     if (/^(etcd|container-runtime)\//.test(process)) return now({ type: "process.pause", process, duration_ms })
-    if (process.startsWith("api-server/") || this.#random.chance(0.25))
-      return now({ type: "watch.hold", process, duration_ms })
-    const { resources } = this.#profile
+    const resources = this.#watchedBy(process)
+    if (resources.length === 0 || this.#random.chance(0.2)) return now({ type: "watch.hold", process, duration_ms })
     const isOfFocus = focus !== undefined && resources.includes(focus.resource) && this.#random.chance(0.5)
-    const resource = isOfFocus ? focus.resource : this.#random.pick(resources)
+    const resource = isOfFocus ? focus.resource : this.#tried.pick(this.#random, "held", resources)
     return now({ type: "watch.hold", process, resource, duration_ms })
+  }
+
+  /** Further watches that stall and resume one after the other, so that one episode has several orders of caches. */
+  #shorterHolds(process: string, longest_ms: number): ReadonlyArray<Reaction> {
+    return [...new Set(this.#watchedBy(process))]
+      .filter(() => this.#random.chance(0.25))
+      .map((resource) =>
+        now({ type: "watch.hold", process, resource, duration_ms: this.#random.logUniform(100, longest_ms) })
+      )
+  }
+
+  #watchedBy(process: string): ReadonlyArray<string> {
+    return this.#profile.resources.filter((resource) => this.#watches.has(`${process} ${resource}`))
   }
 
   /** The cache of the API server that the component does not use falls behind. The process restarts against it. */
   #staleServer(process: string, at_ms: number): ReadonlyArray<Reaction> {
     if (at_ms < (this.#staleUntil_ms.at(-1) ?? 0)) return []
-    const behind_ms = this.#random.logUniform(this.#longest_ms / 5, this.#longest_ms)
+    const behind_ms = this.#random.logUniform(6_000, 30_000)
     const duration_ms = this.#random.logUniform(2_000, 10_000)
     const backend = `api-server/${this.#staleUntil_ms.push(at_ms + behind_ms + duration_ms) % 2}`
     const clients = /^(api-server|etcd)\//.test(process)
@@ -143,7 +178,7 @@ export class NextFault {
     return [
       // The delay lets the cache receive the current change.
       {
-        delay_ms: this.#random.pick([0, 2, 5]),
+        delay_ms: this.#random.pick([0, 5, 30, 100]),
         fault: { type: "watch.hold", process: backend, duration_ms: behind_ms + duration_ms }
       },
       { delay_ms: behind_ms, fault: { type: "balancer.pin", backend, duration_ms } },
@@ -162,22 +197,26 @@ export class NextFault {
     const random = this.#random
     const client = process.replace("container-runtime", "kubelet").replace("etcd", "api-server")
     const sent = [...this.#requests.values()].filter((aim) => aim.process === client)
-    const aim = sent.length > 0 && random.chance(0.5) ? random.pick(sent) : { process: client }
-    return { ...random.sample(requestFault(aim, 0)), nth: random.pick([1, 1, 1, 2, 3]) } as FaultBody
+    // A request for a Lease matches only if the fault names it.
+    const ofLeases = this.#profile.patterns === undefined ? {} : { resource: "leases" }
+    const aim = sent.length > 0 && random.chance(0.7) ? random.pick(sent) : { process: client, ...ofLeases }
+    const outcome = this.#tried.pick(random, "outcome", outcomesOf(aim))
+    const fault = { ...random.sample(requestFault(aim, 0, [outcome])), nth: random.pick([1, 1, 1, 2, 3]) }
+    return (outcome === "stall" ? { ...fault, duration_ms: this.#durationOf("request") } : fault) as FaultBody
   }
 
   #environment(duration_ms: number): FaultBody {
-    const kind = faultKinds[this.#random.pick(this.#profile.faults!)]
+    const kind = faultKinds[this.#tried.pick(this.#random, "environment", this.#profile.faults!)]
     const isOfWorkers = this.#profile.component === "kubelet" || this.#profile.hasNodes === true
     const targets = isOfWorkers ? { ...this.#targets, control: this.#targets.workers } : this.#targets
     const fault = this.#random.sample<FaultBody>(kind.generate!(targets))
-    return "duration_ms" in fault ? { ...fault, duration_ms: 3 * duration_ms } : fault
+    return lasting.has(fault.type) ? ({ ...fault, duration_ms: 3 * duration_ms } as FaultBody) : fault
   }
 
   #lostNode(actor: string, at_ms: number): FaultBody {
     const { control, workers } = this.#targets
     const machine = workers.find((worker) => actor.endsWith(`/${worker}`)) ?? this.#random.pick(workers)
-    const duration_ms = nodeMonitorGracePeriod_ms + this.#random.logUniform(this.#longest_ms / 10, 2 * this.#longest_ms)
+    const duration_ms = nodeMonitorGracePeriod_ms + this.#random.logUniform(8_000, 80_000)
     this.#lostUntil_ms = at_ms + duration_ms
     return this.#random.pick<FaultBody>([
       { type: "network.partition", from: [machine], to: control, oneWay: false, duration_ms },

@@ -1,10 +1,13 @@
 /** Chooses the next operation of a life-cycle run from the objects that exist. All numbers are ASSUMED. */
 import type * as fc from "fast-check"
 import type { Operation } from "#model/events/operations.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Profile } from "#properties/harness/generators/directed/profiles.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import { missingTargetShare, type Targets } from "#properties/harness/generators/directed/targets.ts"
 import { createdBy, type Subject, subjectOf } from "#properties/harness/generators/directed/subjects.ts"
+import type { Tried } from "#properties/harness/generators/directed/tried.ts"
+import { undoOf } from "#properties/harness/generators/directed/undo.ts"
 import { isDeletable, manner, patchOf } from "#properties/harness/generators/operations/any-object.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
 import { operationKinds } from "#properties/harness/generators/operations/table.ts"
@@ -13,19 +16,33 @@ type Type = Operation["type"]
 
 const attempts_max = 12
 const usualReplicas_max = 3
+const candidates = 2
+
+/** The fields of an operation that have one of a few values, each with its path. */
+const choicesIn = (value: unknown, path: string): ReadonlyArray<string> => {
+  if (typeof value === "number" && value > 10) return []
+  if (typeof value !== "object" || value === null) return [`${path} ${String(value)}`]
+  return Object.entries(value).flatMap(([field, part]) =>
+    /^(name|node|args|steps)$/.test(field) ? [] : choicesIn(part, `${path}.${field}`)
+  )
+}
+
+/** Operations on such a workload test little, so a run rarely begins with one, and soon corrects it. */
+const leavesNoPodRunning = (body: OperationBody): boolean =>
+  /"missing\/|"imagePullPolicy":"Never"|"(replicas|parallelism)":0|"(paused|suspend)":true/.test(JSON.stringify(body))
 
 export class NextOperation {
-  /** True in the last part of the run. */
-  isEnding = false
   readonly #random: Random
   readonly #profile: Profile
   readonly #scene: Scene
   readonly #targets: Targets
+  readonly #tried: Tried
   readonly #types: ReadonlyArray<Type>
   readonly #arbitraries = new Map<Type, fc.Arbitrary<OperationBody>>()
   readonly #earlier: Array<OperationBody> = []
 
-  constructor(random: Random, profile: Profile, scene: Scene, targets: Targets) {
+  constructor(random: Random, profile: Profile, scene: Scene, targets: Targets, tried: Tried) {
+    this.#tried = tried
     this.#random = random
     this.#profile = profile
     this.#scene = scene
@@ -35,11 +52,29 @@ export class NextOperation {
 
   /** An operation of this type, on existing objects if there are any. */
   ofType(type: Type): OperationBody {
-    return this.#first(() => this.#targets.aim(this.#generate(type))) ?? this.#generate(type)
+    const working = (): OperationBody | undefined => {
+      const body = this.#generate(type)
+      return leavesNoPodRunning(body) && this.#random.chance(0.85) ? undefined : this.#targets.aim(body)
+    }
+    return this.#first(working) ?? this.#generate(type)
   }
 
   any(focus?: Subject): OperationBody | undefined {
     return this.#first(() => this.#candidate(focus))
+  }
+
+  /** Undoes the latest change of its type to an object, if that change has left no pod running. */
+  correction(): OperationBody | undefined {
+    const index = this.#earlier.findLastIndex((body) => !(body.type in createdBy) && leavesNoPodRunning(body))
+    const body = this.#earlier[index]
+    if (body === undefined || this.#earlier.slice(index + 1).some(({ type }) => type === body.type)) return undefined
+    return this.#first(() => this.#undo(index))
+  }
+
+  undoOfLast(): OperationBody | undefined {
+    const undo = this.#undo(this.#earlier.length - 1)
+    if (undo !== undefined) this.#earlier.push(undo)
+    return undo
   }
 
   /** Creates a deleted object again under its name, with the same spec or another. */
@@ -56,6 +91,7 @@ export class NextOperation {
     for (let attempt = 0; attempt < attempts_max; attempt++) {
       const body = candidate()
       if (body === undefined) continue
+      for (const choice of choicesIn(body, body.type)) this.#tried.add(choice)
       this.#earlier.push(body)
       return body
     }
@@ -64,22 +100,29 @@ export class NextOperation {
 
   #candidate(focus?: Subject): OperationBody | undefined {
     const random = this.#random
-    if (random.chance(0.12)) return this.#reversal(focus)
+    if (random.chance(0.08)) return this.#undo(this.#earlier.length - 1 - random.below(4))
     const type = random.weighted(this.#types, (candidate) => this.#weightOf(candidate))
     if (type === "any.delete" || type === "any.patch") return this.#onAnyObject(type, focus)
+    if (type === "manifest.remove")
+      return this.#undo(this.#earlier.findLastIndex((body) => body.type === "manifest.write"))
     const body = this.#generate(type)
+    // A pod whose image is never pulled does not get far in its life.
+    if (type in createdBy && leavesNoPodRunning(body) && random.chance(0.5)) return undefined
     if (body.type === "api.session" && this.#earlier.some((other) => "topic" in other && other.topic === body.topic)) {
       return undefined
     }
     return random.chance(missingTargetShare) ? body : this.#targets.aim(body, focus)
   }
 
-  /** Undoes a recent operation, or repeats it, which undoes those that followed it. */
-  #reversal(focus?: Subject): OperationBody | undefined {
-    const body = this.#random.pick(this.#earlier.slice(-4))
-    if (body === undefined || /^(api|any)\./.test(body.type)) return undefined
-    const flags = Object.entries(body).filter(([field]) => ["present", "paused", "suspend", "isReady"].includes(field))
-    return this.#targets.aim({ ...body, ...Object.fromEntries(flags.map(([field, isSet]) => [field, !isSet])) }, focus)
+  #undo(index: number): OperationBody | undefined {
+    const body = this.#earlier[index]
+    const undo = body && undoOf(body, this.#earlier.slice(0, index))
+    if (undo === undefined || this.#earlier.slice(index).some((later) => equal(later, undo))) return undefined
+    if (undo.type === "any.delete") {
+      const exists = this.#targets.all(undo.resource).some(({ name }) => name === undo.name)
+      return exists ? { ...undo, ...this.#random.sample(manner(undo.resource)) } : undefined
+    }
+    return this.#targets.isEffective(undo) ? undo : undefined
   }
 
   /** A creation is likely while there is no such object, so that a run has few objects and changes them often. */
@@ -88,15 +131,15 @@ export class NextOperation {
     const uses = this.#earlier.filter((body) => body.type === type).length
     const weight =
       Math.sqrt(operationKinds[type].weight / (1 + uses)) *
-      (isOwn || type === "any.delete" || type === "api.session" ? 1 : 0.3)
+      (isOwn || type === "any.delete" || type === "api.session" ? 1 : 0.17)
     // A deleted Node takes the pods of the run with it.
     if (/^nodes?\.(delete|recreate)$/.test(type)) return 0.3 * weight
-    if (/\.(delete|replace|recreate|remove)$/.test(type)) return weight * (this.isEnding ? 0.2 : 0.7)
+    if (/\.(delete|replace|recreate|remove)$/.test(type)) return weight * 0.7
     const resource = createdBy[type]
     if (resource === undefined) return weight
     const count = this.#targets.all(resource).length
     if (count === 0) return 4 * weight
-    return /sets$|jobs$|deployments/.test(resource) ? weight / (2 * count) : weight
+    return /pods|serviceaccounts/.test(resource) ? weight : weight / (2 * count)
   }
 
   #onAnyObject(type: "any.delete" | "any.patch", focus?: Subject): OperationBody | undefined {
@@ -115,11 +158,12 @@ export class NextOperation {
   #generate(type: Type): OperationBody {
     if (!this.#arbitraries.has(type)) this.#arbitraries.set(type, operationKinds[type].generate(this.#scene))
     const arbitrary = this.#arbitraries.get(type)!
-    let body = this.#random.sample(arbitrary)
-    // A pod whose image is never pulled does not get far in its life.
-    if (JSON.stringify(body).includes('"imagePullPolicy":"Never"')) body = this.#random.sample(arbitrary)
-    if (!("replicas" in body) || body.replicas <= usualReplicas_max || this.#random.chance(0.1)) return body
-    return { ...body, replicas: body.replicas % (usualReplicas_max + 1) }
+    const body = this.#tried.newest(this.#random.samples(arbitrary, candidates), (one) => choicesIn(one, type))
+    if (this.#random.chance(0.1)) return body
+    const fewer = (replicas: number): number => (replicas <= usualReplicas_max ? replicas : 1 + (replicas % 2))
+    if ("replicas" in body) return { ...body, replicas: fewer(body.replicas) }
+    if (body.type !== "statefulSet.create") return body
+    return { ...body, spec: { ...body.spec, replicas: fewer(Number(body.spec["replicas"])) } }
   }
 }
 

@@ -1,5 +1,5 @@
 /** Recognises an operation that would leave its target as it is, so that a run spends its operations on changes. */
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Taint } from "#model/objects/node.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
@@ -12,6 +12,9 @@ interface Spec {
   readonly taints?: ReadonlyArray<Taint>
 }
 
+const isFinished = (job: ApiObject): boolean =>
+  isKind(job, "Job") && job.status.conditions?.some(({ type }) => type === "Complete" || type === "Failed") === true
+
 export const hasNoEffect = (operation: OperationBody, target: ApiObject): boolean => {
   const { spec = {} } = target as { readonly spec?: Spec }
   switch (operation.type) {
@@ -20,8 +23,9 @@ export const hasNoEffect = (operation: OperationBody, target: ApiObject): boolea
     case "statefulSet.scale":
       return spec["replicas"] === operation.replicas
     case "job.scale":
-      return spec["parallelism"] === operation.parallelism
+      return isFinished(target) || spec["parallelism"] === operation.parallelism
     case "job.suspend":
+      return isFinished(target) || spec["suspend"] === operation.suspend
     case "cronJob.suspend":
       return spec["suspend"] === operation.suspend
     case "deployment.pause":

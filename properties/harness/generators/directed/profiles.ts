@@ -4,6 +4,19 @@ import type { Operation } from "#model/events/operations.ts"
 import type { ComponentName } from "#properties/harness/generators/component-names.ts"
 import type { FocusArea } from "#properties/harness/generators/focus-area-names.ts"
 
+export type FaultPattern =
+  | "crash"
+  | "restart"
+  | "outage"
+  | "pause"
+  | "staleWatch"
+  | "relist"
+  | "staleServer"
+  | "connection"
+  | "request"
+  | "environment"
+  | "lostNode"
+
 export interface Profile {
   readonly component: ComponentName
   /** A run takes its swarm options, operation sequences and sessions from one of these. */
@@ -20,6 +33,8 @@ export interface Profile {
   readonly resources: ReadonlyArray<string>
   /** The faults of its environment. */
   readonly faults?: ReadonlyArray<Fault["type"]>
+  /** Set if users' operations hardly concern the component. Its runs then consist of these faults. */
+  readonly patterns?: ReadonlyArray<FaultPattern>
   /** Swarm options that are always on. */
   readonly options?: ReadonlyArray<string>
   /** The features of pod specs that concern it. The others are rare, so that most pods run. */
@@ -77,7 +92,8 @@ export const profiles: ReadonlyArray<Profile> = [
     around: /^pod\.delete/,
     processes: ["controller-manager", "scheduler"],
     resources: ["leases"],
-    faults: ["network.partition", "network.slow", "clock.jump", "clock.rate"]
+    faults: ["network.partition", "network.slow", "clock.jump", "clock.rate"],
+    patterns: ["crash", "restart", "pause", "pause", "request", "request", "request", "environment", "environment"]
   },
   {
     component: "scheduler",

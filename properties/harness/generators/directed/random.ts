@@ -40,6 +40,10 @@ export class Random {
   }
 
   sample<T>(arbitrary: fc.Arbitrary<T>): T {
-    return fc.sample(fc.noBias(arbitrary), { seed: this.id(), numRuns: 1 })[0]!
+    return this.samples(arbitrary, 1)[0]!
+  }
+
+  samples<T>(arbitrary: fc.Arbitrary<T>, count: number): ReadonlyArray<T> {
+    return fc.sample(fc.noBias(arbitrary), { seed: this.id(), numRuns: count })
   }
 }

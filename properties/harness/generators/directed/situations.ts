@@ -2,38 +2,32 @@
 import type { Line } from "#model/events.ts"
 import type { Profile } from "#properties/harness/generators/directed/profiles.ts"
 import type { Subject } from "#properties/harness/generators/directed/subjects.ts"
+import type { Tried } from "#properties/harness/generators/directed/tried.ts"
 
 /** Events that accompany every change or every heartbeat. */
 const routine = /^(request|reflector|key|serverWatch|etcdWatch|watchCache|read|kv|write)\./
-
-/** How many of a campaign's runs have met each situation. */
-export class SituationCounts {
-  runs = 0
-  readonly bySituation = new Map<string, number>()
-}
 
 const rarity_max = 5 // ASSUMED
 
 export class Situations {
   readonly #profile: Profile
-  readonly #earlier: SituationCounts
+  readonly #tried: Tried
   readonly #counts = new Map<string, number>()
 
-  constructor(profile: Profile, earlier: SituationCounts) {
+  constructor(profile: Profile, tried: Tried) {
     this.#profile = profile
-    this.#earlier = earlier
-    earlier.runs++
+    this.#tried = tried
+    tried.add("runs")
   }
 
   /** Decreases with each repetition in this run, and with the share of earlier runs that had the situation. */
   weightOf(line: Line, focus: Subject | undefined): number {
     const situation = this.#situationOf(line, focus)
     if (situation === undefined) return 0
-    const { bySituation, runs } = this.#earlier
     const count = (this.#counts.get(situation) ?? 0) + 1
     this.#counts.set(situation, count)
-    if (count === 1) bySituation.set(situation, (bySituation.get(situation) ?? 0) + 1)
-    const rarity = Math.min(rarity_max, Math.sqrt(runs / bySituation.get(situation)!))
+    if (count === 1) this.#tried.add(situation)
+    const rarity = Math.min(rarity_max, Math.sqrt(this.#tried.count("runs") / this.#tried.count(situation)))
     return line.actor === "etcd" ? (2 * rarity) / Math.sqrt(count) : rarity / count
   }
 

@@ -85,13 +85,21 @@ export class Targets {
     return candidates.find(({ name }) => name === focus?.name) ?? live.at(-1) ?? candidates.at(-1)
   }
 
+  /** False if the operation's target is missing, or would stay as it is. */
+  isEffective(body: OperationBody): boolean {
+    const changes = (resource: string, target: string): boolean =>
+      this.all(resource).some(({ name, object }) => name === target && !hasNoEffect(body, object))
+    if ("node" in body && body.type.startsWith("node.")) return changes("nodes", body.node!)
+    const creation = creationFor(body.type)
+    return creation === undefined || !("name" in body) || changes(createdBy[creation]!, body.name!)
+  }
+
   /** The operation on objects that exist, or undefined if it would fail or change nothing. */
   aim(generated: OperationBody, focus?: Subject): OperationBody | undefined {
     const body = this.#withReferences(generated, focus)
     if (body === undefined) return undefined
     const needsNode = "node" in body && /^node\.(?!create)/.test(body.type)
-    if (needsNode && !this.all("nodes").some(({ name, object }) => name === body.node && !hasNoEffect(body, object)))
-      return undefined
+    if (needsNode && !this.isEffective(body)) return undefined
     const created = subjectOf(body as Operation)
     if (created !== undefined) {
       const isTaken = this.all(created.resource).some(({ name }) => name === created.name)
@@ -110,12 +118,20 @@ export class Targets {
     return { ...body, name: body.type === "pod.evict" ? body.name.replace(/^[^/]+/, target.name) : target.name }
   }
 
+  /** The label by which a workload's pods are selected. */
+  #selectable(focus?: Subject): string | undefined {
+    const workloads = ["replicasets", "deployments", "statefulsets", "daemonsets"].flatMap((resource) =>
+      this.all(resource).filter(({ metadata }) => metadata.ownerReferences === undefined)
+    )
+    return this.choose(workloads, focus)?.name
+  }
+
   #withReferences(body: OperationBody, focus?: Subject): OperationBody | undefined {
     const nameOf = (resource: string): string | undefined => this.choose(this.all(resource), focus)?.name
     switch (body.type) {
       case "service.create":
       case "service.change":
-        return this.#random.chance(0.2) ? body : { ...body, set: nameOf("replicasets") ?? body.set }
+        return this.#random.chance(0.1) ? body : { ...body, set: this.#selectable(focus) ?? body.set }
       case "node.taint":
       case "node.drain": {
         const pod = this.choose(this.all("pods"), focus)?.object
@@ -129,7 +145,7 @@ export class Targets {
       case "writer.move":
         return { ...body, claim: nameOf("persistentvolumeclaims") ?? body.claim }
       case "budget.create": {
-        const set = nameOf("replicasets")
+        const set = this.#selectable(focus)
         return set === undefined
           ? body
           : { ...body, spec: { ...body.spec, selector: { matchLabels: { [selectorLabel]: set } } } }

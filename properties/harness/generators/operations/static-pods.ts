@@ -12,14 +12,15 @@ import {
 import { Shell } from "#properties/harness/generators/operations/shell.ts"
 
 const names = fc.constantFrom("agent", "agent", "logger")
-/** kubeadm's priority. With a lower one the scheduler would preempt the mirror pods again and again. */
+/** kubeadm's priority. With a lower one the scheduler preempts the mirror pod, and the static pod keeps running. */
 const systemNodeCritical = 2_000_001_000 // priority of system-node-critical; pkg/apis/scheduling/types.go, v1.36
 /** If the pod does not fit, the kubelet preempts other pods. */
 const spec = fc.record({
   stop_ms: logUniform(1, 10_000), cpu: fc.constantFrom(undefined, undefined, "1", "2"),
-  isChoosy: fc.constantFrom(true, false, false, false)
-}).map(({ cpu, isChoosy, stop_ms }) => ({
-  priority: systemNodeCritical, ...(isChoosy ? { nodeSelector: { [diskLabel.key]: diskLabel.value } } : {}),
+  isChoosy: fc.constantFrom(true, false, false, false),
+  priority: fc.constantFrom(systemNodeCritical, systemNodeCritical, systemNodeCritical, 0)
+}).map(({ cpu, isChoosy, priority, stop_ms }) => ({
+  priority, ...(isChoosy ? { nodeSelector: { [diskLabel.key]: diskLabel.value } } : {}),
   containers: [{ name: "main", ...containerOf({ kind: "server", stop_ms }),
     ...(cpu === undefined ? {} : { resources: { requests: { cpu } } }) }]
 }))

@@ -31,8 +31,7 @@ export const runFacts = (summary: Summary, isVerbose: boolean): ReadonlyArray<Fa
     summary
   const isOnlyGenerated = examples + variations === 0
   const sorts = `: ${count(runs)} generated, ${count(examples)} from the corpus, ${plural(variations, "variation")}`
-  const obstacle =
-    failures.length === 0 ? "a known defect or the time limit" : "a violation, a known defect or the time limit"
+  const obstacle = failures.length === 0 ? "the time limit" : "a violation or the time limit"
   const others = rested === runs ? "" : `; ${count(runs - rested)} hit ${obstacle} first`
   return [
     ["Runs", `${count(runs + examples + variations)} (seed ${seed})${isOnlyGenerated ? "" : sorts}`],

@@ -5,7 +5,7 @@ import { generateRun } from "#properties/harness/generators.ts"
 import { generateRealTimeRun } from "#properties/harness/generators/component-runs.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
 import { Random } from "#properties/harness/generators/directed/random.ts"
-import { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
+import { Tried } from "#properties/harness/generators/directed/tried.ts"
 import { type FocusArea, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import {
@@ -51,6 +51,6 @@ export const generatedRun = (generation: Generation): PlannedRun => {
     const weights = new Map([...onlyAbout(about), ["run:cloud", 0]])
     return { input: adapted(generateRun(seed, index, { weights })) }
   }
-  const { director, input } = source.generate(random, new SituationCounts())
+  const { director, input } = source.generate(random, new Tried())
   return { input: adapted(input), director: directorWithRelays(director, replaced) }
 }

@@ -24,20 +24,24 @@ export interface Outcome {
   readonly failure?: string | undefined
 }
 
-interface Simulator {
-  readonly mutated: (baseline: Baseline) => Trial
-  readonly original: (baseline: Baseline) => Trial
+interface Simulator<B> {
+  readonly mutated: (baseline: B) => Trial
+  readonly original: (baseline: B) => Trial
 }
 
 /** A run that fails without a mutant kills none. */
-export const classify = (id: string, baselines: ReadonlyArray<Baseline>, simulator: Simulator): Outcome => {
+export const classify = <B extends Baseline>(
+  id: string,
+  baselines: ReadonlyArray<B>,
+  simulator: Simulator<B>
+): Outcome => {
   const reaching = baselines.filter(({ failure, hits }) => failure === undefined && id in hits)
   if (reaching.length === 0) return { class: "unreached" }
-  const confirmed = (baseline: Baseline, outcome: Outcome): Outcome =>
+  const confirmed = (baseline: B, outcome: Outcome): Outcome =>
     simulator.original(baseline).digest === baseline.digest
       ? { ...outcome, run: baseline.index }
       : { class: "unreliable" }
-  let changed: Baseline | undefined
+  let changed: B | undefined
   for (const baseline of reaching.toSorted((a, b) => a.events - b.events)) {
     const { digest, failure } = simulator.mutated(baseline)
     if (failure !== undefined) return confirmed(baseline, { class: "killed", failure })

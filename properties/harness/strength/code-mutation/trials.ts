@@ -1,11 +1,13 @@
-/** Runs a component's generated inputs with and without a mutant, and classifies the mutant. */
+/** Runs a component's generated runs with and without a mutant, and classifies the mutant. */
 import { createHash } from "node:crypto"
 import { runInNewContext } from "node:vm"
 import { INSTRUMENTER_CONSTANTS, type InstrumenterContext } from "@stryker-mutator/api/core"
 import { charts } from "#model/cluster.ts"
 import { properties } from "#properties/all.ts"
-import { componentInput } from "#properties/harness/campaign/component-input.ts"
+import { componentRun } from "#properties/harness/campaign/component-run.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
+import type { DirectedRun } from "#properties/harness/generators/directed/director.ts"
+import { Tried } from "#properties/harness/generators/directed/tried.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { Run } from "#properties/harness/run.ts"
 import {
@@ -30,11 +32,17 @@ const evaluatedAtLoad: ReadonlySet<string> = new Set(Object.keys(switches.mutant
 /** True for code that runs when its module is loaded. A switch that is set later would not change it. */
 export const isStatic = (id: string): boolean => evaluatedAtLoad.has(id)
 
-const simulate = (input: RunInput, events_max = Infinity): Trial => {
+interface DirectedBaseline extends Baseline {
+  /** Generates the run again. Its director follows a mutant's events, as it would in a campaign. */
+  readonly again: () => DirectedRun
+}
+
+const simulate = ({ director, input }: DirectedRun, events_max = Infinity): Trial & { readonly input: RunInput } => {
   const hash = createHash("sha1")
   let events = 0
   const run = new Run(input, {
     properties,
+    director,
     judge: () => new Conformance({ charts }),
     record: (line) => {
       events++
@@ -42,27 +50,33 @@ const simulate = (input: RunInput, events_max = Infinity): Trial => {
     }
   })
   while (run.step()) {
-    if (events > events_max) return { events, digest: "", failure: "endless events" }
+    if (events > events_max) return { input, events, digest: "", failure: "endless events" }
   }
   const { broken } = run.result()
-  return { events, digest: hash.digest("hex"), failure: broken && `${broken.kind} ${broken.id}` }
+  return { input: run.input, events, digest: hash.digest("hex"), failure: broken && `${broken.kind} ${broken.id}` }
 }
 
 /** Generates runs without a mutant until they have this many events. */
-export const baselinesOf = (component: MutatedComponent, seed: number, events_min: number): ReadonlyArray<Baseline> => {
-  const baselines: Array<Baseline> = []
+export const baselinesOf = (
+  component: MutatedComponent,
+  seed: number,
+  events_min: number
+): ReadonlyArray<DirectedBaseline> => {
+  const baselines: Array<DirectedBaseline> = []
+  const tried = new Tried()
   for (let events = 0; events < events_min; events += baselines.at(-1)!.events) {
     const index = baselines.length
-    const input = componentInput(component, seed, index)
+    const before = tried.copy()
+    const again = (): DirectedRun => componentRun(component, seed, index, before.copy())
     switches.currentTestId = `${component} ${index}`
-    const trial = simulate(input)
-    baselines.push({ ...trial, index, input, hits: switches.mutantCoverage?.perTest[switches.currentTestId] ?? {} })
+    const trial = simulate(componentRun(component, seed, index, tried))
+    baselines.push({ ...trial, index, again, hits: switches.mutantCoverage?.perTest[switches.currentTestId] ?? {} })
     delete switches.currentTestId
   }
   return baselines
 }
 
-const simulateMutant = (id: string, { events, hits, input }: Baseline): Trial => {
+const simulateMutant = (id: string, { again, events, hits }: DirectedBaseline): Trial => {
   switches.activeMutant = id
   switches.hitCount = 0
   switches.hitLimit = Math.max(hits_min, runawayFactor * hits[id]!)
@@ -70,7 +84,7 @@ const simulateMutant = (id: string, { events, hits, input }: Baseline): Trial =>
     // Only a script's timeout can interrupt synchronous code.
     return runInNewContext(
       "trial()",
-      { trial: () => simulate(input, events + extraEvents_max) },
+      { trial: () => simulate(again(), events + extraEvents_max) },
       { timeout: timeout_ms }
     ) as Trial
   } catch (error) {
@@ -80,8 +94,8 @@ const simulateMutant = (id: string, { events, hits, input }: Baseline): Trial =>
   }
 }
 
-export const testMutant = (id: string, baselines: ReadonlyArray<Baseline>): Outcome =>
+export const testMutant = (id: string, baselines: ReadonlyArray<DirectedBaseline>): Outcome =>
   classify(id, baselines, {
     mutated: (baseline) => simulateMutant(id, baseline),
-    original: ({ input }) => simulate(input)
+    original: ({ again }) => simulate(again())
   })

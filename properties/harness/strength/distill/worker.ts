@@ -11,7 +11,7 @@ import { Coverage } from "#properties/harness/check/conformance/coverage.ts"
 import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
 import { Random } from "#properties/harness/generators/directed/random.ts"
-import { SituationCounts } from "#properties/harness/generators/directed/situations.ts"
+import { Tried } from "#properties/harness/generators/directed/tried.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { Meter } from "#properties/harness/strength/distill/measure.ts"
 import { append, load, nameOf } from "#properties/harness/strength/distill/pool.ts"
@@ -57,7 +57,7 @@ const add = (planned: RunInput, name: string, isGenerated: boolean, director?: D
 const baselineRuns = 200
 const division = new WorkDivision(0, 0)
 for (let index = first; index < baselineRuns && !isStopped; index += every) {
-  const run = division.at(index)?.generate(new Random(0, `baseline ${index}`), new SituationCounts())
+  const run = division.at(index)?.generate(new Random(0, `baseline ${index}`), new Tried())
   if (run !== undefined) add(run.input, `baseline-${index}`, false, run.director)
   await setImmediate()
 }
