@@ -7,9 +7,10 @@ import { roll } from "#impl/controllers/daemon-set/changes.ts"
 import { rolled } from "#impl/controllers/deployment/scaling.ts"
 import { newPod } from "#impl/controllers/stateful-set/identity.ts"
 import { rulesOf } from "#impl/kube-proxy/rules.ts"
+import { jobName } from "#model/controllers/cron-job/rules.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { scheduledAnnotation } from "#model/objects/cron-job.ts"
-import { timeOf } from "#model/objects/time.ts"
+import { millisOf, timeOf } from "#model/objects/time.ts"
 import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const spec = (image: string) => ({ containers: [{ name: "main", image }] })
@@ -33,14 +34,14 @@ describe("a simulated component that does harm", () => {
       [{ type: "deployment.create", name: "web", replicas: 2, template: spec("server:1") },
         { type: "deployment.update", name: "web", template: spec("server:2") }],
       { deployment: { rolled: (one, sets) => rolled(one, sets).filter(([set]) => set === sets.current) } }],
-    ["stateful-set.new-pod-follows-partition", "does not call for",
+    ["stateful-set.new-pod-follows-partition", "no view that its controller could have had",
       [{ type: "statefulSet.create", name: "db", image: "server:1", spec: { replicas: 1 } },
         { type: "statefulSet.change", name: "db",
           spec: { replicas: 2, updateStrategy: { rollingUpdate: { partition: 5 } } } },
         { type: "statefulSet.update", name: "db", image: "server:2" },
         { type: "statefulSet.scale", name: "db", replicas: 3 }],
       { statefulSet: { podFor: (set, ordinal, _, update) => newPod(set, ordinal, update) } }],
-    ["daemon-set.availability-kept", "expected at most 1", agent("server:1"), { daemonSet: { roll: (census) =>
+    ["daemon-set.max-unavailable-respected", "maxUnavailable", agent("server:1"), { daemonSet: { roll: (census) =>
       ({ create: [], delete: everyPod(census).filter((pod) => !census.isUpdated(pod)) }) } }],
     ["daemon-set.unready-old-pod-replaced", "keeps the outdated pod", agent("missing/server:1"),
       { daemonSet: { roll: (census) => ({ create: [], delete: roll(census).delete.filter(census.isAvailable) }) } }],
@@ -109,7 +110,7 @@ const revision = (image: string) => objectOf("ControllerRevision", "db-a",
 const at = (minutes: number): string => timeOf(Math.ceil(epoch_ms / 60_000 + minutes) * 60_000)
 const cron = (fields: object, active: Array<object> = []) => objectOf("CronJob", "cron",
   { spec: { schedule: "* * * * *", ...fields }, status: { active } }, { creationTimestamp: at(-1) })
-const job = (minutes: number, status = {}) => objectOf("Job", `cron-${minutes}`, { status },
+const job = (minutes: number, status = {}) => objectOf("Job", jobName("cron", millisOf(at(minutes))), { status },
   { ...ownedBy("CronJob", "cron"), annotations: { [scheduledAnnotation]: at(minutes) } })
 const volume = (fields: object, meta = {}) => objectOf("PersistentVolume", "disk",
   { spec: { csi: { volumeHandle: "h" }, accessModes: [], capacity: { storage: "1Gi" }, ...fields } }, meta)
@@ -152,24 +153,27 @@ const traces: Array<[id: string, message: string, trace: (isCorrect: boolean) =>
       .put(0, `${kind.toLowerCase()}s`, objectOf(kind, "db",
         { spec: { template: template("new") }, status: kind === "DaemonSet" ? {} : { updateRevision: "db-a" } }))
       .put(0, "controllerrevisions", revision(isCorrect ? "new" : "old"))]),
-  ["daemon-set.new-pod-for-eligible-node", "is not eligible", (isCorrect) => new Outcomes()
+  ["daemon-set.new-pod-for-eligible-node", "eligible", (isCorrect) => new Outcomes()
     .put(0, "nodes", objectOf("Node", "one",
       { spec: { taints: isCorrect ? [] : [{ key: "a", effect: "NoSchedule" }] } }))
-    .put(0, "daemonsets", objectOf("DaemonSet", "db", { spec: { template: template("a") } }))
+    .put(0, "daemonsets", objectOf("DaemonSet", "db",
+      { spec: { template: template("a"), selector: {}, updateStrategy: {} } },
+      { annotations: { "deprecated.daemonset.template.generation": "1" } }))
     .write(60_000, "create", "pods",
-      objectOf("Pod", "db-1", { spec: { ...spec("a"), nodeName: "one" } }, ownedBy("DaemonSet", "db")))],
+      objectOf("Pod", "db-1", { spec: { ...spec("a"), nodeName: "one" } },
+        { ...ownedBy("DaemonSet", "db"), labels: { "pod-template-generation": "1" } }))],
   ["stateful-set.claim-owned-only-by-policy", "keeps the claim", (isCorrect) => new Outcomes()
     .put(0, "statefulsets", objectOf("StatefulSet", "db",
       { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: isCorrect ? "Delete" : "Retain" } } }))
     .put(0, "persistentvolumeclaims", objectOf("PersistentVolumeClaim", "data")).write(1, "update",
       "persistentvolumeclaims", objectOf("PersistentVolumeClaim", "data", {}, ownedBy("StatefulSet", "db")))],
-  ["cron-job.job-created-only-when-due", "has not come yet", (isCorrect) => new Outcomes()
-    .put(0, "cronjobs", cron({})).write(120_000, "create", "jobs", job(isCorrect ? 1 : 5))],
-  ["cron-job.job-created-only-when-due", "deadline has passed", (isCorrect) => new Outcomes()
-    .put(0, "cronjobs", cron({ startingDeadlineSeconds: isCorrect ? 600 : 10 }))
+  ["cron-job.job-created-only-when-due", "is the due time", (isCorrect) => new Outcomes()
+    .put(0, "cronjobs", cron({})).write(120_000, "create", "jobs", job(isCorrect ? 2 : 5))],
+  ["cron-job.job-created-only-when-due", "the due time exists", (isCorrect) => new Outcomes()
+    .put(0, "cronjobs", cron({ schedule: "1 * * * *", startingDeadlineSeconds: isCorrect ? 600 : 10 }))
     .write(300_000, "create", "jobs", job(1))],
   ["cron-job.forbidden-jobs-do-not-overlap", "is still running", (isCorrect) => new Outcomes()
-    .put(0, "cronjobs", cron({ concurrencyPolicy: "Forbid" }, [{ uid: "cron-0" }]),
+    .put(0, "cronjobs", cron({ concurrencyPolicy: "Forbid" }, [{ uid: job(0).metadata.uid }]),
       cron({ concurrencyPolicy: "Forbid" }))
     .put(0, "jobs", job(0, { conditions: isCorrect ? [{ type: "Complete", status: "True" }] : [] }))
     .write(120_000, "create", "jobs", job(1))],

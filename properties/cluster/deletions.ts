@@ -15,12 +15,13 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { beginsDeletion, isDeletion, type Past, pastOfWrite } from "#properties/controller/past.ts"
+import { beginsDeletion, writersAndFaults } from "#properties/controller/decisions.ts"
+import { type Past, pastOfWrite } from "#properties/controller/past.ts"
 import { hashOf } from "#properties/controller/revisions.ts"
 import { isSurplusOfDaemonSet } from "#properties/controllers/daemon-set/outcomes.ts"
 import { isSurplusOfStatefulSet } from "#properties/controllers/stateful-set/outcomes.ts"
 import { isChange } from "#properties/history.ts"
-import { always, needing, type Property, satisfied, simulatorOnly } from "#properties/property.ts"
+import { always, needing, type Property, satisfied } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 
 /** An owner of a kind that the history does not keep may be gone. */
@@ -78,7 +79,7 @@ const reasons: { readonly [R in Resource]?: (past: Past, object: Objects[R]) => 
 
 const isUsedThroughout = ({ from_ms, history }: Past, versions: ReadonlyArray<Pod>, hash: string, owner: ApiObject) => {
   const { uid } = versions[0]!.metadata
-  return history.now.pods.get(uid) !== undefined && history.now.pods.first(uid)!.at_ms < from_ms
+  return history.now.pods.get(uid) !== undefined && history.now.pods.first(uid)!.at_ms < from_ms("pods")
     && versions.every((pod) => pod.metadata.labels?.["controller-revision-hash"] === hash
       && controllerOf(pod)?.uid === owner.metadata.uid)
 }
@@ -86,16 +87,16 @@ const isUsedThroughout = ({ from_ms, history }: Past, versions: ReadonlyArray<Po
 export const changesOfObjects: ReadonlyArray<string> = typedResources.filter((resource) => resource !== "leases")
   .flatMap((resource) => [`${resource}.updated`, `${resource}.deleted`])
 
-export const deletionJustified: Property = simulatorOnly(needing(["objects", "clients", "informers"], always(
+export const deletionJustified: Property = needing(["objects", writersAndFaults], always(
   "cluster.deletion-justified",
   "the controller manager deletes an object only if its owner, namespace, node, TTL or a history limit calls for that",
   [94], (history) => (line) => {
     const { event } = line
-    const past = isChange(event) && beginsDeletion(history, line) ? pastOfWrite(history, line, isDeletion) : undefined
+    const past = isChange(event) && beginsDeletion(history, line) ? pastOfWrite(history, line) : undefined
     if (!isChange(event) || past === undefined) return undefined
     const reason = reasons[event.resource as Resource] as ((past: Past, object: ApiObject) => boolean) | undefined
     // Most deletions name no uid, so they may have been meant for an earlier object of that name.
     return past.named(event.resource as Resource, keyOf(event.object))
       .some((one) => one !== undefined && (isGarbage(past, one) || reason?.(past, one) === true)) ? satisfied
       : `the controller manager deleted ${nameOf(event.object)}, but no recent state of the cluster gives a reason`
-  }, changesOfObjects)))
+  }, changesOfObjects, { alsoAbout: ["garbage-collector-controller"] }))

@@ -1,23 +1,25 @@
 /**
- * The committed states on which a process can have based a request. The period follows from its client, its informers
- * and its pauses, so it does not depend on what a controller reports about its syncs.
+ * The committed states on which a process can have based a request. The period does not depend on what a
+ * controller reports about its syncs.
  */
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
 import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
+import { isManagersWrite } from "#properties/controller/decisions.ts"
 import { lag_ms, recentStates, recentStatesByName } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
 import { request_ms, retried_ms } from "#properties/history/bounds.ts"
-import { isByControllerManager, type Request } from "#properties/history/requests.ts"
+import type { Request } from "#properties/history/requests.ts"
 import type { View } from "#properties/history/versioned.ts"
 
-/** The states of objects from `from_ms` until the current event. Each list has the newest state first. */
+/** The states of objects from some time until the current event. Each list has the newest state first. */
 export class Past {
   readonly history: History
-  readonly from_ms: number
+  /** By resource: when its period begins. */
+  readonly from_ms: (resource: Resource) => number
 
-  constructor(history: History, from_ms: number) {
+  constructor(history: History, from_ms: (resource: Resource) => number) {
     this.history = history
     this.from_ms = from_ms
   }
@@ -29,11 +31,12 @@ export class Past {
   /** The states of every object that had the name. Undefined stands for a time at which none had it. */
   named<R extends Resource>(resource: R, key: string): ReadonlyArray<Objects[R] | undefined> {
     const { at_ms } = this.history
-    return [...recentStatesByName(this.#view(resource), key, at_ms, at_ms - this.from_ms)]
+    return [...recentStatesByName(this.#view(resource), key, at_ms, at_ms - this.from_ms(resource))]
   }
   versions<R extends Resource>(resource: R, uid: string): ReadonlyArray<Objects[R]> {
     const { at_ms } = this.history
-    return [...recentStates(this.#view(resource), uid, at_ms, at_ms - this.from_ms)].filter((one) => one !== undefined)
+    return [...recentStates(this.#view(resource), uid, at_ms, at_ms - this.from_ms(resource))]
+      .filter((one) => one !== undefined)
   }
   /** The states of the object's controller; empty if that is not of this resource. */
   owner<R extends Resource>(resource: R, object: ApiObject): ReadonlyArray<Objects[R]> {
@@ -56,40 +59,23 @@ const extended = ({ informers, processes }: History, actor: string, from_ms: num
 /** During a fault a sync may wait for a read and a write until they time out. */
 const work_ms = (isFaultFree: boolean): number => isFaultFree ? lag_ms : 2 * retried_ms
 
-const basis_ms = (history: History, { actor, busySince_ms, isFaultFree, seq }: Request): number =>
-  // The history keeps the informers and pauses of the current incarnation only.
-  (history.processes.get(actor)?.state ?? "over") === "over" || history.processes.get(actor)!.started > seq ? -Infinity
-    : extended(history, actor, busySince_ms - work_ms(isFaultFree), work_ms(isFaultFree))
-
-/** Undefined unless every request that can have caused the change, among those that `is` accepts, is a controller's. */
-export const pastOfWrite = (
-  history: History, line: Line, is: (request: Request["event"]) => boolean
-): Past | undefined => {
-  const requests = history.requests.of(line).filter(({ event }) => is(event))
-  return requests.length === 0 || !requests.every(isByControllerManager) ? undefined
-    : new Past(history, Math.min(...requests.map((request) => basis_ms(history, request))))
+/**
+ * Undefined unless the controller manager made the change. The period covers the views that it could have had, also if
+ * it took a whole sync from its decision to the write.
+ */
+export const pastOfWrite = (history: History, line: Line): Past | undefined => {
+  if (!isManagersWrite(history, line)) return undefined
+  const views = history.views.of(line, { decidedSince_ms: line.at_ms - lag_ms })
+  return new Past(history, (resource) => views.observedUntil_ms(resource))
 }
-export const isCreation = ({ verb }: Request["event"]): boolean => verb === "create"
 export const isUpdate = ({ verb }: Request["event"]): boolean => verb === "update" || verb === "patch"
-export const isDeletion = ({ subresource, verb }: Request["event"]): boolean =>
-  verb === "delete" || verb === "deletecollection" || subresource === "eviction"
-
-/** True if the change marks an object as terminating, or removes one that was not. */
-export const beginsDeletion = ({ now }: History, line: Line): boolean => {
-  const { event } = line
-  if (event.type === "object.updated") {
-    return event.object.metadata.deletionTimestamp !== undefined
-      && event.previous.metadata.deletionTimestamp === undefined
-  }
-  const before = event.type === "object.deleted" ? now[event.resource as Resource].before(line)?.object : undefined
-  return before !== undefined && before.metadata.deletionTimestamp === undefined
-}
 
 /** For the cloud's current event. A call names no caller, so every cloud controller manager counts. */
 export const pastOfCloudCall = (history: History): Past => {
   const { at_ms, faultFree, processes } = history
   const own_ms = 2 * callTimeout_ms + work_ms(faultFree.isSinceStart)
-  return new Past(history, Math.min(at_ms - own_ms, ...[...processes.of("cloud-controller-manager")].map(([actor]) =>
+  const from_ms = Math.min(at_ms - own_ms, ...[...processes.of("cloud-controller-manager")].map(([actor]) =>
     processes.periods(actor, "over").some(({ from_ms }) => at_ms - from_ms <= callTimeout_ms) ? -Infinity
-      : extended(history, actor, at_ms - own_ms, own_ms))))
+      : extended(history, actor, at_ms - own_ms, own_ms)))
+  return new Past(history, () => from_ms)
 }

@@ -1,10 +1,14 @@
 /** The revisions of StatefulSets and DaemonSets. Source: truncateHistory, cleanupHistory, constructHistory, v1.36. */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { controllerOf } from "#model/controller.ts"
 import { kinds } from "#model/kinds.ts"
 import type { ControllerRevision } from "#model/objects/controller-revision.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
+import type { ObservedObjects } from "#model/observed.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { namespaceTerminating } from "#properties/controller/dependents.ts"
+import type { History } from "#properties/history.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
 const label = "controller-revision-hash"
@@ -17,11 +21,23 @@ export const hasTemplate = ({ data }: ControllerRevision, { metadata, spec }: Po
   return equal(template?.metadata, metadata) && equal(template?.spec, spec)
 }
 
-/** The other properties compare pods with the newest revision. A real cluster may store it with other defaults. */
+/**
+ * The revisions with the owner's template that it can ever have used, including deleted ones. If the name of a new
+ * revision is taken by an equal one, the controller uses that, whoever owns it.
+ */
+export const revisionsWithTemplate = (
+  { now: { controllerrevisions } }: History, owner: ObservedObjects["statefulsets" | "daemonsets"]
+): ReadonlyArray<ControllerRevision> => [...controllerrevisions.changedBy("namespace", owner.metadata.namespace, 0)]
+  .flatMap((uid) => controllerrevisions.known(uid) ?? [])
+  .filter(({ metadata }) => controllerOf({ metadata })?.uid === owner.metadata.uid
+    || metadata.name.startsWith(`${owner.metadata.name}-`))
+  .filter((revision) => hasTemplate(revision, owner.spec.template))
+
+/** The other properties compare pods with the newest revision. A recorded cluster may store it with other defaults. */
 export const revisionMatchesTemplate = (component: string, of: "statefulsets" | "daemonsets"): Property => eventually({
-  id: `${component}.newest-revision-matches-template`, isOurs: true,
+  id: `${component}.newest-revision-matches-template`,
   says: `at quiescence the revision that a ${kinds[of].kind} rolls out has its current template`,
-  each: of as "statefulsets", needs: ["controllerrevisions"],
+  each: of as "statefulsets", needs: ["controllerrevisions", writersAndFaults],
   while: (set) => !hasDeletionTimestamp(set), unless: [namespaceTerminating],
   check: ({ metadata: { namespace, uid }, spec, status: { updateRevision } }, { now }) => {
     const newest = updateRevision !== undefined ? now.controllerrevisions.named(`${namespace}/${updateRevision}`)

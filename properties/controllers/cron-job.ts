@@ -9,7 +9,7 @@ import { type CronJob, scheduledAnnotation } from "#model/objects/cron-job.ts"
 import { isFinished } from "#model/objects/job.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { outcomes } from "#properties/controllers/cron-job/outcomes.ts"
+import { decisions } from "#properties/controllers/cron-job/decisions.ts"
 import { dueJobStarted, queue } from "#properties/controllers/cron-job/schedule.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
 import { always, type Context, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
@@ -77,7 +77,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     }
   }),
   existingJobRecorded,
-  dueJobStarted, ...outcomes,
+  dueJobStarted, ...decisions,
   leadsTo({
     id: "cron-job.history-limited",
     says: "a CronJob's finished or deleted Jobs eventually leave its active list, and its history limits are enforced",

@@ -12,7 +12,6 @@ import { controllerOf, isNamedAfter, isSelected } from "#model/controller.ts"
 import { targetOf } from "#model/controllers/daemon-set/view.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { failedPodBackoff_max_ms, failedPodBackoff_ms } from "#model/limits/controllers/daemon-set.ts"
-import { scaled } from "#model/objects/int-or-string.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -20,7 +19,6 @@ import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import {
   dependentHasOwner, generationNeverDecreases, generationObserved, checkStatusCounts
 } from "#properties/controller/dependents.ts"
-import { keyIn } from "#properties/controller/description.ts"
 import { expectationsLowered } from "#properties/controller/expectations-lowered.ts"
 import { historyLimited, revisionMatchesTemplate } from "#properties/controller/revisions.ts"
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
@@ -28,6 +26,7 @@ import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
+import { decisions } from "#properties/controllers/daemon-set/decisions.ts"
 import { outcomes } from "#properties/controllers/daemon-set/outcomes.ts"
 import {
   type DaemonSet, isSurging, isUpdated, precedes, runsOn, setOf
@@ -225,35 +224,6 @@ const failedPodDeleted = leadsTo({
   detail: (pod) => `it has failed on ${targetOf(pod)}, and has not been deleted`
 })
 
-/** With minReadySeconds a Ready pod may be unavailable, and an adopted pod is not its set's in the cache yet. */
-const maxUnavailableRespected = always({
-  id: "daemon-set.max-unavailable-respected",
-  says: "a DaemonSet deletes an eligible node's only Ready pod only within maxUnavailable",
-  trust: { witnessed: "which pods it plans to delete: its plans report custom actions, so its chart allows other "
-    + "deletions too",
-    by: ["daemon-set.availability-kept"] },
-  each: "sync.planned", recalls: ["sync.began", "sync.wrote"], needs: ["informers", "daemonsets", "pods", "nodes"],
-  while: ({ deletes }, { entity }) => deletes.length > 0 && keyIn("daemonset", entity) !== undefined,
-  check: ({ deletes }, { actor, history, last }) => {
-    const began = last("sync.began")!
-    const set = history.view(actor, "daemonsets", began).get(began.event.uid)
-    if (set === undefined || (last("sync.wrote")?.seq ?? 0) > began.seq) return { name: "adoption" }
-    if (set.spec.minReadySeconds) return { name: "min-ready-seconds" }
-    const pods = history.view(actor, "pods", began).by("owner", set.metadata.uid).filter(isActive)
-    const nodes = history.view(actor, "nodes", began).all().filter((node) => runsOn(set, node).shouldRun)
-      .map(({ metadata }) => pods.filter((pod) => targetOf(pod) === metadata.name))
-    const isDeleted = ({ metadata }: Pod): boolean => deletes.includes(metadata.uid)
-    if (!nodes.some(([pod, other]) => pod !== undefined && other === undefined && isReady(pod) && isDeleted(pod))) {
-      return true
-    }
-    const { rollingUpdate, type } = set.spec.updateStrategy ?? {}
-    const allowed = type === "OnDelete" ? 0 : scaled(rollingUpdate?.maxUnavailable, nodes.length, "up")
-    const unavailable = nodes.filter((own) => !own.some((pod) => isReady(pod) && !isDeleted(pod))).length
-    return unavailable <= allowed
-      || `leaves ${unavailable} nodes without a Ready pod of ${set.metadata.name}, expected at most ${allowed}`
-  }
-})
-
 const rolloutFinishes = eventually({
   id: "daemon-set.rollout-finishes",
   says: "at quiescence a rolling DaemonSet whose pods are all available has updated them all",
@@ -282,9 +252,9 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     }
   }),
   noDuplicateCreated, duplicateDeleted, statusMatchesRecentState, generationNeverDecreases("daemon-set", "daemonsets"),
-  generationObserved("daemon-set", "daemonsets", "daemonset"), converges, failedPodDeleted, maxUnavailableRespected,
+  generationObserved("daemon-set", "daemonsets", "daemonset"), converges, failedPodDeleted, 
   rolloutFinishes, historyLimited("daemon-set", "daemonsets"), revisionMatchesTemplate("daemon-set", "daemonsets"),
-  ...outcomes,
+  ...outcomes, ...decisions,
   expectationsLowered(
     { component: "daemon-set", name: "a DaemonSet", of: "daemonsets", owns: "pods", queue: "daemonset" })
 ])

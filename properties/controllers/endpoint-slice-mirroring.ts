@@ -6,6 +6,7 @@ import type { OpenObject } from "#model/kinds/catalogue.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { type Endpoints, managedByLabel, mirroringManager, serviceNameLabel } from "#model/objects/endpoints.ts"
 import { equal } from "#model/objects/equality.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import { type Context, eventually, leadsTo, type Property, sometimes } from "#properties/property.ts"
 
@@ -28,9 +29,8 @@ export const properties: ReadonlyArray<Property> = [
   leadsTo({
     id: "endpoint-slice-mirroring.slices-match-endpoints",
     says: "mirrored slices eventually list exactly the Endpoints of a Service without a selector",
-    isOurs: true,
     each: "endpoints",
-    needs: ["services", "endpointslices"],
+    needs: ["services", "endpointslices", writersAndFaults],
     while: (source, context) => !source.metadata.deletionTimestamp && difference(source, context) !== undefined,
     restarts: () => true,
     related: {
@@ -46,10 +46,9 @@ export const properties: ReadonlyArray<Property> = [
   eventually({
     id: "endpoint-slice-mirroring.no-stale-slice",
     says: "at quiescence the Endpoints that own a mirrored slice exist",
-    isOurs: true,
     leftOutWith: "garbage-collector-controller",
     each: "endpointslices",
-    needs: ["endpoints"],
+    needs: ["endpoints", writersAndFaults],
     while: (slice) => isMirror(slice) && controllerOf(slice) !== undefined,
     check: (slice, { now }) => now.endpoints.get(controllerOf(slice)!.uid) !== undefined || "has outlived its Endpoints"
   }),

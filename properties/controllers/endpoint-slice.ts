@@ -24,6 +24,7 @@ import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { staleCaches } from "#properties/controller/staleness.ts"
 import { recentFault } from "#properties/exemptions.ts"
 import { keyIn } from "#properties/controller/description.ts"
+import { decisions } from "#properties/controllers/endpoint-slice/decisions.ts"
 import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/endpoint-slice/syncs.ts"
 import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
@@ -277,7 +278,7 @@ export const properties: ReadonlyArray<Property> = [
       trust: { unchecked: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, "
         + "and no event shows it" }
     })),
-  isSmall, endpointsMatchRecentPods, ...situations
+  isSmall, endpointsMatchRecentPods, ...decisions, ...situations
 ]
 
 /** A watch of any cluster can check this. In simulated runs the first property above covers it. */

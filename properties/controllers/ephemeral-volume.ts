@@ -2,7 +2,7 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { templatesOf, wrongField } from "#model/controllers/ephemeral-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { keyIn } from "#properties/controller/description.ts"
+import { creationBy, writersAndFaults } from "#properties/controller/decisions.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
 import { always, type Context, leadsTo, type Property, sometimes } from "#properties/property.ts"
 
@@ -29,17 +29,13 @@ export const properties: ReadonlyArray<Property> = [
   always({
     id: "ephemeral-volume.claim-matches-template",
     says: "the claim of an ephemeral volume is named after the pod and the volume, and has its owner and template",
-    trust: { taken: "that it created a claim: it must report every creation for which it receives a response" },
-    each: "sync.wrote",
-    recalls: ["sync.began"],
-    needs: ["pods", "persistentvolumeclaims"],
-    while: (_, { entity }) => keyIn(queue, entity) !== undefined,
-    check: ({ uid }, { last, now }) => {
-      const pod = now.pods.known(last("sync.began")?.event.uid ?? "")
-      const claim = now.persistentvolumeclaims.first(uid)?.object
-      if (pod === undefined || claim === undefined) return "wrote an object that is not the claim of a pod"
+    each: "persistentvolumeclaims.created",
+    needs: ["pods", writersAndFaults],
+    while: (_, { history, line }) => creationBy("pods", history, line) !== undefined,
+    check: (claim, { history, line }) => {
+      const pod = creationBy("pods", history, line)!.owner
       const field = wrongField(pod, claim)
-      return field === undefined || `created the claim ${claim.metadata.name} with a wrong ${field}`
+      return field === undefined || `was created with a wrong ${field}`
     }
   }),
   leadsTo({

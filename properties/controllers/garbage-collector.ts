@@ -13,6 +13,7 @@ import {
   collectionEvents, deletions, orphanings, respectsLiveOwners, releaseEvents, retryEvents, releasesLast,
   retriesOnConflict
 } from "#properties/controllers/garbage-collector/actions.ts"
+import { finalization } from "#properties/controllers/garbage-collector/finalization.ts"
 import {
   type AnyObject, type Dependent, hasFinalizer, OwnerGraph, ownersOf
 } from "#properties/controllers/garbage-collector/graph.ts"
@@ -174,6 +175,7 @@ export const properties: ReadonlyArray<Property> = [
       trust: { taken: "that it synced and patched: its chart requires the sync, and every response must be "
         + "reported, except for Nodes" }
     })),
+  finalization,
   always("garbage-collector.finalizer-removal-retried",
     "the garbage collector retries the removal of an owner's finalizer at least three times on conflict",
     [95], retriesOnConflict, retryEvents, {

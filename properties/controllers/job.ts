@@ -8,6 +8,7 @@ import { expectationsLowered } from "#properties/controller/expectations-lowered
 import { backOffRespected } from "#properties/controllers/job/back-off.ts"
 import { counting } from "#properties/controllers/job/counting.ts"
 import { creation } from "#properties/controllers/job/creation.ts"
+import { decisions } from "#properties/controllers/job/decisions.ts"
 import { uncountedOf } from "#properties/controllers/job/fields.ts"
 import { finalizers } from "#properties/controllers/job/finalizers.ts"
 import { indexes } from "#properties/controllers/job/indexes.ts"
@@ -22,7 +23,7 @@ const traits: Traits = { releasedBy: ["jobs/status"] }
 export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...creation, ...counting, ...status, ...indexes, ...outcome, backOffRespected, ...syncs,
   expectationsLowered({ component: "job", name: "a Job", of: "jobs", owns: "pods", queue: "job" }),
-  ...scaleDown, ...finalizers
+  ...scaleDown, ...finalizers, ...decisions
 ])
 
 export const situations: ReadonlyArray<Property> = [

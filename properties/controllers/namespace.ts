@@ -5,23 +5,27 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import type { Line } from "#model/events.ts"
-import { type ApiObject, isKind, keyOf } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import { slowestRetry_ms } from "#model/limits/client.ts"
 import { syncDelay_ms } from "#model/limits/controllers/namespace.ts"
 import { contentFinalizer } from "#model/objects/namespace.ts"
-import { keyIn } from "#properties/controller/description.ts"
+import { beginsDeletion, isManagersWrite, writersAndFaults } from "#properties/controller/decisions.ts"
 import { recentFault } from "#properties/exemptions.ts"
-import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
+import { caughtUp_ms, slow, sync_ms } from "#properties/history/bounds.ts"
 import { resourcesIn } from "#properties/history/store.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
+import type { Version } from "#properties/history/versioned.ts"
 import {
-  always, leadsTo, type LeadsTo, needing, type Property, sharing, sometimes, type Traits
+  always, leadsTo, type LeadsTo, type MonitorResult, needing, type Property, satisfied, sharing, sometimes, type Traits
 } from "#properties/property.ts"
+import { nameOf } from "#properties/property/declaration.ts"
 
-/** The objects in the namespace that were created before the event `seq`. */
-const contentOf = ({ now }: History, namespace: string, seq = Infinity): ReadonlyArray<ApiObject> =>
+/** The objects in the namespace whose first version `isCounted` accepts. */
+const contentOf = (
+  { now }: History, namespace: string, isCounted: (first: Version<unknown>) => boolean = () => true
+): ReadonlyArray<ApiObject> =>
   resourcesIn(now).flatMap((resource) => (now[resource].by("namespace", namespace) as ReadonlyArray<ApiObject>)
-    .filter(({ metadata }) => now[resource].first(metadata.uid)!.seq < seq))
+    .filter(({ metadata }) => isCounted(now[resource].first(metadata.uid)!)))
 
 /** The controller syncs again after half of the pods' longest grace period, or after its backoff. */
 const nextSync_ms = ({ now: { pods } }: History, namespace: string): number => syncDelay_ms + Math.max(
@@ -58,6 +62,36 @@ const deletionCompletes: LeadsTo["make"] = (history) => {
   }
 }
 
+/** The content that the controller's lists have shown: it is older than the deletion, or than the sync. */
+const knownContentOf = (history: History, namespace: ApiObject, line: Line): ReadonlyArray<ApiObject> => {
+  const { now, views } = history
+  const { name, uid } = namespace.metadata
+  const deleted = now.namespaces.versions(uid)
+    .find(({ object }) => object !== undefined && hasDeletionTimestamp(object))
+  const synced_ms = views.of(line, { decidedSince_ms: line.at_ms - sync_ms }).observedUntil_ms("namespaces")
+  return contentOf(history, name, ({ at_ms, seq }) => seq < (deleted?.seq ?? -1) || at_ms < synced_ms)
+}
+
+const deletesInOrder = (history: History) => (line: Line): MonitorResult => {
+  const { event } = line
+  if (!isChange(event) || !isManagersWrite(history, line)) return undefined
+  const requests = history.requests.of(line).map((request) => request.event)
+  if (requests.length === 0) return undefined
+  if (event.resource === "namespaces" && requests.every(isFinalize)) {
+    const [leftover] = knownContentOf(history, event.object, line)
+    return leftover === undefined ? satisfied
+      : `${nameOf(event.object)} was finalized, although ${nameOf(leftover)} still exists`
+  }
+  if (event.resource === "pods" || !beginsDeletion(history, line)) return undefined
+  const namespace = history.now.namespaces.named(event.object.metadata.namespace ?? "")
+  if (namespace === undefined || !requests.every(({ verb }) => verb === "deletecollection")) return undefined
+  const pod = knownContentOf(history, namespace, line).find((object) => isKind(object, "Pod"))
+  if (pod === undefined) return satisfied
+  // If listing or deleting pods fails, the controller continues with the other content (deleteAllContent).
+  return history.views.of(line).wasDelayed(line.at_ms) ? recentFault
+    : `${nameOf(event.object)} was deleted with its namespace, although ${nameOf(pod)} still exists`
+}
+
 const isFinalize = ({ subresource }: { readonly subresource?: string }): boolean => subresource === "finalize"
 
 const traits: Traits = { releasedBy: ["namespaces/status", "namespaces/finalizers"] }
@@ -66,25 +100,9 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   needing(["namespaces", "pods", "times"], leadsTo("namespace.deletion-completes",
     "a terminating namespace is eventually finalized, unless it waits for terminating content", [97], deletionCompletes,
     ["object."], { renewals: "ticks" })),
-  always({
-    id: "namespace.content-deleted-in-order",
-    says: "a namespace's content is removed before the namespace, and its pods before its other content",
-    trust: { taken: "that it synced and wrote: its chart requires the sync; verb, resource and subresource must "
-      + "match its client's" },
-    invariants: [97], each: "sync.wrote", recalls: ["sync.began"],
-    while: (write, { entity }) => keyIn("namespace", entity) !== undefined
-      && (isFinalize(write) || (write.verb === "deletecollection" && write.resource !== "pods")),
-    check: (write, context) => {
-      const namespace = keyIn("namespace", context.entity)!
-      const leftover = contentOf(context.history, namespace, context.last("sync.began")?.seq ?? -1)
-        .find((one) => isFinalize(write) || isKind(one, "Pod"))
-      if (leftover === undefined) return true
-      // If listing or deleting pods fails, the controller continues with the other content (deleteAllContent).
-      if (!isFinalize(write) && recentFault.when(write, context)) return recentFault
-      return `${isFinalize(write) ? `finalized ${namespace}` : `deleted ${write.resource} in ${namespace}`}, although `
-        + `${leftover.kind} ${keyOf(leftover)} existed throughout the sync`
-    }
-  }),
+  needing(["objects", writersAndFaults], always("namespace.content-deleted-in-order",
+    "a namespace's content is removed before the namespace, and its pods before its other content", [97],
+    deletesInOrder, ["object.updated", "object.deleted"], { renewals: "none" })),
   sometimes({
     id: "namespace.waited-for-finalizers", says: "a terminating namespace waits for finalizers on its content",
     each: "namespaces.updated", while: ({ status }) => isTrue(status.conditions, "NamespaceFinalizersRemaining")

@@ -17,6 +17,7 @@ import { type Controller, keyIn } from "#properties/controller/description.ts"
 import { recentVersions } from "#properties/controller/recent.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { PendingExpectations } from "#properties/controller/waiting.ts"
+import { decisions } from "#properties/controllers/replica-set/decisions.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -137,7 +138,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   needing(["objects", "faults"], always("replica-set.ready-pod-becomes-available",
     "before any fault, a pod that has been Ready for minReadySeconds is soon counted as available", [79],
     becomesAvailable, ["object."], { renewals: "ticks" })),
-  prefersCrowdedNodes,
+  prefersCrowdedNodes, ...decisions("replica-set", "replicasets"),
   withTraits(dependentHasOwner({
     id: "replica-set.pod-matches-template",
     says: "a ReplicaSet's pod is created for an existing ReplicaSet and matches its template",

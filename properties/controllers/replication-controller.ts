@@ -5,6 +5,7 @@ import { isActive } from "#model/pod/phase.ts"
 import { controllerProperties } from "#properties/controller.ts"
 import type { Controller } from "#properties/controller/description.ts"
 import { replicaSet } from "#properties/controllers/replica-set.ts"
+import { decisions } from "#properties/controllers/replica-set/decisions.ts"
 import { type Property, sharing } from "#properties/property.ts"
 
 const replicationController: Controller<"replicationcontrollers", "pods"> = {
@@ -28,7 +29,7 @@ const replicationController: Controller<"replicationcontrollers", "pods"> = {
   due_ms: (owner, pod) => replicaSet.due_ms!(asReplicaSet(owner), pod)
 }
 
-export const properties: ReadonlyArray<Property> = sharing(
-  { releasedBy: ["replicationcontrollers/status"] },
-  controllerProperties(replicationController)
-)
+export const properties: ReadonlyArray<Property> = sharing({ releasedBy: ["replicationcontrollers/status"] }, [
+  ...controllerProperties(replicationController),
+  ...decisions("replication-controller", "replicationcontrollers")
+])

@@ -22,7 +22,7 @@ import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
 import { claimProperties } from "#properties/controllers/stateful-set/claims.ts"
 import { respectsMinReady } from "#properties/controllers/stateful-set/min-ready.ts"
 import { outcomes } from "#properties/controllers/stateful-set/outcomes.ts"
-import { needlessWrites } from "#properties/controllers/stateful-set/needless-writes.ts"
+import { decisions } from "#properties/controllers/stateful-set/decisions.ts"
 import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { updateProperties } from "#properties/controllers/stateful-set/updates.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
@@ -175,7 +175,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   mountsOwnClaims, statusMatchesRecentPods, generationNeverDecreases("stateful-set", "statefulsets"),
   generationObserved("stateful-set", "statefulsets", "statefulset"), converges, ...updateProperties,
   historyLimited("stateful-set", "statefulsets"), revisionMatchesTemplate("stateful-set", "statefulsets"), ...outcomes,
-  ...claimProperties, ...needlessWrites
+  ...claimProperties, ...decisions
 ])
 
 export const situations: ReadonlyArray<Property> = [

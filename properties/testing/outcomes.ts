@@ -50,13 +50,19 @@ export class Outcomes {
   drop(at_ms: number, resource: string, object: Written): this {
     return this.event(...this.#commits.drop(at_ms, resource, object))
   }
-  /** A successful request and its change. "remove" is an update that removes the object. */
+  /**
+   * A successful request and its change. "remove" is an update that removes the object. A deletion keeps an object
+   * that is given with a deletionTimestamp.
+   */
   write(at_ms: number, verb: string, resource: string, object: Written, actor = manager): this {
     const { name, namespace } = object.metadata
-    const [id, key] = [`${this.#given.length}`, namespace === undefined ? name : `${namespace as string}/${name}`]
+    const id = `1.${this.#given.length}`
+    const key = namespace === undefined ? name : `${namespace as string}/${name}`
     this.event(at_ms, actor, { type: "request.sent", verb: verb === "remove" ? "update" : verb, resource, key }, id)
-    if (verb === "delete" || verb === "remove") this.drop(at_ms, resource, object)
+    const isRemoved = verb === "remove" || (verb === "delete" && object.metadata.deletionTimestamp === undefined)
+    if (isRemoved) this.drop(at_ms, resource, object)
     else this.put(at_ms, resource, object)
+    if (actor === manager) this.writtenBy("kube-controller-manager")
     return this.event(at_ms, actor, { type: "request.answered", code: 200 }, id)
   }
 

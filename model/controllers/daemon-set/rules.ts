@@ -153,14 +153,26 @@ export const finishedDeletion: Rule<Decision, Deletion> = {
   isChosenOnce
 }
 
+export type Delay = Pick<BackOff, "since_ms" | "delay_ms">
+
+/** A node's back-off after the deletion of a failed pod at that time. */
+export const backOffAfter = (last: Delay | undefined, clock_ms: number): Delay => {
+  const hasExpired = last === undefined || clock_ms - last.since_ms > 2 * failedPodBackoff_max_ms
+  return {
+    since_ms: clock_ms,
+    delay_ms: hasExpired ? failedPodBackoff_ms : Math.min(2 * last.delay_ms, failedPodBackoff_max_ms)
+  }
+}
+
 /** The back-offs after a deletion that `finishedDeletion` allows. */
 export const backOffsAfter = (decision: Decision, { clock_ms, pod }: Deletion): ReadonlyArray<BackOff> => {
   const { node, phase } = podNamed(decision.view, pod)!
   if (phase !== "Failed") return decision.backOffs
-  const last = backOffOf(decision, node)
-  const hasExpired = last === undefined || clock_ms - last.since_ms > 2 * failedPodBackoff_max_ms
-  const delay_ms = hasExpired ? failedPodBackoff_ms : Math.min(2 * last.delay_ms, failedPodBackoff_max_ms)
-  const next = { node, observedGeneration: decision.view.observedGeneration, since_ms: clock_ms, delay_ms }
+  const next = {
+    node,
+    observedGeneration: decision.view.observedGeneration,
+    ...backOffAfter(backOffOf(decision, node), clock_ms)
+  }
   return [...decision.backOffs.filter((other) => other.node !== node), next]
 }
 

@@ -79,6 +79,17 @@ const betterReason = (
   return isMuchOlder(created_ms!, sparedCreated_ms!, now_ms) ? "is younger" : undefined
 }
 
+/** Describes each pod that is deleted before the victim. The arguments are those of `wrongVictim`. */
+export const betterVictims = (
+  pods: ReadonlyArray<Pod>, victim: Pod, now_ms: number | undefined, crowdOf: CrowdOf
+): ReadonlyArray<string> => {
+  const ages = new Set(pods.filter(isReady).map(readySince_ms))
+  return pods.flatMap((spared) => {
+    const reason = betterReason(spared, victim, now_ms, crowdOf, ages)
+    return reason === undefined ? [] : `${spared.metadata.name}, which ${reason}`
+  })
+}
+
 /** `now_ms`: the controller's wall clock; absent when clocks disagree. */
 export const wrongVictim = (
   pods: ReadonlyArray<Pod>, victims: ReadonlySet<string>, now_ms: number | undefined, crowdOf: CrowdOf

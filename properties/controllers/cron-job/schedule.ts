@@ -8,6 +8,7 @@ import { keyOf } from "#model/kinds.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
 import { scheduleOf } from "#model/objects/cron-schedule.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, sync_ms, unable_max_ms } from "#properties/history/bounds.ts"
@@ -84,7 +85,7 @@ const monitor = (history: History) => {
 }
 
 /** A recording does not show the controller's time zone, which a CronJob without `timeZone` follows. */
-export const dueJobStarted: Property = { isOurs: true, ...needing(["cronjobs", "resourcequotas", "namespaces", "times"],
+export const dueJobStarted: Property = needing(["cronjobs", "resourcequotas", "namespaces", "times", writersAndFaults],
   leadsTo("cron-job.due-job-started",
     "a CronJob eventually starts a Job for a time that is due, unless Forbid, suspend or its deadline forbids it", [],
-    monitor, ["cronjobs."])) }
+    monitor, ["cronjobs."]))

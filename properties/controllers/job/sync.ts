@@ -19,7 +19,7 @@ import { PendingExpectations } from "#properties/controller/waiting.ts"
 import { checkUncountedPods } from "#properties/controllers/job/uncounted.ts"
 import { BackOffRecords } from "#properties/controllers/job/back-off-record.ts"
 import {
-  ignoresFailures, indexOf, hasOutcomeCondition, isExternallyManaged
+  ignoresFailures, indexOf, hasOutcomeCondition
 } from "#properties/controllers/job/fields.ts"
 import { hasFailed, type Observed, observe, replacesOnlyFailed } from "#properties/controllers/job/observed.ts"
 import { deadline_ms, exceedsBackoffLimit, ruleOf } from "#properties/controllers/job/outcome.ts"
@@ -275,14 +275,5 @@ export const syncs: ReadonlyArray<Property> = [
     ["sync.wrote", "sync.failed"], {
       trust: { taken: "that it wrote or was rejected: its client must have received that response, and every "
         + "response must be reported" }
-    }),
-  always({
-    id: "job.managed-by-respected", says: "the Job controller ignores a Job whose managedBy names another controller",
-    trust: { taken: "that it syncs: its chart allows no write outside a sync, and every response must be reported" },
-    each: "sync.began", while: (_, { entity }) => keyIn("job", entity) !== undefined,
-    check: ({ uid }, { entity, now }) => {
-      const job = now.jobs.known(uid)
-      return job === undefined || !isExternallyManaged(job) || `synced ${entity}, which ${job.spec.managedBy} manages`
-    }
-  })
+    })
 ]

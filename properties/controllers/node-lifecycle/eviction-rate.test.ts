@@ -1,4 +1,4 @@
-/** Full disruption is derived from the committed nodes and from the controller's informer cache. */
+/** Full disruption is derived from the committed nodes alone. */
 import { describe, expect, it } from "vitest"
 import { evictionRate } from "#properties/controllers/node-lifecycle/eviction-rate.ts"
 import { broken, Commits, type Given, named, nodeOf } from "#properties/testing/history.ts"
@@ -10,24 +10,22 @@ const tainted = nodeOf("a", "Unknown", { taints: [{ key: "node.kubernetes.io/unr
   timeAdded: "2026-01-01T00:00:00Z" }] })
 
 const lostAt_ms = 1_000
-const history = (observed_ms: number, taintedAt_ms: number, other = "Unknown") => {
+const history = (taintedAt_ms: number, other = "Unknown") => {
   const commits = new Commits()
   const lines = [leads, commits.put(0, "nodes", nodeOf("a")), commits.put(0, "nodes", nodeOf("b")),
     commits.put(lostAt_ms, "nodes", nodeOf("a", "Unknown")), commits.put(lostAt_ms, "nodes", nodeOf("b", other))]
-  const observed: Given = [observed_ms, leader, { type: "reflector.reported", resource: "nodes",
-    resourceVersion: commits.revision }, "nodes"]
-  return [...lines, observed, commits.put(taintedAt_ms, "nodes", tainted)]
+  return [...lines, commits.put(taintedAt_ms, "nodes", tainted)]
 }
 
 describe("when every zone is fully disrupted", () => {
-  it("a controller that observed it long ago taints no node", () => {
-    expect(broken(property, history(6_000, 127_000))).toContain("Node a was tainted")
+  it("the controller taints no node long afterwards", () => {
+    expect(broken(property, history(132_000))).toContain("Node a was tainted")
   })
-  it("in-flight writes and a controller that has not observed it are exempt", () => {
-    expect(broken(property, history(6_000, 125_000))).toBeUndefined()
-    expect(broken(property, history(100_000, 127_000))).toBeUndefined()
+  it("a write that may be in flight, or based on a lagging cache, is exempt", () => {
+    expect(broken(property, history(120_000))).toBeUndefined()
+    expect(broken(property, history(130_000))).toBeUndefined()
   })
   it("one ready node is enough", () => {
-    expect(broken(property, history(6_000, 500_000, "True"))).toBeUndefined()
+    expect(broken(property, history(500_000, "True"))).toBeUndefined()
   })
 })

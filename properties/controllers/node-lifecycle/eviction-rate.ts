@@ -7,13 +7,14 @@ import type { Line } from "#model/events.ts"
 import { nodeEvictionRate_per_s } from "#model/limits/controllers/node-lifecycle.ts"
 import { fastestClock } from "#model/limits/hardware.ts"
 import type { Node } from "#model/objects/node.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import {
   evictingKeys, inFlight_ms, isCounted, isTaintedByController, labelledZone
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
 import { ControlPlane } from "#properties/history/control-plane.ts"
-import { always, satisfied, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
+import { always, needing, satisfied, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 
 /** The Node that gets its first NoExecute taint from the controller in this event, if any. */
 const taintedBy = (line: Line): Node | undefined => {
@@ -78,6 +79,20 @@ const knownSince_ms = (history: History, { disrupted }: Zones): number | undefin
   const since_ms = Math.max(report.at_ms, leader!.since_ms, ...pauses.map(({ to_ms }) => to_ms))
   return at_ms - since_ms >= inFlight_ms ? since_ms : undefined
 }
+
+/** A new leader may taint a node in its first pass, before it has computed the states of the zones. */
+const spareDisruptedZones = (line: Line, history: History, { disrupted }: Zones): MonitorResult => {
+  const leader = history.processes.leaderOf("kube-controller-manager")
+  if (disrupted === undefined || leader === undefined) return undefined
+  const since_ms = Math.max(disrupted.at_ms, leader.since_ms)
+  const node = taintedBy(line)
+  if (node === undefined || !isCounted(node)) return line.at_ms - since_ms < inFlight_ms ? undefined : satisfied
+  const views = history.views.of(line, { decidedSince_ms: line.at_ms - inFlight_ms })
+  return views.observedUntil_ms("nodes") < since_ms ? writeInFlight
+    : `Node ${node.metadata.name} was tainted at ${line.at_ms} ms, `
+      + `although no node has been ready since ${disrupted.at_ms} ms`
+}
+
 /** Calls `check` for each event with the zones before it, so that a node that becomes ready is still covered. */
 const withZones = <T>(check: (line: Line, history: History, zones: Zones) => T) => (history: History) => {
   history.part(ControlPlane)
@@ -90,18 +105,12 @@ const withZones = <T>(check: (line: Line, history: History, zones: Zones) => T) 
 }
 
 export const evictionRate: ReadonlyArray<Property> = [
-  always("node-lifecycle.taint-rate-limited",
+  needing(["nodes", "processes", writersAndFaults], always("node-lifecycle.taint-rate-limited",
     "nodes get their first NoExecute taint no faster than their zone's eviction rate", [73], isRateLimited,
-    ["nodes.", "elector.acquired", "process.started", "fault.injected"]),
-  always("node-lifecycle.no-taints-in-full-disruption",
+    ["nodes.", "elector.acquired", "process.started", "fault.injected"])),
+  needing(["nodes", "processes", writersAndFaults], always("node-lifecycle.no-taints-in-full-disruption",
     "the node controller taints no node once it has observed that every zone is fully disrupted", [74],
-    withZones((line, history, zones): MonitorResult => {
-      if (zones.disrupted === undefined || committed(line, "nodes") === undefined) return undefined
-      const [node, since_ms] = [taintedBy(line), knownSince_ms(history, zones)]
-      if (node === undefined || !isCounted(node)) return since_ms === undefined ? undefined : satisfied
-      return since_ms === undefined ? writeInFlight : `Node ${node.metadata.name} was tainted at ${line.at_ms} ms, `
-        + `although the controller had known since ${since_ms} ms that no node is ready`
-    }), ["nodes.", "elector.acquired"]),
+    withZones(spareDisruptedZones), ["nodes."])),
   sometimes("node-lifecycle.full-disruption-sustained",
     "the node controller observes for two minutes that every zone is fully disrupted",
     withZones((_, history, zones) => knownSince_ms(history, zones) !== undefined), ["nodes.", "reflector.reported"])

@@ -4,14 +4,20 @@
  */
 import { Iterable } from "effect"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { ordinalOf } from "#model/controllers/stateful-set/view.ts"
+import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Line } from "#model/events.ts"
-import { keyIn } from "#properties/controller/description.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isOver } from "#model/pod/phase.ts"
+import {
+  beginsDeletion, deletionBy, isManagersWrite, type OwnersWrite, writersAndFaults
+} from "#properties/controller/decisions.ts"
 import { recentVersions } from "#properties/controller/recent.ts"
+import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { desires, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
-  about, always, eventually, type MonitorResult, needing, type Property, satisfied, type Violation
+  about, always, eventually, needing, type Property, type Violation
 } from "#properties/property.ts"
 
 const claims = "persistentvolumeclaims"
@@ -52,46 +58,43 @@ const userOf = ({ at_ms, now: { statefulsets } }: History, key: string): Statefu
  * Kubernetes deletes such a claim only through its owner references, and the garbage collector's deletion names the
  * claim's UID. So however stale a controller's cache is, it cannot hit the claim of a later pod or StatefulSet.
  */
-const keepsNeededClaims = (history: History) => {
-  /** The keys that controllers and that other clients have asked to delete. "<namespace>/" stands for a collection. */
-  const [byControllers, byOthers] = [new Set<string>(), new Set<string>()]
-  return (line: Line): MonitorResult => {
-    const { actor, event } = line
-    if (event.type === "request.sent" && event.resource === claims && event.verb.startsWith("delete")) {
-      (event.verb === "delete" && actor.startsWith("controller-manager/") ? byControllers : byOthers).add(event.key)
-    }
-    const change = committed(line, claims)
-    if (change?.type !== "object.updated" || !hasDeletionTimestamp(change.object)
-      || hasDeletionTimestamp(change.previous)) return undefined
-    const { name, namespace, uid } = change.object.metadata
-    const key = `${namespace}/${name}`
-    if (!byControllers.has(key)) return undefined
-    if (byOthers.has(key) || byOthers.has(`${namespace}/`)) return { name: "deleted-by-another-client" }
-    const set = userOf(history, key)
-    return set === undefined || hadOtherOwner(history, uid, set) ? satisfied
-      : about([change.object, set],
-        `a controller deleted the claim ${key}, which the StatefulSet ${set.metadata.name} needs`)
+const neededClaimKept = always({
+  id: "stateful-set.needed-claim-not-deleted", invariants: [86],
+  says: "no controller deletes a claim that a StatefulSet needs, unless the claim has had another owner",
+  each: ["persistentvolumeclaims.updated", "persistentvolumeclaims.deleted"], needs: ["statefulsets", writersAndFaults],
+  while: (_, { history, line }) => beginsDeletion(history, line) && isManagersWrite(history, line)
+    && !history.requests.of(line).some(({ event }) => event.verb === "deletecollection"),
+  check: (claim, { history }) => {
+    const set = userOf(history, keyOf(claim))
+    return set === undefined || hadOtherOwner(history, claim.metadata.uid, set) 
+      || isNamespaceTerminating(history, set.metadata.namespace)
+      || about([claim, set], `was deleted by a controller, although the StatefulSet ${set.metadata.name} needs it`)
   }
+})
+
+/** The keys of the claims that a deletion of the pod gives up, because every view that allows it shows a scale-down. */
+const claimsScaledDown = ({ owner, views }: OwnersWrite<StatefulSet>, pod: Pod): ReadonlyArray<string> => {
+  const ordinal = ordinalOf(pod, owner) ?? -1
+  const states = views.versions("pods", keyOf(pod)).filter((state) => state !== undefined)
+  const isKept = ({ metadata, status }: StatefulSet): boolean => status.observedGeneration === metadata.generation
+    && states.every((state) => !isOver(state) && revisionOf(state) === status.updateRevision)
+  const isScaleDown = views.versions("statefulsets", keyOf(owner)).every((set) =>
+    set?.metadata.uid !== owner.metadata.uid
+    || (desires(set, ordinal) ? isKept(set) : set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete"))
+  return isScaleDown && !desires(owner, ordinal) ? claimKeys(owner, pod.metadata.name) : []
 }
 
 /** A claim that once belongs to its pod is left to the garbage collector, whose own properties cover it. */
 const releasesClaims = (history: History) => {
-  /** By the claim's uid: the StatefulSet, as its controller saw it when it deleted the claim's pod to scale down. */
+  /** By the claim's uid: the StatefulSet when its controller deleted the claim's pod to scale down. */
   const owed = new Map<string, StatefulSet>()
   return {
-    line: ({ actor, entity, event }: Line): void => {
-      if (event.type !== "sync.wrote" || event.verb !== "delete" || event.resource !== "pods") return
-      const key = keyIn("statefulset", entity)
-      const owner = key === undefined ? undefined : history.now.statefulsets.named(key)
-      const began = owner && history.origins.lastSync(owner.metadata.uid)
-      if (began?.actor !== actor) return
-      const set = history.view(actor, "statefulsets", began).get(owner!.metadata.uid)
-      const pod = history.view(actor, "pods", began).get(event.uid)
-      if (set?.spec.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete" || pod === undefined
-        || desires(set, ordinalOf(pod, set)!)) return
-      for (const claim of claimKeys(set, pod.metadata.name)) {
-        const uid = history.view(actor, claims, began).named(claim)?.metadata.uid
-        if (uid !== undefined) owed.set(uid, set)
+    line: (line: Line): void => {
+      const write = deletionBy("statefulsets", history, line)
+      if (write === undefined) return
+      for (const key of claimsScaledDown(write, committed(line, "pods")!.object)) {
+        const [uid, ...others] = new Set(write.views.versions(claims, key).map((claim) => claim?.metadata.uid))
+        if (uid !== undefined && others.length === 0) owed.set(uid, write.owner)
       }
     },
     holds: (): Violation | number => {
@@ -109,14 +112,8 @@ const releasesClaims = (history: History) => {
 }
 
 export const claimProperties: ReadonlyArray<Property> = [
-  claimsCreated,
-  needing(["statefulsets", claims, "informers"], always("stateful-set.needed-claim-not-deleted",
-    "no controller deletes a claim that a StatefulSet needs, unless the claim has had another owner", [86],
-    keepsNeededClaims, ["request.sent", `${claims}.updated`])),
-  needing(["statefulsets", "pods", claims, "informers"], eventually("stateful-set.scaled-down-claim-deleted",
+  claimsCreated, neededClaimKept,
+  needing(["statefulsets", "pods", claims, writersAndFaults], eventually("stateful-set.scaled-down-claim-deleted",
     "with whenScaled: Delete, the claims of a pod that a scale-down removed are gone at quiescence", [],
-    releasesClaims, ["sync.wrote"], {
-      trust: { unchecked: "when its sync began, which selects the cached StatefulSet that is held to have wanted "
-        + "the scale-down" }
-    }))
+    releasesClaims, ["pods.updated", "pods.deleted"]))
 ]

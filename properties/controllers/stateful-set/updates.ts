@@ -1,13 +1,13 @@
 /**
- * Properties of a StatefulSet's deletions, revisions and claims.
+ * Properties of a StatefulSet's revisions and claims.
  * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go, v1.36; invariant 85.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { controllerOf, isSelected } from "#model/controller.ts"
+import { controllerOf } from "#model/controller.ts"
 import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
-import { keyIn } from "#properties/controller/description.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
 import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { predatesUpdate, stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
@@ -18,38 +18,12 @@ const ordinalsOf = (set: StatefulSet): ReadonlyArray<number> =>
   Array.from({ length: set.spec.replicas ?? 1 }, (_, i) => startOf(set) + i)
 const isHealthy = (pod: Pod | undefined): boolean => pod !== undefined && isUp(pod) && !hasDeletionTimestamp(pod)
 
-const orderedDeletion = always({
-  id: "stateful-set.ordered-deletion",
-  says: "an OrderedReady StatefulSet deletes an active pod only when all desired pods are Ready, from the highest down",
-  trust: { taken: "that it deleted the pod: its client must have received that response, and every response must be "
-    + "reported" },
-  invariants: [85], each: "sync.wrote", recalls: ["sync.began"], needs: ["informers", "pods", "statefulsets"],
-  while: ({ resource, verb }, { entity }) =>
-    verb === "delete" && resource === "pods" && keyIn("statefulset", entity) !== undefined,
-  check: ({ uid }, { actor, history, last }) => {
-    const began = last("sync.began")!
-    const set = history.view(actor, "statefulsets", began).get(began.event.uid)
-    const pods = history.view(actor, "pods", began)
-    const pod = pods.get(uid)
-    if (set === undefined || pod === undefined || !isOrdered(set) || !isActive(pod)) return true
-    const [desired, ordinal] = [ordinalsOf(set), ordinalOf(pod, set)!]
-    const unready = desired.find((one) => !isHealthy(pods.named(nameOf(set, one))))
-    if (unready !== undefined) return `deleted ${pod.metadata.name} while ${nameOf(set, unready)} was not Ready`
-    // The sync has released the pods that the selector no longer matches.
-    const members = pods.by("owner", set.metadata.uid).filter((other) => isSelected(set.spec.selector, other))
-    const higher = members.find((other) => (ordinalOf(other, set) ?? 0) > ordinal
-      && (desired.includes(ordinal) ? revisionOf(other) === revisionOf(pod)
-        : !desired.includes(ordinalOf(other, set)!)))
-    return higher === undefined || `deleted ${pod.metadata.name} before ${higher.metadata.name}`
-  }
-})
-
 const imagesOf = ({ spec }: Pick<PodTemplate, "spec">): string => spec.containers.map(({ image }) => image).join(", ")
 
-/** In a real cluster an admission webhook may change the images. */
-const podMatchesRevision: Property = { isOurs: true, ...always({
+/** In a recorded cluster an admission webhook may change the images. */
+const podMatchesRevision = always({
   id: "stateful-set.pod-matches-revision", says: "a StatefulSet's pod has the images of the revision in its label",
-  each: "pods.created", needs: ["statefulsets", "controllerrevisions"],
+  each: "pods.created", needs: ["statefulsets", "controllerrevisions", writersAndFaults],
   while: (pod, { history }) => setOf(history, pod) !== undefined,
   check: (pod, { now }) => {
     const revision = now.controllerrevisions.named(`${pod.metadata.namespace}/${revisionOf(pod)}`)
@@ -57,7 +31,7 @@ const podMatchesRevision: Property = { isOurs: true, ...always({
     const expected = imagesOf((revision.data as unknown as { spec: { template: PodTemplate } }).spec.template)
     return imagesOf(pod) === expected || `runs ${imagesOf(pod)}, but its revision ${revisionOf(pod)} has ${expected}`
   }
-}) }
+})
 
 const outdatedPodReplaced = eventually({
   id: "stateful-set.outdated-pod-replaced",
@@ -105,4 +79,4 @@ const claimsFollowPolicy = eventually({
 })
 
 export const updateProperties: ReadonlyArray<Property> =
-  [orderedDeletion, podMatchesRevision, outdatedPodReplaced, claimsFollowPolicy]
+  [ podMatchesRevision, outdatedPodReplaced, claimsFollowPolicy]

@@ -25,7 +25,11 @@ export const componentOf = ({ parts }: Pick<Bug, "parts">): Component | undefine
 }
 
 /** These follow the process that relays the requests of an external client. A hidden component has no such relay. */
-const ofRelay = [...byComponent.client!.map(({ id }) => id), "cluster.inactive-process-silent"]
+const ofRelay = [
+  ...byComponent.client!.map(({ id }) => id),
+  "cluster.inactive-process-silent",
+  "cluster.no-pending-requests"
+]
 /** A run with an external process has no core phase. */
 const omitted = [...ofRelay, "cluster.core-available"]
 

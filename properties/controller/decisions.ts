@@ -1,0 +1,161 @@
+/**
+ * What the properties share that check a controller's writes from the outside: which controller made a commit, and
+ * what it can have known then beside its caches.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { controllerOf, isSelected } from "#model/controller.ts"
+import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
+import type { Line } from "#model/events.ts"
+import { type ApiObject, keyOf, kinds, type Objects, type Resource } from "#model/kinds.ts"
+import type { LabelSelector } from "#model/objects/metadata.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isOver } from "#model/pod/phase.ts"
+import { objectsOf } from "#properties/controller/description.ts"
+import { type History, isChange } from "#properties/history.ts"
+import { viewLag_ms } from "#properties/history/bounds.ts"
+import { writerOf } from "#properties/history/clients.ts"
+import type { PossibleViews } from "#properties/history/possible-views.ts"
+import type { Stored } from "#properties/history/store.ts"
+
+/** Only the traces of Plimsoll's own API server name the writers and the faults, which bound the views. */
+export const writersAndFaults = "faults"
+
+/** True if the controller manager, or the process that replaces it, is known to have made the commit. */
+export const isManagersWrite = (history: History, line: Line): boolean =>
+  writerOf(line) !== undefined && history.views.isBy(line, "controller-manager")
+
+/** True if the change marks an object as terminating, or removes one that was not. */
+export const beginsDeletion = ({ now }: History, line: Line): boolean => {
+  const { event } = line
+  if (event.type === "object.updated")
+    return hasDeletionTimestamp(event.object) && !hasDeletionTimestamp(event.previous)
+  const before = event.type === "object.deleted" ? now[event.resource as Resource].before(line)?.object : undefined
+  return before !== undefined && !hasDeletionTimestamp(before)
+}
+
+/** A creation or deletion of a dependent by the controller of its owner. */
+export interface OwnersWrite<Owner> {
+  /** The owner's latest state, even if it has been deleted. */
+  readonly owner: Owner
+  readonly views: PossibleViews
+}
+
+const ownerOfKind = <R extends Resource>({ now }: History, of: R, dependent: ApiObject): Objects[R] | undefined => {
+  const reference = controllerOf(dependent)
+  if (reference?.kind !== kinds[of].kind) return undefined
+  return objectsOf(now, of).known(reference.uid) as Objects[R] | undefined
+}
+
+export const creationBy = <R extends Resource>(
+  of: R,
+  history: History,
+  line: Line
+): OwnersWrite<Objects[R]> | undefined => {
+  const owner = line.event.type === "object.created" ? ownerOfKind(history, of, line.event.object) : undefined
+  if (owner === undefined || !isManagersWrite(history, line)) return undefined
+  return { owner, views: history.views.of(line, { isUntilCommit: true }) }
+}
+
+/** The node lifecycle controller and the pod garbage collector set this condition before they delete a running pod. */
+export const isDisrupted = ({ status }: Pod): boolean =>
+  status.conditions?.some(({ type }) => type === "DisruptionTarget") === true
+
+const mayBeCollected = ({ limits, now }: History, views: PossibleViews, pod: Pod): boolean => {
+  if (isDisrupted(pod)) return true
+  if (!isOver(pod)) return false
+  return (
+    views.versions("nodes", pod.spec.nodeName ?? "").includes(undefined) ||
+    now.pods.all().length >= limits.terminatedPods_max
+  )
+}
+
+/**
+ * A request does not name its controller. So this is undefined whenever another one may have deleted the object: the
+ * garbage collector, the namespace controller, or one that evicts or collects pods. A deletion names no UID, so every
+ * recent object of that name counts.
+ */
+export const deletionBy = <R extends Resource>(
+  of: R,
+  history: History,
+  line: Line
+): OwnersWrite<Objects[R]> | undefined => {
+  const { event } = line
+  if (!isChange(event) || !beginsDeletion(history, line) || !isManagersWrite(history, line)) return undefined
+  const object = event.object as ApiObject
+  const { namespace = "" } = object.metadata
+  const owner = ownerOfKind(history, of, object)
+  const named = objectsOf(history.now, of).named(`${namespace}/${controllerOf(object)?.name}`)
+  if (owner === undefined || named !== owner || hasDeletionTimestamp(named)) return undefined
+  const views = history.views.of(line, { isUntilCommit: true })
+  if (views.versions("namespaces", namespace).some((one) => one === undefined || hasDeletionTimestamp(one)))
+    return undefined
+  const states = views.versions(event.resource as Resource, keyOf(object)).filter((state) => state !== undefined)
+  if (states.some((state) => controllerOf(state)?.uid !== named.metadata.uid)) return undefined
+  if (event.resource === "pods" && states.some((pod) => mayBeCollected(history, views, pod as Pod))) return undefined
+  return { owner, views }
+}
+
+/** For the `only` of a read: the pods that the owner controls or may adopt. */
+export const isClaimable =
+  (owner: ApiObject) =>
+  (pod: Pod): boolean =>
+    pod.metadata.namespace === owner.metadata.namespace &&
+    (controllerOf(pod)?.uid ?? owner.metadata.uid) === owner.metadata.uid
+
+/** Returns true if `check` does for the pods that the owner has, before or after it adopts the orphans in the view. */
+export const withPodsOf = <Rejection>(
+  owner: ApiObject,
+  selector: LabelSelector,
+  pods: Stored["pods"],
+  check: (owned: ReadonlyArray<Pod>) => true | Rejection
+): true | Rejection => {
+  const owned = pods.by("owner", owner.metadata.uid).filter((pod) => isSelected(selector, pod))
+  const result = check(owned)
+  if (result === true) return true
+  const orphans = pods
+    .by("namespace", owner.metadata.namespace ?? "")
+    .filter((pod) => controllerOf(pod) === undefined && !hasDeletionTimestamp(pod) && isSelected(selector, pod))
+  return (orphans.length > 0 && check([...owned, ...orphans]) === true) || result
+}
+
+export interface WallPeriod {
+  readonly from_ms: number
+  readonly to_ms: number
+}
+
+/** The Unix times at which the controller can have read its clock. Unbounded once a clock has been disturbed. */
+export const wallPeriodOf = (
+  { at_ms, epoch_ms, faultFree }: History,
+  views: PossibleViews,
+  resource: Resource
+): WallPeriod => {
+  if (!faultFree.doClocksAgree) return { from_ms: -Infinity, to_ms: Infinity }
+  // The clock of an external process may be slightly ahead of the simulator's.
+  return { from_ms: epoch_ms + views.observedUntil_ms(resource), to_ms: epoch_ms + at_ms + viewLag_ms }
+}
+
+/** One time of the period for each set of pods that can be available together, the latest first. */
+export const availabilityTimes = (
+  { from_ms, to_ms }: WallPeriod,
+  pods: ReadonlyArray<Pod>,
+  minReadySeconds = 0
+): ReadonlyArray<number> => {
+  if (minReadySeconds === 0) return [to_ms]
+  const lastUnavailable_ms = pods.map((pod) => readySince_ms(pod) + 1_000 * minReadySeconds - 1)
+  return [to_ms, ...new Set(lastUnavailable_ms.filter((time_ms) => time_ms >= from_ms && time_ms < to_ms))]
+}
+
+/** Returns true if `check` does for some option, and otherwise its result for the first. There must be an option. */
+export const forSome = <Option, Rejection>(
+  options: ReadonlyArray<Option>,
+  check: (option: Option) => true | Rejection
+): true | Rejection => {
+  const first = check(options[0]!)
+  return first === true || options.slice(1).some((option) => check(option) === true) || first
+}
+
+/**
+ * The message for a write that no view allows. `requirement` is a condition of the model that the newest view violates.
+ */
+export const inNoView = (what: string, requirement: string): string =>
+  `${what}, but no view that its controller could have had allows that. In the newest, it requires that ${requirement}`

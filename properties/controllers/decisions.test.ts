@@ -1,0 +1,212 @@
+/** Each property that checks a controller's writes from the outside, on a correct and on a wrong trace. */
+import { expect, it } from "vitest"
+import { epoch_ms } from "#model/limits.ts"
+import { timeOf } from "#model/objects/time.ts"
+import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+
+/** By then, every view has the objects that were written at the start. */
+const late_ms = 60_000
+const labels = { app: "web" }
+const selector = { matchLabels: labels }
+const containers = [{ name: "main", image: "server:1" }]
+const template = { metadata: { labels }, spec: { containers } }
+const creationTimestamp = timeOf(epoch_ms)
+const running = {
+  phase: "Running",
+  conditions: [{ type: "Ready", status: "True", lastTransitionTime: creationTimestamp }]
+}
+const unready = { phase: "Running", conditions: [] }
+
+const podOf = (kind: string, name: string, status: object = running, meta: object = {}) =>
+  objectOf(
+    "Pod",
+    name,
+    { spec: { containers, nodeName: "one" }, status },
+    { ...ownedBy(kind, "web"), labels, creationTimestamp, ...meta }
+  )
+const terminating = (pod: ReturnType<typeof podOf>) => ({
+  ...pod,
+  metadata: { ...pod.metadata, deletionTimestamp: creationTimestamp, deletionGracePeriodSeconds: 30 }
+})
+const cluster = () => new Outcomes().put(0, "nodes", objectOf("Node", "one"))
+
+const replicaSet = (replicas: number) => objectOf("ReplicaSet", "web", { spec: { replicas, selector, template } })
+const replicationController = (replicas: number) =>
+  objectOf("ReplicationController", "web", { spec: { replicas, selector: labels, template } })
+const replicated = [
+  ["replica-set", "ReplicaSet", "replicasets", replicaSet],
+  ["replication-controller", "ReplicationController", "replicationcontrollers", replicationController]
+] as const
+
+const statefulSet = (replicas: number) =>
+  objectOf("StatefulSet", "web", {
+    spec: { replicas, selector, template, podManagementPolicy: "OrderedReady", updateStrategy: { type: "OnDelete" } }
+  })
+const daemonSet = objectOf(
+  "DaemonSet",
+  "web",
+  { spec: { selector, template, updateStrategy: { type: "OnDelete" } }, status: { observedGeneration: 1 } },
+  { annotations: { "deprecated.daemonset.template.generation": "1" } }
+)
+const failedDaemon = (name: string) =>
+  podOf("DaemonSet", name, { phase: "Failed" }, { labels: { ...labels, "pod-template-generation": "1" } })
+const finishedJob = (name: string, started_ms: number) =>
+  objectOf(
+    "Job",
+    name,
+    { status: { startTime: timeOf(epoch_ms + started_ms), conditions: [{ type: "Complete", status: "True" }] } },
+    ownedBy("CronJob", "web")
+  )
+const tracked = { finalizers: ["batch.kubernetes.io/job-tracking"] }
+const sliceOf = (name: string, pod: string) =>
+  objectOf(
+    "EndpointSlice",
+    name,
+    { addressType: "IPv4", endpoints: [{ addresses: ["10.0.0.2"], targetRef: { uid: pod } }] },
+    {
+      ...ownedBy("Service", "web"),
+      labels: {
+        "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+        "kubernetes.io/service-name": "web"
+      }
+    }
+  )
+
+type Case = [id: string, message: string, trace: (isCorrect: boolean) => Outcomes]
+
+const replicaCases = replicated.flatMap(([component, kind, resource, setOf]): Array<Case> => [
+  [
+    `${component}.creates-only-missing-pods`,
+    "its 1 other active pods are fewer than its 1 replicas",
+    (isCorrect) =>
+      cluster()
+        .put(0, resource, setOf(isCorrect ? 2 : 1))
+        .write(late_ms, "create", "pods", podOf(kind, "a"))
+        .write(late_ms + 1, "create", "pods", podOf(kind, "b"))
+  ],
+  [
+    `${component}.creates-only-missing-pods`,
+    "fewer than its 0 replicas",
+    // A cache may lack a change that has only just been committed.
+    (isCorrect) =>
+      cluster()
+        .put(0, resource, setOf(1))
+        .put(isCorrect ? late_ms - 10 : 1, resource, setOf(0))
+        .write(late_ms, "create", "pods", podOf(kind, "a"))
+  ],
+  [
+    `${component}.deletes-only-surplus-pods`,
+    "the surplus of 1 is taken from",
+    (isCorrect) =>
+      cluster()
+        .put(0, resource, setOf(1))
+        .put(0, "pods", podOf(kind, "a"), podOf(kind, "b", unready))
+        .write(late_ms, "delete", "pods", isCorrect ? podOf(kind, "b", unready) : podOf(kind, "a"))
+  ]
+])
+
+const cases: Array<Case> = [
+  ...replicaCases,
+  [
+    "stateful-set.new-pod-follows-partition",
+    "the pods of all lower desired ordinals are healthy",
+    (isCorrect) =>
+      cluster()
+        .put(0, "statefulsets", statefulSet(2))
+        .put(0, "pods", podOf("StatefulSet", "web-0", isCorrect ? running : unready))
+        .write(late_ms, "create", "pods", podOf("StatefulSet", "web-1"))
+  ],
+  [
+    "stateful-set.ordered-deletion",
+    "no surplus pod has a higher ordinal",
+    (isCorrect) =>
+      cluster()
+        .put(0, "statefulsets", statefulSet(0))
+        .put(0, "pods", podOf("StatefulSet", "web-0"), podOf("StatefulSet", "web-1"))
+        .write(late_ms, "delete", "pods", terminating(podOf("StatefulSet", isCorrect ? "web-1" : "web-0")))
+  ],
+  [
+    "stateful-set.ordered-deletion",
+    "event.isForced is false",
+    (isCorrect) => {
+      const pod = podOf("StatefulSet", "web-0")
+      const outcomes = cluster().put(0, "statefulsets", statefulSet(0)).put(0, "pods", pod)
+      if (!isCorrect) return outcomes.write(late_ms, "delete", "pods", pod)
+      return outcomes.write(late_ms, "delete", "pods", terminating(pod))
+    }
+  ],
+  [
+    "daemon-set.failed-pod-backoff-respected",
+    "expected a back-off of 4000 ms",
+    (isCorrect) => {
+      const outcomes = cluster().put(0, "daemonsets", daemonSet)
+      for (const [index, waited_ms] of [0, 1_000, 3_000, isCorrect ? 7_000 : 3_010].entries()) {
+        const pod = failedDaemon(`web-${index}`)
+        outcomes.put(late_ms + waited_ms, "pods", pod).write(late_ms + waited_ms, "delete", "pods", pod)
+      }
+      return outcomes
+    }
+  ],
+  [
+    "cron-job.job-deleted-only-by-policy",
+    "as their history limit",
+    (isCorrect) => {
+      const jobs = [finishedJob("old", 0), finishedJob("new", 1_000)]
+      const spec = { schedule: "0 0 1 6 *", concurrencyPolicy: "Allow", successfulJobsHistoryLimit: 1 }
+      return cluster()
+        .put(0, "cronjobs", objectOf("CronJob", "web", { spec }, { creationTimestamp }))
+        .put(0, "jobs", ...jobs)
+        .write(late_ms, "delete", "jobs", jobs[isCorrect ? 0 : 1])
+    }
+  ],
+  [
+    "job.deletes-only-surplus-pods",
+    "the Job has more active pods than it wants",
+    (isCorrect) =>
+      cluster()
+        .put(0, "jobs", objectOf("Job", "web", { spec: { selector, parallelism: isCorrect ? 0 : 1 } }))
+        .put(0, "pods", podOf("Job", "a", running, tracked))
+        .write(late_ms, "patch", "pods", podOf("Job", "a"))
+        .write(late_ms + 1, "delete", "pods", podOf("Job", "a"))
+  ],
+  [
+    "job.managed-by-respected",
+    "example.com/queue manages web",
+    (isCorrect) =>
+      cluster()
+        .put(0, "jobs", objectOf("Job", "web", { spec: isCorrect ? {} : { managedBy: "example.com/queue" } }))
+        .write(late_ms, "create", "pods", podOf("Job", "a"))
+  ],
+  [
+    "garbage-collector.finalizes-after-dependents",
+    "still depends on it",
+    (isCorrect) => {
+      const owner = objectOf("ReplicaSet", "web", {}, { deletionTimestamp: creationTimestamp, finalizers: ["orphan"] })
+      return cluster()
+        .put(0, "replicasets", owner)
+        .put(0, "pods", podOf("ReplicaSet", "a", running, isCorrect ? { ownerReferences: [] } : {}))
+        .write(late_ms, "remove", "replicasets", owner)
+    }
+  ],
+  [
+    "endpoint-slice.written-only-for-owner",
+    "its owner is the Service default/web",
+    (isCorrect) =>
+      cluster()
+        .put(0, "services", objectOf("Service", "web", {}, isCorrect ? {} : { uid: "recreated" }))
+        .write(late_ms, "create", "endpointslices", sliceOf("web-a", "a"))
+  ],
+  [
+    "endpoint-slice.no-redundant-slice",
+    "web-a does not make it redundant",
+    (isCorrect) =>
+      cluster()
+        .write(late_ms, "create", "endpointslices", sliceOf("web-a", "a"))
+        .write(late_ms + 1, "create", "endpointslices", sliceOf("web-b", isCorrect ? "b" : "a"))
+  ]
+]
+
+it.each(cases)("%s reports: %s", (id, message, trace) => {
+  expect(trace(true).check(id)).toBe("held")
+  expect(trace(false).check(id)).toContain(message)
+})
