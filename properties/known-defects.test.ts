@@ -105,8 +105,8 @@ it("a DaemonSet's stale count is known only in a recording, if a NoSchedule tain
     const outcomes = new Outcomes({ isRecording }).put(0, "nodes", objectOf("Node", "one"))
       .put(0, "pods", objectOf("Pod", "agent-1", { spec: { nodeName: "one" } }, ownedBy("DaemonSet", "agent")))
       .put(1_000, "nodes", objectOf("Node", "one", { spec: { taints: [{ key: "busy", effect: "NoSchedule" }] } }))
-    return outcomes.put(at_ms, "daemonsets", objectOf("DaemonSet", "agent", { spec: { template: {} }, status }))
-      .check("daemon-set.converges")
+    const agent = objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } }, status })
+    return outcomes.put(at_ms, "daemonsets", agent).check("daemon-set.converges")
   }
   expect(tainted(1_000, true)).toBe("taint-not-synced")
   expect(tainted(60_000, true)).toContain("desiredNumberScheduled 1, expected 0")

@@ -43,6 +43,8 @@ describe("a simulated component that does harm", () => {
       { statefulSet: { podFor: (set, ordinal, _, update) => newPod(set, ordinal, update) } }],
     ["daemon-set.max-unavailable-respected", "maxUnavailable", agent("server:1"), { daemonSet: { roll: (census) =>
       ({ create: [], delete: everyPod(census).filter((pod) => !census.isUpdated(pod)) }) } }],
+    ["daemon-set.availability-kept", "no view", agent("server:1", { minReadySeconds: 5 }),
+      { daemonSet: { roll: (census) => ({ create: [], delete: everyPod(census).filter(census.isAvailable) }) } }],
     ["daemon-set.unready-old-pod-replaced", "keeps the outdated pod", agent("missing/server:1"),
       { daemonSet: { roll: (census) => ({ create: [], delete: roll(census).delete.filter(census.isAvailable) }) } }],
     ["cluster.deletion-justified", "no recent state of the cluster gives a reason",

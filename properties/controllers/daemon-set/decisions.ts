@@ -105,25 +105,27 @@ const creationAllowed = always({
 })
 
 const deletionRules = [...managing.deletions, ...rolling.deletions]
-const deletionAllowed = always({
-  id: "daemon-set.max-unavailable-respected",
-  aliases: ["daemon-set.availability-kept"],
-  says:
-    "a DaemonSet deletes a pod only if it is misplaced, finished, a duplicate, " +
-    "superseded, or outdated within maxUnavailable",
-  invariants: [87],
-  each: ["pods.updated", "pods.deleted"],
-  needs,
-  while: (_, { history, line }) => deletionBy("daemonsets", history, line) !== undefined,
-  check: ({ metadata: { name } }, { history, line }) => {
-    const write = deletionBy("daemonsets", history, line)!
-    const unobserved = ownDeletions(history, write)
-    return checkInViews(history, write, "was deleted", ({ decision, pods }) => {
-      const deletions = unobserved(pods).map(({ metadata }) => metadata.name)
-      return unmetRequirement(deletionRules, { ...decision, deletions }, { pod: name, clock_ms: 0 })
-    })
-  }
-})
+
+const deletionAllowed = (id: string, says: string, concerns: (pod: Pod, set: DaemonSet) => boolean): Property =>
+  always({
+    id,
+    says,
+    invariants: [87],
+    each: ["pods.updated", "pods.deleted"],
+    needs,
+    while: (pod, { history, line }) => {
+      const write = deletionBy("daemonsets", history, line)
+      return write !== undefined && concerns(pod, write.owner)
+    },
+    check: ({ metadata: { name } }, { history, line }) => {
+      const write = deletionBy("daemonsets", history, line)!
+      const unobserved = ownDeletions(history, write)
+      return checkInViews(history, write, "was deleted", ({ decision, pods }) => {
+        const deletions = unobserved(pods).map(({ metadata }) => metadata.name)
+        return unmetRequirement(deletionRules, { ...decision, deletions }, { pod: name, clock_ms: 0 })
+      })
+    }
+  })
 
 /** True if only `finishedDeletion` can allow the deletion, in every view and for one observedGeneration. */
 const isFailedPodsDeletion = ({ now }: History, { owner, views }: Write, pod: Pod): boolean =>
@@ -180,7 +182,16 @@ const respectsBackOff = (history: History) => {
 
 export const decisions: ReadonlyArray<Property> = [
   creationAllowed,
-  deletionAllowed,
+  deletionAllowed(
+    "daemon-set.max-unavailable-respected",
+    "a DaemonSet deletes an outdated pod for its update only within maxUnavailable",
+    (pod, set) => !isUpdated(set, undefined, pod)
+  ),
+  deletionAllowed(
+    "daemon-set.availability-kept",
+    "a DaemonSet deletes a pod only if it is misplaced, finished, a duplicate, superseded, or due for its update",
+    () => true
+  ),
   needing(
     ["daemonsets", "pods", "nodes", writersAndFaults],
     always(

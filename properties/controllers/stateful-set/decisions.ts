@@ -77,9 +77,26 @@ const checkInViews = (
 
 const needs = ["statefulsets", "controllerrevisions", writersAndFaults] as const
 
+const noCreationWhileTerminating = always({
+  id: "stateful-set.no-creation-while-terminating",
+  says: "a StatefulSet that is being deleted creates no pod",
+  each: "pods.created",
+  needs: ["statefulsets", writersAndFaults],
+  while: (_, { history, line }) => creationBy("statefulsets", history, line) !== undefined,
+  check: (_, { history, line }) => {
+    const { owner, views } = creationBy("statefulsets", history, line)!
+    return (
+      views
+        .versions("statefulsets", keyOf(owner))
+        .some((set) => set?.metadata.uid === owner.metadata.uid && !hasDeletionTimestamp(set)) ||
+      inNoView("was created", "the StatefulSet exists and is not terminating")
+    )
+  }
+})
+
 const creationAllowed = always({
   id: "stateful-set.new-pod-follows-partition",
-  aliases: ["stateful-set.no-creation-while-terminating"],
+
   says:
     "a live StatefulSet creates a pod only for a vacant desired ordinal, in order, with " +
     "its claims and the revision for that ordinal",
@@ -174,4 +191,9 @@ const currentPodKept = always({
   }
 })
 
-export const decisions: ReadonlyArray<Property> = [creationAllowed, deletionAllowed, currentPodKept]
+export const decisions: ReadonlyArray<Property> = [
+  noCreationWhileTerminating,
+  creationAllowed,
+  deletionAllowed,
+  currentPodKept
+]

@@ -131,7 +131,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "pravega/zookeeper-operator#410, Percona K8SPSMDB-590 (Sieve)",
   mechanism: "the controller creates pods for a StatefulSet that is being deleted, which garbage collection then hides",
   violates: ["L-LEAK"],
-  names: ["stateful-set.new-pod-follows-partition"],
+  names: ["stateful-set.no-creation-while-terminating"],
   parts: { statefulSet: { act: (sync, input, services) => {
     const { deletionTimestamp: _, ...metadata } = input.object.metadata
     return act(sync, { ...input, object: { ...input.object, metadata } }, services)
