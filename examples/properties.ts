@@ -32,3 +32,15 @@ export const hasNode = eventually({
   check: ({ spec: { nodeName = "" } }, { now }) =>
     now.nodes.named(nodeName) !== undefined || `runs on ${nodeName}, which does not exist`
 })
+
+export const avoidsCordon = always({
+  id: "mine.avoids-cordon",
+  says: "the scheduler binds no pod to a node that it knows to be cordoned",
+  each: "pods.updated",
+  needs: ["nodes"],
+  while: (pod, { history, line, previous }) =>
+    pod.spec.nodeName !== previous.spec.nodeName && history.views.isBy(line, "scheduler"),
+  check: ({ spec: { nodeName = "" } }, { history, line }) =>
+    history.views.of(line).allow({ nodes: {} }, ({ nodes }) =>
+      nodes.named(nodeName)?.spec.unschedulable !== true || `was bound to ${nodeName}, which is cordoned`)
+})

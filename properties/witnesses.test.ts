@@ -220,7 +220,8 @@ it.each(traces)("%s reports: %s", (id, message, trace) => {
 })
 
 it("a CronJob must drop a deleted Job from its active list", () => {
-  const listed = new Outcomes().put(0, "jobs", job(0)).put(0, "cronjobs", cron({}, [{ name: "cron-0", uid: "cron-0" }]))
+  const { name, uid } = job(0).metadata
+  const listed = new Outcomes().put(0, "jobs", job(0)).put(0, "cronjobs", cron({}, [{ name, uid }]))
   expect(listed.check("cron-job.history-limited")).toBe("untested")
-  expect(listed.drop(1, "jobs", job(0)).check("cron-job.history-limited")).toContain("lists the deleted Job cron-0")
+  expect(listed.drop(1, "jobs", job(0)).check("cron-job.history-limited")).toContain(`lists the deleted Job ${name}`)
 })

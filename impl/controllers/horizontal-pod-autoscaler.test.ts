@@ -4,11 +4,12 @@ import { make } from "#impl/client.ts"
 import { build } from "#impl/cluster.ts"
 import { Past } from "#impl/controllers/horizontal-pod-autoscaler/behavior.ts"
 import { contradicts, recommend } from "#impl/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import { recommendationOf } from "#model/controllers/horizontal-pod-autoscaler/recommendation.ts"
+import { metricsOf, viewOf } from "#model/controllers/horizontal-pod-autoscaler/view.ts"
 import {
   defaultHorizontalPodAutoscaler, validateHorizontalPodAutoscaler
 } from "#model/objects/horizontal-pod-autoscaler.ts"
 import { timeOf } from "#model/objects/time.ts"
-import { proposalOf } from "#properties/controllers/horizontal-pod-autoscaler/arithmetic.ts"
 import { properties } from "#properties/all.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 
@@ -79,7 +80,8 @@ it.each([
     containers: [{ name: "main", cpu_m: 200, memory_bytes: 0 }, { name: "proxy", cpu_m: 10, memory_bytes: 0 }] }))
   const observed = { spec: autoscaler({ metrics: [metric] }).spec, current, pods, samples, wall_ms: 60_000 }
   expect(recommend(metric, { ...observed, contradicts })).toMatchObject({ replicas })
-  expect(proposalOf(observed)).toBe(replicas)
+  const metrics = metricsOf(observed.spec, pods, samples, observed.wall_ms)
+  expect(recommendationOf(viewOf(observed.spec, current), metrics)).toBe(replicas)
 })
 
 it.each([

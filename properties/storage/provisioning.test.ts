@@ -2,7 +2,8 @@
 import { expect, it } from "vitest"
 import { driver, provisionedBy } from "#model/objects/volume-constants.ts"
 import { properties } from "#properties/all.ts"
-import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
+import { broken, Commits, named } from "#properties/testing/history.ts"
+import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const object = (name, fields, metadata = {}) => ({ metadata: { name, uid: name, ...metadata }, ...fields })
 
@@ -41,17 +42,14 @@ it("a volume may be reachable only where its class allows", () => {
 
 it("an ephemeral claim must match its template", () => {
   const createdWith = (storageClassName) => {
-    const commits = new Commits()
     const volumes = [{ name: "tmp", ephemeral: { volumeClaimTemplate: { spec: { storageClassName: "fast" } } } }]
-    const ownerReferences = [{ uid: "pod", controller: true, blockOwnerDeletion: true }]
-    const sync = (event) => [2, "controller-manager/0", event, "ephemeral_volume:default/web"]
-    return broken(named(properties, "ephemeral-volume.claim-matches-template"), [
-      commits.put(1, "pods", podOf("web", "pod", { volumes })),
-      sync({ type: "sync.began", uid: "pod" }),
-      commits.put(2, "persistentvolumeclaims", object("web-tmp", { spec: { storageClassName } }, { ownerReferences })),
-      sync({ type: "sync.wrote", verb: "create", resource: "persistentvolumeclaims", uid: "web-tmp" })
-    ])
+    const ownerReferences = [{ kind: "Pod", uid: "web", controller: true, blockOwnerDeletion: true }]
+    const claim = objectOf("PersistentVolumeClaim", "web-tmp", { spec: { storageClassName } }, { ownerReferences })
+    return new Outcomes()
+      .put(1, "pods", objectOf("Pod", "web", { spec: { containers: [], volumes } }))
+      .write(2, "create", "persistentvolumeclaims", claim)
+      .check("ephemeral-volume.claim-matches-template")
   }
-  expect(createdWith("fast")).toBeUndefined()
+  expect(createdWith("fast")).toBe("held")
   expect(createdWith("slow")).toContain("spec.storageClassName")
 })

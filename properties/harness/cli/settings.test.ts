@@ -18,8 +18,9 @@ it("yields to the command line, and leaves other modes alone", async () => {
   const config = "plimsoll.yaml"
   expect(await completed({})).toEqual({ config, kustomize: ["prod"], runs: 3, seed: 2 })
   expect(await completed({ filename: ["a"], runs: 0 })).toEqual({ config, filename: ["a"], runs: 0, seed: 2 })
-  for (const given of [{ about: "etcd" }, { filename: ["a"], command: ["b"] }])
-    expect(await completed(given)).toEqual(given)
+  expect(await completed({ about: "etcd" })).toEqual({ about: "etcd" })
+  // The check of a controller reads the file for its waivers, and takes no flag from it.
+  expect(await completed({ filename: ["a"], command: ["b"] })).toEqual({ config, filename: ["a"], command: ["b"] })
 })
 
 it.each([
