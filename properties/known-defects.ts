@@ -83,7 +83,7 @@ export const hostPortForgotten: KnownDefect = {
 
 /** The simulator has none of these, so they exempt nothing in a simulated run. */
 export const notSimulated: ReadonlyArray<KnownDefect> =
-  [noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored]
+  [noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored, hostPortForgotten]
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
