@@ -95,7 +95,8 @@ export class VirtualClock implements Clock {
   onHost<A>(work: () => Promise<A>): Promise<A> {
     if (this.#isStopped) return work()
     return new Promise((resolve, reject) => {
-      this.#hostWork.push(() => work().then(resolve, reject))
+      // The work may close connections. Their handlers must run before the caller goes on, however fast the host is.
+      this.#hostWork.push(() => work().finally(finishedImmediates).then(resolve, reject))
       this.#running ??= this.#run()
     })
   }

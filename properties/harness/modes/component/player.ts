@@ -1,5 +1,4 @@
 /** Plays one run against the external processes. What goes in and comes out is plain data, so a worker can do it. */
-import { createHash } from "node:crypto"
 import { basename, dirname } from "node:path"
 import { Effect } from "effect"
 import type { Line } from "#model/events.ts"
@@ -80,6 +79,16 @@ export const profileNames = Object.keys(profiles) as ReadonlyArray<Profile>
 
 const isOfRelay = (fault: Fault): boolean => "process" in fault && relays.some((relay) => relay === fault.process)
 
+const shownEvent_max = 400
+
+const firstDifference = (first: ReadonlyArray<string>, second: ReadonlyArray<string>): string | undefined => {
+  const longer = first.length > second.length ? first : second
+  const index = longer.findIndex((_, position) => first[position] !== second[position])
+  if (index < 0) return undefined
+  const shown = (events: ReadonlyArray<string>): string => events[index]?.trim().slice(0, shownEvent_max) ?? "none"
+  return `two runs of the same input differ at event ${index + 1}: ${shown(first)} and ${shown(second)}`
+}
+
 export class Player {
   readonly #cast: Cast
   readonly #choice: Choice
@@ -93,19 +102,19 @@ export class Player {
   /** Rejects with BadInput or Stalled. */
   async play(task: Task, signal: AbortSignal, onEvent?: (line: Line) => void): Promise<Outcome> {
     if (task.selfCheck !== true) return this.#playOnce(task, signal, onEvent)
-    const first = await this.#digested(task, signal)
-    const second = await this.#digested({ source: first.outcome.input }, signal)
+    const first = await this.#recorded(task, signal)
+    const second = await this.#recorded({ source: first.outcome.input }, signal)
     if (signal.aborted) return { ...first.outcome, isInterrupted: true }
-    if (first.digest === second.digest) return first.outcome
-    const message = `the same input gave ${first.digest} and ${second.digest}`
+    const message = firstDifference(first.events, second.events)
+    if (message === undefined) return first.outcome
     const violations = [...first.outcome.violations, internalFailure("plimsoll.nondeterministic", message, 0)]
     return { ...first.outcome, violations }
   }
 
-  async #digested(task: Task, signal: AbortSignal): Promise<{ readonly outcome: Outcome; readonly digest: string }> {
-    const hash = createHash("sha256")
-    const outcome = await this.#playOnce(task, signal, (line) => void hash.update(encodeLine(line)))
-    return { outcome, digest: `${outcome.lines} events, sha256 ${hash.digest("hex")}` }
+  async #recorded(task: Task, signal: AbortSignal): Promise<{ outcome: Outcome; events: ReadonlyArray<string> }> {
+    const events: Array<string> = []
+    const outcome = await this.#playOnce(task, signal, (line) => void events.push(encodeLine(line)))
+    return { outcome, events }
   }
 
   #planned({ source }: Task): PlannedRun {
