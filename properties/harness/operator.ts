@@ -2,8 +2,9 @@
  * A campaign against a real controller. Two trials without faults come first, then the generated sequences, then the
  * enumerated faults. Any time that is left goes to combinations of fields and of faults.
  */
+import { equal } from "#model/objects/equality.ts"
 import { plural } from "#properties/harness/counts.ts"
-import { type Baseline, baselineOf } from "#properties/harness/operator/baseline.ts"
+import { type Baseline, baselineOf, correctedBaseline } from "#properties/harness/operator/baseline.ts"
 import { type Counterexample, counterexampleOf } from "#properties/harness/operator/counterexample.ts"
 import { writesIn } from "#properties/harness/operator/exercise.ts"
 import { Exploration } from "#properties/harness/operator/exploration.ts"
@@ -61,6 +62,7 @@ const ofEdits = { trials: 12, unlimited: 2 }
 class Search {
   readonly session: Session
   exploration: Exploration | undefined
+  screening: Screening | undefined
   readonly faultTrials: Array<FaultTrials> = []
   readonly #options: CampaignOptions
   readonly #failedFast = new AbortController()
@@ -81,13 +83,28 @@ class Search {
     }
   }
 
-  async run(baseline: Baseline, screening: Screening): Promise<void> {
-    const { faults, isScenario, types } = this.#options
+  /** Returns the baseline with which the campaign has ended. */
+  async run(baseline: Baseline): Promise<Baseline> {
+    const { faults, isScenario, shrink_ms } = this.#options
     const { created, reference, workload } = baseline
+    if (reference === undefined) return baseline
+    const screening = (this.screening = new Screening(this.session, baseline, shrink_ms))
     const own = faults?.filter(({ type }) => !isOrdinary(type))
     this.#onProgress("checks without faults")
     if (isScenario && !own?.length) await screening.examine(workload, faults ?? [])
     if (!isScenario && created !== undefined) await this.#explore(baseline, screening)
+    const correction = this.exploration?.correction
+    if (correction !== undefined && !this.session.stop.aborted) {
+      const corrected = await correctedBaseline(this.session, baseline, correction)
+      if (corrected.reference !== undefined) return this.run(corrected)
+    }
+    await this.#injectFaults(baseline, own)
+    return baseline
+  }
+
+  async #injectFaults(baseline: Baseline, own: FaultChoice["own"]): Promise<void> {
+    const { isScenario, types } = this.#options
+    const { reference, workload } = baseline
     // Faults show nothing of a controller that ignores its objects.
     const isIdle = this.exploration?.hasActed === false && writesIn(baseline.first.records) === 0
     if (isIdle && this.exploration!.pending === 0) return
@@ -131,6 +148,7 @@ class Search {
     while (exploration?.pending && this.#sequencesLeft > 0 && this.#isBefore(share)) {
       await exploration.round(this.#sequencesLeft)
       this.#onProgress("generated sequences")
+      if (exploration.correction !== undefined && this.faultTrials.length === 0) return
     }
   }
 
@@ -183,6 +201,12 @@ class Search {
 const isUnconfirmed = (found: Counterexample): boolean =>
   found.tries > 0 && found.repeated === 0 && found.trial.broken.kind !== "crash"
 
+/** One wrong field also shows in each object to which it is passed on. */
+const isSameFinding = ({ trial: first }: Counterexample, { trial: second }: Counterexample): boolean =>
+  first.broken.id === second.broken.id &&
+  first.broken.field === second.broken.field &&
+  equal([first.plan.workload.steps, first.plan.faults], [second.plan.workload.steps, second.plan.faults])
+
 /** Throws BadInput if the controller does not start, and Stalled. */
 export const checkOperator = async (options: CampaignOptions): Promise<Campaign> => {
   const { progress, shrink_ms, signal, width } = options
@@ -190,14 +214,15 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
   const { session } = search
   const { tally, trials } = session
   progress(0, "two trials without faults")
-  const baseline = await baselineOf(session, options.workload, options.isScenario)
-  const screening = new Screening(session, baseline, shrink_ms)
-  if (baseline.reference !== undefined) await search.run(baseline, screening)
+  const baseline = await search.run(await baselineOf(session, options.workload, options.isScenario))
 
   const shrinking = withTimeLimit(signal, shrink_ms)
   const found: Array<Counterexample> = []
   for (const { index: _index, ...sighting } of [...tally.sightings.values()].sort((a, b) => a.index - b.index)) {
-    found.push(await counterexampleOf(sighting, { trials, width, signal, shrinking, progress }))
+    const counterexample = await counterexampleOf(sighting, { trials, width, signal, shrinking, progress })
+    // A waiver of one object must not hide the finding about another.
+    const reported = found.filter((other) => !isUnconfirmed(other) && !options.isWaived(other.trial.broken))
+    if (!reported.some((other) => isSameFinding(other, counterexample))) found.push(counterexample)
   }
   const [main] = search.faultTrials
   return {
@@ -208,7 +233,7 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
     unconfirmed: found.filter(isUnconfirmed),
     selfCheck: trials.selfCheck,
     notCompared: [...(baseline.reference?.unstable ?? []), ...trials.varying],
-    dismissed: [...screening.dismissed.values()],
+    dismissed: [...(search.screening?.dismissed.values() ?? [])],
     enumerated: main?.listed.length ?? 0,
     enumeratedTried: main?.tried ?? 0
   }

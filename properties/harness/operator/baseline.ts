@@ -6,6 +6,7 @@ import type { Reference, StepRecord } from "#properties/harness/operator/referen
 import { isCustomObject } from "#properties/harness/operator/samples.ts"
 import { inventedSamples } from "#properties/harness/operator/sequences/invented-samples.ts"
 import { referencedBy } from "#properties/harness/operator/sequences/references.ts"
+import type { Subject } from "#properties/harness/operator/sequences/situations.ts"
 import { runAll, type Session, tolerate } from "#properties/harness/operator/session.ts"
 import {
   filesOfOtherContainers,
@@ -31,6 +32,8 @@ export interface Baseline {
   /** The objects that Plimsoll has made up, and the samples that the API server refused. */
   readonly added: ReadonlyArray<ScriptObject>
   readonly refused: ReadonlyArray<Rejection>
+  /** Present if a sample was replaced, because the controller fails on it. */
+  readonly correction?: Subject
 }
 
 /** Each round adds definitions or objects, drops a sample, or tolerates a violation. */
@@ -176,4 +179,11 @@ export const baselineOf = async (session: Session, given: Workload, isScenario: 
       refused
     }
   }
+}
+
+/** Edits of a sample on which the controller fails would all end in the same error. */
+export const correctedBaseline = async (session: Session, given: Baseline, correction: Subject): Promise<Baseline> => {
+  const initial = given.samples.map((sample) => (sample === correction.sample ? correction.version : sample))
+  const baseline = await baselineOf(session, { ...given.workload, initial }, false)
+  return { ...baseline, correction, added: [...given.added, ...baseline.added], refused: given.refused }
 }

@@ -1,5 +1,7 @@
 /** The faults that are worth a trial, from what the controller did in the reference trials. */
+import { isCustom } from "#model/kinds/catalogue.ts"
 import { groupBy } from "#properties/group-by.ts"
+import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
 import { namedRequest } from "#properties/harness/operator/request-name.ts"
 import { fits, recreation, type Workload } from "#properties/harness/operator/workload.ts"
@@ -34,6 +36,11 @@ const ofWrites = (
     ]
   })
 
+/** With a bad spec, a controller may keep what it made for the one before, and so must have seen that one. */
+const hasBadSpec = (record: StepRecord | undefined): boolean =>
+  record !== undefined &&
+  (record.isFailing || record.state.some((entry) => isCustom(entry.resource) && reportsProblem(entry)))
+
 const ofStep = ({ hasReplicas, trials: [records] }: Reference, step: number): ReadonlyArray<ControllerFault> => {
   const [{ timedChange_ms = 0, watched }, before] = [records[step - 1]!, records[step - 2]]
   if (before === undefined) return []
@@ -42,7 +49,7 @@ const ofStep = ({ hasReplicas, trials: [records] }: Reference, step: number): Re
     ...watched.flatMap((resource) =>
       (["hold-watch", "expire-watch"] as const).map((type) => ({ type, step, resource }))
     ),
-    ...(timedChange_ms <= polling_max_ms ? [{ type: "merge-steps" as const, step }] : []),
+    ...(timedChange_ms <= polling_max_ms && !hasBadSpec(records[step]) ? [{ type: "merge-steps" as const, step }] : []),
     { type: "downtime", step },
     ...[step - 1, step - 2].flatMap((behind) =>
       (records[behind - 1]?.changed ?? [])

@@ -22,6 +22,7 @@ import { referencedBy } from "#properties/harness/operator/sequences/references.
 import { apply, deletion, type Material, type Sequence } from "#properties/harness/operator/sequences/sequence.ts"
 import {
   childSequences,
+  foregroundSequence,
   namespaceSequence,
   neighbourSequences,
   overlapSequences,
@@ -50,6 +51,8 @@ export class Exploration {
   hasActed = false
   /** Short workloads with an edit that has an effect, for trials with faults. */
   readonly effective: Array<Workload> = []
+  /** The first edit with which a sample works, if the controller fails on all samples as they were given. */
+  correction: Subject | undefined
   readonly #session: Session
   readonly #screening: Screening
   readonly #baseline: Baseline
@@ -86,7 +89,11 @@ export class Exploration {
       own.flatMap((editable, position) => fieldSequences(material, editable, position))
     )
     for (const { edit, sample } of listed) this.coverage.note(sample.kind, edit!.paths[0]!, "not tried")
-    for (const [sample] of kinds) this.#addSituations({ sample: sample!, version: sample!, supports: [] }, created)
+    for (const [sample] of kinds) {
+      const subject = { sample: sample!, version: sample!, supports: [] }
+      this.#addSituations(subject, created)
+      this.#queue.push(foregroundSequence(material, subject))
+    }
     if (watched.has("namespaces") && kinds.length > 0) this.#queue.push(namespaceSequence(material, kinds[0]![0]!))
     const { count, index } = session.shard
     this.#queue = [...this.#queue, ...listed].filter((_, position) => position % count === index - 1)
@@ -99,6 +106,13 @@ export class Exploration {
   /** The kinds of custom objects that were edited. */
   get kinds(): ReadonlySet<string> {
     return new Set(this.#subjects.map(({ kind }) => kind))
+  }
+
+  /** True if the controller creates nothing for the samples, and logs or reports a problem. */
+  get failsOnSamples(): boolean {
+    const { created, isFailing, state } = this.#created
+    const isReported = this.#subjects.every((sample) => reportsProblem(entryOf(state, subjectOf(sample))))
+    return this.#subjects.length > 0 && created.length === 0 && (isFailing || isReported)
   }
 
   /** Adds sequences that edit several fields at once. */
@@ -242,6 +256,8 @@ export class Exploration {
     const step = sequence.steps[index]!
     if (!isEffective || !isHealthy || step.type !== "apply") return
     const subject = { sample, version: step.objects![0]!, supports }
+    const isCorrection = this.failsOnSamples && record.created.length > 0
+    if (isCorrection && this.#baseline.correction === undefined) this.correction ??= subject
     if (isFirst && isClean) this.#addAfterEffect(subject, record)
     else this.#addSituations(subject, record)
   }

@@ -196,6 +196,13 @@ class Trial {
     return (shipped !== undefined && initial.length === 0) || this.#stage.observer.timedWrites.length === 0
   }
 
+  /** A program may give up if a request of its start fails, because the kubelet starts it again. */
+  get #hasFailedToStart(): boolean {
+    const { injected, step } = this.injector
+    const hasNoObjects = this.#plan.workload.initial.length === 0 || !this.#stage.observer.isReading
+    return step === 1 && hasNoObjects && injected.some(({ type }) => type === "refuse" || type === "lose-answer")
+  }
+
   /** The process has exited, and no fault explains that. */
   #mayRestart(how: string): boolean {
     const stage = this.#stage
@@ -208,6 +215,7 @@ class Trial {
       stage.cannotStart(`${stage.isOlder ? "the older version" : "it"} exited ${how}`)
       return false
     }
+    if (this.#hasFailedToStart && this.#startRestarts++ < startRestarts_max) return true
     const message = `the process exited ${how}${panic === undefined ? "" : ` after a panic: ${panic.message}`}`
     const violation: Violation = { ...panic, id: "operator.keeps-running", message }
     stage.violated(panic === undefined ? violation : { ...violation, objects: this.examination.touched.map(refOfText) })

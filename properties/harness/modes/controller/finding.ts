@@ -159,7 +159,7 @@ export const writtenFinding = (found: Counterexample, { campaign, flags, input: 
     // The field is that of the first object.
     ...(sources[0] === undefined && sources.some(Boolean) && { field: undefined }),
     source: sources.find(Boolean),
-    steps: stepsWithFaults(plan, { ...given, samples: campaign.baseline.samples }),
+    steps: stepsWithFaults(plan, { ...given, samples: [...given.samples, ...campaign.baseline.samples] }),
     details: detailsOf(found, [...(campaign.tally.alsoSeen.get(causeOf(broken)) ?? [])]),
     runs: found.count,
     trace,

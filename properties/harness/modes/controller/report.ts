@@ -119,6 +119,9 @@ const whyIdle = ({ campaign: { baseline, exploration }, input }: Checked): strin
       return "the controller wrote only at its start, and no step caused a write; check what it watches"
     }
   }
+  if (exploration?.failsOnSamples === true && created?.isFailing !== true) {
+    return "the controller creates nothing, and reports a problem in the status of each sample"
+  }
   if (input.source !== undefined || created?.isFailing !== true) return undefined
   if (created.isCutOff) return `the controller keeps failing, and cannot reach ${first.unreachable.join(", ")}`
   const hasChildren = first.records.some((record) => record.created.length > 0 && record !== first.records[0])

@@ -8,6 +8,8 @@ import { sourceOf } from "#properties/harness/modes/manifests/sources.ts"
 import type { Campaign } from "#properties/harness/operator.ts"
 import { unusedResources } from "#properties/harness/operator/checks/permissions.ts"
 import { type FieldOutcome, fieldOutcomes } from "#properties/harness/operator/field-coverage.ts"
+import { changesFrom } from "#properties/harness/operator/intent.ts"
+import { shortened } from "#properties/harness/operator/log.ts"
 import { rulesFor } from "#properties/harness/operator/shipped/controller-workload.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import { listed, type Warning } from "#properties/harness/report/report.ts"
@@ -19,6 +21,7 @@ import type { Fact } from "#traces/page-data/campaign.ts"
 export type ObjectWarning = Warning & { readonly objects: ReadonlyArray<ObjectRef> }
 
 const names_max = 6
+const patch_max = 200
 
 const namesText = (names: ReadonlyArray<string>, isVerbose: boolean): string => {
   const shown = isVerbose ? names : names.slice(0, names_max)
@@ -71,12 +74,20 @@ export const sequenceFacts = (campaign: Campaign, isVerbose: boolean): ReadonlyA
   ]
 }
 
+const correctionNotes = ({ correction }: Campaign["baseline"]): ReadonlyArray<string> => {
+  if (correction === undefined) return []
+  const { sample, version } = correction
+  const patch = shortened(knownSecrets.mask(JSON.stringify(changesFrom(sample, version))), patch_max)
+  return [`the controller fails on ${subjectOf(sample)} as given, so the trials have it with ${patch}`]
+}
+
 export const notCheckedParts = ({ baseline, exploration }: Campaign, input: ControllerInput): ReadonlyArray<string> => {
   const definitions = input.application.objects.filter((object) => isDefinition(object) && !isStandIn(object))
   const kinds = definitions.map((definition) => String(fieldOf(definition, "spec.names.kind")))
   const unsampled = exploration === undefined ? [] : kinds.filter((kind) => !exploration.kinds.has(kind))
   const absentFiles = baseline.workload.shipped?.absentFiles ?? []
   return [
+    ...correctionNotes(baseline),
     ...absentFiles.map((path) => `the controller was not given ${path}, because another container writes that file`),
     ...baseline.refused.map(({ message, subject }) => `${subject} was left out, because it is refused: ${message}`),
     ...input.kindsWithoutDefinition.map((kind) => `each ${kind} was skipped, because its definition is missing`),

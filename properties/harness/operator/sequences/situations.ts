@@ -126,6 +126,12 @@ export const neighbourSequences = (material: Material, given: Neighbourhood): Re
   ]
 }
 
+/** The object stays until its children are gone, so a controller that creates them again prevents its deletion. */
+export const foregroundSequence = (material: Material, subject: Subject): Sequence => {
+  const target = targetIn(material.application, subject.sample)
+  return sequenceOf(material, subject, [{ type: "delete", target, cascade: "Foreground" }], 3)
+}
+
 /** For a controller that watches namespaces. */
 export const namespaceSequence = (material: Material, sample: ScriptObject): Sequence =>
   sequenceOf(material, { sample, version: sample, supports: [] }, [
