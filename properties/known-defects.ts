@@ -80,13 +80,24 @@ export const hostPortForgotten: KnownDefect = {
   name: "host-port-forgotten", source: "pkg/scheduler/framework/types.go updateUsedPorts",
   says: "the scheduler takes a host port for free once one of two pods with that port has left the node"
 }
+export const missedTimeOverlooked: KnownDefect = {
+  name: "missed-time-overlooked", source: "pkg/controller/cronjob/utils.go mostRecentScheduleTime",
+  says: "a CronJob with an irregular schedule and no deadline starts no Job for the times that it has missed"
+}
+export const recreatedOwnerMissed: KnownDefect = {
+  name: "recreated-owner-missed", source: "pkg/controller/garbagecollector/graph_builder.go processGraphChanges",
+  says: "the garbage collector keeps the dependents of an owner that was replaced by a namesake between two lists"
+}
 
 /** The simulator has none of these, so they exempt nothing in a simulated run. */
-export const notSimulated: ReadonlyArray<KnownDefect> =
-  [noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored, hostPortForgotten]
+export const notSimulated: ReadonlyArray<KnownDefect> = [
+  noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored, hostPortForgotten,
+  recreatedOwnerMissed
+]
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
   blockedByHook, staleHeadlessLabel, preemptionWithoutBackoff, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake,
-  relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle, hostPortForgotten
+  relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle, hostPortForgotten, missedTimeOverlooked,
+  recreatedOwnerMissed
 ]

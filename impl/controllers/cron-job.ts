@@ -28,16 +28,17 @@ type OwnParts = Pick<Parts, "existing">
 type Input = Seen<"cronjobs", "jobs", OwnParts>
 type Step<A = void> = Effect.Effect<A, ApiError>
 
-/** The latest scheduled time after `from_ms` that has passed. It looks back in doubling steps, as many may have. */
+/**
+ * The latest scheduled time after `from_ms` that has passed. Like Kubernetes, it takes the first two times for the
+ * period and looks back less than two periods, so it can overlook the times of an irregular schedule.
+ */
 const latest = (next: Schedule, from_ms: number, now_ms: number): number | undefined => {
   const first_ms = next(from_ms)
   if (first_ms > now_ms) return undefined
   const period_ms = next(first_ms) - first_ms
-  let at_ms = Infinity
-  for (let back = 1; at_ms > now_ms; back *= 2) {
-    const skipped = Math.floor((now_ms - first_ms) / period_ms) - back
-    at_ms = skipped < 0 ? first_ms : next(first_ms + skipped * period_ms)
-  }
+  const skipped = Math.floor((now_ms - first_ms) / period_ms) - 1
+  let at_ms = skipped < 0 ? first_ms : next(first_ms + skipped * period_ms)
+  if (at_ms > now_ms) return undefined
   while (next(at_ms) <= now_ms) at_ms = next(at_ms)
   return at_ms
 }
@@ -78,7 +79,8 @@ export class Reconciliation {
       const due_ms = latest(next, Math.max(last_ms, deadline_ms), wall_ms)
       if (due_ms === undefined) this.#cleanedUp("waiting")
       else yield* this.#start(due_ms)
-      const next_ms = next(latest(next, last_ms, wall_ms) ?? last_ms)
+      const hasMissed = next(last_ms) <= wall_ms
+      const next_ms = next(hasMissed ? latest(next, last_ms, wall_ms) ?? wall_ms : last_ms)
       return next_ms === Infinity ? undefined : next_ms + scheduleDelay_ms - wall_ms
     }).pipe(
       Effect.tap(() => Effect.sync(() => this.#record({ type: "cronJob.decided" }, "idle"))),

@@ -12,6 +12,7 @@
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import { bothReplaced, type Replaced } from "#model/events/replaceable.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import {
   type ClientKind,
@@ -165,6 +166,21 @@ export class ClientViews {
     if (this.#replaced === undefined || writer.startsWith(`${externalWriter}kubectl`)) return false
     if (this.#replaced === bothReplaced) return writer === `${externalWriter}kube-${component}`
     return (this.#replaced === "scheduler") === (component === "scheduler")
+  }
+
+  /**
+   * True if the deleted object has a namesake, and a fault may have kept the external controller manager from watching
+   * when it was deleted. After the next list, an informer shows the two as an update of one object.
+   */
+  mayHaveMissedDeletion(resource: string, uid: string): boolean {
+    if (this.#replaced === undefined || this.#replaced === "scheduler") return false
+    const commits = (this.#commits.get(resource) ?? none) as ReadonlyArray<Commit<ApiObject>>
+    const deletion = commits.findLast((commit) => commit.uid === uid)
+    if (deletion === undefined) return false
+    const namesake = commits.find(({ object, seq }) => seq > deletion.seq && keyOf(object) === keyOf(deletion.object))
+    if (namesake === undefined) return false
+    const isDelayed = ({ at_ms }: Commit): boolean => this.#delays.overlap("external", at_ms, at_ms + viewLag_ms)
+    return isDelayed(deletion) && isDelayed(namesake)
   }
 
   /** The views in which the writer can have decided on this commit, which must be the current event. */

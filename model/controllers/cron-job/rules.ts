@@ -33,7 +33,7 @@ export const terms = {
     the later of the two lower bounds.`
 }
 
-const latestTime = (next: Schedule, after_ms: number, wall_ms: number): number | undefined => {
+export const latestTime = (next: Schedule, after_ms: number, wall_ms: number): number | undefined => {
   const first_ms = next(after_ms)
   if (wall_ms < first_ms) return undefined
   const interval_ms = next(first_ms) - first_ms

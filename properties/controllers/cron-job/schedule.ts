@@ -3,6 +3,7 @@
  * Source: pkg/controller/cronjob/cronjob_controllerv2.go syncCronJob, utils.go nextScheduleTime, v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { latestTime } from "#model/controllers/cron-job/rules.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
@@ -12,6 +13,7 @@ import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, sync_ms, unable_max_ms } from "#properties/history/bounds.ts"
+import { missedTimeOverlooked } from "#properties/known-defects.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 
 export const queue = "cronjob"
@@ -45,6 +47,18 @@ const firstAfter = (cronJob: CronJob, from_ms: number): number => {
   return known.get(cronJob)![1]
 }
 
+/** True if Kubernetes finds no due time, although a scheduled one had passed when the controller could act on it. */
+const isOverlooked = ({ epoch_ms, at_ms, faultFree }: History, cronJob: CronJob, open_ms: number): boolean => {
+  const { metadata, spec, status } = cronJob
+  const next = scheduleOf(spec.schedule, spec.timeZone)
+  if (typeof next === "string" || spec.startingDeadlineSeconds !== undefined) return false
+  const last_ms = millisOf(status.lastScheduleTime ?? metadata.creationTimestamp)
+  const able_ms = faultFree.isSinceStart ? 0 : (faultFree.since_ms ?? at_ms) + unable_max_ms
+  const synced_ms = epoch_ms + Math.min(at_ms, Math.max(open_ms + sync_ms, able_ms))
+  return next(last_ms) <= synced_ms && next(synced_ms) > epoch_ms + at_ms - caughtUp_ms
+    && latestTime(next, last_ms, synced_ms) === undefined
+}
+
 /** `open_ms`: since when the CronJob has had its spec, and has been allowed to start a Job. */
 const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obligation | undefined => {
   const { metadata, spec: { startingDeadlineSeconds }, status } = cronJob
@@ -58,12 +72,14 @@ const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obli
     Math.max(skipped_ms, millisOf(status.lastScheduleTime ?? metadata.creationTimestamp)))
   if (due_ms > now_ms) return undefined
   const name = exemptionOf(history, cronJob, due_ms)
+  const defect = isOverlooked(history, cronJob, open_ms) ? missedTimeOverlooked : undefined
+  const exemption = name === undefined ? defect : { name }
   return {
     objects: [cronJob],
     entity: `CronJob ${keyOf(cronJob)}`, since_ms: Math.max(open_ms, due_ms - epoch_ms), within_ms: caughtUp_ms,
     detail: `it has started no Job for ${timeOf(due_ms)} or a later time`,
     by: "controller-manager", reads: ["cronjobs", "jobs"], retry: { queue, key: keyOf(cronJob) },
-    exempt: name === undefined ? [] : [{ exemption: { name }, until_ms: Infinity }]
+    exempt: exemption === undefined ? [] : [{ exemption, until_ms: Infinity }]
   }
 }
 
