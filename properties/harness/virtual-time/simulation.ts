@@ -44,7 +44,7 @@ const startOf = (seed: number): number => epoch_ms + (1 + (Math.abs(seed) % 1_00
 /** Removes what the host decides: the pid in klog's header, addresses in memory, and temporary paths. */
 const withoutHostDetails = (line: string): string =>
   line
-    .replace(/^([IWEF]\d{4} [\d:.]{15}) +\d+ /, "$1       1 ")
+    .replace(/\b([IWEF]\d{4} [\d:.]{15}) +\d+ /, "$1       1 ")
     .replace(/\b0x[0-9a-f]{9,12}\b|\b0x[0-9a-f]+(?=\?)/g, "0x…")
     .replace(/(\/plimsoll-[a-z]+)-\w{6}\//g, "$1/")
 
