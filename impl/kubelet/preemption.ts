@@ -6,10 +6,12 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
 import { type Amounts, requestsOf } from "#model/objects/requests.ts"
 
-const priorityOf = ({ spec: { priority = 0 } }: Pod): number => priority
+/** A static pod may have no priority, and is then not compared. */
+const outranks = ({ spec: { priority } }: Pod, { spec: other }: Pod): boolean =>
+  priority !== undefined && other.priority !== undefined && priority > other.priority
 /** Whether the critical `preemptor` may preempt `other`. */
 const isPreemptable = (preemptor: Pod, other: Pod): boolean =>
-  !isCritical(other) || priorityOf(preemptor) > priorityOf(other)
+  !isCritical(other) || outranks(preemptor, other)
 
 /** The amounts that are still missing once the given pods are gone. */
 const missingAfter = (missing: Amounts, gone: ReadonlyArray<Pod>): Amounts => {

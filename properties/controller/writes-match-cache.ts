@@ -7,6 +7,7 @@
 import { controllerOf, type Written } from "#model/controller.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import { type ApiObject, keyOf, type Resource } from "#model/kinds.ts"
+import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 import { ByActor } from "#properties/by-actor.ts"
@@ -35,6 +36,8 @@ class Syncs {
   readonly #own = new ByActor<Own>()
   /** The uids that the process deleted for a key and expects to observe as deleted. */
   readonly #deleted = new ByActor<Set<string>>()
+  /** The reading of the process's clock at which it last set its expectations for a key. */
+  readonly #expectedSince_ms = new ByActor<number>()
 
   constructor(controller: Controller, history: History) {
     this.#controller = controller
@@ -44,13 +47,13 @@ class Syncs {
   line(line: Line): MonitorResult {
     const { entity, event } = line
     if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const all of [this.#syncs, this.#own, this.#deleted]) all.forget(event.process)
+      for (const all of [this.#syncs, this.#own, this.#deleted, this.#expectedSince_ms]) all.forget(event.process)
     }
     const key = keyIn(this.#controller.queue, entity)
     return key === undefined ? undefined : this.#check(line, key)
   }
 
-  #check({ actor, at_ms, entity, event }: Line, key: string): MonitorResult {
+  #check({ actor, at_ms, clock_ms, entity, event }: Line, key: string): MonitorResult {
     switch (event.type) {
       case "sync.began":
         return this.#began(actor, entity, key, event.uid)
@@ -61,8 +64,15 @@ class Syncs {
           : `${actor} postponed ${key} until ${event.resource} reach revision ${event.wrote}, but it wrote at ` +
             `${wrote} and its informer cache is at ${cached}`
       }
-      case "sync.planned":
-        return event.creates + event.deletes.length === 0 ? undefined : this.#awaitsItsDeletions(actor, entity, key)
+      case "sync.planned": {
+        if (event.creates + event.deletes.length === 0) return undefined
+        // A controller may notice the expiry only when it sets its next expectations, which is after the plan.
+        const age_ms = clock_ms - (this.#expectedSince_ms.get(actor, entity) ?? clock_ms)
+        return age_ms > expectationsTimeout_ms ? undefined : this.#awaitsItsDeletions(actor, entity, key)
+      }
+      case "expectations.set":
+        this.#expectedSince_ms.set(actor, entity, clock_ms)
+        return undefined
       case "sync.wrote":
       case "sync.failed": {
         const sync = this.#syncs.get(actor, entity)
@@ -184,7 +194,7 @@ export const writesMatchCache = (controller: Controller): Always => needing(["co
     (history) => {
       const syncs = new Syncs(controller, history)
       return (line) => syncs.line(line)
-    }, ["sync.", "expectations.expired", "expectations.forgotten", "process.crashed", "process.stopped"], {
+    }, ["sync.", "expectations.", "process.crashed", "process.stopped"], {
       trust: { taken: "its writes, and that its expectations ended: compared with its client; its chart checks the "
         + "timeout, or the owner must be deleted" }
     }))

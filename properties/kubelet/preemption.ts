@@ -5,6 +5,7 @@
  */
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, amountsOf, requestsOf } from "#model/objects/requests.ts"
+import type { History } from "#properties/history.ts"
 import { machineOf, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
@@ -14,16 +15,23 @@ import { always, type EventContext, type Property, sometimes } from "#properties
 /** SystemCriticalPriority; pkg/apis/scheduling/types.go, v1.36. */
 const criticalPriority = 2_000_000_000
 
+/** A static pod is critical whatever its priority, and may have none. */
+const isCritical = (history: History, uid: string): boolean =>
+  history.part(Kubelets).isStatic(uid) || (history.now.pods.known(uid)?.spec.priority ?? 0) >= criticalPriority
+
+const mayPreempt = (history: History, preemptor: string, victim: string): boolean => {
+  const priorityOf = (uid: string): number | undefined => podOrStatic(history, uid)?.spec.priority
+  return !isCritical(history, victim) || (priorityOf(preemptor) ?? -Infinity) > (priorityOf(victim) ?? Infinity)
+}
+
 const onlyForCriticalPod = always({
-  id: "kubelet.preempts-only-for-critical-pod", ...using(Kubelets),
+  id: "kubelet.preempts-only-for-critical-pod", ...using(Kubelets, Manifests),
   says: "a kubelet preempts only for a critical pod, and only lower-priority pods that request resources",
   trust: { taken: "that a pod is static: only a manifest on the machine's disk may be started as a static pod" },
   each: "podWorker.preempted",
   check: ({ pod, victims }, { entity, history, now }) => {
-    const priorityOf = (uid: string): number =>
-      history.part(Kubelets).isStatic(uid) ? Infinity : now.pods.known(uid)?.spec.priority ?? 0
-    if (priorityOf(entity) < criticalPriority) return `preempted pods for ${pod}, which is not critical`
-    const peer = victims.find((uid) => priorityOf(uid) >= priorityOf(entity))
+    if (!isCritical(history, entity)) return `preempted pods for ${pod}, which is not critical`
+    const peer = victims.find((uid) => !mayPreempt(history, entity, uid))
     if (peer !== undefined) return `preempted critical pod ${peer} for ${pod}, whose priority is no higher`
     const useless = victims.flatMap((uid) => now.pods.known(uid) ?? [])
       .find(({ spec }) => Object.values(requestsOf(spec)).every((requested) => requested === 0))
@@ -93,8 +101,7 @@ const choosesClosestVictims = always({
         staying.reduce((sum, pod) => sum + requestOf(pod, resource), requested) - (allocatable[resource] ?? 0)
       return requested > 0 && lacking > 0 ? [[resource, lacking]] : []
     }))
-    const expected = choose(staying.filter(({ metadata: { uid }, spec: { priority = 0 } }) =>
-      now.pods.get(uid) !== undefined && priority < Math.max(criticalPriority, spec.priority ?? 0)), missing)
+    const expected = choose(staying.filter(({ metadata }) => mayPreempt(history, entity, metadata.uid)), missing)
     return expected.toSorted().join() === victims.toSorted().join()
       || `preempted [${victims.join(", ")}] for ${name}; expected [${expected.join(", ")}]`
   }

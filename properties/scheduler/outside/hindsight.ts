@@ -36,14 +36,19 @@ export interface Unconfirmed {
   readonly node: string | undefined
 }
 
+/** The scheduler no longer attempts such a pod, but keeps its nomination until it is removed (skipPodSchedule). */
+const isTerminatingNominee = (pod: Pod): boolean =>
+  nodeOf(pod) === "" && pod.metadata.deletionTimestamp !== undefined && Boolean(pod.status.nominatedNodeName)
+
 /** Each version of a pod that waits for the scheduler in some view of the decision. */
 export const waitingPods = (
   history: History,
-  { line, views }: Pick<Decision, "line" | "views">
+  { line, views }: Pick<Decision, "line" | "views">,
+  waits: (pod: Pod) => boolean = isWaiting
 ): ReadonlyArray<Pod> => {
   const revision = isChange(line.event) ? line.event.revision - 1 : Infinity
   const changed = views.uncertain("pods").flatMap(({ object, previous }) => previous ?? object)
-  const waiting = [...history.at(revision).pods.all(), ...changed].filter(isWaiting)
+  const waiting = [...history.at(revision).pods.all(), ...changed].filter(waits)
   const byUid = new Map(waiting.map((pod) => [pod.metadata.uid, pod]))
   return [...byUid.values()].flatMap((pod) => attemptedVersions(views, pod))
 }
@@ -95,7 +100,8 @@ export class Hindsight {
 
   /** The pods beside which `subject` may have had to fit because of their nomination (addGENominatedPods, v1.36). */
   nominatedBefore(subject: Pod): ReadonlyArray<Unconfirmed> {
-    const ahead = this.#waiting.filter(
+    const terminating = waitingPods(this.#history, this.#decision, isTerminatingNominee)
+    const ahead = [...new Set([...this.#waiting, ...terminating])].filter(
       (pod) => priorityOf(pod) >= priorityOf(subject) && pod.metadata.uid !== subject.metadata.uid
     )
     return ahead.flatMap((pod): ReadonlyArray<Unconfirmed> => {
