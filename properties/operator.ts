@@ -31,6 +31,7 @@ export const operatorSentences = {
   "operator.children-deleted": "what the controller created for an object is deleted with it",
   "operator.objects-independent": "two objects of one kind do not disturb each other",
   "operator.generation-observed": "an object's observedGeneration catches up with its generation",
+  "operator.scale-kept": "a write without replicas does not reset a workload that another client has scaled",
   "operator.no-panic": "the controller does not panic, even if it recovers",
   "operator.requests-allowed": "the controller's roles allow its requests",
   "operator.requests-valid": "no request of the controller stays invalid",

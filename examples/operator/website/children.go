@@ -76,7 +76,9 @@ func (r *reconciler) fillDeployment(deployment *appsv1.Deployment, site *Website
 	if len(template.Spec.Containers) == 0 {
 		template.Spec.Containers = []corev1.Container{{Name: "server"}}
 	}
-	deployment.Spec.Replicas = new(int32(1))
+	if r.bug == "reset-scale" && template.Spec.Containers[0].Image != site.Spec.Image {
+		deployment.Spec.Replicas = nil // BUG: the replicas belong to an autoscaler, and this resets them.
+	}
 	deployment.Spec.Selector = &metav1.LabelSelector{MatchLabels: labels}
 	template.Labels = labels
 	template.Annotations = map[string]string{"example.com/password": fmt.Sprintf("%x", sha256.Sum256(password))}

@@ -1,7 +1,7 @@
 // Website is an operator as it would ship: it reads its pod's files and environment, elects a leader, serves a webhook
 // with a certificate from cert-manager, and has only the permissions in config/default.
 //
-// It is correct unless --bug names a planted bug. Each bug is marked BUG in the source, and needs no fault.
+// It is correct unless --bug names a planted bug. Each bug is marked BUG in the source, and only the last needs a fault.
 package main
 
 import (
@@ -24,7 +24,8 @@ import (
 
 var bugs = []string{
 	"create-only", "keep-ingress", "stay-failed", "unwatched-secret", "unwatched-service", "leak", "shared-name",
-	"old-generation", "nil-ingress", "missing-verb", "selector", "slow-loop", "needs-secret",
+	"old-generation", "nil-ingress", "missing-verb", "selector", "slow-loop", "needs-secret", "reset-scale",
+	"ignore-read-error",
 }
 
 func main() {
@@ -52,7 +53,9 @@ func main() {
 		LeaderElectionID: "website-operator",
 	})
 	check(err)
-	websites := &reconciler{Client: manager.GetClient(), namespace: os.Getenv("POD_NAMESPACE"), bug: *bug}
+	websites := &reconciler{
+		Client: manager.GetClient(), live: manager.GetAPIReader(), namespace: os.Getenv("POD_NAMESPACE"), bug: *bug,
+	}
 	check(websites.register(manager))
 	check(ctrl.NewWebhookManagedBy(manager, &Website{}).WithDefaulter(defaulter{}).Complete())
 	check(manager.Start(ctrl.SetupSignalHandler()))

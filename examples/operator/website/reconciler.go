@@ -20,6 +20,7 @@ const finalizer = "example.com/unregister"
 
 type reconciler struct {
 	client.Client
+	live      client.Reader
 	namespace string // the operator's own
 	bug       string
 }
@@ -57,6 +58,9 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, r.unregister(ctx, site)
 	} else if err != nil {
 		return ctrl.Result{}, err
+	}
+	if r.bug == "ignore-read-error" && r.live.List(ctx, &WebsiteList{}) != nil {
+		return ctrl.Result{}, nil // BUG: without an error, the work queue does not try again.
 	}
 	if site.DeletionTimestamp != nil {
 		return ctrl.Result{}, r.finalize(ctx, site)

@@ -16,6 +16,7 @@ const sharedCauses: Readonly<Record<string, string>> = {
   "operator.children-deleted": "deletion",
   "operator.objects-independent": "neighbour",
   "operator.generation-observed": "generation",
+  "operator.scale-kept": "scale",
   "operator.no-feedback-loop": "loop",
   "operator.no-hot-loop": "loop",
   "operator.converges": "loop",
@@ -37,5 +38,5 @@ export const causeOf = ({ field, id, objects = [] }: Violated): string => {
 
 /** True if a trial can go on after this violation without showing its consequences as further ones. */
 export const isHarmless = ({ id, objects = [] }: Violated): boolean =>
-  ["edit", "event", "deletion", "neighbour", "generation"].includes(sharedCauses[id] ?? "") ||
+  ["edit", "event", "deletion", "neighbour", "generation", "scale"].includes(sharedCauses[id] ?? "") ||
   (id === "operator.requests-allowed" && objects[0]?.kind === "Event")

@@ -36,6 +36,19 @@ const ofWrites = (
     ]
   })
 
+/** A controller that drops the error of a read does not try again. */
+const ofReads = (step: number, { reads }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
+  [...reads].flatMap(([request, times]) => {
+    const last = Math.min(times, other.reads.get(request) ?? 0)
+    // The reads of the first step fill the caches.
+    const aims = step === 1 || last === 0 ? [] : [...new Set([1, Math.min(last, repetitions_max)])]
+    return aims.map((nth) => ({ type: "refuse" as const, step, request, ...(nth > 1 && { nth }), code: 500 as const }))
+  })
+
+/** Refused reads take their turns like a type of their own. */
+const classOf = (fault: ControllerFault): string =>
+  fault.type === "refuse" && ["get", "list"].includes(namedRequest(fault.request).verb) ? "read" : fault.type
+
 /** With a bad spec, a controller may keep what it made for the one before, and so must have seen that one. */
 const hasBadSpec = (record: StepRecord | undefined): boolean =>
   record !== undefined &&
@@ -92,6 +105,7 @@ export const enumerated = (workload: Workload, reference: Reference): ReadonlyAr
   const [first, second] = reference.trials
   const all = [
     ...first.flatMap((record, i) => [...ofWrites(i + 1, record, second[i]!), ...ofStep(reference, i + 1)]),
+    ...first.flatMap((record, i) => ofReads(i + 1, record, second[i]!)),
     ...first.flatMap((_, i) =>
       [skew_s, -skew_s].map((seconds) => ({ type: "clock-skew" as const, step: i + 1, seconds }))
     ),
@@ -99,11 +113,11 @@ export const enumerated = (workload: Workload, reference: Reference): ReadonlyAr
   ].filter((fault) => fits(fault, workload))
   const byType = groupBy(
     all.toSorted((a, b) => verbRank(a) - verbRank(b)),
-    ({ type }) => type
+    classOf
   )
   return interleaved(
     [...byType.values()].flatMap((own) => interleaved(own, sortOf)),
-    ({ type }) => type
+    classOf
   )
 }
 

@@ -16,6 +16,7 @@ import { feedbackLoop, ongoingSeries } from "#properties/harness/operator/checks
 import { changesBetween, type RestartChange, restartViolations } from "#properties/harness/operator/checks/restart.ts"
 import { entryOf, findOwner, type Snapshot, type Transition } from "#properties/harness/operator/checks/transition.ts"
 import {
+  contentOf,
   type Intent,
   intentAfter,
   isComplete,
@@ -155,6 +156,7 @@ export class Examination {
     const mayHaveMissed = !isCompared && stage.observer.timedWrites.length === 0 && this.#needsReaction(transition)
     await this.#probeLoops()
     if (isLast || mayHaveMissed) await this.#checkRestart(new Set(scheduled))
+    stage.scaling.onSettled(this.#transition)
   }
 
   get #transition(): Transition {
@@ -232,13 +234,16 @@ export class Examination {
     if (isCreation && this.#drifted.size === 0 && !this.#fresh.has(this.#key)) this.#fresh.set(this.#key, after)
   }
 
-  /** False for a step that changed nothing, or deleted a custom object that no other one names. */
+  /** False for a step that changed nothing, or deleted a custom object that no other one names or may wait for. */
   #needsReaction(transition: Transition): boolean {
     const { intent, step, touched } = transition
     if (step?.type !== "delete" || !isCustom(step.target.resource) || touched.length === 0) {
       return touched.length > 0 || this.#childOf(transition) !== undefined
     }
-    return objectsOf(intent).some((object) => leavesOf(object["spec"]).some(({ value }) => value === step.target.name))
+    if ([...intent.keys()].some((subject) => reportsProblem(entryOf(transition.after.state, subject)))) return true
+    return objectsOf(intent).some((object) =>
+      leavesOf(contentOf(object)).some(({ value }) => value === step.target.name)
+    )
   }
 
   async #probeLoops(): Promise<void> {

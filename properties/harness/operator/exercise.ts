@@ -62,6 +62,7 @@ export const operatorCases = ({ injected, own, records, takeovers, workload }: P
     ...ownCases("operator.children-deleted", "no step deleted an object with children"),
     ...ownCases("operator.objects-independent", "no step changed one of several objects of a kind"),
     ...ownCases("operator.generation-observed", "no healthy object had an observedGeneration"),
+    ...ownCases("operator.scale-kept", "the controller wrote no workload that a step had scaled"),
     ...ownCases("operator.no-feedback-loop", "no step without faults was completed with a write"),
     "operator.deposed-leader-stops": counted(
       injected.filter(({ type }) => type === "lose-lease").length + takeovers,

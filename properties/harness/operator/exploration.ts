@@ -27,7 +27,10 @@ import {
   neighbourSequences,
   overlapSequences,
   referenceSequences,
-  type Subject
+  rivalSequences,
+  scalingSequence,
+  type Subject,
+  takenNameSequences
 } from "#properties/harness/operator/sequences/situations.ts"
 import { runAll, type Session } from "#properties/harness/operator/session.ts"
 import type { TrialResult } from "#properties/harness/operator/trial.ts"
@@ -62,6 +65,7 @@ export class Exploration {
   readonly #editables: ReadonlyArray<Editable>
   /** The keys of the children, and the subjects of the references, that have their sequences. */
   readonly #covered = new Set<string>()
+  readonly #scaled = new Set<string>()
   readonly #effectiveEdits = new Map<ScriptObject, number>()
   #queue: Array<Sequence> = []
   #rounds = 0
@@ -92,7 +96,7 @@ export class Exploration {
     for (const [sample] of kinds) {
       const subject = { sample: sample!, version: sample!, supports: [] }
       this.#addSituations(subject, created)
-      this.#queue.push(foregroundSequence(material, subject))
+      this.#queue.push(foregroundSequence(material, subject), ...rivalSequences(material, subject))
     }
     if (watched.has("namespaces") && kinds.length > 0) this.#queue.push(namespaceSequence(material, kinds[0]![0]!))
     const { count, index } = session.shard
@@ -189,6 +193,7 @@ export class Exploration {
     const references = [...needed, ...unnamed.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap")]
     this.#queue.push(
       ...children.flatMap(({ object }) => childSequences(material, subject, object)),
+      ...children.flatMap(({ object }) => takenNameSequences(material, subject, object)),
       ...references
         .filter((other) => isNew(supports.includes(other) ? JSON.stringify(version) : subjectOf(other)))
         .flatMap((other) => referenceSequences(material, subject, other))
@@ -215,6 +220,22 @@ export class Exploration {
     this.effective.push({ ...this.#baseline.workload, initial: [], steps, isGenerated: true })
   }
 
+  /** Once for each workload, with the first edit that changes its pods. */
+  #addScaling(subject: Subject, record: StepRecord, base: StepRecord): void {
+    const replicas = this.#editables.find(
+      ({ field, sample }) => sample.kind === subject.sample.kind && field.path === "spec.replicas"
+    )?.field
+    if (replicas === undefined || replicas.isRequired || replicas.slot.schema.default !== undefined) return
+    for (const { key, object } of record.created) {
+      const templateIn = ({ state }: StepRecord): string | undefined =>
+        state.find((entry) => entry.key === key)?.template
+      const isChanged = templateIn(base) !== undefined && templateIn(base) !== templateIn(record)
+      if (!isChanged || !["Deployment", "StatefulSet"].includes(object.kind) || this.#scaled.has(key)) continue
+      this.#scaled.add(key)
+      this.#queue.push(scalingSequence(this.#material, subject, object, replicas))
+    }
+  }
+
   /** Sequences that the trial did not reach are played again, unless it reached none. */
   #learn({ placed }: Batch, trial: TrialResult): void {
     const { broken, isCut, noted, records, step: last } = trial
@@ -229,6 +250,9 @@ export class Exploration {
       const failures = [...noted, ...(broken === undefined ? [] : [{ violation: broken, step: last }])]
       const own = failures.filter(({ step }) => first <= step && step < end)
       for (const { violation } of own) this.#alsoSeen(causeOf(violation), sequence)
+      const { ifReported, sample } = sequence
+      const state = ifReported && records[first + ifReported.after - 1]?.state
+      if (state && reportsProblem(entryOf(state, subjectOf(sample)))) this.#queue.push(ifReported.sequence)
       for (const index of sequence.edit?.creations ?? []) {
         const isSettled = first + index < last || (broken === undefined && !isCut)
         if (isSettled) this.#learnEdit(sequence, index, records[first + index - 1]!, records[1]!, own.length === 0)
@@ -258,6 +282,7 @@ export class Exploration {
     const subject = { sample, version: step.objects![0]!, supports }
     const isCorrection = this.failsOnSamples && record.created.length > 0
     if (isCorrection && this.#baseline.correction === undefined) this.correction ??= subject
+    if (isFirst) this.#addScaling(subject, record, base)
     if (isFirst && isClean) this.#addAfterEffect(subject, record)
     else this.#addSituations(subject, record)
   }

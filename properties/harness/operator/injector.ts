@@ -6,7 +6,7 @@ import { blockedIn } from "#properties/harness/operator/reference.ts"
 import type { Stage } from "#properties/harness/operator/stage.ts"
 import { recreation, stepsBefore, type Workload } from "#properties/harness/operator/workload.ts"
 import { type ControllerFault, faultText, type RequestFault } from "#properties/harness/scenario/controller-faults.ts"
-import { type Ending, lostAnswer, refusal, type Selects } from "#properties/harness/serve/interceptor.ts"
+import { type Ending, lostAnswer, type Read, refusal, type Selects } from "#properties/harness/serve/interceptor.ts"
 import { replaceByNamesake } from "#properties/harness/serve/namesake.ts"
 
 export interface InjectorPlan {
@@ -36,6 +36,8 @@ export class Injector {
   takeovers = 0
   /** The current step, from 1. */
   step = 1
+  /** True while the process starts against a stale server. It may then give up, and be started again. */
+  isServerBehind = false
   stage!: Stage
   readonly #plan: InjectorPlan
   /** Decides about an exit that no fault explains. */
@@ -93,6 +95,7 @@ export class Injector {
     const send = async (): Promise<CallResult> => {
       const result = await forward()
       observer.onWritten(write, result)
+      stage.violated(stage.scaling.onWritten(write, result))
       const violation = judgeDeletion?.(result)
       // Nearly every controller deletes by name, and this fault is sure to show that.
       const isAdvice = this.injected.some(({ type }) => type === "namesake")
@@ -101,15 +104,28 @@ export class Injector {
       if (violation !== undefined && isAdvice) stage.end()
       return result
     }
-    const fault = this.#plan.faults.find(
-      (one): one is RequestFault =>
-        "request" in one &&
-        one.step === this.step &&
-        one.request === request &&
-        (one.nth ?? 1) === nth &&
-        !this.injected.includes(one)
-    )
+    const fault = this.#faultAt({ request, nth })
     return fault === undefined || replica !== controller.leader ? send() : this.#aim(fault, write, send)
+  }
+
+  /** Returns the refusal of a read that a fault is aimed at. */
+  onRead(read: Read): CallResult | undefined {
+    const named = this.stage.observer.onRead(read)
+    const fault = named && this.#faultAt(named)
+    if (fault?.type !== "refuse") return undefined
+    this.#inject(fault)
+    return refusal(fault.code)
+  }
+
+  #faultAt({ nth, request }: { readonly request: string; readonly nth: number }): RequestFault | undefined {
+    return this.#plan.faults.find(
+      (fault): fault is RequestFault =>
+        "request" in fault &&
+        fault.step === this.step &&
+        fault.request === request &&
+        (fault.nth ?? 1) === nth &&
+        !this.injected.includes(fault)
+    )
   }
 
   #inject(fault: ControllerFault): void {
@@ -245,6 +261,7 @@ export class Injector {
       const revision = observer.revisions[fault.behind - 1]?.get(fault.resource)
       if (revision === undefined) return false
       await controller.crash()
+      this.isServerBehind = true
       const catchUp = interceptor.fallBehind(
         fault.resource,
         revision,
@@ -258,6 +275,7 @@ export class Injector {
       )
       await stage.allow(60_000, this.#plan.workload.quiet_ms)
       catchUp()
+      this.isServerBehind = false
     } else if (fault.type === "recreate") {
       this.#inject(fault)
       const steps = recreation(this.#plan.workload)

@@ -15,6 +15,14 @@ export type Intent = ReadonlyMap<string, ScriptObject | undefined>
 
 export const subjectOfTarget = (target: Target): string => subjectOf({ kind: target.kind, metadata: target })
 
+/** What the user asks for in an object. Not every kind keeps that under `spec`. */
+export const contentOf = (object: ScriptObject | undefined): object => {
+  if (object === undefined) return {}
+  const { apiVersion, kind, metadata: _metadata, status: _status, ...content } = object
+  if (builtInResourceOf(apiVersion, kind) === undefined) return content
+  return "spec" in content ? { spec: content["spec"] } : {}
+}
+
 export const intentOf = (objects: ReadonlyArray<ScriptObject>): Intent =>
   new Map(objects.map((object) => [subjectOf(object), object]))
 

@@ -9,7 +9,7 @@ import { namedRequest, requestName } from "#properties/harness/operator/request-
 import { type Change, isHeartbeat, StateTracker } from "#properties/harness/operator/state.ts"
 import { durationOf } from "#properties/harness/run/script/faults.ts"
 import type { Clock } from "#properties/harness/serve/clock.ts"
-import { canConflict } from "#properties/harness/serve/interceptor.ts"
+import { canConflict, type Read } from "#properties/harness/serve/interceptor.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { isChange } from "#properties/history.ts"
 
@@ -53,6 +53,8 @@ export class Observer {
   readonly #recent = new Set<string>()
   #created: Array<{ readonly resource: string; readonly object: ApiObject }> = []
   #conditional: Array<string> = []
+  #reads = new Map<string, number>()
+  #openWebhookCalls = 0
   #watched = new Set<string>()
 
   constructor(nodes: ReadonlyArray<string>, clock: Clock) {
@@ -66,6 +68,8 @@ export class Observer {
     this.timedWrites = []
     this.#created = []
     this.#conditional = []
+    this.#reads = new Map()
+    this.#openWebhookCalls = 0
     this.#watched = new Set()
   }
 
@@ -85,7 +89,7 @@ export class Observer {
 
   record(
     cluster: LiveCluster
-  ): Pick<StepRecord, "changed" | "conditional" | "created" | "deletions" | "watched" | "writes"> {
+  ): Pick<StepRecord, "changed" | "conditional" | "created" | "deletions" | "reads" | "watched" | "writes"> {
     const created = this.#created.flatMap(({ object: { metadata }, resource }) => {
       const object = cluster.committed(resource).get(keyOf({ metadata }))
       return object === undefined
@@ -94,6 +98,7 @@ export class Observer {
     })
     return {
       writes: this.timedWrites.map(({ request }) => request),
+      reads: new Map(this.#reads),
       conditional: [...this.#conditional],
       deletions: this.deletions,
       created,
@@ -105,6 +110,8 @@ export class Observer {
   onEvent(line: Line): void {
     const { at_ms, event } = line
     if (event.type === "step.began") this.#changesUntil(at_ms + (durationOf(event.step) ?? 0))
+    if (event.type === "webhook.called") this.#openWebhookCalls++
+    if (event.type === "webhook.returned") this.#openWebhookCalls = Math.max(0, this.#openWebhookCalls - 1)
     if (event.type === "fault.injected") this.hasClusterFault = true
     if (event.type === "operator.faulted") this.#changesUntil(at_ms)
     if (!isChange(event) || isHeartbeat(event.resource, event.object as ApiObject)) return
@@ -157,6 +164,17 @@ export class Observer {
     this.timedWrites.push({ request, at_ms: this.lastWrite_ms })
     if (canConflict(write)) this.#conditional.push(request)
     return { request, nth: this.timedWrites.filter((write) => write.request === request).length }
+  }
+
+  /** Like `onWrite`. A webhook's read is left out, because its failure rightly fails the user's own request. */
+  onRead(read: Read): { readonly request: string; readonly nth: number } | undefined {
+    if (isHeartbeatRequest(read) || this.#openWebhookCalls > 0) return undefined
+    const { namespace, resource, verb } = read
+    const key = this.tracker.pathFor(namespace, verb === "get" ? read.name : "*")
+    const request = requestName({ verb, resource, subresource: verb === "get" ? read.subresource : undefined, key })
+    const nth = (this.#reads.get(request) ?? 0) + 1
+    this.#reads.set(request, nth)
+    return { request, nth }
   }
 
   /** Receives the API server's response to a write. */

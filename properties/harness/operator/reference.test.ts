@@ -15,7 +15,7 @@ const widget = (name, rest = {}, metadata = {}) => ({ metadata: { name, ...metad
 const generated = (suffix) => widget(`w-${suffix}`, {}, { generateName: "w-" })
 const record = (state, rest = {}) =>
   ({ state, writes: [], conditional: [], deletions: new Map(), changed: [], watched: [], nodes: [], holdsLease: false,
-    ...rest })
+    reads: new Map(), ...rest })
 const referenceOf = (first, second = first) => new Reference([record(stateOf(...first))], [record(stateOf(...second))])
 
 it.each([
@@ -25,6 +25,7 @@ it.each([
   ["operator.end-state-matches", [generated("bbbbb")]],
   ["operator.finalizer-removed", [widget("a", { size: 1 }), generated("bbbbb"),
     widget("b", {}, { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["example.com/held"] })]],
+  [undefined, [generated("bbbbb"), generated("ccccc")]],
   [undefined, [generated("bbbbb"), widget("a", { size: 1 })]]
 ])("names a difference %s", (id, objects) => {
   expect(referenceOf([widget("a", { size: 1 }), generated("xxxxx")]).differenceAt(0, stateOf(...objects))?.id).toBe(id)
@@ -73,4 +74,14 @@ it("aims faults at the writes of both reference trials, creations first", () => 
   expect(faults.filter(({ type }) => type === "crash").map(({ request }) => request)).toEqual(writes.toReversed())
   expect(faults.flatMap(({ code }) => code ?? [])).not.toContain(409)
   expect(faults.slice(0, 4).map(({ type }) => type)).toEqual(["crash", "lose-answer", "stale-write", "refuse"])
+})
+
+it("does not merge a step into one with a bad spec", () => {
+  const workload = { steps: [{ type: "patch" }, { type: "patch" }], initial: [] }
+  const typesFor = (phase) => {
+    const records = [record([]), record([]), record(stateOf(widget("a", { status: { phase } })))]
+    return enumerated(workload, new Reference(records, records)).map(({ type }) => type)
+  }
+  expect(typesFor("Ready")).toContain("merge-steps")
+  expect(typesFor("Failed")).not.toContain("merge-steps")
 })

@@ -1,6 +1,7 @@
 /** What two trials without faults agree on, and how another trial differs from that. */
 import type { ApiObject } from "#model/kinds.ts"
 import { groupBy } from "#properties/group-by.ts"
+import { pooledFamilies } from "#properties/harness/operator/checks/conventions.ts"
 import { differingPaths, type Entry, type State } from "#properties/harness/operator/state.ts"
 import type { ObjectRef } from "#properties/object-ref.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
@@ -36,6 +37,8 @@ export interface StepRecord {
   readonly writes: ReadonlyArray<string>
   /** Those of them that had a precondition. */
   readonly conditional: ReadonlyArray<string>
+  /** How often the controller sent each read, such as "list secrets default/*". */
+  readonly reads: ReadonlyMap<string, number>
   /** By key: how many objects the controller has deleted since the trial began. */
   readonly deletions: ReadonlyMap<string, number>
   /** The resources that the step itself wrote, those of which the controller got events, and the nodes with pods. */
@@ -201,10 +204,19 @@ export class Reference {
 
   /** Compares a state with that after the step, which counts from 0. */
   differenceAt(step: number, state: State): Violation | undefined {
-    const [expected, found] = [this.#grouped(this.trials[0][step]!.state), this.#grouped(state)]
+    const usual = this.trials[0][step]!.state
+    const pooled = pooledFamilies(usual, state)
+    const isFixed = ({ family }: Entry): boolean => !pooled.has(family)
+    const expected = this.#grouped(usual.filter(isFixed))
+    const found = this.#grouped(state.filter(isFixed))
     const differences = [...new Set([...expected.keys(), ...found.keys()])]
       .filter((key) => !this.unstable.has(key))
       .flatMap((key) => this.#differences(expected.get(key) ?? [], found.get(key) ?? []))
+      // A status, a label or an annotation names the object that was taken from a pool.
+      .filter(
+        ({ field = "" }) =>
+          pooled.size === 0 || !/^status\.(?!conditions\.)|^metadata\.(labels|annotations)\./.test(field)
+      )
       .sort((a, b) => precedence.indexOf(a.id) - precedence.indexOf(b.id))
     return differences.length === 0 ? undefined : (blockedIn(state) ?? violationOf(differences))
   }

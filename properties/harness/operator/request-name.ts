@@ -1,4 +1,4 @@
-/** The syntax in which a scenario names a controller's write: "create secrets default/db". */
+/** The syntax in which a scenario names a controller's request: "create secrets default/db". */
 
 export interface NamedRequest {
   readonly verb: string

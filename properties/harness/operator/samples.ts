@@ -5,7 +5,7 @@ import { equal } from "#model/objects/equality.ts"
 import { needsOf } from "#properties/harness/application/needs.ts"
 import type { Application, Prepared } from "#properties/harness/application/prepare.ts"
 import { certManagerGroup, isStandIn } from "#properties/harness/application/stand-in-definitions.ts"
-import { leavesOf } from "#properties/harness/operator/intent.ts"
+import { contentOf, leavesOf } from "#properties/harness/operator/intent.ts"
 import { rootSlot } from "#properties/harness/operator/sequences/fields.ts"
 import { definitionOf, schemaOfObject } from "#properties/harness/operator/sequences/schemas.ts"
 import { completed } from "#properties/harness/operator/sequences/values.ts"
@@ -27,7 +27,7 @@ export const isCustomObject = ({ apiVersion, kind }: ScriptObject): boolean =>
 /** True if the first object has the second one's name in its spec or its annotations. */
 export const names = (object: ScriptObject, other: ScriptObject): boolean =>
   object !== other &&
-  leavesOf([object["spec"], (object.metadata as { annotations?: object }).annotations]).some(
+  leavesOf([contentOf(object), (object.metadata as { annotations?: object }).annotations]).some(
     ({ value }) => value === other.metadata.name
   )
 

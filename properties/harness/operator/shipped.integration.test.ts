@@ -6,6 +6,8 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest"
 import { buildGo } from "#properties/harness/go/build.ts"
 import { controllerFlags } from "#properties/harness/modes/controller/flags.ts"
 import { readControllerInput } from "#properties/harness/modes/controller/input.ts"
+import { enumerated } from "#properties/harness/operator/enumeration.ts"
+import { Reference } from "#properties/harness/operator/reference.ts"
 import { apply, deletion } from "#properties/harness/operator/sequences/sequence.ts"
 import { runTrial } from "#properties/harness/operator/trial.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
@@ -45,7 +47,10 @@ const namesake = { ...site, metadata: { ...site.metadata, namespace: "elsewhere"
 const remove = (target) => deletion(input, target)
 const editBetween = (first, second) => [apply(first), remove(site), apply(second), apply(first)]
 
+const scaling = { ...remove(object("Deployment", "blog", { apiVersion: "apps/v1" })), type: "scale", replicas: 2 }
+
 const cases = [
+  ["reset-scale", "operator.scale-kept", [apply(site), scaling, apply(withSpec({ image: "web:2" }))]],
   ["create-only", "operator.history-independent", editBetween(site, withSpec({ title: "Other" }))],
   ["keep-ingress", "operator.history-independent", editBetween(plain, site)],
   ["stay-failed", "operator.corrected-spec-recovers", editBetween(site, protectedSite)],
@@ -101,6 +106,17 @@ it.each([
   const older = { command: [binary], argumentsAt: 1, readsMounts: true }
   const { broken, injected } = await trialOf(args, [apply(site)], { older }, [{ type: "upgrade", step: 2 }])
   expect([broken?.id, injected.length]).toEqual([id, 1])
+})
+
+it("a read that the controller made without faults is refused in a trial of its own", async () => {
+  const args = ["--bug", "ignore-read-error"]
+  const steps = [apply(site), apply(plain)]
+  const { broken, plan, records } = await trialOf(args, steps)
+  expect(broken).toBeUndefined()
+  const fault = { type: "refuse", step: 3, request: "list websites.example.com *", code: 500 }
+  expect(enumerated(plan.workload, new Reference(records, records))).toContainEqual(fault)
+  const refused = await trialOf(args, steps, {}, [fault])
+  expect(refused).toMatchObject({ injected: [fault], broken: { id: "operator.generation-observed" } })
 })
 
 it("an administrator needs no role", async () => {

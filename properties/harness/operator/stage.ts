@@ -5,6 +5,7 @@ import { Effect, Exit, Scope } from "effect"
 import type { Line } from "#model/events.ts"
 import { causeOf } from "#properties/harness/operator/causes.ts"
 import { Requests } from "#properties/harness/operator/checks/requests.ts"
+import { Scaling } from "#properties/harness/operator/checks/scaling.ts"
 import { ControllerLog } from "#properties/harness/operator/log.ts"
 import { Installation } from "#properties/harness/operator/shipped/installation.ts"
 import { hasRbac, trialChecks, trialInput } from "#properties/harness/operator/trial-input.ts"
@@ -27,6 +28,7 @@ export interface StageOptions {
   readonly seed: number
   readonly signal: AbortSignal
   readonly onWrite: Interception["onWrite"]
+  readonly onRead: NonNullable<Interception["onRead"]>
   readonly onExit: (how: string, replica: number) => void
   readonly hasDigest: boolean
   /** The causes of the violations after which the trial goes on. */
@@ -65,6 +67,7 @@ export class Stage {
   readonly digest: Hash | undefined
   readonly log: ControllerLog
   readonly requests: Requests
+  readonly scaling = new Scaling()
   readonly warnings: Array<Warning> = []
   /** The API server's refusals of the manifests, and those of the current step. */
   readonly rejections: Array<Rejection> = []
@@ -114,7 +117,7 @@ export class Stage {
 
   constructor(options: StageOptions, opened: Endpoint, scope: Scope.Closeable) {
     const { api, certificate, kubeconfig, server, simulation } = opened
-    const { onExit, onWrite, seed, signal, workload } = (this.#options = options)
+    const { onExit, onRead, onWrite, seed, signal, workload } = (this.#options = options)
     this.workload = workload
     this.clock = simulation?.clock ?? realClock
     this.digest = options.hasDigest ? createHash("sha256") : undefined
@@ -148,6 +151,7 @@ export class Stage {
     this.log = new ControllerLog(this.clock)
     this.requests = new Requests(cluster, observer.tracker)
     this.interceptor = new Interceptor(this.cluster, {
+      onRead,
       onWrite,
       onTraffic: observer.onTraffic.bind(observer),
       onResult: (request, result) => this.requests.onResult(request, result),

@@ -215,6 +215,7 @@ class Trial {
       stage.cannotStart(`${stage.isOlder ? "the older version" : "it"} exited ${how}`)
       return false
     }
+    if (this.injector.isServerBehind && panic === undefined) return true
     if (this.#hasFailedToStart && this.#startRestarts++ < startRestarts_max) return true
     const message = `the process exited ${how}${panic === undefined ? "" : ` after a panic: ${panic.message}`}`
     const violation: Violation = { ...panic, id: "operator.keeps-running", message }
@@ -285,6 +286,7 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
     hasDigest,
     tolerated,
     onWrite: (write, forward, _userAgent, replica) => injector.onWrite(write, forward, replica),
+    onRead: (read) => injector.onRead(read),
     onExit: (how, replica) => injector.onExit(how, replica),
     onPanic: () => void trial.onPanic().catch((error: unknown) => stage.fail(error))
   })
@@ -294,7 +296,7 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
   const { injected, step, takeovers } = injector
   const isCut = signal.aborted
   const objects = input.script!.objects
-  const own = { ...trial.examination.cases, requests: stage.requests.total }
+  const own = { ...trial.examination.cases, "operator.scale-kept": stage.scaling.cases, requests: stage.requests.total }
   return {
     plan,
     // An interrupted trial has had no chance to meet its liveness properties.

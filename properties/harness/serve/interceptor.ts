@@ -9,10 +9,14 @@ import type { Backend } from "#impl/http/backend.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
 
+export type Read = Extract<Request, { readonly verb: "get" | "list" }>
+
 export interface Interception {
   /** Decides what becomes of a write that is no dry run. `forward` sends it to the cluster. */
   readonly onWrite:
     (write: Mutation, forward: () => Promise<CallResult>, userAgent: string, replica: number) => Promise<CallResult>
+  /** Returns the response to a read that must not reach the cluster. */
+  readonly onRead?: (read: Read) => CallResult | undefined
   /** True if watches must not time out, because the cluster's clock runs ahead of the client's. */
   readonly keepsWatches?: boolean
   /** A request came, or its answer or an event left, with these objects. */
@@ -128,7 +132,7 @@ export class Interceptor implements Backend {
   send(
     userAgent: string, request: Request, onMail?: (mail: WatchMail) => void, replica = 0
   ): ReturnType<Backend["send"]> {
-    const { keepsWatches, onTraffic, onWrite } = this.#interception
+    const { keepsWatches, onRead, onTraffic, onWrite } = this.#interception
     const behind = this.#behind?.resource === request.resource ? this.#behind : undefined
     onTraffic?.(request, [])
     if (request.verb === "watch") {
@@ -141,6 +145,8 @@ export class Interceptor implements Backend {
     const forward = (): Promise<CallResult> => this.#send(userAgent, !isStale ? request
       : { ...request, resourceVersion: String(behind.revision), resourceVersionMatch: "Exact" }).result
     const isRead = request.verb === "get" || request.verb === "list"
+    const refused = isRead ? onRead?.(request) : undefined
+    if (refused !== undefined) return { result: Promise.resolve(refused), cancel: () => {} }
     const answered = isRead || request.dryRun === true ? forward() : onWrite(request, forward, userAgent, replica)
     return { cancel: () => {}, result: answered.then((result) => {
       onTraffic?.(request, objectsIn(result))

@@ -10,7 +10,11 @@ import { readApplication } from "#properties/harness/modes/manifests/read-applic
 import { readSettings } from "#properties/harness/modes/manifests/settings.ts"
 import { loadChoice } from "#properties/harness/modes/user-properties.ts"
 import { divide, withRequiredFields } from "#properties/harness/operator/samples.ts"
-import { findController, type Shipped } from "#properties/harness/operator/shipped/controller-workload.ts"
+import {
+  findController,
+  type Shipped,
+  withValidImages
+} from "#properties/harness/operator/shipped/controller-workload.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import { checkExpectationsFile } from "#properties/harness/read/expectations.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
@@ -148,9 +152,11 @@ export const readControllerInput = async (flags: ControllerFlags): Promise<Contr
   }
   const scenario = flags.filename.find(isScenario)
   const read = scenario === undefined ? await fromManifests(flags) : await fromScenario(flags, scenario)
-  const shipped = shippedIn(read, flags)
+  const found = shippedIn(read, flags)
+  const shipped = found && { ...found, workload: withValidImages(found.workload) }
+  const objects = read.application.objects.map((object) => (object === found?.workload ? shipped!.workload : object))
   checkDefinitions(read, shipped)
-  const { application, samples: given } = divide(read, shipped)
+  const { application, samples: given } = divide({ ...read, application: { ...read.application, objects } }, shipped)
   const completes = shipped !== undefined && scenario === undefined
   const samples = given.map((sample) => (completes ? withRequiredFields(sample, application) : sample))
   const completed = samples.filter((sample) => !given.includes(sample)).map(subjectOf)

@@ -3,6 +3,7 @@
  * shows a problem or a pause. Each of these only prevents a finding.
  */
 import type { ScriptObject } from "#model/events/steps.ts"
+import { groupBy } from "#properties/group-by.ts"
 import { leavesOf } from "#properties/harness/operator/intent.ts"
 import type { Entry, State } from "#properties/harness/operator/state.ts"
 
@@ -91,3 +92,17 @@ export const mayHoldCredentials = (entry: Entry, states: ReadonlyArray<State>): 
 
 export const hasUnreadyPod = (state: State): boolean =>
   state.some(({ fields, ref }) => ref.kind === "Pod" && fields.get("status.conditions.Ready") !== "True")
+
+/**
+ * The families that have as many objects in both states, but not as many with generated names. A controller may take
+ * an object from a pool if one is ready, and create one otherwise.
+ */
+export const pooledFamilies = (first: State, second: State): ReadonlySet<string> => {
+  const others = groupBy(second, ({ family }) => family)
+  const generatedIn = (state: State): number => state.filter(({ key }) => key.endsWith("*")).length
+  const pooled = [...groupBy(first, ({ family }) => family)].filter(([family, own]) => {
+    const other = others.get(family) ?? []
+    return own.length === other.length && generatedIn(own) !== generatedIn(other)
+  })
+  return new Set(pooled.map(([family]) => family))
+}

@@ -25,7 +25,7 @@ export const observedObjects = ({ isCutOff, isFailing, state }: Snapshot, intent
 
 export const staleGenerations = (snapshot: Snapshot, intent: Intent): ReadonlyArray<Violation> =>
   observedObjects(snapshot, intent)
-    .filter(({ generation = 0, observedGeneration = 0 }) => observedGeneration < generation)
+    .filter(({ generation = 0, observedGeneration = 0 }) => observedGeneration !== generation)
     .map(({ generation, observedGeneration, ref }) => ({
       id: "operator.generation-observed",
       objects: [ref],

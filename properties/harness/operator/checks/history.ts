@@ -7,6 +7,7 @@ import {
   isProblem,
   isRetainedKind,
   mayHoldCredentials,
+  pooledFamilies,
   recordsHistory,
   reportsProblem
 } from "#properties/harness/operator/checks/conventions.ts"
@@ -80,7 +81,8 @@ class Comparison {
       const own = entryOf(after.state, subject)
       const fresh = entryOf(this.#fresh.state, subject)
       if (own === undefined || fresh === undefined) return own === fresh
-      const differs = (path: string): boolean => path.startsWith("spec.") && !unstable.has(`${own.key} ${path}`)
+      const differs = (path: string): boolean =>
+        !/^(metadata|status)\./.test(path) && !unstable.has(`${own.key} ${path}`)
       return !isCustom(own.resource) || !differingPaths(own.fields, fresh.fields).some(differs)
     })
   }
@@ -94,24 +96,26 @@ class Comparison {
 
   /** True if the new spec is a bad one, with which a controller does as little as it likes. */
   get isBadSpec(): boolean {
-    const { touched } = this.#transition
+    const { earlier, intent, touched } = this.#transition
     const { isCutOff, isFailing, state } = this.#fresh
     if (isFailing || isCutOff || touched.some((subject) => reportsProblem(entryOf(state, subject)))) return true
-    // A controller may wait silently for an object that a string names.
+    // A controller may wait silently for an object that a string names, or stop at an empty item.
     const created = (key: keyof Values): number => [...this.#groups[key].values()].filter(this.#isOfTouched).length
-    return (
-      this.#edited.some(({ value }) => typeof value === "string") && created("fresh") === 0 && created("before") > 0
-    )
+    const removed = touched.flatMap((subject) => leavesOnlyIn(earlier.get(subject), intent.get(subject)))
+    const mayBeBad =
+      this.#edited.some(({ value }) => typeof value === "string") || this.#edited.length + removed.length === 0
+    return mayBeBad && created("fresh") === 0 && created("before") > 0
   }
 
   get differences(): ReadonlyArray<Difference> {
     const { after, fresh } = this.#groups
     const versioned = new Set(this.#novel.map(({ family }) => family))
+    const pooled = pooledFamilies(this.#transition.after.state, this.#fresh.state)
     return [...new Set([...fresh.keys(), ...after.keys()])].flatMap((key) => {
       const own = after.get(key)
       const wanted = fresh.get(key)
       const { entry } = (own ?? wanted)!
-      if (versioned.has(entry.family)) return []
+      if (versioned.has(entry.family) || pooled.has(entry.family)) return []
       if (own?.count === wanted?.count) return this.#ofFields(own!, wanted!)
       if (this.isBadSpec) return []
       if ((own?.count ?? 0) > (wanted?.count ?? 0)) return this.#leftover(entry)

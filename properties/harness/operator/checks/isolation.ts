@@ -9,7 +9,7 @@ import {
   shownValues,
   type Transition
 } from "#properties/harness/operator/checks/transition.ts"
-import { leavesOf, leavesOnlyIn } from "#properties/harness/operator/intent.ts"
+import { contentOf, leavesOf, leavesOnlyIn } from "#properties/harness/operator/intent.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
 import type { Entry, State } from "#properties/harness/operator/state.ts"
 import { refOfText, refText } from "#properties/object-ref.ts"
@@ -23,7 +23,7 @@ export interface Neighbours {
 export const neighboursIn = (transition: Transition): ReadonlyArray<Neighbours> => {
   const { earlier, intent, touched } = transition
   const names = (subject: string, named: string): boolean =>
-    leavesOf((intent.get(subject) ?? earlier.get(subject))?.["spec"]).some(
+    leavesOf(contentOf(intent.get(subject) ?? earlier.get(subject))).some(
       ({ path, value }) => value === refOfText(named).name && !/label|selector|image/i.test(path)
     )
   const others = [...intent.keys()].filter((subject) => !touched.includes(subject) && !isAtRest(transition, subject))
@@ -77,7 +77,7 @@ const lackingChildren = (transition: Transition, pair: Neighbours): ReadonlyArra
   const { after, before, earlier, intent } = transition
   const { actor, other } = pair
   if (earlier.has(actor) || after.isCutOff || reportsProblem(entryOf(after.state, actor))) return []
-  const differing = leavesOnlyIn(intent.get(actor)?.["spec"], intent.get(other)?.["spec"])
+  const differing = leavesOnlyIn(contentOf(intent.get(actor)), contentOf(intent.get(other)))
   const isCopy = differing.every(({ value }) => String(value).includes(refOfText(actor).name))
   const own = childrenOf(transition, after.state, actor)
   const isHindered = after.isFailing && refOfText(actor).namespace === refOfText(other).namespace
@@ -111,7 +111,7 @@ const sharedSelectors = (transition: Transition, pair: Neighbours): ReadonlyArra
   const { after, intent } = transition
   const own = childrenOf(transition, after.state, pair.actor)
   const theirs = childrenOf(transition, after.state, pair.other).filter((entry) => !own.includes(entry))
-  const isGiven = leavesOf(intent.get(pair.actor)?.["spec"]).some(({ path }) => /selector\./i.test(path))
+  const isGiven = leavesOf(contentOf(intent.get(pair.actor))).some(({ path }) => /selector\./i.test(path))
   return own
     .filter(({ ref }) => !isGiven && (ref.kind === "Service" || ref.kind === "PodDisruptionBudget"))
     .filter((entry) => !isOwnedBy(entry, pair.other) && own.some((workload) => selectsPodsOf(entry, workload)))

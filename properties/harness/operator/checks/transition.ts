@@ -2,7 +2,7 @@
 import type { Step } from "#model/events/steps.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { hasFinished, isPaused } from "#properties/harness/operator/checks/conventions.ts"
-import { type Intent, leavesOf } from "#properties/harness/operator/intent.ts"
+import { contentOf, type Intent, leavesOf } from "#properties/harness/operator/intent.ts"
 import type { Entry, State } from "#properties/harness/operator/state.ts"
 import { type ObjectRef, refOfText, refText } from "#properties/object-ref.ts"
 
@@ -95,7 +95,7 @@ export const findOwner = (entry: Entry, intent: Intent, touched: ReadonlyArray<s
     .filter((subject) => !subject.startsWith("Namespace "))
     .sort((a, b) => rank(b) - rank(a))
   const asksForName = (subject: string): boolean =>
-    leavesOf(intent.get(subject)?.["spec"]).some(({ value }) => value === entry.ref.name)
+    leavesOf(contentOf(intent.get(subject))).some(({ value }) => value === entry.ref.name)
   return (
     [...subjects, ...intent.keys()].find((subject) => isOwnedBy(entry, subject)) ??
     subjects.find((subject) => isNamedAfter(entry, subject)) ??

@@ -4,6 +4,7 @@ import { certifyFromSeed, type KeyPair } from "#impl/http/certificates.ts"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
 import { groupBy } from "#properties/group-by.ts"
+import { contentOf } from "#properties/harness/operator/intent.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 
 /** No object with this name is made up. */
@@ -48,7 +49,7 @@ function* referencesBelow(value: unknown, path: string, namespace: string): Iter
   }
 }
 
-const contentOf = (key: string, name: string): string => {
+const dataFor = (key: string, name: string): string => {
   if (key === "tls.key") return keyPairOf(name).key
   return /\.(crt|pem)$|^ca\b|cert/i.test(key) ? exampleCertificate(name) : `example-${key}`
 }
@@ -66,12 +67,12 @@ const madeUp = (references: ReadonlyArray<Reference>): ScriptObject => {
     /^[\w.-]+$/.test(key)
   )
   const encoded = kind === "Secret" ? btoa : String
-  return { ...object, data: Object.fromEntries(keys.map((key) => [key, encoded(contentOf(key, metadata.name))])) }
+  return { ...object, data: Object.fromEntries(keys.map((key) => [key, encoded(dataFor(key, metadata.name))])) }
 }
 
 /** An object for each reference in the spec. `namespace` is for an object that has none. */
 export const referencedBy = (object: ScriptObject, namespace: string): ReadonlyArray<ScriptObject> => {
-  const references = [...referencesBelow(object["spec"], "spec", object.metadata.namespace ?? namespace)]
+  const references = [...referencesBelow(contentOf(object), "", object.metadata.namespace ?? namespace)]
   return [...groupBy(references, subjectOf).values()].map(madeUp)
 }
 

@@ -14,6 +14,8 @@ export interface Sequence {
   readonly overlapAt?: number
   /** Of a sequence that edits fields: their paths, and the steps that create each version. */
   readonly edit?: { readonly paths: ReadonlyArray<string>; readonly creations: ReadonlyArray<number> }
+  /** Is played if the sample reports a problem after the step with this index. */
+  readonly ifReported?: { readonly after: number; readonly sequence: Sequence }
   /** Is played if the edit is refused. */
   readonly fallback?: Sequence | undefined
 }

@@ -3,6 +3,7 @@ import { validateValue } from "#model/objects/custom-schema.ts"
 import { withRequiredFields } from "#properties/harness/operator/samples.ts"
 import { combinedSequences, editablesOf, fieldSequences } from "#properties/harness/operator/sequences/edits.ts"
 import { referencedBy, withChangedData } from "#properties/harness/operator/sequences/references.ts"
+import { neighbourSequences, takenNameSequences } from "#properties/harness/operator/sequences/situations.ts"
 
 const text = { type: "string" }
 const struct = (properties, required = []) => ({ type: "object", properties, required })
@@ -94,4 +95,23 @@ it("makes up what a spec names, with its key, but not an output or the absent na
 it("completes a scaffolded sample, and leaves a whole one as it is", () => {
   expect(withRequiredFields(store(null), application).spec).toEqual({ replicas: 2 })
   expect(withRequiredFields(sample, application)).toBe(sample)
+})
+
+it("finds the references and the children's names of a kind without a spec", () => {
+  const { spec: _spec, ...bare } = sample
+  const flat = { ...bare, account: "robot", namespaces: ["web"] }
+  expect(referencedBy(flat, "default")).toMatchObject([{ kind: "Namespace", metadata: { name: "web" } }])
+  const [{ steps }] = neighbourSequences(material, { sample: flat, edited: flat, needed: [], childNames: ["robot"] })
+  expect(steps[0].objects[0].account).toBe("robotsecond")
+})
+
+it("takes a child's name with an object that has no owner, and frees it only after a reported conflict", () => {
+  const metadata = { name: "a", namespace: "shop" }
+  const child = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, uid: "1", ownerReferences: [{}] } }
+  const [{ ifReported, steps }] = takenNameSequences(material, { sample, version: sample, supports: [] }, child)
+  expect(steps[1].objects).toEqual([{ ...child, metadata }])
+  expect([steps, ifReported.sequence.steps].map((all) => all[ifReported.after + 1].target.kind)).toEqual([
+    "Store",
+    "ConfigMap"
+  ])
 })

@@ -4,6 +4,9 @@ import type { ApiObject } from "#model/kinds.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
 import { isRetainedKind } from "#properties/harness/operator/checks/conventions.ts"
+import { contentOf } from "#properties/harness/operator/intent.ts"
+import { isCustomObject, names } from "#properties/harness/operator/samples.ts"
+import { type Field, withValue } from "#properties/harness/operator/sequences/fields.ts"
 import { withChangedData } from "#properties/harness/operator/sequences/references.ts"
 import { apply, deletion, type Material, type Sequence } from "#properties/harness/operator/sequences/sequence.ts"
 import { targetIn } from "#properties/harness/operator/workload.ts"
@@ -77,18 +80,64 @@ const mapTexts = (value: unknown, change: (text: string) => string): unknown => 
 /** The copy asks for other names where the spec gives the names of children, and has its own name in its labels. */
 const renamed = (object: ScriptObject, name: string, childNames: ReadonlyArray<string>): ScriptObject => {
   const isOwn = (text: string): boolean => childNames.includes(text) || text === object.metadata.name
-  const spec = mapTexts(object["spec"], (text) =>
+  const content = mapTexts(contentOf(object), (text) =>
     isOwn(text) ? text.replace(object.metadata.name, "").concat(name).replace(/^-/, "") : text
   )
-  return { ...object, metadata: { ...object.metadata, name }, ...(spec !== undefined && { spec }) }
+  return { ...object, metadata: { ...object.metadata, name }, ...(content as object) }
 }
 
 const moved = (object: ScriptObject): ScriptObject => {
   const { name: namespace } = secondNamespace.metadata
-  const spec = mapTexts(object["spec"], (text) =>
+  const content = mapTexts(contentOf(object), (text) =>
     text === object.metadata.namespace && text !== "default" ? namespace : text
   )
-  return { ...object, metadata: { ...object.metadata, namespace }, ...(spec !== undefined && { spec }) }
+  return { ...object, metadata: { ...object.metadata, namespace }, ...(content as object) }
+}
+
+/** A controller may act only in namespaces with certain labels, so the second has those of the sample's. */
+const namespaceLike = ({ application, samples }: Material, sample: ScriptObject): ScriptObject => {
+  const own = [...application.objects, ...samples].find(
+    ({ kind, metadata }) => kind === "Namespace" && metadata.name === sample.metadata.namespace
+  )
+  return { ...secondNamespace, metadata: { ...own?.metadata, ...secondNamespace.metadata } }
+}
+
+/** A namesake in another namespace may need what the sample has, and must get it when the sample is deleted. */
+export const rivalSequences = (material: Material, subject: Subject): ReadonlyArray<Sequence> => {
+  const { sample } = subject
+  if (sample.metadata.namespace === undefined || !isCustomObject(sample)) return []
+  const local = material.samples.filter(
+    (other) => names(sample, other) && other.metadata.namespace === sample.metadata.namespace
+  )
+  const arrival = [apply(namespaceLike(material, sample), ...local.map(moved)), apply(moved(sample))]
+  const deletions = [sample, moved(sample), secondNamespace].map((object) => deletion(material, object))
+  return [sequenceOf(material, subject, [...arrival, ...deletions], 5)]
+}
+
+/** Another object has the child's name. A controller that reports that must go on when the name is free. */
+export const takenNameSequences = (material: Material, subject: Subject, child: ApiObject): ReadonlyArray<Sequence> => {
+  const { sample, supports, version } = subject
+  const { generateName, name, namespace } = child.metadata
+  if (generateName !== undefined || !["ConfigMap", "Secret", "ServiceAccount", "Namespace"].includes(child.kind))
+    return []
+  const { spec: _spec, status: _status, ...content } = child as unknown as ScriptObject
+  const holder = { ...content, metadata: namespace ? { name, namespace } : { name } } as ScriptObject
+  const leaves = deletion(material, sample)
+  const conflict = [leaves, apply(holder), apply(version)]
+  const common = { sample, supports, rank: 7 }
+  const freed = { ...common, steps: [...conflict, deletion(material, holder), leaves] }
+  const ifReported = { after: conflict.length - 1, sequence: freed }
+  return [{ ...common, steps: [...conflict, leaves, deletion(material, holder)], ifReported }]
+}
+
+/** The spec gives no replicas, an autoscaler scales the child, and then the spec is edited. */
+export const scalingSequence = (material: Material, subject: Subject, child: ApiObject, replicas: Field): Sequence => {
+  const { sample, supports, version } = subject
+  const unscaled = (object: ScriptObject): Step => apply(withValue(object, replicas, undefined))
+  const target = targetIn(material.application, child as unknown as ScriptObject)
+  const scaling: Step = { type: "patch", target, patch: { spec: { replicas: 3 } }, patchType: "merge" }
+  const leaves = deletion(material, sample)
+  return { sample, supports, rank: 5, steps: [leaves, unscaled(sample), scaling, unscaled(version), leaves] }
 }
 
 export interface Neighbourhood {
@@ -104,9 +153,9 @@ export interface Neighbourhood {
 export const neighbourSequences = (material: Material, given: Neighbourhood): ReadonlyArray<Sequence> => {
   const { childNames, edited, needed, sample } = given
   const subject = { sample, version: sample, supports: material.supportsFor(edited) }
-  const names = childNames.filter((name) => !needed.some(({ metadata }) => metadata.name === name))
-  const beside = (object: ScriptObject): ScriptObject => renamed(object, secondName, names)
-  const long = renamed(sample, "a-long-name-".repeat(5).concat("end"), names)
+  const ownNames = childNames.filter((name) => !needed.some(({ metadata }) => metadata.name === name))
+  const beside = (object: ScriptObject): ScriptObject => renamed(object, secondName, ownNames)
+  const long = renamed(sample, "a-long-name-".repeat(5).concat("end"), ownNames)
   const sequences = [
     sequenceOf(material, subject, [apply(beside(sample)), apply(beside(edited)), deletion(material, beside(sample))]),
     sequenceOf(material, subject, [deletion(material, sample), apply(long), deletion(material, long)], 30)
@@ -118,7 +167,7 @@ export const neighbourSequences = (material: Material, given: Neighbourhood): Re
   const local = [...needed, ...subject.supports].filter(
     ({ metadata }) => metadata.namespace === sample.metadata.namespace
   )
-  const steps = [apply(secondNamespace, ...local.map(moved)), apply(away(sample)), apply(away(edited))]
+  const steps = [apply(namespaceLike(material, sample), ...local.map(moved)), apply(away(sample)), apply(away(edited))]
   return [
     ...sequences,
     sequenceOf(material, subject, [...steps, deletion(material, secondNamespace)]),

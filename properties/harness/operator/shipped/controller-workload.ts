@@ -1,6 +1,7 @@
 /** Finds the workload of the manifests whose pod the controller's process stands in for. */
 import type { ScriptObject } from "#model/events/steps.ts"
 import { isDefinition } from "#model/kinds/catalogue.ts"
+import { isValidImageName } from "#model/objects/image-name.ts"
 import { selects } from "#model/objects/label-selector.ts"
 import type { GivenContainer } from "#model/objects/pod.ts"
 import { accountUserName, actionOn, type Policy, type Rule, ruleAllows, rulesOf } from "#model/objects/rbac.ts"
@@ -142,4 +143,13 @@ export const findController = (objects: Objects, { isAdministrator, name }: Want
     webhookPorts: webhookPortsOf(workload, container, objects),
     needsIssuer: !hasOwnDefinition || !rulesFor(workload, objects).some((rule) => ruleAllows(rule, issuing))
   }
+}
+
+/** A build replaces a placeholder such as "ko://…" or "${IMG}". Returns the same object if it has none. */
+export const withValidImages = (workload: ScriptObject): ScriptObject => {
+  const copy = structuredClone(workload)
+  const { containers = [], initContainers = [] } = podOf(copy).spec ?? {}
+  const placeholders = [...containers, ...initContainers].filter(({ image }) => !isValidImageName(image))
+  for (const container of placeholders) Object.assign(container, { image: "controller:latest" })
+  return placeholders.length === 0 ? workload : copy
 }

@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { ControllerLog } from "#properties/harness/operator/log.ts"
-import { findController } from "#properties/harness/operator/shipped/controller-workload.ts"
+import { findController, withValidImages } from "#properties/harness/operator/shipped/controller-workload.ts"
 import { environmentOf, withoutFiles, withoutOverridden } from "#properties/harness/operator/shipped/pod-environment.ts"
 import { PodFiles } from "#properties/harness/operator/shipped/pod-files.ts"
 import { filesOfOtherContainers, missingDefinitions } from "#properties/harness/operator/shipped/start-problems.ts"
@@ -113,4 +113,16 @@ it("finds a recovered panic and its place, and takes a conflict for no error", (
     log.add(`\t${path} +0x1`)
   }
   expect(log.takePanic()).toEqual({ message: "assignment to entry in nil map, in sync.go:52", field: "sync.go:52" })
+})
+
+it("replaces only the images that a build would fill in", () => {
+  const deployment = (...images) => ({
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "operator" },
+    spec: { template: { spec: { containers: images.map((image) => ({ image })) } } }
+  })
+  expect(withValidImages(deployment("ko://example.com/cmd", "${IMG}", "proxy:1"))).toEqual(
+    deployment("controller:latest", "controller:latest", "proxy:1")
+  )
 })
