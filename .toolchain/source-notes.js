@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { build } from "rolldown"
 import { parseSync } from "rolldown/utils"
 import { globSync } from "tinyglobby"
+import { notesIn } from "./deviation-notes.js"
 
 const sourcesIn = (patterns) => globSync(patterns, { ignore: ["**/*.test.ts", "**/*.d.ts"] }).sort()
 const withoutStars = (comment) => comment.value.replace(/^[ \t]*\* ?/gm, "").trim()
@@ -140,5 +141,10 @@ const limits = async () => {
   })
 }
 
-export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json", JSON.stringify(
-  { headers: headers(), charts: charts(), events: events(), records: records(), limits: await limits() }))
+const deviations = () => sourcesIn("{impl,model,properties,traces}/**/*.ts")
+  .flatMap((file) => notesIn(read(file)).map((text) => ({ text, file })))
+
+export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json", JSON.stringify({
+  headers: headers(), charts: charts(), events: events(), records: records(), limits: await limits(),
+  deviations: deviations()
+}))

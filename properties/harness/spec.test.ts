@@ -10,6 +10,7 @@ import { Structure } from "#properties/harness/check/conformance/structure.ts"
 import { writeExport } from "#properties/harness/report/spec-directory.ts"
 import { packageFile, version } from "#properties/harness/package-files.ts"
 import { specFiles } from "#properties/harness/spec.ts"
+import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 
@@ -32,8 +33,10 @@ describe("the specification", () => {
     expect(listed("properties")).toEqual(new Set([...properties, ...recordedOnly].map(({ id }) => id)))
     expect(listed("events")).toEqual(new Set(spec.events.map(({ type }) => type)))
     expect(listed("limits").size).toBe(spec.limits.length)
-    expect(spec.components.flatMap(({ deviations }) => deviations))
-      .toHaveLength(readFileSync(packageFile("docs/deviations.md"), "utf8").match(/^- /gm)!.length)
+    const deviations = spec.components.flatMap((component) => component.deviations)
+    expect(deviations).toHaveLength(sourceNotes().deviations.length)
+    expect(deviations).toContainEqual(
+      { text: "All static pods are in one namespace.", file: "model/objects/pod/static.ts" })
   })
 
   it("has a description of every event, and a header for every component with a chart", () => {

@@ -198,7 +198,7 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
       ),
       ...listLine("hooks that no installation or upgrade runs", kindCounts(leftOut)),
       ...unlessMalformed(() => notSimulated([...kept, ...later]), []),
-      ...listLine("Services whose pods an operator or the platform may supply", uncheckedServices.join(", "))
+      ...listLine("Services whose pods a controller or the platform may supply", uncheckedServices.join(", "))
     ]
   }
 }

@@ -1,14 +1,20 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { notesIn, page, pageFile } from "#properties/harness/docs/deviations.ts"
+import { page, pageFile } from "#properties/harness/docs/deviations.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
+
+const { notesIn } = await import(packageFile(".toolchain/deviation-notes.js"))
 
 it("docs/deviations.md is up to date", () => {
   expect(readFileSync(pageFile, "utf8"), "run npm run deviations").toBe(page())
 })
 
 it.each([
-  ["the next header label, such as Source:", "/**\n * Intro. Deviates: one\n * two.\n * Source: x.go\n */",
-    ["One two."]],
+  [
+    "the next header label, such as Source:",
+    "/**\n * Intro. Deviates: one\n * two.\n * Source: x.go\n */",
+    ["One two."]
+  ],
   ["an empty line", "/**\n * Deviates: One.\n *\n * More.\n */", ["One."]],
   ["the end of a block comment", "/** Deviates: One. */\n// Other.\n/**\n * Deviates: Two.\n */", ["One.", "Two."]],
   ["the next line of code", "  // Deviates: One\n  // two.\n  run()\n  // Other.", ["One two."]]
@@ -17,5 +23,5 @@ it.each([
 })
 
 it("ignores the marker inside a string literal", () => {
-  expect(notesIn("const marker = \"Deviates: x\"")).toEqual([])
+  expect(notesIn('const marker = "Deviates: x"')).toEqual([])
 })

@@ -1,7 +1,7 @@
-/** The components and their deviations, read from the pages of the manual that list them. */
+/** The components, read from the page of the manual that lists them. */
 import { readFileSync } from "node:fs"
 import { packageFile } from "#properties/harness/package-files.ts"
-import type { ComponentSpec, DeviationSpec } from "#properties/harness/spec/shape.ts"
+import type { ComponentSpec } from "#properties/harness/spec/shape.ts"
 
 export type Listed = Pick<ComponentSpec, "name" | "group" | "covers" | "file">
 
@@ -36,8 +36,3 @@ export const componentOfFile = (file: string, names: ReadonlyArray<string>): str
   const first = path.replace(/^((limits|events|controllers|sim|ports)\/)+/, "").split(/[./]/)[0]!
   return names.includes(first) ? first : others.find(([paths]) => paths.test(path))?.[1] ?? "cluster"
 }
-
-export const deviations = (): ReadonlyArray<DeviationSpec> => linesOf("docs/deviations.md").flatMap((line) => {
-  const [, text, file] = /^- (.+) \(\[[^\]]+\]\(\.\.\/([^)]+)\)\)$/.exec(line) ?? []
-  return text === undefined ? [] : [{ text, file: file! }]
-})

@@ -1,7 +1,7 @@
 /** Reads the comments of the source, which .toolchain/source-notes.js extracts: an installed package has no source. */
 import { existsSync, readFileSync } from "node:fs"
 import { packageFile } from "#properties/harness/package-files.ts"
-import type { HeaderSpec, Json } from "#properties/harness/spec/shape.ts"
+import type { DeviationSpec, HeaderSpec, Json } from "#properties/harness/spec/shape.ts"
 
 type Texts = Readonly<Record<string, string>>
 
@@ -21,6 +21,7 @@ export interface SourceNotes {
     readonly file: string; readonly name: string; readonly value: Json; readonly doc: string; readonly note: string
     readonly users: ReadonlyArray<string>
   }>
+  readonly deviations: ReadonlyArray<DeviationSpec>
 }
 
 let notes: SourceNotes | undefined

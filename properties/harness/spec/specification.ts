@@ -4,7 +4,7 @@ import { invariants } from "#model/invariants.ts"
 import { properties as allProperties } from "#properties/all.ts"
 import { version } from "#properties/harness/package-files.ts"
 import { chartSpec } from "#properties/harness/spec/charts.ts"
-import { componentOfFile, deviations, listedComponents } from "#properties/harness/spec/components.ts"
+import { componentOfFile, listedComponents } from "#properties/harness/spec/components.ts"
 import { eventSpecs } from "#properties/harness/spec/events.ts"
 import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
 import { headerOf, limitId, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
@@ -50,7 +50,7 @@ export const specification = (): Specification => {
   const limits = notes.limits.map(limitSpec)
   const limitUsers = notes.limits.map(({ file, users }) => [file, ...users].map((one) => componentOfFile(one, names)))
   const properties = [...allProperties, ...recordedOnly].map(propertySpec)
-  const allDeviations = deviations()
+  const allDeviations = sourceNotes().deviations
   const components = listed.map((component) => {
     const isOwn = (one: { readonly component: string }): boolean => one.component === component.name
     const ownCharts = charts.filter(isOwn).map(({ name }) => name)
