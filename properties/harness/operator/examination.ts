@@ -30,6 +30,7 @@ import type { Violation } from "#properties/harness/operator/reference.ts"
 import type { Stage } from "#properties/harness/operator/stage.ts"
 import type { Entry } from "#properties/harness/operator/state.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { refOfText } from "#properties/object-ref.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
 
 /** Present in the plan of a trial that has no fault, and whose steps are compared with each other. */
@@ -45,6 +46,15 @@ export interface Examined {
 
 /** ASSUMED: a controller logs an error within this time before the write that reports it. */
 const error_ms = 100
+
+/** True if the step deleted an object for which another one with a problem may have been waiting. */
+const mayHaveUnblocked = ({ after, intent, touched }: Transition): boolean => {
+  const deleted = touched.filter((subject) => !intent.has(subject)).map(refOfText)
+  return [...intent.keys()].some(
+    (subject) =>
+      deleted.some(({ kind }) => kind === refOfText(subject).kind) && reportsProblem(entryOf(after.state, subject))
+  )
+}
 
 export class Examination {
   /** How often each property applied. */
@@ -155,7 +165,7 @@ export class Examination {
     this.#remember(transition)
     const mayHaveMissed = !isCompared && stage.observer.timedWrites.length === 0 && this.#needsReaction(transition)
     await this.#probeLoops()
-    if (isLast || mayHaveMissed) await this.#checkRestart(new Set(scheduled))
+    if (isLast || mayHaveMissed || mayHaveUnblocked(transition)) await this.#checkRestart(new Set(scheduled))
     stage.scaling.onSettled(this.#transition)
   }
 
@@ -234,13 +244,12 @@ export class Examination {
     if (isCreation && this.#drifted.size === 0 && !this.#fresh.has(this.#key)) this.#fresh.set(this.#key, after)
   }
 
-  /** False for a step that changed nothing, or deleted a custom object that no other one names or may wait for. */
+  /** False for a step that changed nothing, or deleted a custom object that no other one names. */
   #needsReaction(transition: Transition): boolean {
     const { intent, step, touched } = transition
     if (step?.type !== "delete" || !isCustom(step.target.resource) || touched.length === 0) {
       return touched.length > 0 || this.#childOf(transition) !== undefined
     }
-    if ([...intent.keys()].some((subject) => reportsProblem(entryOf(transition.after.state, subject)))) return true
     return objectsOf(intent).some((object) =>
       leavesOf(contentOf(object)).some(({ value }) => value === step.target.name)
     )

@@ -86,7 +86,11 @@ export const notCheckedParts = ({ baseline, exploration }: Campaign, input: Cont
   const kinds = definitions.map((definition) => String(fieldOf(definition, "spec.names.kind")))
   const unsampled = exploration === undefined ? [] : kinds.filter((kind) => !exploration.kinds.has(kind))
   const absentFiles = baseline.workload.shipped?.absentFiles ?? []
+  const untried = [...(exploration?.coverage.outcomes.values() ?? [])].filter((outcome) => outcome === "not tried")
   return [
+    ...(untried.length === 0
+      ? []
+      : [`${plural(untried.length, "field")}: raise --minutes or --sequences to edit them`]),
     ...correctionNotes(baseline),
     ...absentFiles.map((path) => `the controller was not given ${path}, because another container writes that file`),
     ...baseline.refused.map(({ message, subject }) => `${subject} was left out, because it is refused: ${message}`),

@@ -9,7 +9,7 @@ import {
 import type { Snapshot } from "#properties/harness/operator/checks/transition.ts"
 import type { Intent } from "#properties/harness/operator/intent.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
-import type { State } from "#properties/harness/operator/state.ts"
+import type { Entry, State } from "#properties/harness/operator/state.ts"
 import { refText } from "#properties/object-ref.ts"
 
 /** The user's objects whose generation the controller should have observed. Many note it only after a success. */
@@ -23,12 +23,18 @@ export const observedObjects = ({ isCutOff, isFailing, state }: Snapshot, intent
   })
 }
 
+const leadOf = ({ generation = 0, observedGeneration = generation }: Entry): number => observedGeneration - generation
+
+/** No problem or pause explains a generation that the object has never had. */
+const wrongObjects = (snapshot: Snapshot, intent: Intent): State => [
+  ...observedObjects(snapshot, intent).filter((entry) => leadOf(entry) < 0),
+  ...snapshot.state.filter((entry) => isCustom(entry.resource) && entry.isWritten && leadOf(entry) > 0)
+]
+
 export const staleGenerations = (snapshot: Snapshot, intent: Intent): ReadonlyArray<Violation> =>
-  observedObjects(snapshot, intent)
-    .filter(({ generation = 0, observedGeneration = 0 }) => observedGeneration !== generation)
-    .map(({ generation, observedGeneration, ref }) => ({
-      id: "operator.generation-observed",
-      objects: [ref],
-      field: "status.observedGeneration",
-      message: `${refText(ref)} has generation ${generation}, but observedGeneration stays ${observedGeneration}`
-    }))
+  wrongObjects(snapshot, intent).map(({ generation, observedGeneration, ref }) => ({
+    id: "operator.generation-observed",
+    objects: [ref],
+    field: "status.observedGeneration",
+    message: `${refText(ref)} has generation ${generation}, but observedGeneration stays ${observedGeneration}`
+  }))

@@ -96,15 +96,17 @@ class Comparison {
 
   /** True if the new spec is a bad one, with which a controller does as little as it likes. */
   get isBadSpec(): boolean {
-    const { earlier, intent, touched } = this.#transition
+    const { touched } = this.#transition
     const { isCutOff, isFailing, state } = this.#fresh
     if (isFailing || isCutOff || touched.some((subject) => reportsProblem(entryOf(state, subject)))) return true
-    // A controller may wait silently for an object that a string names, or stop at an empty item.
-    const created = (key: keyof Values): number => [...this.#groups[key].values()].filter(this.#isOfTouched).length
-    const removed = touched.flatMap((subject) => leavesOnlyIn(earlier.get(subject), intent.get(subject)))
-    const mayBeBad =
-      this.#edited.some(({ value }) => typeof value === "string") || this.#edited.length + removed.length === 0
-    return mayBeBad && created("fresh") === 0 && created("before") > 0
+    // A controller may wait silently for an object that a string names.
+    return this.#edited.some(({ value }) => typeof value === "string") && this.#createsNothing
+  }
+
+  /** True if the touched objects had children, and get none when they are created with the new spec. */
+  get #createsNothing(): boolean {
+    const hasChildren = (key: keyof Values): boolean => [...this.#groups[key].values()].some(this.#isOfTouched)
+    return hasChildren("before") && !hasChildren("fresh")
   }
 
   get differences(): ReadonlyArray<Difference> {
@@ -129,7 +131,10 @@ class Comparison {
   #leftover(entry: Entry): ReadonlyArray<Difference> {
     const { after, before, ownerOf } = this.#transition
     if (isRetainedKind(entry.ref.kind)) return []
+    // A controller may stop silently at a spec that lacks something, and keep what it made for the last good one.
+    const mayBeIncomplete = this.#edited.length === 0 && this.#createsNothing
     const isDoubtful =
+      mayBeIncomplete ||
       ownerOf(entry) === undefined ||
       (hasHashSuffix(entry.ref.name) && entry.ref.kind !== "Pod") ||
       mayHoldCredentials(entry, [before.state, after.state])
