@@ -5,6 +5,7 @@
 import { equal } from "#model/objects/equality.ts"
 import { plural } from "#properties/harness/counts.ts"
 import { type Baseline, baselineOf, correctedBaseline } from "#properties/harness/operator/baseline.ts"
+import { haveSameAim } from "#properties/harness/operator/causes.ts"
 import { type Counterexample, counterexampleOf } from "#properties/harness/operator/counterexample.ts"
 import { writesIn } from "#properties/harness/operator/exercise.ts"
 import { Exploration } from "#properties/harness/operator/exploration.ts"
@@ -219,9 +220,10 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
   const shrinking = withTimeLimit(signal, shrink_ms)
   const found: Array<Counterexample> = []
   for (const { index: _index, ...sighting } of [...tally.sightings.values()].sort((a, b) => a.index - b.index)) {
-    const counterexample = await counterexampleOf(sighting, { trials, width, signal, shrinking, progress })
     // A waiver of one object must not hide the finding about another.
     const reported = found.filter((other) => !isUnconfirmed(other) && !options.isWaived(other.trial.broken))
+    if (reported.some((other) => haveSameAim(other.trial, sighting.trial))) continue
+    const counterexample = await counterexampleOf(sighting, { trials, width, signal, shrinking, progress })
     if (!reported.some((other) => isSameFinding(other, counterexample))) found.push(counterexample)
   }
   const [main] = search.faultTrials

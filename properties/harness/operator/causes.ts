@@ -1,10 +1,17 @@
 /** Decides which violations are one finding. */
+import { namedRequest } from "#properties/harness/operator/request-name.ts"
+import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 import { type ObjectRef, refText } from "#properties/object-ref.ts"
 
 interface Violated {
   readonly id: string
   readonly objects?: ReadonlyArray<ObjectRef> | undefined
   readonly field?: string | undefined
+}
+
+interface Trial {
+  readonly broken: Violated
+  readonly injected: ReadonlyArray<ControllerFault>
 }
 
 /** One mistake in the handling of a kind shows in many fields and objects, and under several of these properties. */
@@ -40,3 +47,20 @@ export const causeOf = ({ field, id, objects = [] }: Violated): string => {
 export const isHarmless = ({ id, objects = [] }: Violated): boolean =>
   ["edit", "event", "deletion", "neighbour", "generation", "scale"].includes(sharedCauses[id] ?? "") ||
   (id === "operator.requests-allowed" && objects[0]?.kind === "Event")
+
+export const isOnRead = (fault: ControllerFault): boolean =>
+  "request" in fault && ["get", "list"].includes(namedRequest(fault.request).verb)
+
+/** The dropped error of a read is a mistake of its own, even if a failed write has the same effect. */
+export const causeInTrial = ({ broken, injected }: Trial): string =>
+  injected.length > 0 && injected.every(isOnRead) ? `${broken.id} after a read` : causeOf(broken)
+
+const aimOf = ({ injected: [fault, other] }: Trial): string | undefined => {
+  if (fault === undefined || other !== undefined || !("request" in fault)) return undefined
+  const { resource, subresource, verb } = namedRequest(fault.request)
+  return [fault.type, verb, resource, subresource].join()
+}
+
+/** True if the same fault at the same sort of request has violated one property, for whichever object. */
+export const haveSameAim = (first: Trial, second: Trial): boolean =>
+  first.broken.id === second.broken.id && aimOf(first) !== undefined && aimOf(first) === aimOf(second)

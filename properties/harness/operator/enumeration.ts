@@ -1,6 +1,7 @@
 /** The faults that are worth a trial, from what the controller did in the reference trials. */
 import { isCustom } from "#model/kinds/catalogue.ts"
 import { groupBy } from "#properties/group-by.ts"
+import { isOnRead } from "#properties/harness/operator/causes.ts"
 import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
 import { namedRequest } from "#properties/harness/operator/request-name.ts"
@@ -36,18 +37,16 @@ const ofWrites = (
     ]
   })
 
-/** A controller that drops the error of a read does not try again. */
+/** A controller that drops the error of a read does not try again, so the last read of a step matters most. */
 const ofReads = (step: number, { reads }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
   [...reads].flatMap(([request, times]) => {
-    const last = Math.min(times, other.reads.get(request) ?? 0)
     // The reads of the first step fill the caches.
-    const aims = step === 1 || last === 0 ? [] : [...new Set([1, Math.min(last, repetitions_max)])]
+    const aims = step === 1 || !other.reads.has(request) ? [] : [...new Set([times, 1])]
     return aims.map((nth) => ({ type: "refuse" as const, step, request, ...(nth > 1 && { nth }), code: 500 as const }))
   })
 
 /** Refused reads take their turns like a type of their own. */
-const classOf = (fault: ControllerFault): string =>
-  fault.type === "refuse" && ["get", "list"].includes(namedRequest(fault.request).verb) ? "read" : fault.type
+const classOf = (fault: ControllerFault): string => (isOnRead(fault) ? "read" : fault.type)
 
 /** With a bad spec, a controller may keep what it made for the one before, and so must have seen that one. */
 const hasBadSpec = (record: StepRecord | undefined): boolean =>

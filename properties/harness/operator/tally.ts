@@ -1,6 +1,6 @@
 /** What the trials of a campaign have found and exercised. */
 import type { ResourceAction } from "#model/objects/rbac.ts"
-import { causeOf } from "#properties/harness/operator/causes.ts"
+import { causeInTrial, causeOf } from "#properties/harness/operator/causes.ts"
 import type { Sighting } from "#properties/harness/operator/counterexample.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
 import type { Repair } from "#properties/harness/operator/settle-virtual.ts"
@@ -55,7 +55,7 @@ export class Tally {
 
   /** Keeps the trial with the lowest index for each cause, so that the number of workers changes no finding. */
   sighted(trial: Failed, index: number, before?: Sighting["before"]): void {
-    const cause = causeOf(trial.broken)
+    const cause = causeInTrial(trial)
     const known = this.sightings.get(cause) ?? { trial, index, before, count: 0, found_ms: this.elapsed_ms }
     this.sightings.set(cause, {
       ...known,
