@@ -59,14 +59,18 @@ const setCounts = (pod: Pod, key: string, { placed, spreadSet }: Around): Readon
   return new Map(Array.from(groupBy(members, ({ node }) => domainOf(node, key)), ([at, { length }]) => [at, length]))
 }
 
-/** A node that lacks a topology key scores 0. Among the others, emptier domains score higher. */
+/**
+ * Emptier domains score higher. A node that lacks a key of the pod's own constraints scores 0. A default constraint
+ * adds nothing for a node without its key, which favours that node.
+ */
 export const spreadScores = (pod: Pod, nodes: ReadonlyArray<Node>, around: Around): ReadonlyArray<number> => {
   const soft = around.spreadSet === undefined
     ? (pod.spec.topologySpreadConstraints ?? []).filter((one) => one.whenUnsatisfiable === "ScheduleAnyway")
-    : defaultSkews.filter(([key]) => around.nodes.every((node) => domainOf(node, key) !== undefined))
+    : defaultSkews
       .map(([topologyKey, maxSkew]) => ({ topologyKey, maxSkew, whenUnsatisfiable: "ScheduleAnyway" as const }))
   if (soft.length === 0) return nodes.map(() => 0)
-  const rated = nodes.filter((node) => soft.every(({ topologyKey }) => domainOf(node, topologyKey) !== undefined))
+  const rated = around.spreadSet !== undefined ? nodes
+    : nodes.filter((node) => soft.every(({ topologyKey }) => domainOf(node, topologyKey) !== undefined))
   const all = soft.map((one) => {
     const { maxSkew, topologyKey } = one
     // With the hostname key, a node's own pods count regardless of the node inclusion policies.
@@ -76,7 +80,8 @@ export const spreadScores = (pod: Pod, nodes: ReadonlyArray<Node>, around: Aroun
       : setCounts(pod, topologyKey, around)
     const size = new Set(rated.map((node) => domainOf(node, topologyKey))).size
     const weight = Math.log((topologyKey === hostname ? rated.length : size) + 2)
-    return (node: Node) => (counts.get(domainOf(node, topologyKey)!) ?? 0) * weight + (maxSkew - 1)
+    return (node: Node) => domainOf(node, topologyKey) === undefined ? 0
+      : (counts.get(domainOf(node, topologyKey)!) ?? 0) * weight + (maxSkew - 1)
   })
   const sums = new Map(rated.map((node) => [node, Math.round(all.reduce((sum, of) => sum + of(node), 0))]))
   const [low, high] = [Math.min(...sums.values()), Math.max(...sums.values())]

@@ -18,3 +18,11 @@ it("the default constraints prefer another zone, then another node, for the pods
   expect(scores("ReplicaSet", false)).toBeUndefined()
   expect(scores("Job", true)).toBeUndefined()
 })
+
+it("a default constraint adds nothing for a node without its key", () => {
+  const bare = { ...node("a2"), metadata: { name: "a2", labels: { "topology.kubernetes.io/zone": "a" } } }
+  const { nodes } = snapshotOf([node("a1"), bare], [])
+  // The sums are 2 + 4 and 4.
+  expect(podTopologySpread.score(podInfo(pod("new", "ReplicaSet")), nodes, { nodes, spreadsByDefault: true }))
+    .toEqual([66, 100])
+})

@@ -4,8 +4,7 @@
  *
  * Source: plugins/podtopologyspread, v1.36.
  * Deviates: The default topology spread constraints apply only if the topology has `programs`. They count the pods of
- * the same ReplicaSet or StatefulSet by owner instead of by selector, ignore Services, and use zones only if every node
- * has one.
+ * the same ReplicaSet or StatefulSet by owner instead of by selector, and ignore Services.
  */
 import { type ClusterEvent, type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { type Labels, type NodeInfo, type PodInfo, toleratesAll } from "#impl/scheduler/node-info.ts"
@@ -102,10 +101,11 @@ const countPodsOfSet = (set: string, { pods }: NodeInfo): number =>
 
 const score: Plugin["score"] = ({ pod }, feasible, { nodes, spreadsByDefault }) => {
   const set = spreadsByDefault === true && !pod.spec.topologySpreadConstraints?.length ? setOf(pod) : undefined
-  const constraints = set === undefined ? constraintsOf(pod, "ScheduleAnyway")
-    : systemDefaults.filter((one) => nodes.every(({ labels }) => hasKeys(labels, [one])))
+  const constraints = set === undefined ? constraintsOf(pod, "ScheduleAnyway") : systemDefaults
   if (constraints === undefined) return undefined
-  const scored = feasible.filter(({ labels }) => hasKeys(labels, constraints))
+  // The system defaults also score a node that lacks some of their keys.
+  const required = set === undefined ? constraints : []
+  const scored = feasible.filter(({ labels }) => hasKeys(labels, required))
   const sums = new Map(scored.map((node) => [node, 0]))
   for (const constraint of constraints) {
     const { maxSkew, topologyKey: key } = constraint
@@ -114,13 +114,14 @@ const score: Plugin["score"] = ({ pod }, feasible, { nodes, spreadsByDefault }) 
       set === undefined ? countMatchingPods(selector, pod, node) : countPodsOfSet(set, node)
     const counts = new Map(key === hostname ? [] : scored.map(({ labels }) => [labels[key]!, 0]))
     for (const node of counts.size === 0 ? [] : nodes) {
-      const before = hasKeys(node.labels, constraints) ? counts.get(node.labels[key]!) : undefined
+      const before = hasKeys(node.labels, required) ? counts.get(node.labels[key]!) : undefined
       if (before === undefined || !isIncluded(constraint, pod, node)) continue
       counts.set(node.labels[key]!, before + countOn(node))
     }
     // The weight makes many small domains count as much as a few large ones.
     const weight = Math.log((key === hostname ? scored.length : counts.size) + 2)
     for (const node of scored) {
+      if (!hasKeys(node.labels, [constraint])) continue
       const count = key === hostname ? countOn(node) : counts.get(node.labels[key]!)!
       sums.set(node, sums.get(node)! + (count * weight + (maxSkew - 1)))
     }
