@@ -1,11 +1,12 @@
 /**
  * The defaults and validation of the built-in kinds that are only stored, by kind.
  * Deviates: Events, RBAC and webhook configurations have only the most common validation rules. Of the stored kinds
- * that this file does not list, the API server checks only field types and metadata.
+ * that this file does not list, and of Endpoints, the API server checks only field types and metadata.
  */
 import type { Causes } from "#model/objects/causes.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
 import { defaultTemplate, validateTemplate } from "#model/objects/pod/template.ts"
+import { defaultEndpoints } from "#model/objects/stored/endpoints.ts"
 import { validateEvent } from "#model/objects/stored/event.ts"
 import { defaultIngressClass, validateIngress, validateIngressClass } from "#model/objects/stored/ingress.ts"
 import { defaultNetworkPolicy, validateNetworkPolicy } from "#model/objects/stored/network-policy.ts"
@@ -27,6 +28,7 @@ const binding = { defaulted: defaultBinding, validate: validateBinding }
 const webhooks = { defaulted: defaultWebhooks, validate: validateWebhooks }
 
 export const storedRules: Readonly<Record<string, Rules<never>>> = {
+  Endpoints: { defaulted: defaultEndpoints, validate: () => [] },
   Event: { validate: validateEvent },
   CSIDriver: { defaulted: defaultCsiDriver, validate: validateCsiDriver },
   VolumeAttributesClass: { validate: validateAttributesClass },
