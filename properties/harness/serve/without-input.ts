@@ -80,6 +80,10 @@ export const withExternalProcesses = (given: RunInput, replaced: Replaced, clock
     { ...input, topology: adaptedTopology(input.topology, replaced, clock) },
     replaced
   )
+  // A simulated controller manager may run beside the relay, and the triggers of such a run name its events too.
+  if (given.topology.replaced === replaced && given.topology.externalClock !== undefined) {
+    return { ...input, topology, faults: validFaults(input.faults, topology), external: [] }
+  }
   const isDirected = input.swarm.includes(directedOption)
   const faults = input.faults.map((fault) => adaptedFault(fault, replaced))
   const { script } = input
