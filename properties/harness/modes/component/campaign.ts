@@ -13,6 +13,7 @@ import { unfinished } from "#properties/harness/modes/scenario/play.ts"
 import { abortable, pool } from "#properties/harness/processes/pool.ts"
 import { whenAborted, withTimeLimit } from "#properties/harness/processes/signals.ts"
 import type { Shard } from "#properties/harness/read/shard.ts"
+import { Stalled } from "#properties/harness/virtual-time/stall.ts"
 
 export interface Plan {
   readonly flags: ComponentFlags
@@ -114,13 +115,20 @@ export class ComponentCampaign {
 
   async #runOne(index: number, signal: AbortSignal): Promise<void> {
     const { about, ...task } = this.#taskOf(index)
-    const outcome = await this.#play(task, signal)
+    const outcome = await this.#play(task, signal).catch((error: unknown) => this.#noteStall(index, error))
     if (outcome === undefined) return
     for (const { id } of this.#tally.add(index, about, this.#completed(outcome))) {
       if (this.#plan.optional.has(id)) continue
       this.#context.say(`run ${index} violated ${id}`)
       if (this.#plan.flags.failFast) this.#failedFast.abort()
     }
+  }
+
+  /** A stall in the first run means that the program needs real time. A later one must not discard the other runs. */
+  #noteStall(index: number, error: unknown): undefined {
+    if (!(error instanceof Stalled) || index < this.#plan.shard.count) throw error
+    this.#tally.stalls.set(index, error.message)
+    this.#context.say(`run ${index} was given up, because the process ${error.message}`)
   }
 
   /** Applies --only and --skip, and what a scenario requires of its run. Throws BadInput. */

@@ -19,6 +19,7 @@ import { duration } from "#properties/harness/report/terminal.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { Shrinker } from "#properties/harness/shrink.ts"
 import { failureOf, pinned } from "#properties/harness/shrink/counterexample.ts"
+import { Stalled } from "#properties/harness/virtual-time/stall.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
 interface Shrunk {
@@ -38,7 +39,11 @@ export interface Players {
 const sameViolation = (violations: ReadonlyArray<Broken>, wanted: Broken): Broken | undefined =>
   violations.find((broken) => keyOf(broken) === keyOf(wanted))
 
-/** A candidate that is unfinished when the signal aborts counts as held. */
+const ignoreStall = (error: unknown): undefined => {
+  if (!(error instanceof Stalled)) throw error
+}
+
+/** A candidate that stalls, or is unfinished when the signal aborts, counts as held. */
 const shrink = async (failure: Failure, play: Play, signal: AbortSignal, onStep: () => void): Promise<Shrunk> => {
   const first = failureOf(failure.broken)
   const shrinker = new Shrinker(pinned(failure.input, failure.broken), first)
@@ -47,7 +52,8 @@ const shrink = async (failure: Failure, play: Play, signal: AbortSignal, onStep:
   let next = candidates.next()
   while (next.done !== true && !signal.aborted) {
     const candidate = next.value
-    const broken = sameViolation((await play({ source: candidate }, signal))?.violations ?? [], failure.broken)
+    const outcome = await play({ source: candidate }, signal).catch(ignoreStall)
+    const broken = sameViolation(outcome?.violations ?? [], failure.broken)
     // The shrinker cuts its best input at the violation, which this run has not tried.
     if (broken !== undefined) input = candidate
     next = candidates.next(broken && failureOf(broken))
@@ -88,8 +94,11 @@ const rerunCommand = (file: string, { cast, flags }: Plan): string => {
   return commandText(["check"], { without: cast.replaced, filename: file, ...Struct.pick(flags, changed), command })
 }
 
-const runRow = ({ broken, count, run }: Failure, { given, seed }: Plan): Fact => {
-  const others = count === 1 ? "" : `, and ${plural(count - 1, "more run")}`
+const listedRuns_max = 10
+
+const runRow = ({ broken, count, indexes, run }: Failure, { given, seed }: Plan): Fact => {
+  const listed = indexes.slice(1, listedRuns_max).join(", ") + (count > listedRuns_max ? ", …" : "")
+  const others = count === 1 ? "" : `, and ${plural(count - 1, "more run")} (${listed})`
   const origin = given === undefined ? `${run.index} of seed ${seed}` : `${run.about} with seed ${seed + run.index}`
   return ["Run", `${origin}, at ${duration(broken.at_ms)}${others}`]
 }

@@ -24,9 +24,9 @@ const whyNotChecked = (property: Property, counted: CaseCount | undefined): stri
   if (!isCheckable(property)) return whyUncheckable(property)
   if (counted === undefined && property.profile !== undefined) return `the profile ${property.profile} is optional`
   if (counted === undefined && property.kind === "eventually") return "the cluster was not quiescent at the end"
-  if (counted === undefined) return "its premise was never true"
+  if (counted === undefined) return "the premise was never true"
   if (checkedOf(counted) > 0) return undefined
-  return counted.premises > 0 ? unexercisedReason(counted) : (counted.whyUnexercised ?? "its premise was never true")
+  return counted.premises > 0 ? unexercisedReason(counted) : (counted.whyUnexercised ?? "the premise was never true")
 }
 
 const resultOf = (property: Property, cases: CaseCounts, isViolated: boolean): Result => {

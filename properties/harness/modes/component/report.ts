@@ -32,13 +32,14 @@ export interface Checked {
 
 const undecidedExamples_max = 5
 
-const runsText = ({ plan, wall_ms }: Checked, runs: ReadonlyArray<RunRecord>): string => {
+const runsText = ({ plan, tally, wall_ms }: Checked, runs: ReadonlyArray<RunRecord>): string => {
   const { given, seed, shard } = plan
   const interrupted = runs.filter((run) => run.isInterrupted).length
   const ofFile = given === undefined ? "" : ` of ${given.file}`
   const ofShard = shard.count === 1 ? "" : `, shard ${shard.index}/${shard.count}`
   const cutShort = interrupted === 0 ? "" : `; ${interrupted} interrupted`
-  return `${count(runs.length)}${ofFile} (seed ${seed}${ofShard}) in ${duration(wall_ms)}${cutShort}`
+  const givenUp = tally.stalls.size === 0 ? "" : `; ${tally.stalls.size} more given up, because the process stalled`
+  return `${count(runs.length)}${ofFile} (seed ${seed}${ofShard}) in ${duration(wall_ms)}${cutShort}${givenUp}`
 }
 
 const clockFact = ({ plan, program }: Checked, runs: ReadonlyArray<RunRecord>): Fact => {
@@ -72,10 +73,13 @@ const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArra
   ]
 }
 
-const undecidedOf = (runs: ReadonlyArray<RunRecord>, { signal }: ModeContext): ReadonlyArray<string> => {
+const undecidedOf = ({ runs, stalls }: Tally, { signal }: ModeContext): ReadonlyArray<string> => {
   const complete = runs.filter(({ isInterrupted }) => !isInterrupted)
   if (complete.length === 0) return ["stopped before a run was complete"]
-  const reasons = complete.flatMap(({ index, undecided }) => undecided.map((reason) => `${reason} (run ${index})`))
+  const stalled = [...stalls].map(([index, how]) => ({ index, undecided: [`on virtual time the process ${how}`] }))
+  const reasons = [...stalled, ...complete]
+    .toSorted((a, b) => a.index - b.index)
+    .flatMap(({ index, undecided }) => undecided.map((reason) => `${reason} (run ${index})`))
   const others = reasons.length - undecidedExamples_max
   return [
     ...reasons.slice(0, undecidedExamples_max),
@@ -111,7 +115,7 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     only: choice.only,
     findings,
     knownDefects: knownDefectsIn(addedCases([replacedCases, cases])),
-    undecided: [...undecidedOf(runs, context), ...undecided],
+    undecided: [...undecidedOf(tally, context), ...undecided],
     facts: [...factsOf(checked, runs), ...facts],
     statistics: {
       runs: runs.length,

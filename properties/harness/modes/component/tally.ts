@@ -17,11 +17,15 @@ export interface Failure {
   readonly run: RunRecord
   /** The number of runs with this violation. */
   readonly count: number
+  /** Their indexes, in ascending order. */
+  readonly indexes: ReadonlyArray<number>
 }
 
 export class Tally {
   readonly replacedCases = new Cases()
   readonly cases = new Cases()
+  /** By index: why a run could not go on. */
+  readonly stalls = new Map<number, string>()
   readonly #runs: Array<RunRecord> = []
   readonly #charts = new Map<string, Claim>()
   readonly #failures = new Map<string, Failure>()
@@ -57,7 +61,8 @@ export class Tally {
     for (const broken of run.violations) {
       const known = this.#failures.get(broken.id)
       const first = known !== undefined && known.run.index <= index ? known : { broken, input, run }
-      this.#failures.set(broken.id, { ...first, count: (known?.count ?? 0) + 1 })
+      const indexes = [...(known?.indexes ?? []), index].toSorted((a, b) => a - b)
+      this.#failures.set(broken.id, { ...first, count: indexes.length, indexes })
     }
     return news
   }
