@@ -3,7 +3,9 @@
  * exit of its own, as a service manager would do.
  * Deviates: A graceful stop of the relay kills the process, which therefore does not release its Lease.
  */
+import { basename } from "node:path"
 import type { Line } from "#model/events.ts"
+import { externalWriter } from "#model/events/api-server.ts"
 import type { Relay } from "#model/events/replaceable.ts"
 import { noWatch } from "#properties/harness/check/external-process.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
@@ -22,7 +24,7 @@ export class RelayState {
   /** Undefined while the relay is down. */
   incarnation: number | undefined
   isPaused = false
-  /** True once a fault or a stall may have cost the process its Lease, after which a leader exits by design. */
+  /** True once a fault, a stall or a user may have cost the process its Lease, after which a leader exits by design. */
   mayExit = false
 
   constructor(relay: Relay) {
@@ -36,6 +38,9 @@ export class RelayState {
       this.mayExit ||= isOwn ? !/^process\.(crash|restart)$/.test(fault.type) : concernsControl(fault)
     } else if (event.type === "operator.interrupted") {
       this.mayExit ||= event.cause !== noWatch && (event.relay ?? this.relay) === this.relay
+    } else if (event.type === "object.updated" || event.type === "object.deleted") {
+      const lease = `/registry/leases/kube-system/${this.relay.replace("external/", "kube-")}`
+      this.mayExit ||= event.key === lease && event.writer?.replace(externalWriter, "") === "kubectl"
     } else if (event.type.startsWith("process.") && "process" in event && event.process === this.relay) {
       this.isPaused = event.type === "process.paused"
       if (event.type === "process.started") this.incarnation = event.incarnation
@@ -162,7 +167,8 @@ export class ComponentProcess {
     if (this.requests === 0) this.#failure = this.#failureOf(`exited ${how} before its first request`)
     else if (this.#panic !== undefined || !this.#state.mayExit) {
       const cause = this.#panic ?? this.#supervisor.lastLines.at(-1) ?? "no output"
-      const message = `${command[0]} exited ${how}: ${cause}`
+      // The conformance report quotes this, and must have no path of the machine.
+      const message = `${basename(command[0]!)} exited ${how}: ${cause}`
       cluster.note({ type: "operator.violated", id: "operator.keeps-running", message })
     }
   }
