@@ -1,7 +1,7 @@
 /**
  * Defects that Kubernetes 1.36 has. Each is an exemption of the properties that it violates, so it is counted and does
  * not change the verdict. Its condition must require the defect's cause: the same symptom with another cause is a
- * violation. known-defects.test.ts shows both for each defect, and
+ * violation. known-defects.test.ts and controllers/external.test.ts show both, and
  * examples/known-defects/ has a scenario of each.
  */
 import type { Exemption } from "#properties/property.ts"
@@ -88,16 +88,46 @@ export const recreatedOwnerMissed: KnownDefect = {
   name: "recreated-owner-missed", source: "pkg/controller/garbagecollector/graph_builder.go processGraphChanges",
   says: "the garbage collector keeps the dependents of an owner that was replaced by a namesake between two lists"
 }
+export const orphansCollected: KnownDefect = {
+  name: "orphans-collected", source: "pkg/controller/garbagecollector/garbagecollector.go Run",
+  says: "a garbage collector that cannot list a resource at its start deletes the dependents that it should orphan"
+}
+export const budgetNotSynced: KnownDefect = {
+  name: "budget-not-synced", source: "pkg/controller/disruption/disruption.go getPdbForPod",
+  says: "a PodDisruptionBudget's status misses a new scale, a pod that leaves it, or one that has two budgets"
+}
+export const expectationsInherited: KnownDefect = {
+  name: "expectations-inherited", source: "pkg/controller/job/job_controller.go deleteJob",
+  says: "a re-created Job gets no pods, because its controller waits for those of the Job that had its name"
+}
+export const taintNotRetried: KnownDefect = {
+  name: "taint-not-retried", source: "pkg/controller/nodelifecycle doNodeProcessingPassWorker",
+  says: "after a failed request, a Node's NoSchedule taints stay wrong until the Node changes again"
+}
+export const nodeHealthInherited: KnownDefect = {
+  name: "node-health-inherited", source: "pkg/controller/nodelifecycle tryUpdateNodeHealth",
+  says: "a re-created Node without a status is marked Unknown early, by the silence of the Node that had its name"
+}
+export const failedAttachIgnored: KnownDefect = {
+  name: "failed-attach-ignored", source: "pkg/controller/volume/attachdetach GetNodesForAttachedVolume",
+  says: "a ReadWriteOnce volume is attached to a second node after an attach to the first seemed to fail"
+}
+export const preemptorNotWoken: KnownDefect = {
+  name: "preemptor-not-woken", source: "pkg/scheduler/framework/preemption isRunningPreemption",
+  says: "a preemptor is not woken if its victim is replaced by a namesake during the preemption"
+}
 
 /** The simulator has none of these, so they exempt nothing in a simulated run. */
 export const notSimulated: ReadonlyArray<KnownDefect> = [
   noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored, hostPortForgotten,
-  recreatedOwnerMissed
+  recreatedOwnerMissed, expectationsInherited, taintNotRetried, nodeHealthInherited, failedAttachIgnored,
+  preemptorNotWoken
 ]
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
   stuckRollback, stuckInScaling, staleAvailableCount, guessedShare, suspendedJobCannotFinish, completionBeforeStart,
   blockedByHook, staleHeadlessLabel, preemptionWithoutBackoff, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake,
   relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle, hostPortForgotten, missedTimeOverlooked,
-  recreatedOwnerMissed
+  recreatedOwnerMissed, orphansCollected, budgetNotSynced, expectationsInherited, taintNotRetried, nodeHealthInherited,
+  failedAttachIgnored, preemptorNotWoken
 ]

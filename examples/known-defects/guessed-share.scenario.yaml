@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../docs/scenario.schema.json
-# A paused Deployment that may have 3 pods adopts two ReplicaSets. With 6 pods in all, it scales both up.
+# A paused Deployment that may have 3 pods adopts two ReplicaSets. It scales one of them up to 5 pods.
+# Their status cannot be written meanwhile, so no conflict prevents that.
 cluster: { nodes: 1 }
 manifests:
   apiVersion: apps/v1
@@ -16,12 +17,13 @@ steps:
   - setImage: { target: deployment/web, image: "web:2" }
   - advance: 1s
   - inject: { type: watch.hold, process: controller-manager/0, resource: replicasets, for: 2s }
+  - inject: { type: request.fail, process: controller-manager/0, resource: replicasets/status, nth: 1, outcome: error, for: 10s }
   - apply:
       - apiVersion: apps/v1
         kind: ReplicaSet
         metadata: { name: a, labels: { app: web } }
         spec:
-          replicas: 2
+          replicas: 3
           selector: { matchLabels: { app: web, set: a } }
           template:
             metadata: { labels: { app: web, set: a } }
@@ -30,9 +32,9 @@ steps:
         kind: ReplicaSet
         metadata: { name: b, labels: { app: web } }
         spec:
-          replicas: 2
+          replicas: 3
           selector: { matchLabels: { app: web, set: b } }
           template:
             metadata: { labels: { app: web, set: b } }
             spec: { containers: [{ name: main, image: "web:0" }] }
-  - wait: { target: replicaset/b, until: object.spec.replicas == 3, timeout: 10s }
+  - wait: { target: replicaset/b, until: object.spec.replicas == 5, timeout: 10s }

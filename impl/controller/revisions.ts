@@ -5,6 +5,8 @@
  * neither merges duplicate revisions nor releases one whose labels no longer match.
  * Deviates: A StatefulSet or DaemonSet syncs after every change of one of its revisions. In Kubernetes a StatefulSet
  * waits for another event.
+ * Deviates: A StatefulSet reuses only a revision that equals its template. Kubernetes also reuses the latest revision
+ * if applying it changes nothing (`StatefulSetSemanticRevisionComparison`).
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -5,8 +5,8 @@
  * a stale count never overwrites a granted eviction.
  * Source: pkg/controller/disruption/disruption.go, v1.36.
  * Deviates: A PodDisruptionBudget is also synced when a pod's labels stop matching it, when several budgets cover a
- * pod, and when a controller of its pods is scaled. In these cases Kubernetes keeps a stale status until the next pod
- * event.
+ * pod, and when a ReplicaSet or Deployment of its pods is scaled. In these cases Kubernetes keeps a stale status until
+ * the next pod event.
  */
 import { Effect } from "effect"
 import { type ApiError, messageOf } from "#impl/client/errors.ts"

@@ -8,6 +8,7 @@
  * Deviates: Every pass of the node lifecycle controller marks the ready pods of an Unknown node not ready. Kubernetes
  * does so only when it changes Ready from True to Unknown itself, so it skips a node that had posted False, or was
  * Unknown at a failover.
+ * Deviates: A failed write of a Node's NoSchedule taints is retried. Kubernetes waits for the Node's next change.
  * Deviates: A Node's labels beta.kubernetes.io/os and beta.kubernetes.io/arch are not reconciled.
  */
 import { Effect } from "effect"

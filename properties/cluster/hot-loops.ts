@@ -10,6 +10,7 @@
  * a mirror pod of a deleted Node. The same holds for a silent watch on a server whose etcd member is paused.
  * - A preemptor whose victims could not be deleted is retried without backoff (prepareCandidateAsync activates it),
  * which is a hot loop while the API server rejects its writes. This is a known defect.
+ * - The attempts of an external scheduler at one write of a pod count once.
  * - A new Node is written twenty times per sync while the cache is stale (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
@@ -31,8 +32,10 @@ const perMinute = 60 // ASSUMED: 100 runs keep to 24; an eviction whose writes f
 /** The cost of a Node conflict for the cloud controller manager, so that a first minute's 14 syncs fit the bound. */
 const conflictOverNode = 1 / 5 // ASSUMED: 14 syncs of 20 attempts then count as 56 writes.
 
-/** Four attempts to patch a pod's status (PatchPodStatus, retry.DefaultBackoff), and its deletion. */
-const writesPerPreemption = 5
+/** kube-scheduler's attempts to patch a pod's status if the server fails (PatchPodStatus, retry.DefaultBackoff). */
+const patchAttempts = 4
+/** A victim is patched and deleted. */
+const writesPerPreemption = patchAttempts + 1
 
 /** A token bucket that is refilled by time and by changes to other objects. */
 interface Bucket {
@@ -161,6 +164,8 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       else if (event.code === 409 && [...contended.values()].includes(actor)) buckets.get(actor, object)!.tokens++
       else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
         buckets.get(actor, object)!.tokens += 1 - conflictOverNode
+      } else if (event.code >= 500 && object.startsWith("pods/") && actor === relayOf("scheduler")) {
+        buckets.get(actor, object)!.tokens += 1 - 1 / patchAttempts
       }
     }
     if (event.type !== "request.sent" || event.verb === "create" || actor.startsWith("user/")) return undefined

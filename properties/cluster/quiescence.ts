@@ -1,5 +1,5 @@
 /**
- * Properties of a quiescent cluster: only Leases are written, and the actual state is the desired state.
+ * Properties of a quiescent cluster: only Leases and Events are written, and the actual state is the desired one.
  *
  * Checked on the committed history. Exemptions: node heartbeats; the rate-limited tainting of dead nodes (one token per
  * 100 s in a large zone); a container that exits, crashes or cannot be pulled, and the resulting backoff cycle; and
@@ -160,6 +160,7 @@ const becomesQuiescent = (history: History) => {
   let scheduledUntil_ms = -1
   let hasGroups = false
   const isExempt = (line: Line): boolean => {
+    if (isChange(line.event) && line.event.resource === "events") return true
     const node = committed(line, "nodes")
     if (node !== undefined) {
       // Node groups scale up and down with the needs of such pods.
@@ -256,7 +257,7 @@ const desiredIsActual = (history: History) => {
 
 export const properties: ReadonlyArray<Property> = [
   eventually("cluster.quiesces",
-    "without user operations and faults the cluster becomes quiescent: only Leases are written", [112],
+    "without user operations and faults the cluster becomes quiescent: only Leases and Events are written", [112],
     becomesQuiescent,
     written),
   needing(["pods", "replicasets", "nodes", "times"],

@@ -12,6 +12,7 @@ import type { dependentCounts } from "#properties/controller/dependent-counts.ts
 import { type Controller, keyIn, objectsOf, ownerIn, ownerOf } from "#properties/controller/description.ts"
 import { recentStates, recentStatesByName } from "#properties/controller/recent.ts"
 import { caughtUp_ms, slack_ms } from "#properties/history/bounds.ts"
+import { externalActor } from "#properties/history/clients.ts"
 import type { View } from "#properties/history/versioned.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Exemption, satisfied, needing, type Property, type MonitorResult } from "#properties/property.ts"
@@ -26,13 +27,15 @@ const resumedLeader: Exemption = { name: "resumed-leader" }
 const slowCommit: Exemption = { name: "slow-commit" }
 /** A creation was in flight when its process exited. A paused API server may still accept it. */
 const lateCreation: Exemption = { name: "late-creation" }
+/** The controller cannot know whether an earlier creation has succeeded. */
+const unknownOutcome: Exemption = { name: "unknown-outcome" }
 
 /** Why the controller's count of one key's dependents may be too low until its informer has caught up. */
 const miscounted = ({ event }: Line): Exemption | undefined => {
   if (event.type === "expectations.expired") return { name: "expectations-expired" }
   if (event.type === "sync.wrote") return event.verb === "patch" ? { name: "adoption" } : undefined
   return event.type === "sync.failed" && event.verb === "create" && event.reason === "unknown"
-    ? { name: "unknown-outcome" } : undefined
+    ? unknownOutcome : undefined
 }
 
 /** Counts creations without a response, by process and owner. After the process exits, by owner alone. */
@@ -73,6 +76,8 @@ const monitor = (controller: Controller, Counted: ReturnType<typeof dependentCou
   const leaders = new Set<string>()
   let resumed_ms = -Infinity
   const doubts = new Map<string, { readonly exemption: Exemption; readonly at_ms: number }>()
+  /** By request of an external controller: when it ended without a definite response. */
+  const unanswered_ms = new Map<string, number>()
 
   const limitOf = (identity: string, at_ms: number): number => Math.max(0, ...[
     ...(controller.ownerOf === undefined ? recentStates : recentStatesByName)(owners, identity, at_ms, caughtUp_ms),
@@ -90,8 +95,19 @@ const monitor = (controller: Controller, Counted: ReturnType<typeof dependentCou
     return inFlight.takeLate(identity) ? lateCreation : undefined
   }
 
+  /** An external controller reports no syncs. Its requests and possible views show the same causes. */
+  const externalResultOf = (line: Line, owner: ApiObject, active: number): MonitorResult => {
+    const requests = history.requests.of(line).filter(({ actor }) => actor === externalActor)
+    if (requests.length === 0) return undefined
+    const states = history.views.of(line).versions(of, keyOf(owner))
+    if (states.some((state) => state !== undefined && active <= wants(state))) return satisfied
+    const isInDoubt = requests.some(({ entity }) => line.at_ms - (unanswered_ms.get(entity) ?? -Infinity) < caughtUp_ms)
+    return isInDoubt ? unknownOutcome : undefined
+  }
+
   return (line: Line): MonitorResult => {
     const { actor, at_ms, entity, event } = line
+    if (event.type === "request.outcomeUnknown" && actor === externalActor) unanswered_ms.set(entity, at_ms)
     const key = keyIn(queue, entity)
     if (key !== undefined) {
       inFlight.onEvent(line, key, controller.ownerOf === undefined)
@@ -112,18 +128,18 @@ const monitor = (controller: Controller, Counted: ReturnType<typeof dependentCou
     const { active } = counted.of(owner)
     const most = active <= wants(owner) ? active : limitOf(identity!, at_ms)
     return active <= most ? satisfied : exemptionOf(created, identity!, keyOf(owner), at_ms)
+      ?? externalResultOf(line, owner, active)
       ?? `${created.kind} ${keyOf(created)} is dependent ${active} of ${keyOf(owner)}, expected at most ${most}`
   }
 }
 
-/** For an external controller, the only exemptions are a change of the lease holder and a slow commit. */
 export const noExcessCreations = (controller: Controller, Counted: ReturnType<typeof dependentCounts>): Property => {
   const { component, name, of, owns } = controller
   return needing([of, owns, "leases", "times"], always(`${component}.no-excess-creations`,
     `the controller never creates more ${kinds[owns].kind}s for ${name} than desired`, [80],
     monitor(controller, Counted),
     [`${owns}.created`, "controllerManager.led", "sync.began", "sync.batchStarted", "sync.failed", "sync.wrote",
-      "expectations.expired", "process.resumed", "process.crashed", "process.stopped"], {
+      "expectations.expired", "request.outcomeUnknown", "process.resumed", "process.crashed", "process.stopped"], {
       trust: { taken: "an unknown outcome, an adoption, a batch in flight, expired expectations: compared with its "
         + "client and its charts" }
     }))

@@ -16,10 +16,31 @@ const label = "controller-revision-hash"
 /** The value of the controller-revision-hash label on the revision's pods. */
 export const hashOf = ({ metadata }: ControllerRevision): string => metadata.labels?.[label] ?? metadata.name
 
-export const hasTemplate = ({ data }: ControllerRevision, { metadata, spec }: PodTemplate): boolean => {
-  const { template } = (data as { readonly spec?: { readonly template?: PodTemplate } } | undefined)?.spec ?? {}
-  return equal(template?.metadata, metadata) && equal(template?.spec, spec)
+type TemplatePatch = Partial<PodTemplate>
+
+const patchOf = ({ data }: ControllerRevision): TemplatePatch =>
+  (data as { readonly spec?: { readonly template?: TemplatePatch } } | undefined)?.spec?.template ?? {}
+
+export const hasTemplate = (revision: ControllerRevision, { metadata, spec }: PodTemplate): boolean => {
+  const patch = patchOf(revision)
+  return equal(patch.metadata, metadata) && equal(patch.spec, spec)
 }
+
+const isPartOf = (part: unknown, whole: unknown): boolean => {
+  if (typeof part !== "object" || part === null || typeof whole !== "object" || whole === null) return part === whole
+  if (Array.isArray(part)) return part.every((item) => Object.values(whole).some((other) => isPartOf(item, other)))
+  return Object.entries(part).every(([key, value]) => isPartOf(value, (whole as Record<string, unknown>)[key]))
+}
+
+/**
+ * A StatefulSet also uses a revision that leaves its template unchanged when it is applied as a patch.
+ * Source: statefulset/stateful_set_control.go setMatchesLatestExistingRevision, v1.36.
+ * Deviates: To decide whether a revision that a user wrote has a StatefulSet's template, the properties merge every
+ * list, and apply no defaults.
+ */
+const standsFor = (revision: ControllerRevision, owner: ObservedObjects["statefulsets" | "daemonsets"]): boolean =>
+  hasTemplate(revision, owner.spec.template)
+  || (owner.kind === "StatefulSet" && isPartOf(patchOf(revision), owner.spec.template))
 
 /**
  * The revisions with the owner's template that it can ever have used, including deleted ones. If the name of a new
@@ -31,7 +52,7 @@ export const revisionsWithTemplate = (
   .flatMap((uid) => controllerrevisions.known(uid) ?? [])
   .filter(({ metadata }) => controllerOf({ metadata })?.uid === owner.metadata.uid
     || metadata.name.startsWith(`${owner.metadata.name}-`))
-  .filter((revision) => hasTemplate(revision, owner.spec.template))
+  .filter((revision) => standsFor(revision, owner))
 
 /** The other properties compare pods with the newest revision. A recorded cluster may store it with other defaults. */
 export const revisionMatchesTemplate = (component: string, of: "statefulsets" | "daemonsets"): Property => eventually({
@@ -39,11 +60,12 @@ export const revisionMatchesTemplate = (component: string, of: "statefulsets" | 
   says: `at quiescence the revision that a ${kinds[of].kind} rolls out has its current template`,
   each: of as "statefulsets", needs: ["controllerrevisions", writersAndFaults],
   while: (set) => !hasDeletionTimestamp(set), unless: [namespaceTerminating],
-  check: ({ metadata: { namespace, uid }, spec, status: { updateRevision } }, { now }) => {
+  check: (set, { now }) => {
+    const { metadata: { namespace, uid }, status: { updateRevision } } = set
     const newest = updateRevision !== undefined ? now.controllerrevisions.named(`${namespace}/${updateRevision}`)
       : now.controllerrevisions.by("owner", uid).toSorted((a, b) => b.revision - a.revision)[0]
     return newest === undefined ? "has no ControllerRevision for its template"
-      : hasTemplate(newest, spec.template) || `rolls out ${newest.metadata.name}, which has another template`
+      : standsFor(newest, set) || `rolls out ${newest.metadata.name}, which has another template`
   }
 })
 

@@ -136,7 +136,10 @@ const statusMatchesRecentState = always({
     const old = versions.findLast((version) => at_ms - version.at_ms > lag_ms) ?? versions[0]!
     const before = [old.revision, Number(previous.metadata.resourceVersion)]
       .flatMap((revision) => history.at(revision).nodes.all())
-    const earlier = [...nodes.all(), ...before].flatMap(({ metadata }) => beforeChanges(history, metadata.uid, at_ms))
+    // A node may also have been deleted just before the DaemonSet was created.
+    const unobserved = history.views.of(line).uncertain("nodes").map(({ object }) => object)
+    const earlier = [...nodes.all(), ...before, ...unobserved]
+      .flatMap(({ metadata }) => beforeChanges(history, metadata.uid, at_ms))
     const seen = [nodes.all(), ...[...new Set(earlier)].map((revision) => history.at(revision).nodes.all())]
     const isCurrent = isUpdated(history, set)
     for (const revision of recentRevisions(history, "pods", line)) {

@@ -93,11 +93,11 @@ const checkCurrentSlices = ({ now }: History, service: Service): string | undefi
   }) : `has ${foreign.metadata.name}, which was created for another owner`
 }
 
-/** Kubernetes' controller waits for every slice that it has written to appear under the Service's labels. */
+/** Kubernetes' controller waits for each slice that it has written for a Service of this name to be listed. */
 const hasLostSlice = ({ now }: History, service: Service): boolean => {
   const isListed = ({ object }: { readonly object?: EndpointSlice | undefined }): boolean =>
     object === undefined || (isManaged(object) && serviceKeyOf(object) === keyOf(service))
-  return [...now.endpointslices.changedBy("owner", service.metadata.uid, 0)].some((uid) => {
+  return [...now.endpointslices.changedBy("namespace", service.metadata.namespace, 0)].some((uid) => {
     const versions = now.endpointslices.versions(uid)
     return versions.slice(0, 1).every(isListed) && !versions.every(isListed)
   })

@@ -147,6 +147,11 @@ export class ClientViews {
     }
   }
 
+  /** True if an external process takes the place of the controller manager, or of one of its controllers. */
+  get isManagerReplaced(): boolean {
+    return this.#replaced !== undefined && this.#replaced !== "scheduler"
+  }
+
   /** See `Versioned.forget`. */
   forget(before_ms: number): void {
     for (const commits of this.#commits.values()) {
@@ -173,7 +178,7 @@ export class ClientViews {
    * when it was deleted. After the next list, an informer shows the two as an update of one object.
    */
   mayHaveMissedDeletion(resource: string, uid: string): boolean {
-    if (this.#replaced === undefined || this.#replaced === "scheduler") return false
+    if (!this.isManagerReplaced) return false
     const commits = (this.#commits.get(resource) ?? none) as ReadonlyArray<Commit<ApiObject>>
     const deletion = commits.findLast((commit) => commit.uid === uid)
     if (deletion === undefined) return false
@@ -181,6 +186,17 @@ export class ClientViews {
     if (namesake === undefined) return false
     const isDelayed = ({ at_ms }: Commit): boolean => this.#delays.overlap("external", at_ms, at_ms + viewLag_ms)
     return isDelayed(deletion) && isDelayed(namesake)
+  }
+
+  /** The time up to which an external process must have observed the resource's commits at `at_ms`. */
+  externallyObservedUntil_ms(resource: string, at_ms: number): number {
+    return this.#delays.observedUntil_ms("external", resource, at_ms)
+  }
+
+  /** True if a fault may have failed the requests with which a replacement reacted to a commit at that time. */
+  mayHaveFailedToReact(resource: string, committed_ms: number): boolean {
+    if (!this.isManagerReplaced) return false
+    return this.#delays.mayFailReaction("external", resource, committed_ms)
   }
 
   /** The views in which the writer can have decided on this commit, which must be the current event. */

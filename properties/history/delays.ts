@@ -17,6 +17,8 @@ interface Delay extends Period {
   readonly client?: ClientKind | undefined
   /** Present if only the watches of this resource are affected. */
   readonly resource?: string | undefined
+  /** True if requests may also fail. */
+  readonly failsRequests?: boolean
 }
 
 const affects = (delay: Delay, client: ClientKind): boolean =>
@@ -32,6 +34,11 @@ const clientOf = (fault: Fault): ClientKind | undefined => {
   if ("from" in fault) return [fault.from, fault.to].every((side) => [side].flat().some(isOnPath)) ? undefined : "other"
   // A host also runs machines that the fault does not name.
   return fault.type === "host.fail" || machinesOf(fault).some(isOnPath) ? undefined : "other"
+}
+
+const failsRequests = (fault: Fault): boolean => {
+  if (fault.type === "watch.hold") return false
+  return fault.type === "request.fail" || !("process" in fault) || isServer(fault.process)
 }
 
 /** How long after the end of a fault its clients may still be behind. */
@@ -81,7 +88,11 @@ export class Delays {
         // Such a fault stands for an interruption of an external process, which has events of its own.
         if (fault.id < 0) return
         const resource = fault.type === "watch.hold" && !isServer(fault.process) ? fault.resource : undefined
-        this.#begin(`fault ${fault.id}`, at_ms, clientOf(fault), resource)
+        this.#begin(`fault ${fault.id}`, at_ms, {
+          client: clientOf(fault),
+          resource,
+          failsRequests: failsRequests(fault)
+        })
         if (!lasting.has(fault.type)) this.#end(`fault ${fault.id}`, at_ms, () => recovery_ms(fault, 0))
         return
       }
@@ -89,16 +100,16 @@ export class Delays {
         return this.#end(`fault ${event.fault.id}`, at_ms, (lasted_ms) => recovery_ms(event.fault, lasted_ms))
       case "process.crashed":
       case "process.stopped":
-        if (isServer(event.process)) this.#begin(event.process, at_ms)
+        if (isServer(event.process)) this.#begin(event.process, at_ms, { failsRequests: true })
         return
       case "process.started":
         return this.#end(event.process, at_ms, () => caughtUp_ms)
       case "operator.faulted":
         // The faults of a replacement are kills and pauses. Those of a user's controller also hold its watches.
-        if (!this.#isReplaced) this.#begin("operator", at_ms, "external")
+        if (!this.#isReplaced) this.#begin("operator", at_ms, { client: "external" })
         return
       case "operator.interrupted":
-        return this.#begin(`operator ${event.cause}`, at_ms, "external")
+        return this.#begin(`operator ${event.cause}`, at_ms, { client: "external" })
       case "operator.continued":
         // An exponential back-off is at most about twice as long as the failures before it.
         return this.#end(`operator ${event.cause}`, at_ms, (lasted_ms) =>
@@ -108,9 +119,9 @@ export class Delays {
     }
   }
 
-  #begin(key: string, from_ms: number, client?: ClientKind, resource?: string): void {
+  #begin(key: string, from_ms: number, effects: Omit<Delay, keyof Period>): void {
     if (this.#open.has(key)) return
-    const delay: Delay = { from_ms, to_ms: Infinity, client, resource }
+    const delay: Delay = { from_ms, to_ms: Infinity, ...effects }
     this.#open.set(key, delay)
     this.#all.push(delay)
   }
@@ -125,6 +136,13 @@ export class Delays {
   /** True if any delay of the client lies partly between the two times. */
   overlap(client: ClientKind, from_ms: number, to_ms: number): boolean {
     return this.#all.some((delay) => delay.to_ms >= from_ms && delay.from_ms < to_ms && affects(delay, client))
+  }
+
+  /** True if a fault may have failed the requests with which the client reacted to a commit at that time. */
+  mayFailReaction(client: ClientKind, resource: string, committed_ms: number): boolean {
+    return this.#all
+      .filter((delay) => delay.failsRequests === true && affects(delay, client) && delay.to_ms >= committed_ms)
+      .some(({ from_ms }) => this.observedUntil_ms(client, resource, from_ms) <= committed_ms)
   }
 
   /** The time up to which a client that writes at `at_ms` must have observed every commit of the resource. */

@@ -9,6 +9,7 @@ import { request_ms } from "#properties/history/bounds.ts"
 import { backTo } from "#properties/history/versioned.ts"
 import { committed, type History } from "#properties/history.ts"
 import { clockSkew } from "#properties/exemptions.ts"
+import { failedAttachIgnored } from "#properties/known-defects.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 import { isReady } from "#properties/scheduler/fit.ts"
 import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } from "#properties/storage/attachments.ts"
@@ -26,6 +27,22 @@ const oneNodeWrites = always({
       + `${volume.metadata.name} while ${other!.node} had it mounted for pod ${other!.podUid}`
   }
 })
+
+/**
+ * True if an external controller created an attachment of the volume beside one that it may take for failed: the driver
+ * had reported an error, or a fault may have failed the request that created it.
+ */
+const followsFailedAttach = ({ now: { volumeattachments }, views }: History, volume: string): boolean => {
+  if (!views.isManagerReplaced) return false
+  const lives = volumeattachments.all().filter(({ spec }) => spec.source.persistentVolumeName === volume)
+    .map(({ metadata }) => volumeattachments.versions(metadata.uid))
+  const lastCreated = Math.max(...lives.map(([first]) => first!.seq))
+  return lives.some((versions) => {
+    const earlier = versions.filter(({ seq }) => seq < lastCreated)
+    return earlier.some(({ object }) => object?.status?.attachError !== undefined)
+      || (earlier[0] !== undefined && views.mayHaveFailedToReact("volumeattachments", earlier[0].at_ms))
+  })
+}
 
 /**
  * VolumeAttachments that a deposed leader requested before another one was created. A paused API server still creates
@@ -74,6 +91,7 @@ const attachedOnce = always("storage.single-node-attachment", "a single-node vol
       const { name } = volume.metadata
       if (nodes.length < 2) return satisfied
       if (unfenced.length > 0) return unfencedAttachment
+      if (followsFailedAttach(history, name)) return failedAttachIgnored
       return nodes.some((node) => late.has(name, node)) ? { name: "late-request" }
         : `single-node volume ${name} is attached to ${nodes.join(" and ")}`
     }

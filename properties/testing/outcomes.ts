@@ -4,6 +4,7 @@ import { properties } from "#properties/all.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { Run } from "#properties/harness/run.ts"
+import { externalActor } from "#properties/history/clients.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 
 /** The message of the first violation; otherwise the exemptions that applied, or "held", or "untested". */
@@ -25,9 +26,12 @@ export const manager = "controller-manager/0"
 export class Outcomes {
   readonly #given: Array<Given> = []
   readonly #commits = new Commits()
+  readonly #isExternal: boolean
 
-  constructor({ isRecording = false } = {}) {
-    if (!isRecording) {
+  constructor({ isRecording = false, isExternal = false } = {}) {
+    this.#isExternal = isExternal
+    if (isExternal) this.event(0, "world", { type: "run.started", workers: [], replaced: "controller-manager" })
+    else if (!isRecording) {
       this.event(0, "world", { type: "run.started", workers: [] })
         .event(0, "machine/cp-0", { type: "process.started", process: manager })
     }
@@ -63,13 +67,15 @@ export class Outcomes {
     if (isRemoved) this.drop(at_ms, resource, object)
     else this.put(at_ms, resource, object)
     if (actor === manager) this.writtenBy("kube-controller-manager")
+    if (actor === externalActor) this.writtenBy("external/manager")
     return this.event(at_ms, actor, { type: "request.answered", code: 200 }, id)
   }
 
-  /** Checks the events, and then quiescence ten minutes after the last one. */
-  check(id: string): string {
-    const [monitors, lines] = [new Monitors(only(id)), lined(this.#given)]
-    const end_ms = lines.at(-1)!.at_ms + 600_000
+  /** Checks the events, and then quiescence `after_ms` after the last one. */
+  check(id: string, after_ms = 600_000): string {
+    const monitors = new Monitors(only(id), undefined, { isReplacement: this.#isExternal })
+    const lines = lined(this.#given)
+    const end_ms = lines.at(-1)!.at_ms + after_ms
     const broken = monitors.onEvent(lines)[0] ?? monitors.firstViolationAtQuiescence(end_ms)
       ?? monitors.overdue(end_ms, 0, "healed")
     return verdict(broken?.message, monitors.cases[id]!)

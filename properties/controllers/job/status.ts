@@ -16,10 +16,13 @@ import { unlessStale } from "#properties/controller/staleness.ts"
 import {
   hasPolicy, ignoresFailures, hasOutcomeCondition, isExternallyManaged, mostActive, uncountedOf
 } from "#properties/controllers/job/fields.ts"
+import { mayInheritExpectations } from "#properties/controllers/job/inherited-expectations.ts"
 import { hasEnough, exceedsBackoffLimit } from "#properties/controllers/job/outcome.ts"
 import { awaitsTermination, changedBeforeEnd, podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
-import { completionBeforeStart, noActivePodsInBackOff, suspendedJobCannotFinish } from "#properties/known-defects.ts"
+import {
+  completionBeforeStart, expectationsInherited, noActivePodsInBackOff, suspendedJobCannotFinish
+} from "#properties/known-defects.ts"
 import { always, type Checked, eventually, type Property } from "#properties/property.ts"
 import { genericRun_ms } from "#model/limits/container-runtime.ts"
 
@@ -164,10 +167,14 @@ const converges = eventually({
     const active = pods.filter(isActive)
     if (isFinished(job)) return checkFinished(history, job, active)
     if (hasOutcomeCondition(job) && pods.every(isOver)) return checkDecided(history, job)
-    if (job.spec.suspend !== true) return checkRunning(history, job, pods)
+    if (job.spec.suspend !== true) {
+      const result = checkRunning(history, job, pods)
+      return typeof result === "string" && mayInheritExpectations(history, job) ? expectationsInherited : result
+    }
     if (active.length > 0) return `is suspended but has the active pod ${active[0]!.metadata.name}`
     return (isTrue(job.status.conditions, "Suspended") && job.status.startTime === undefined)
-      || "is suspended but lacks the Suspended condition or still has a startTime"
+      || (mayInheritExpectations(history, job) ? expectationsInherited
+        : "is suspended but lacks the Suspended condition or still has a startTime")
   }
 })
 

@@ -27,6 +27,7 @@ import {
 } from "#properties/scheduler/outside/decisions.ts"
 import { decisionRule, type Hindsight, type Judgement } from "#properties/scheduler/outside/hindsight.ts"
 import { checkCapacity, checkPorts } from "#properties/scheduler/outside/node-filters.ts"
+import { unlessVictimReplaced } from "#properties/scheduler/outside/replaced-victim.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { hasForgottenPort } from "#properties/scheduler/outside/shared-ports.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
@@ -182,7 +183,11 @@ const uselessNominationsEnd: LeadsTo["make"] = (history) => {
       }
       return Math.max(0, open.size - before)
     },
-    open: () => open.values()
+    *open() {
+      for (const [uid, obligation] of open) {
+        yield { ...obligation, exempt: unlessVictimReplaced(history, history.now.pods.known(uid)!) }
+      }
+    }
   }
 }
 

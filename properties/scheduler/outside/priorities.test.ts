@@ -98,7 +98,7 @@ describe("of two pods that wait together, the one of higher priority", () => {
 
 it.each([{ schedulingGates: [{ name: "g" }] }, { schedulerName: "another" }])("a pod with %j is left alone", (spec) => {
   expect(cluster().pod("p", spec).check("gates-respected")).toBe("held")
-  expect(cluster().pod("p", spec).failToBind("p").check("gates-respected")).toContain("sent a request to create")
+  expect(cluster().pod("p", spec).failToBind("p").check("gates-respected")).toContain("sent a request to bind")
 })
 
 it("a failed binding is repeated after a backoff", () => {
@@ -111,4 +111,16 @@ it("a failed binding is repeated after a backoff", () => {
 it("without faults, a pod that fits is bound within half a minute", () => {
   expect(cluster().pod("p").check("feasible-pod-scheduled", 15_000)).toBe("held")
   expect(cluster().pod("p").check("feasible-pod-scheduled", 25_000)).toContain("it fits")
+})
+
+it("a preemptor that stays pending is a known defect only if its victim's namesake was marked", () => {
+  const vacated = () => preemptor(full()).reject("p", "a").remove("low")
+  const conditions = [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }]
+  const namesake = (status: object) =>
+    objectOf("Pod", "low", { spec: { containers: [], schedulerName: "other" }, status }, { uid: "new" })
+  expect(vacated().put("pods", namesake({ conditions })).check("feasible-pod-scheduled")).toBe("preemptor-not-woken")
+  expect(vacated().put("pods", namesake({ conditions })).remove("middle").check("useless-nomination-cleared")).toBe(
+    "preemptor-not-woken"
+  )
+  expect(vacated().put("pods", namesake({})).check("feasible-pod-scheduled")).toContain("has no node")
 })

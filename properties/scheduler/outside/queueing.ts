@@ -61,7 +61,8 @@ const leavesOthersAlone = (history: History): ((line: Line) => MonitorResult) =>
     if (pod === undefined || !isOffLimits(pod) || requestsAt(requests, line).length === 0) return undefined
     if (wasRecreated(history, event.key)) return recreatedPod
     const cause = isGated(pod) ? "has scheduling gates" : `names the scheduler ${pod.spec.schedulerName}`
-    return about([pod], `the scheduler sent a request to ${event.verb} Pod ${event.key}, which ${cause}`)
+    const verb = event.subresource === "binding" ? "bind" : event.verb
+    return about([pod], `the scheduler sent a request to ${verb} Pod ${event.key}, which ${cause}`)
   }
 }
 

@@ -1,0 +1,60 @@
+/**
+ * The cause of the known defect budget-not-synced. For a change of a pod, Kubernetes syncs only one of the budgets that
+ * cover the pod's new state, and for a change of a scale none. The simulator misses only the scales of StatefulSets
+ * and ReplicationControllers.
+ * Source: pkg/controller/disruption/disruption.go updatePod, getPdbForPod, v1.36.
+ */
+import { controllerOf } from "#model/controller.ts"
+import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { covers } from "#properties/controllers/disruption/disrupted-pods.ts"
+import type { History } from "#properties/history.ts"
+
+const unwatched = ["statefulsets", "replicationcontrollers"] as const
+const scalable = [...unwatched, "replicasets", "deployments"] as const
+
+interface Change {
+  readonly revision: number
+  /** The last state, if the change is a deletion. */
+  readonly pod: Pod
+}
+
+const lastChangeOfPods = ({ now }: History, budget: Budget): Change | undefined => {
+  let last: Change | undefined
+  for (const uid of now.pods.changedBy("namespace", budget.metadata.namespace, 0)) {
+    const versions = now.pods.versions(uid)
+    const index = versions.findLastIndex(({ object }) => object !== undefined && covers(budget, object))
+    const covered = versions[index]
+    if (covered === undefined) continue
+    const { object, revision } = versions[index + 1] ?? covered
+    if (revision > (last?.revision ?? 0)) last = { revision, pod: object ?? covered.object! }
+  }
+  return last
+}
+
+/** True if a controller of the budget's pods has other replicas than at that revision. */
+const wasScaledSince = (history: History, budget: Budget, revision: number): boolean => {
+  const { now, requests } = history
+  const before = history.at(revision)
+  const pods = now.pods.by("namespace", budget.metadata.namespace).filter((pod) => covers(budget, pod))
+  const owners = pods.flatMap((pod) => controllerOf(pod)?.uid ?? [])
+  const deployments = owners
+    .flatMap((uid) => now.replicasets.get(uid) ?? [])
+    .flatMap((set) => controllerOf(set)?.uid ?? [])
+  return (requests.isSimulated ? unwatched : scalable).some((resource) =>
+    [...owners, ...deployments].some(
+      (uid) => now[resource].get(uid)?.spec.replicas !== before[resource].get(uid)?.spec.replicas
+    )
+  )
+}
+
+export const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
+  const change = lastChangeOfPods(history, budget)
+  if (change === undefined) return false
+  if (wasScaledSince(history, budget, change.revision)) return true
+  if (history.requests.isSimulated) return false
+  const budgets = history.at(change.revision).poddisruptionbudgets.by("namespace", budget.metadata.namespace)
+  const others = budgets.filter(({ metadata }) => metadata.uid !== budget.metadata.uid)
+  if (others.length === budgets.length) return false
+  return !covers(budget, change.pod) || others.some((other) => covers(other, change.pod))
+}

@@ -1,0 +1,202 @@
+/** What kube-controller-manager does and the simulated one does not, each with its cause and without it. */
+import { expect, it } from "vitest"
+import { epoch_ms } from "#model/limits.ts"
+import { timeOf } from "#model/objects/time.ts"
+import { externalActor } from "#properties/history/clients.ts"
+import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+
+const labels = { app: "web" }
+const selector = { matchLabels: labels }
+const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "web:1" }] } }
+const creationTimestamp = timeOf(epoch_ms)
+const lease = objectOf("Lease", "kube-controller-manager", {
+  spec: { holderIdentity: "one", leaseDurationSeconds: 9_999 }
+})
+const external = (): Outcomes => new Outcomes({ isExternal: true }).put(0, "leases", lease)
+const held = (outcomes: Outcomes, at_ms: number, resource: string): Outcomes => {
+  const fault = { id: 1, type: "watch.hold", process: "controller-manager/external", resource }
+  return outcomes.event(at_ms, "world", { type: "fault.injected", fault })
+}
+const podOf = (kind: string, name: string) =>
+  objectOf("Pod", name, {}, { ...ownedBy(kind, "web"), labels, creationTimestamp, generateName: "web-" })
+
+it("a cluster is quiescent although Events are written", () => {
+  const afterWriting = (resource: string, kind: string): string =>
+    external().put(100_000, resource, objectOf(kind, "late")).check("cluster.quiesces", 1_000)
+  expect(afterWriting("events", "Event")).toBe("held")
+  expect(afterWriting("configmaps", "ConfigMap")).toContain("late was created")
+})
+
+it("a ReplicaSet may create a pod too many only after a creation with an unknown outcome", () => {
+  const after = (response: object): string =>
+    external()
+      .put(0, "replicasets", objectOf("ReplicaSet", "web", { spec: { replicas: 1, selector, template } }))
+      .event(10, externalActor, { type: "request.sent", verb: "create", resource: "pods", key: "default/" }, "1.0")
+      .put(10, "pods", podOf("ReplicaSet", "web-a"))
+      .event(20, externalActor, response, "1.0")
+      .write(30, "create", "pods", podOf("ReplicaSet", "web-b"), externalActor)
+      .check("replica-set.no-excess-creations")
+  expect(after({ type: "request.outcomeUnknown" })).toBe("unknown-outcome")
+  expect(after({ type: "request.answered", code: 201 })).toContain("expected at most 1")
+})
+
+it("a StatefulSet may use a partial revision only if that leaves its template unchanged", () => {
+  const using = (patch: object): string =>
+    external()
+      .put(0, "statefulsets", objectOf("StatefulSet", "web", { spec: { template }, status: { updateRevision: "old" } }))
+      .put(0, "controllerrevisions", objectOf("ControllerRevision", "old", { data: { spec: { template: patch } } }))
+      .check("stateful-set.newest-revision-matches-template")
+  expect(using({ spec: template.spec })).toBe("held")
+  expect(using({ $patch: "replace", spec: template.spec })).toContain("another template")
+  expect(using({ spec: { containers: [{ name: "main", image: "web:2" }] } })).toContain("another template")
+})
+
+it("a dependent that is not orphaned is known only if its first list has been delayed for 30 s", () => {
+  const owner = objectOf("ReplicaSet", "web", {}, { deletionTimestamp: creationTimestamp, finalizers: ["orphan"] })
+  const finalized = (held_ms: number, at_ms: number): string => {
+    const start = new Outcomes({ isExternal: true })
+      .put(0, "replicasets", owner)
+      .put(0, "pods", podOf("ReplicaSet", "web-a"))
+    return held(start.put(60_000, "leases", lease), held_ms, "pods")
+      .write(at_ms, "remove", "replicasets", owner, externalActor)
+      .check("garbage-collector.finalizes-after-dependents")
+  }
+  expect(finalized(60_000, 91_000)).toBe("orphans-collected")
+  expect(finalized(60_000, 80_000)).toContain("still depends on it")
+  expect(finalized(70_000, 91_000)).toContain("still depends on it")
+})
+
+it("a stale budget is known only if the pod that changed last has left it, or has another budget", () => {
+  const budget = (name: string, currentHealthy: number) =>
+    objectOf("PodDisruptionBudget", name, { spec: { selector }, status: { observedGeneration: 1, currentHealthy } })
+  const after = (start: Outcomes, app: string): string =>
+    start
+      .put(0, "pods", objectOf("Pod", "web", {}, { labels }))
+      .put(0, "poddisruptionbudgets", budget("stale", 1))
+      .put(1_000, "pods", objectOf("Pod", "web", {}, { labels: { app } }))
+      .check("disruption.status-converges")
+  expect(after(external(), "other")).toBe("budget-not-synced")
+  expect(after(external().put(0, "poddisruptionbudgets", budget("other", 0)), "web")).toBe("budget-not-synced")
+  expect(after(external(), "web")).toContain("currentHealthy 1, expected 0")
+  expect(after(new Outcomes(), "other")).toContain("currentHealthy 1, expected 0")
+})
+
+it("a Job without pods is known only if it has replaced one whose pod may have been unobserved", () => {
+  const job = (uid: string) =>
+    objectOf("Job", "web", { spec: { parallelism: 1, template }, status: { startTime: creationTimestamp } }, { uid })
+  const replacedAt = (at_ms: number, start: Outcomes): string =>
+    start
+      .put(1_000, "jobs", job("web"))
+      .put(1_000, "pods", podOf("Job", "web-a"))
+      .drop(at_ms, "jobs", job("web"))
+      .put(at_ms, "jobs", job("new"))
+      .check("job.converges")
+  expect(replacedAt(1_001, external())).toBe("expectations-inherited")
+  expect(replacedAt(20_000, external())).toContain("0 active pods, expected 1")
+  expect(replacedAt(1_001, new Outcomes())).toContain("0 active pods, expected 1")
+})
+
+it("a relabelled slice also blocks the next Service of that name", () => {
+  const service = (uid: string) =>
+    objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }, { uid })
+  const managed = { "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io" }
+  const slice = (name: string) =>
+    objectOf(
+      "EndpointSlice",
+      "web-1",
+      {},
+      { ...ownedBy("Service", "web"), labels: { ...managed, "kubernetes.io/service-name": name } }
+    )
+  const outcomes = external().put(0, "services", service("web")).put(0, "endpointslices", slice("web"))
+  outcomes.drop(1_000, "services", service("web")).put(1_000, "services", service("new"))
+  expect(outcomes.put(1_000, "endpointslices", slice("other")).check("endpoint-slice.converges")).toBe(
+    "relabelled-slice"
+  )
+})
+
+it("the dependent of a re-created owner is known to stay only if a fault delayed the collector", () => {
+  const owner = (uid: string) => objectOf("ReplicaSet", "web", {}, { uid })
+  const replaced = (start: Outcomes): string =>
+    start
+      .put(0, "replicasets", owner("web"))
+      .put(0, "pods", podOf("ReplicaSet", "web-a"))
+      .drop(1_000, "replicasets", owner("web"))
+      .put(1_000, "replicasets", owner("new"))
+      .check("garbage-collector.ownerless-object-collected")
+  expect(replaced(held(external(), 0, "replicasets"))).toBe("recreated-owner-missed")
+  expect(replaced(external())).toContain("web (gone)")
+})
+
+it("a missing taint is known only if requests may have failed at the Node's last change", () => {
+  const status = { conditions: [{ type: "Ready", status: "True" }] }
+  const node = objectOf("Node", "one", { spec: { unschedulable: true }, status })
+  const during = (type: string): Outcomes => {
+    const fault = { id: 1, type, process: "controller-manager/external" }
+    return external()
+      .event(0, "world", { type: "fault.injected", fault })
+      .put(0, "nodes", node)
+      .event(1_000, "world", { type: "fault.ended", fault })
+  }
+  const id = "node-lifecycle.taints-match-conditions"
+  expect(during("request.fail").check(id)).toBe("taint-not-retried")
+  expect(during("request.fail").put(300_000, "nodes", node).check(id)).toContain("should have")
+  expect(during("watch.hold").check(id)).toContain("should have")
+})
+
+it("a DaemonSet may count a node that was deleted just before its creation", () => {
+  const node = objectOf("Node", "one")
+  const set = (status: object) => objectOf("DaemonSet", "web", { spec: { selector, template }, status })
+  const createdAt = (at_ms: number): string =>
+    external()
+      .put(0, "nodes", node)
+      .drop(20_000, "nodes", node)
+      .put(at_ms, "daemonsets", set({}))
+      .put(at_ms, "daemonsets", set({ observedGeneration: 1, desiredNumberScheduled: 1, numberUnavailable: 1 }))
+      .check("daemon-set.status-matches-recent-state")
+  expect(createdAt(20_100)).toBe("held")
+  expect(createdAt(40_000)).toContain("matching no recent state")
+})
+
+it("a budget's old size is known only if no pod has changed since the scaling", () => {
+  const set = (replicas: number) => objectOf("StatefulSet", "web", { spec: { replicas } })
+  const fields = { spec: { selector, maxUnavailable: 1 }, status: { observedGeneration: 1, expectedPods: 1 } }
+  const pod = podOf("StatefulSet", "web-0")
+  const scaled = new Outcomes()
+    .put(0, "poddisruptionbudgets", objectOf("PodDisruptionBudget", "web", fields))
+    .put(0, "statefulsets", set(1))
+    .put(0, "pods", pod)
+    .put(1_000, "statefulsets", set(3))
+  expect(scaled.check("disruption.status-converges")).toBe("budget-not-synced")
+  expect(scaled.put(2_000, "pods", pod).check("disruption.status-converges")).toContain("expectedPods 1, expected 3")
+})
+
+it("a new Node that is marked Unknown early is known only if it has replaced a namesake", () => {
+  const node = (conditions: Array<object>) => objectOf("Node", "one", { status: { conditions } }, { uid: "new" })
+  const after = (name: string): string =>
+    external()
+      .put(0, "nodes", objectOf("Node", name))
+      .drop(50_000, "nodes", objectOf("Node", name))
+      .put(60_000, "nodes", node([]))
+      .put(65_000, "nodes", node([{ type: "Ready", status: "Unknown" }]))
+      .check("node-lifecycle.grace-period-respected")
+  expect(after("one")).toBe("node-health-inherited")
+  expect(after("other")).toContain("after at most 5000 ms")
+})
+
+it("a second attachment is known only if the first had failed", () => {
+  const volume = objectOf("PersistentVolume", "data", {
+    spec: { accessModes: ["ReadWriteOnce"], csi: { volumeHandle: "disk" } }
+  })
+  const attachment = (nodeName: string, status: object) =>
+    objectOf("VolumeAttachment", nodeName, { spec: { nodeName, source: { persistentVolumeName: "data" } }, status })
+  const after = (start: Outcomes, status: object): string =>
+    start
+      .put(0, "persistentvolumes", volume)
+      .put(0, "volumeattachments", attachment("a", status), attachment("b", {}))
+      .event(1_000, "storage/array", { type: "volume.attached", node: "a" }, "disk")
+      .event(1_000, "storage/array", { type: "volume.attached", node: "b" }, "disk")
+      .check("storage.single-node-attachment")
+  expect(after(external(), { attachError: {} })).toBe("failed-attach-ignored")
+  expect(after(external(), {})).toContain("attached to a and b")
+  expect(after(new Outcomes(), { attachError: {} })).toContain("attached to a and b")
+})

@@ -1,0 +1,37 @@
+/**
+ * The cause of the known defect expectations-inherited. Kubernetes keeps a Job's expectations by name, and drops them
+ * only in a sync that finds no Job. The pods of an earlier Job do not satisfy them, and their expiry triggers no sync.
+ * Source: pkg/controller/job/job_controller.go deleteJob, addPod, syncJob, v1.36.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { Job } from "#model/objects/job.ts"
+import type { History } from "#properties/history.ts"
+import { expectationsInherited } from "#properties/known-defects.ts"
+import type { Unless } from "#properties/property.ts"
+
+/** The times at which the pods of a Job were created or began to terminate. */
+const podWrites_ms = ({ now }: History, job: string): ReadonlyArray<number> =>
+  [...now.pods.changedBy("owner", job, 0)].flatMap((uid) => {
+    const versions = now.pods.versions(uid)
+    const deletion = versions.find(({ object }) => object === undefined || hasDeletionTimestamp(object))
+    const wasOwned = deletion !== undefined && deletion.seq < now.jobs.versions(job).at(-1)!.seq
+    return [...versions.slice(0, 1), ...(wasOwned ? [deletion] : [])].map(({ at_ms }) => at_ms)
+  })
+
+/** True if the Job has never had a pod, and the leader may have observed a namesake's pod only after that was gone. */
+export const mayInheritExpectations = (history: History, job: Job): boolean => {
+  const { at_ms, holders, now, requests, views } = history
+  if (requests.isSimulated || podWrites_ms(history, job.metadata.uid).length > 0) return false
+  const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
+  const uids = new Set([...now.jobs.history(keyOf(job))].flatMap(({ object }) => object?.metadata.uid ?? []))
+  return [...uids].some((uid) => {
+    const observed_ms = views.externallyObservedUntil_ms("pods", now.jobs.versions(uid).at(-1)!.at_ms)
+    return podWrites_ms(history, uid).some((written_ms) => written_ms > Math.max(leads_ms, observed_ms))
+  })
+}
+
+export const inheritsExpectations: Unless<Job> = {
+  ...expectationsInherited,
+  when: (job, { history }) => mayInheritExpectations(history, job)
+}
