@@ -25,10 +25,10 @@ it("a hot loop of the scheduler is a known defect only on the pods of a preempti
 })
 
 it("that of an external scheduler is known only if its writes to a possible victim fail", () => {
-  const after = (victimPriority: number, code: number, interval_ms = 20): string => {
+  const after = (victimPriority: number, code: number): string => {
     const victim = objectOf("Pod", "victim", { spec: { nodeName: "n", priority: victimPriority } })
     const outcomes = new Outcomes().put(0, "pods", victim, objectOf("Pod", "high", { spec: { priority: 1 } }))
-    for (let at_ms = 0; at_ms < 10_000; at_ms += interval_ms) {
+    for (let at_ms = 0; at_ms < 10_000; at_ms += 100) {
       const patch = { type: "request.sent", verb: "patch", resource: "pods", key: "default/victim" }
       outcomes.event(at_ms, "external/scheduler", patch, `1.${at_ms}`)
       outcomes.event(at_ms, "external/scheduler", { type: "request.answered", code }, `1.${at_ms}`)
@@ -38,7 +38,19 @@ it("that of an external scheduler is known only if its writes to a possible vict
   expect(after(0, 500)).toBe("preemption-without-backoff")
   expect(after(0, 200)).toContain("more than 60 times")
   expect(after(1, 500)).toContain("more than 60 times")
-  // Four attempts count as one write.
-  expect(after(1, 500, 100)).toBe("held")
-  expect(after(1, 200, 100)).toContain("more than 60 times")
+})
+
+it("an external scheduler's four failed attempts to patch an unbound pod count once", () => {
+  const every = (interval_ms: number, code: number): string => {
+    const outcomes = new Outcomes().put(0, "pods", objectOf("Pod", "web"))
+    const patch = { type: "request.sent", verb: "patch", resource: "pods", key: "default/web" }
+    for (let at_ms = 0; at_ms < 10_000; at_ms += interval_ms) {
+      outcomes.event(at_ms, "external/scheduler", patch, `1.${at_ms}`)
+      outcomes.event(at_ms, "external/scheduler", { type: "request.answered", code }, `1.${at_ms}`)
+    }
+    return outcomes.check("cluster.no-hot-loop")
+  }
+  expect(every(100, 500)).toBe("held")
+  expect(every(25, 500)).toContain("more than 60 times")
+  expect(every(100, 200)).toContain("more than 60 times")
 })

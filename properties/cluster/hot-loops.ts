@@ -10,7 +10,7 @@
  * a mirror pod of a deleted Node. The same holds for a silent watch on a server whose etcd member is paused.
  * - A preemptor whose victims could not be deleted is retried without backoff (prepareCandidateAsync activates it),
  * which is a hot loop while the API server rejects its writes. This is a known defect.
- * - The attempts of an external scheduler at one write of a pod count once.
+ * - The attempts of an external scheduler at one write of an unbound pod count once.
  * - A new Node is written twenty times per sync while the cache is stale (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
@@ -47,6 +47,9 @@ interface Bucket {
 }
 
 const componentOf = (actor: string): string => actor.slice(0, actor.indexOf("/"))
+
+const isUnboundPod = ({ now }: History, object: string): boolean =>
+  object.startsWith("pods/") && !now.pods.named(object.slice("pods/".length))?.spec.nodeName
 
 /** True if the kubelet writes a mirror pod for a deleted Node that is still in its informer cache. */
 const isForDeletedNode = (history: History, actor: string, key: string): boolean => {
@@ -164,7 +167,7 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       else if (event.code === 409 && [...contended.values()].includes(actor)) buckets.get(actor, object)!.tokens++
       else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
         buckets.get(actor, object)!.tokens += 1 - conflictOverNode
-      } else if (event.code >= 500 && object.startsWith("pods/") && actor === relayOf("scheduler")) {
+      } else if (event.code >= 500 && actor === relayOf("scheduler") && isUnboundPod(history, object)) {
         buckets.get(actor, object)!.tokens += 1 - 1 / patchAttempts
       }
     }
