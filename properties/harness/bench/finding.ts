@@ -4,7 +4,7 @@
  */
 import { execFile } from "node:child_process"
 import { createHash } from "node:crypto"
-import { mkdtempSync, readdirSync, rmSync } from "node:fs"
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { mainOf } from "#properties/harness/bench/campaign.ts"
@@ -57,11 +57,16 @@ const rowsOf = (whose: string, results: ReadonlyArray<Searched>): ReadonlyArray<
   { name: `${whose}: CPU time, geometric mean`, value: geometricMean_s(results), unit: "s" }
 ]
 
-/** Release 0.1.0 always searches a bug's own focus area, which this version does with `--hint`. */
+/** Release 0.1.0 always searches a bug's own focus area, which later ones do with `--hint`. */
+const hintFor = (checkout: string): ReadonlyArray<string> => {
+  const { version } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8")) as { version: string }
+  return version === "0.1.0" ? [] : ["--hint"]
+}
+
 export const findingBench = async (base: string): Promise<ReadonlyArray<Measured>> => {
   const ours = packageFile(".")
   const ids = drawn(ours, base)
-  const [theirs, [hinted, blind]] = await Promise.all([search(base, ids),
+  const [theirs, [hinted, blind]] = await Promise.all([search(base, ids, hintFor(base)),
     search(ours, ids, ["--hint"]).then(async (first) => [first, await search(ours, ids)] as const)])
   return [...rowsOf("base", theirs), ...rowsOf("with --hint", hinted), ...rowsOf("default campaign", blind),
     { name: "CPU time with --hint / that of the base", value: geometricMean_s(hinted) / geometricMean_s(theirs),
