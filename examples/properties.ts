@@ -40,6 +40,11 @@ export const avoidsCordon = always({
   needs: ["nodes"],
   while: (pod, { history, line, previous }) =>
     pod.spec.nodeName !== previous.spec.nodeName && history.views.isBy(line, "scheduler"),
+  unless: [
+    { name: "tolerated", when: ({ spec }) => spec.tolerations?.some(({ effect }) => effect !== "NoExecute") === true },
+    // The scheduler chooses the node before it waits for the volumes.
+    { name: "claims", when: ({ spec }) => spec.volumes?.some((v) => v.persistentVolumeClaim ?? v.ephemeral) === true }
+  ],
   check: ({ spec: { nodeName = "" } }, { history, line }) =>
     history.views.of(line).allow({ nodes: {} }, ({ nodes }) =>
       nodes.named(nodeName)?.spec.unschedulable !== true || `was bound to ${nodeName}, which is cordoned`)
