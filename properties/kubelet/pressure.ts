@@ -133,7 +133,8 @@ class Response {
     const { at_ms, now } = this.#history
     const machine = machineOf(this.#kubelet)
     const signal = this.#signals.get(resource)!
-    const level = levelOf(this.#history, machine, resource, at_ms)
+    // A container still counts in the instant of its exit, and this level must hold until the next event.
+    const level = levelOf(this.#history, machine, resource, at_ms + 1)
     if (level !== signal.level) Object.assign(signal, { level, level_ms: at_ms })
     const seen_ms = at_ms - Math.max(signal.level_ms, this.#freeSince_ms) - pass_ms
     if (level !== undefined && seen_ms > 0 && !fits(state, level, seen_ms)) {
