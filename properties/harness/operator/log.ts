@@ -22,6 +22,9 @@ const stackLines_max = 80
 
 export const isErrorLine = (text: string): boolean => errorLevel.test(text) && !ordinaryError.test(text)
 
+/** True if Go's runtime raised the panic, and not the program in order to exit. Only the log shows which. */
+export const isRuntimeError = (panic: string): boolean => /runtime error: |assignment to entry in nil map/.test(panic)
+
 interface LogLine {
   readonly text: string
   readonly at_ms: number

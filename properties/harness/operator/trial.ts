@@ -10,6 +10,7 @@ import { causeOf } from "#properties/harness/operator/causes.ts"
 import { Examination, type Examined } from "#properties/harness/operator/examination.ts"
 import { operatorCases } from "#properties/harness/operator/exercise.ts"
 import { followsStep, Injector } from "#properties/harness/operator/injector.ts"
+import { isRuntimeError } from "#properties/harness/operator/log.ts"
 import {
   blockedIn,
   Reference,
@@ -216,7 +217,8 @@ class Trial {
       return false
     }
     if (this.injector.isServerBehind && panic === undefined) return true
-    if (this.#hasFailedToStart && this.#startRestarts++ < startRestarts_max) return true
+    const hasGivenUp = this.#hasFailedToStart && !isRuntimeError(panic?.message ?? "")
+    if (hasGivenUp && this.#startRestarts++ < startRestarts_max) return true
     const message = `the process exited ${how}${panic === undefined ? "" : ` after a panic: ${panic.message}`}`
     const violation: Violation = { ...panic, id: "operator.keeps-running", message }
     stage.violated(panic === undefined ? violation : { ...violation, objects: this.examination.touched.map(refOfText) })

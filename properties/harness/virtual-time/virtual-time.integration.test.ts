@@ -179,6 +179,13 @@ describe("a controller", () => {
     expect(panic.findings[0].log[0]).toBe("panic: assignment to entry in nil map")
   })
 
+  it("may give up its start after a refused request, but not with a runtime error", async () => {
+    const deliberate = await check(scenario(), "--faults=refuse", "fail-at-start", "cannot start")
+    expect(deliberate).toMatchObject({ status: 0, faults: { refuse: 1 } })
+    const mistaken = await check(scenario(), "--faults=refuse", "fail-at-start")
+    expect(mistaken.findings).toMatchObject([{ id: "operator.keeps-running" }])
+  })
+
   it("fails --self-check if it depends on the host", async () => {
     const report = await check(scenario(), "--faults=crash --self-check", "print-pid")
     expect(report).toMatchObject({ status: 5, undecided: [expect.stringContaining("in the log: pid")] })

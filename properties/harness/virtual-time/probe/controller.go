@@ -58,6 +58,9 @@ func admit(writer http.ResponseWriter, request *http.Request) {
 }
 
 func control(behaviour string, args []string) {
+	if behaviour == "fail-at-start" && !create("result") {
+		panic(args[0]) // Without an argument, this is a runtime error.
+	}
 	send("GET", configMaps, "")
 	switch behaviour {
 	case "webhook":
