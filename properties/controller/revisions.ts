@@ -44,7 +44,7 @@ const standsFor = (revision: ControllerRevision, owner: ObservedObjects["statefu
 
 /**
  * The revisions with the owner's template that it can ever have used, including deleted ones. If the name of a new
- * revision is taken by an equal one, the controller uses that, whoever owns it.
+ * revision is taken by an equal one, the controller uses that, regardless of its owner.
  */
 export const revisionsWithTemplate = (
   { now: { controllerrevisions } }: History, owner: ObservedObjects["statefulsets" | "daemonsets"]
