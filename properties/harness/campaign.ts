@@ -142,6 +142,7 @@ class Campaign {
     this.#tally = new Tally({
       seed: options.seed,
       isGiven: options.inputs !== undefined,
+      isFocused: options.about !== undefined,
       sometimes: options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
     })
   }

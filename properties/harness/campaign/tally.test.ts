@@ -16,6 +16,12 @@ const broken = (property: string) =>
 const input = generateRun(1, 1)
 
 describe("a tally", () => {
+  it.each([[false, ["rare"]], [true, []]])("with isFocused %s misses the properties %j", (isFocused, missed) => {
+    const tally = new Tally({ seed: 1, sometimes: ["rare"], isFocused })
+    for (let run = 0; run < runsWithoutRate; run++) tally.add(ran(run))
+    expect(tally.summary().missed).toEqual(missed)
+  })
+
   it("distinguishes failures by the violated property, and keeps the first run of each", () => {
     const tally = new Tally({ seed: 1, sometimes: [] })
     for (const [run, property] of [[5, "b"], [3, "a"], [2, "b"], [9, "b"]] as const) {

@@ -98,6 +98,8 @@ export interface TallyOptions {
   readonly sometimes: ReadonlyArray<string>
   /** The inputs were given instead of generated, so no `sometimes` property is required. */
   readonly isGiven?: boolean
+  /** All runs have one topic, for which the rates of `sometimes` properties do not hold. So none is required. */
+  readonly isFocused?: boolean
   /** The planted bug that the campaign searches for: without a violation, the campaign is inconclusive. */
   readonly bug?: string
 }
@@ -131,7 +133,7 @@ export class Tally {
   add(ran: Ran): void {
     if (ran.kind === "numbered") {
       this.runs++
-      if (ran.component === undefined) this.#wholeClusterRuns++
+      if (ran.component === undefined && this.#options.isFocused !== true) this.#wholeClusterRuns++
       if (ran.rested) this.#rested++
     } else if (ran.kind === "example") this.#examples++
     else this.#variations++

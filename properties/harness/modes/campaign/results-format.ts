@@ -26,6 +26,8 @@ const Header = Schema.Struct({
   shards: atLeast(1),
   /** True if the inputs were given, not generated. */
   isGiven: Schema.Boolean,
+  /** The value of --about. Since format 5. */
+  about: Schema.optionalKey(Schema.String),
   /** The planted bug that the campaign searched for. */
   bug: Schema.optionalKey(Schema.String),
   /** The values of --properties, --only and --skip, if any was given. Since format 4. */

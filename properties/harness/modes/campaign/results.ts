@@ -177,7 +177,8 @@ const joinResults = (
   all: ReadonlyArray<Results>, workers: ReadonlyArray<Worker>, ended?: Ended
 ): Campaign => {
   const sometimes = [...new Set(all.flatMap(({ header }) => header.sometimes))]
-  const tally = new Tally({ seed, isGiven, sometimes, ...(bug === undefined ? {} : { bug }) })
+  const isFocused = all.some(({ header }) => header.about !== undefined)
+  const tally = new Tally({ seed, isFocused, isGiven, sometimes, ...(bug === undefined ? {} : { bug }) })
   if (ended?.isStopped === true) tally.aborted()
   if (ended !== undefined && ended.failedWorkers > 0) tally.unfinished("a worker process failed")
   const present = new Set(all.map(({ header }) => header.first))

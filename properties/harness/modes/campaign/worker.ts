@@ -26,6 +26,7 @@ export const work = async (
   }
   const writer = new Writer(plan.out, {
     seed, ...worker, isGiven: input !== undefined, features: [...features.keys()],
+    ...(about === undefined ? {} : { about }),
     ...(bug === undefined ? {} : { bug }), ...(selected === undefined ? {} : { selected }),
     sometimes: generated.options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
   }, coverageOfBoth, (line, problem) => report({ type: "unwritten", line, problem }))
