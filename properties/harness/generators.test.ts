@@ -126,3 +126,8 @@ describe("survivable faults", () => {
     expect(survivable([cut, down(2, "cp-2")], topology)).toEqual([cut, down(2, "cp-2")])
   })
 })
+
+it("gives storage to a run about volumes whose swarm options lack it", () => {
+  const { swarm, topology } = generateRun(402, 145, { weights: onlyAbout("volumes") })
+  expect([swarm.includes("run:storage"), topology.hasStorage]).toEqual([false, true])
+})

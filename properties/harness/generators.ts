@@ -63,7 +63,8 @@ export const topology = (on: Swarm, size = sizeIn(on)): fc.Arbitrary<Topology> =
     // No run has 100 pods behind one Service, so a small limit is needed to fill, empty and rebalance slices.
     endpointsPerSlice_max: on.has("run:services") ? fc.constantFrom(undefined, undefined, undefined, 2, 3) : absent,
     programs: on.has(about("programs")) ? fc.constant(programRules) : absent,
-    hasStorage: on.has("run:storage") ? fc.constant(true) : absent,
+    // A run about volumes begins with claims, which the scheduler of a cluster without storage ignores.
+    hasStorage: on.has("run:storage") || on.has(about("volumes")) ? fc.constant(true) : absent,
     resources: fc.constant(resourcesOf(on)),
     workers: size.workers.chain((n) => fc.integer({ min: 1, max: zones.length }).chain((areas) =>
       fc.tuple(...Array.from({ length: n }, (_, i) => worker(i, areas, on))))),
