@@ -25,6 +25,7 @@ type State = StateOf<(typeof charts)["leader-election.elector"]>
 type Election = Lease["spec"]
 
 const namespace = "kube-system"
+/** Deviates: An elector compares the times of a Lease to the microsecond. client-go compares whole seconds. */
 const isSameRecord = (a: Election | undefined, b: Election): boolean =>
   a !== undefined && a.holderIdentity === b.holderIdentity && a.renewTime === b.renewTime
   && a.acquireTime === b.acquireTime && a.leaseTransitions === b.leaseTransitions

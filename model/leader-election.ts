@@ -115,7 +115,7 @@ interface LeaseContext {
   readonly revision: number
   /** The spec of the last version. */
   readonly spec: Lease["spec"]
-  /** The `clock_ms` of the line that committed the last version. */
+  /** The `clock_ms` of the line that committed the last version that a standby can tell from the previous one. */
   readonly changedAt_ms: number
 }
 /** The largest ratio between two clock rates at which the election is safe: leaseDuration / renewDeadline. */
@@ -135,6 +135,12 @@ const keepsCount = (context: LeaseContext, event: LeaseEvent): boolean =>
   transitionsOf(leaseOf(event).spec) === transitionsOf(context.spec)
 const raisesCount = (context: LeaseContext, event: LeaseEvent): boolean =>
   transitionsOf(leaseOf(event).spec) === transitionsOf(context.spec) + 1
+
+const secondOf = (time: string | null | undefined): string | undefined => time?.slice(0, "2026-01-01T00:00:00".length)
+/** client-go compares a record whose times are whole seconds, so a standby cannot tell such versions apart. */
+export const isSameToStandby = (a: Lease["spec"], b: Lease["spec"]): boolean =>
+  secondOf(a.renewTime) !== undefined && secondOf(a.renewTime) === secondOf(b.renewTime)
+  && holderOf(a) === holderOf(b) && a.leaseDurationSeconds === b.leaseDurationSeconds
 
 const lease = setup({
   types: {
@@ -162,9 +168,9 @@ const lease = setup({
       && holderOf(leaseOf(event).spec) !== "" && raisesCount(context, event)
   },
   actions: {
-    remember: assign(({ event }) => ({
+    remember: assign(({ context, event }) => ({
       uid: leaseOf(event).metadata.uid, revision: event.revision, spec: leaseOf(event).spec,
-      changedAt_ms: event.clock_ms
+      changedAt_ms: isSameToStandby(context.spec, leaseOf(event).spec) ? context.changedAt_ms : event.clock_ms
     })),
     /** The time of the last change is unknown. */
     rememberFirstSeen: assign(({ event }) => ({

@@ -1,10 +1,12 @@
 /** Properties of leader election, which does not provide fencing. Invariants 105, 106. */
 import type { Line } from "#model/events.ts"
+import { isSameToStandby } from "#model/leader-election.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import { committed, type History } from "#properties/history.ts"
 import { elected_ms, reconnected_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
+import type { Version } from "#properties/history/versioned.ts"
 import { processOf } from "#properties/leader-election/electors.ts"
 import { overlap } from "#properties/leader-election/overlap.ts"
 import { ofElectors } from "#properties/leader-election/unelected.ts"
@@ -16,6 +18,11 @@ import {
 } from "#properties/property.ts"
 
 const holderOf = ({ spec }: Lease): string => spec.holderIdentity ?? ""
+
+/** The last earlier version of the Lease in which a standby can observe a change. */
+const lastChangeBefore = (now: History["now"], { entity, seq }: Line): Version<Lease> | undefined =>
+  now.leases.versions(entity).findLast((version, index, all) => version.seq < seq
+    && (index === 0 || !isSameToStandby(all[index - 1]!.object!.spec, version.object!.spec)))
 
 const electsLeader = ({ processes }: History) => {
   /** By Lease; undefined while it has a leader. */
@@ -64,9 +71,9 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     while: (lease, { previous }) => holderOf(lease) !== holderOf(previous) && holderOf(lease) !== ""
       && holderOf(previous) !== "" && lease.metadata.namespace !== "kube-node-lease",
     unless: [{ name: "changed-before-trace",
-      when: (_, { last, line, now }) => now.leases.before(line)?.seq === last("object.seen")?.seq }],
+      when: (_, { last, line, now }) => lastChangeBefore(now, line)?.seq === last("object.seen")?.seq }],
     check: (lease, { at_ms, history, line, now, previous }) => {
-      const changed_ms = now.leases.before(line)!.at_ms
+      const changed_ms = lastChangeBefore(now, line)!.at_ms
       const duration_ms = (previous.spec.leaseDurationSeconds ?? 0) * 1000
       const { max } = history.part(Clocks).ratesSince(processOf(holderOf(lease)), changed_ms)
       return (at_ms - changed_ms + clockGrain_ms) * max >= duration_ms || `passed from ${holderOf(previous)} to `

@@ -111,7 +111,8 @@ export const clientLibraries: ByChart = {
         (context.limits.leaseDuration_ms / context.limits.renewDeadline_ms).`
     },
     actions: {
-      remember: `${remembersLease} event.clock_ms.`,
+      remember: `${remembersLease} event.clock_ms. That time stays if the holder, leaseDurationSeconds and the whole
+        second of a present renewTime are unchanged, because client-go observes no change then.`,
       rememberFirstSeen: `${remembersLease} −Infinity, since the time of the last change is unknown.`
     }
   },
