@@ -134,8 +134,8 @@ export class ExternalProcess {
     }
     if (this.#hasExited) return this.#interruptions.has(noWatch) ? [] : this.#start()
     // The boot is no outage: the process's first list comes after it.
-    const isAble = at_ms < boot_ms
-      || (this.#interruptions.size + this.#controlFaults.size === 0 && at_ms >= this.#recovered_ms)
+    const isInterrupted = at_ms >= boot_ms && this.#interruptions.size > 0
+    const isAble = !isInterrupted && this.#controlFaults.size === 0 && at_ms >= this.#recovered_ms
     if (isAble === (this.runsSince_ms !== undefined)) return []
     this.runsSince_ms = isAble ? at_ms : undefined
     return [{ type: isAble ? "process.resumed" : "process.paused", process }]
