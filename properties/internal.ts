@@ -124,7 +124,6 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
   "the timing and naming of the simulated controllers": [
     "job.finite-job-finishes",
     "resource-quota.admission-charges-quota",
-    "horizontal-pod-autoscaler.follows-load",
     "cluster.spec-observed-promptly",
     "node-ipam.pod-cidr-assigned",
     "node-ipam.pod-cidrs-disjoint",

@@ -62,7 +62,7 @@ export const noActivePodsInBackOff: KnownDefect = {
 }
 export const taintNotSynced: KnownDefect = {
   name: "taint-not-synced", source: "pkg/controller/daemon/daemon_controller.go syncNodeUpdate",
-  says: "a DaemonSet's status still counts a node as eligible after the node gets a NoSchedule taint"
+  says: "a DaemonSet's status misses a change of a node, such as a NoSchedule taint, that needs no change of a pod"
 }
 export const patchHitsNamesake: KnownDefect = {
   name: "patch-hits-namesake", source: "pkg/scheduler/util/utils.go PatchPodStatus",
@@ -110,18 +110,42 @@ export const nodeHealthInherited: KnownDefect = {
 }
 export const failedAttachIgnored: KnownDefect = {
   name: "failed-attach-ignored", source: "pkg/controller/volume/attachdetach GetNodesForAttachedVolume",
-  says: "a ReadWriteOnce volume is attached to a second node after an attach to the first seemed to fail"
+  says: "a ReadWriteOnce volume is attached to a second node while the outcome of an earlier attach is uncertain"
 }
 export const preemptorNotWoken: KnownDefect = {
   name: "preemptor-not-woken", source: "pkg/scheduler/framework/preemption isRunningPreemption",
   says: "a preemptor is not woken if its victim is replaced by a namesake during the preemption"
+}
+export const replacedPodMissed: KnownDefect = {
+  name: "replaced-pod-missed", source: "pkg/scheduler/eventhandlers.go updatePod",
+  says: "the scheduler ignores a pod, or panics, if a namesake had another schedulerName in its previous list"
+}
+export const assumedPodLeaked: KnownDefect = {
+  name: "assumed-pod-leaked", source: "pkg/scheduler/eventhandlers.go updatePodInSchedulingQueue",
+  says: "the scheduler keeps the capacity of a pod that was bound and replaced by a namesake between two lists"
+}
+export const claimOwnerNotSynced: KnownDefect = {
+  name: "claim-owner-not-synced", source: "pkg/controller/statefulset isClaimOwnerUpToDate",
+  says: "a StatefulSet does not apply its retention policy to a claim that another owner has just released"
+}
+export const claimRemovalNotSynced: KnownDefect = {
+  name: "claim-removal-not-synced", source: "pkg/controller/statefulset PodClaimIsStale",
+  says: "a StatefulSet that is scaled up before a scaled-down pod's claim is removed does not create the pod"
+}
+export const revisionNotSynced: KnownDefect = {
+  name: "revision-not-synced", source: "pkg/controller/statefulset NewStatefulSetController",
+  says: "a StatefulSet's deleted ControllerRevision is not replaced until the StatefulSet or a pod changes"
+}
+export const existingJobNotFound: KnownDefect = {
+  name: "existing-job-not-found", source: "pkg/controller/cronjob/cronjob_controllerv2.go syncCronJob",
+  says: "after a failed status write a CronJob never records its Job, and backs off past later scheduled times"
 }
 
 /** The simulator has none of these, so they exempt nothing in a simulated run. */
 export const notSimulated: ReadonlyArray<KnownDefect> = [
   noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored, hostPortForgotten,
   recreatedOwnerMissed, expectationsInherited, taintNotRetried, nodeHealthInherited, failedAttachIgnored,
-  preemptorNotWoken
+  preemptorNotWoken, replacedPodMissed, claimRemovalNotSynced, revisionNotSynced, existingJobNotFound, assumedPodLeaked
 ]
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
@@ -129,5 +153,6 @@ export const knownDefects: ReadonlyArray<KnownDefect> = [
   blockedByHook, staleHeadlessLabel, preemptionWithoutBackoff, noActivePodsInBackOff, taintNotSynced, patchHitsNamesake,
   relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle, hostPortForgotten, missedTimeOverlooked,
   recreatedOwnerMissed, orphansCollected, budgetNotSynced, expectationsInherited, taintNotRetried, nodeHealthInherited,
-  failedAttachIgnored, preemptorNotWoken
+  failedAttachIgnored, preemptorNotWoken, replacedPodMissed, claimOwnerNotSynced, claimRemovalNotSynced,
+  revisionNotSynced, existingJobNotFound, assumedPodLeaked
 ]

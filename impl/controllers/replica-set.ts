@@ -3,6 +3,7 @@
  * The same code serves ReplicationControllers.
  *
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, replica_set_utils.go calculateStatus, v1.36.
+ * Deviates: A ReplicaSet whose template has no labels gets its pods. Kubernetes' controller refuses to create them.
  */
 import { controller as make, controllerOf, type Plan, type Seen, type Write } from "#impl/controller.ts"
 import type * as framework from "#impl/controller.ts"

@@ -3,8 +3,9 @@
  *
  * It has no expectations: a pod's name is its identity, so a second creation fails with AlreadyExists.
  * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set.go, v1.36.
- * Deviates: A StatefulSet syncs when one of its claims is removed; Kubernetes waits for another event. A failed status
- * write is retried once, on the live object. The volumes of an adopted pod are not compared with the claim templates.
+ * Deviates: A StatefulSet syncs when one of its claims is removed or a revision changes; Kubernetes waits for another
+ * event. A failed status write is retried once, on the live object. The volumes of an adopted pod are not compared with
+ * the claim templates.
  */
 import { Effect, Result } from "effect"
 import { controller as make, type Seen, type Services } from "#impl/controller.ts"

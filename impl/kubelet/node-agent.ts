@@ -22,6 +22,7 @@ import type { Heartbeats } from "#model/objects/heartbeats.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import type { Node, NodeCondition } from "#model/objects/node.ts"
 import { microTimeOf, timeOf } from "#model/objects/time.ts"
+import { managedByController } from "#model/objects/volume-constants.ts"
 import type { GivenMeta, OwnerReference } from "#model/objects/metadata.ts"
 
 export interface NodeAgentDependencies {
@@ -56,8 +57,6 @@ const versionOf = ({ metadata }: Node): number => Number(metadata.resourceVersio
 const defaultLabel = /^([a-z.-]+\.)?kubernetes\.io\/(hostname|os|arch|zone|region|instance-type)$/
 
 const leaseNamespace = "kube-node-lease"
-
-const managedByController = "volumes.kubernetes.io/controller-managed-attach-detach"
 
 export class NodeAgent {
   readonly #on: NodeAgentDependencies

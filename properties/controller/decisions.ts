@@ -127,11 +127,12 @@ export interface WallPeriod {
 export const wallPeriodOf = (
   { at_ms, epoch_ms, faultFree }: History,
   views: PossibleViews,
-  resource: Resource
+  resource: Resource,
+  until_ms = at_ms
 ): WallPeriod => {
   if (!faultFree.doClocksAgree) return { from_ms: -Infinity, to_ms: Infinity }
   // The clock of an external process may be slightly ahead of the simulator's.
-  return { from_ms: epoch_ms + views.observedUntil_ms(resource), to_ms: epoch_ms + at_ms + viewLag_ms }
+  return { from_ms: epoch_ms + views.observedUntil_ms(resource), to_ms: epoch_ms + until_ms + viewLag_ms }
 }
 
 /** One time of the period for each set of pods that can be available together, the latest first. */

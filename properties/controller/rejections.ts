@@ -111,6 +111,13 @@ const namesMissingClass = ({ now, programs }: History, owner: object): boolean =
   return programs.areGeneric && now.priorityclasses.named(name) === undefined
 }
 
+/** Kubernetes' controller sends no pod without labels. Source: pkg/controller/controller_utils.go createPods, v1.36. */
+const lacksLabels = ({ views }: History, owner: object): boolean => {
+  const { kind, spec } = owner as Partial<ReplicaSet>
+  return kind === "ReplicaSet" && views.isExternal("replicaset-controller")
+    && Object.keys(spec?.template?.metadata?.labels ?? {}).length === 0
+}
+
 /** True if the object's creations, or all in its namespace, may be rejected now. */
 export const mayBeRejected = (history: History, object: Placed): boolean => {
   const { namespace } = object.metadata
@@ -118,7 +125,7 @@ export const mayBeRejected = (history: History, object: Placed): boolean => {
   if (isNamespaceTerminating(history, namespace) || (history.end_ms !== undefined && reportsFailure(object))) {
     return true
   }
-  if (createsInvalidPods(object) || namesMissingClass(history, object)) return true
+  if (createsInvalidPods(object) || namesMissingClass(history, object) || lacksLabels(history, object)) return true
   if (!history.part(Restrictions).has(namespace)) return false
   const { limitranges, resourcequotas, serviceaccounts } = history.now
   // A ServiceAccount that was created and deleted during a watch outage is not recreated.

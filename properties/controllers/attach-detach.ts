@@ -7,6 +7,7 @@ import { uniqueNameOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { eventually, type Property, sharing, type Traits } from "#properties/property.ts"
+import { isUnmanaged, unmanagedNode } from "#properties/storage/attachments.ts"
 
 const attachedTo = ({ now }: History, node: string) =>
   now.volumeattachments.all().filter(({ spec, status }) => spec.nodeName === node && status.attached)
@@ -20,7 +21,8 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
   // The Node's status follows an attachment by a poll, and drops a volume before the driver has detached it.
   unless: [{ name: "not-yet-due", when: ({ metadata }, { history, now }) => history.end_ms !== undefined
     && attachedTo(history, metadata.name).some((one) =>
-      hasDeletionTimestamp(one) || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)) }],
+      hasDeletionTimestamp(one) || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)) },
+  { ...unmanagedNode, when: (node, { history }) => isUnmanaged(history, node) }],
   check: ({ metadata, status: { volumesAttached = [] } }, { history, now }) => {
     const own = attachedTo(history, metadata.name)
     if (own.length !== volumesAttached.length) {

@@ -23,6 +23,7 @@ import { expectationsLowered } from "#properties/controller/expectations-lowered
 import { historyLimited, revisionMatchesTemplate } from "#properties/controller/revisions.ts"
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
+import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
@@ -153,21 +154,14 @@ const statusMatchesRecentState = always({
 })
 
 /**
- * A NoSchedule taint on a node that keeps its pod does not enqueue the DaemonSet, unless its status already reports a
- * misscheduled pod (syncNodeUpdate). The status counts that node as eligible until the DaemonSet or a pod changes.
+ * A change of a node enqueues the DaemonSet only if a pod must be created or deleted, or its status reports a
+ * misscheduled pod (syncNodeUpdate). So the status can miss a NoSchedule taint, or a Node that returns to its pod.
  */
-const predatesTaint = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): boolean => {
+const predatesNodeChange = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): boolean => {
   if (set.status.numberMisscheduled || history.requests.isSimulated) return false
-  const [{ daemonsets, nodes, pods }, { uid }] = [history.now, set.metadata]
-  const synced_ms = [...pods.changedBy("owner", uid, 0)]
-    .reduce((last, pod) => Math.max(last, pods.versions(pod).at(-1)!.at_ms), daemonsets.versions(uid).at(-1)!.at_ms)
-  return nodes.all().some((node) => {
-    const { mayKeepRunning, shouldRun } = runsOn(set, node)
-    if (shouldRun || !mayKeepRunning) return false
-    const { at_ms, revision } = nodes.since(node.metadata.uid, (before) => !runsOn(set, before).shouldRun)!
-    return at_ms >= synced_ms - lag_ms && checkStatusCounts(set,
-      countsOf(set, history.at(revision - 1).nodes.all(), owned, isUpdated(history, set))) === undefined
-  })
+  const differs = (before: Node, after: Node): boolean => !equal(runsOn(set, before), runsOn(set, after))
+  return viewsSinceLastSync(history, "daemonsets", set, lag_ms).allow({ nodes: { differs } }, ({ nodes }) =>
+    checkStatusCounts(set, countsOf(set, nodes.all(), owned, isUpdated(history, set))) === undefined) === true
 }
 
 const converges = eventually({
@@ -189,7 +183,7 @@ const converges = eventually({
     }
     const isCurrent = isUpdated(history, set, { isQuiescent: true })
     const wrong = checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isCurrent))
-    return wrong !== undefined && predatesTaint(history, set, owned) ? taintNotSynced : wrong
+    return wrong !== undefined && predatesNodeChange(history, set, owned) ? taintNotSynced : wrong
   }
 })
 

@@ -107,7 +107,7 @@ const hasLostSlice = ({ now }: History, service: Service): boolean => {
  * True if the last change of the Service's slices deleted one that Kubernetes' controller does not track, and so syncs
  * nothing for (onEndpointSliceDelete): the placeholder of an earlier Service, or a slice from before it became leader.
  */
-const hasUntrackedDeletion = ({ at_ms, holders, now }: History, service: Service): boolean => {
+const hasUntrackedDeletion = ({ at_ms, holders, now, views }: History, service: Service): boolean => {
   const { namespace, uid } = service.metadata
   const [versions] = [...now.endpointslices.changedBy("namespace", namespace, 0)]
     .map((one) => now.endpointslices.versions(one))
@@ -116,7 +116,9 @@ const hasUntrackedDeletion = ({ at_ms, holders, now }: History, service: Service
   const [written, deleted] = [versions?.[0], versions?.at(-1)]
   if (written?.object === undefined || deleted?.object !== undefined) return false
   const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
-  if (deleted!.seq < now.services.first(uid)!.seq || deleted!.at_ms < leads_ms) return false
+  if (deleted!.at_ms < leads_ms) return false
+  // The Service's first sync must have found the slice in its cache.
+  if (deleted!.at_ms < views.externallyObservedUntil_ms("endpointslices", now.services.first(uid)!.at_ms)) return false
   return ownerOf(written.object) === uid ? written.at_ms < leads_ms
     : endpointsOf(versions!.at(-2)!.object!).length === 0
 }

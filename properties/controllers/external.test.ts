@@ -2,6 +2,7 @@
 import { expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
+import { managedByController } from "#model/objects/volume-constants.ts"
 import { externalActor } from "#properties/history/clients.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
@@ -114,24 +115,26 @@ it("a relabelled slice also blocks the next Service of that name", () => {
   )
 })
 
-it("the dependent of a re-created owner is known to stay only if a fault delayed the collector", () => {
+it("the dependent of a re-created owner is known to stay only if the delayed collector has listed again", () => {
   const owner = (uid: string) => objectOf("ReplicaSet", "web", {}, { uid })
-  const replaced = (start: Outcomes): string =>
+  const replaced = (start: Outcomes, listed = "replicasets"): string =>
     start
       .put(0, "replicasets", owner("web"))
       .put(0, "pods", podOf("ReplicaSet", "web-a"))
       .drop(1_000, "replicasets", owner("web"))
       .put(1_000, "replicasets", owner("new"))
+      .list(2_000, listed)
       .check("garbage-collector.ownerless-object-collected")
   expect(replaced(held(external(), 0, "replicasets"))).toBe("recreated-owner-missed")
+  expect(replaced(held(external(), 0, "replicasets"), "pods")).toContain("web (gone)")
   expect(replaced(external())).toContain("web (gone)")
 })
 
 it("a missing taint is known only if requests may have failed at the Node's last change", () => {
   const status = { conditions: [{ type: "Ready", status: "True" }] }
   const node = objectOf("Node", "one", { spec: { unschedulable: true }, status })
-  const during = (type: string): Outcomes => {
-    const fault = { id: 1, type, process: "controller-manager/external" }
+  const during = (type: string, aim = {}): Outcomes => {
+    const fault = { id: 1, type, process: "controller-manager/external", ...aim }
     return external()
       .event(0, "world", { type: "fault.injected", fault })
       .put(0, "nodes", node)
@@ -140,6 +143,7 @@ it("a missing taint is known only if requests may have failed at the Node's last
   const id = "node-lifecycle.taints-match-conditions"
   expect(during("request.fail").check(id)).toBe("taint-not-retried")
   expect(during("request.fail").put(300_000, "nodes", node).check(id)).toContain("should have")
+  expect(during("request.fail", { resource: "pods" }).check(id)).toContain("should have")
   expect(during("watch.hold").check(id)).toContain("should have")
 })
 
@@ -183,20 +187,123 @@ it("a new Node that is marked Unknown early is known only if it has replaced a n
   expect(after("other")).toContain("after at most 5000 ms")
 })
 
-it("a second attachment is known only if the first had failed", () => {
+it("a second attachment is known only if the outcome of the first was uncertain", () => {
   const volume = objectOf("PersistentVolume", "data", {
     spec: { accessModes: ["ReadWriteOnce"], csi: { volumeHandle: "disk" } }
   })
   const attachment = (nodeName: string, status: object) =>
     objectOf("VolumeAttachment", nodeName, { spec: { nodeName, source: { persistentVolumeName: "data" } }, status })
-  const after = (start: Outcomes, status: object): string =>
+  const after = (start: Outcomes, status: object, elected_ms = 0): string =>
     start
       .put(0, "persistentvolumes", volume)
-      .put(0, "volumeattachments", attachment("a", status), attachment("b", {}))
+      .put(0, "volumeattachments", attachment("a", status))
+      .put(
+        1_000,
+        "leases",
+        objectOf(
+          "Lease",
+          "kube-controller-manager",
+          { spec: { acquireTime: timeOf(epoch_ms + elected_ms) } },
+          { namespace: "kube-system", uid: "external" }
+        )
+      )
+      .put(1_000, "volumeattachments", attachment("b", {}))
       .event(1_000, "storage/array", { type: "volume.attached", node: "a" }, "disk")
       .event(1_000, "storage/array", { type: "volume.attached", node: "b" }, "disk")
       .check("storage.single-node-attachment")
   expect(after(external(), { attachError: {} })).toBe("failed-attach-ignored")
+  const request = { type: "request.sent", verb: "create", resource: "volumeattachments", key: "default/a" }
+  expect(after(external().event(0, externalActor, request, "1.0"), {})).toBe("failed-attach-ignored")
+  expect(after(external(), {}, 1_000)).toBe("failed-attach-ignored")
   expect(after(external(), {})).toContain("attached to a and b")
   expect(after(new Outcomes(), { attachError: {} })).toContain("attached to a and b")
+})
+
+it("a Node may lack its attached volumes only if it lacks the kubelet's annotation", () => {
+  const attachment = objectOf("VolumeAttachment", "a", { spec: { nodeName: "one" }, status: { attached: true } })
+  const annotated = (start: Outcomes, annotations: object): string =>
+    start
+      .put(0, "nodes", objectOf("Node", "one", {}, { annotations }))
+      .put(0, "volumeattachments", attachment)
+      .check("attach-detach.volumes-attached-converges")
+  expect(annotated(external(), {})).toBe("unmanaged-node")
+  expect(annotated(external(), { [managedByController]: "true" })).toContain("lists 0 volumes")
+  expect(annotated(new Outcomes(), {})).toContain("lists 0 volumes")
+})
+
+it("a new Service may lack a slice only if its first sync can have found the deleted placeholder", () => {
+  const service = objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }, { uid: "new" })
+  const managed = {
+    "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+    "kubernetes.io/service-name": "web"
+  }
+  const slice = objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels: managed })
+  const after = (start: Outcomes): string =>
+    start
+      .put(0, "endpointslices", slice)
+      .drop(1_000, "endpointslices", slice)
+      .put(20_000, "services", service)
+      .check("endpoint-slice.converges")
+  expect(after(held(external(), 0, "endpointslices"))).toBe("slice-deletion-ignored")
+  expect(after(external())).toContain("has no EndpointSlice")
+})
+
+it("a ReplicaSet may lack pods that would have no labels", () => {
+  const withTemplate = (given: object): string =>
+    external()
+      .put(
+        0,
+        "replicasets",
+        objectOf("ReplicaSet", "web", {
+          spec: { replicas: 1, selector, template: given },
+          status: { observedGeneration: 1, replicas: 0 }
+        })
+      )
+      .check("replica-set.converges")
+  expect(withTemplate({ ...template, metadata: {} })).toBe("creation-rejected")
+  expect(withTemplate(template)).toContain("expected 1")
+})
+
+it("a Deployment may count an adopted ReplicaSet as it was in the cache", () => {
+  const set = (replicas: number, meta = {}) =>
+    objectOf("ReplicaSet", "old", { spec: { replicas: 1, template: { metadata: {} } }, status: { replicas } }, meta)
+  const deployment = (status: object) => objectOf("Deployment", "web", { spec: { template }, status })
+  const counting = (replicas: number): string =>
+    external()
+      .put(60_000, "deployments", deployment({}))
+      .put(60_000, "replicasets", set(0), set(1), set(1, ownedBy("Deployment", "web")))
+      .put(60_000, "deployments", deployment({ observedGeneration: 1, replicas, unavailableReplicas: 1 }))
+      .check("deployment.status-matches-recent-replica-sets")
+  expect(counting(0)).toBe("held")
+  expect(counting(2)).toContain("matching no recent state")
+})
+
+it("a CronJob may fall behind only after its controller has found that a due Job exists", () => {
+  const request = { type: "request.sent", verb: "create", resource: "jobs", key: "default/web-1" }
+  const answered = (code: number): string =>
+    external()
+      .put(0, "cronjobs", objectOf("CronJob", "web", { spec: { schedule: "* * * * *" } }, { creationTimestamp }))
+      .event(0, "world", { type: "process.started", process: "controller-manager/external" })
+      .event(0, "controller-manager/external", { type: "elector.acquired" }, "kube-controller-manager")
+      .put(60_000, "jobs", objectOf("Job", "web-1", {}, ownedBy("CronJob", "web")))
+      .event(60_000, externalActor, request, "1.0")
+      .event(60_000, externalActor, { type: "request.answered", code }, "1.0")
+      .check("cron-job.due-job-started")
+  expect(answered(409)).toBe("existing-job-not-found")
+  expect(answered(201)).toContain("has started no Job")
+})
+
+it("a renewal within the second of the previous one does not delay a takeover", () => {
+  const heldBy = (holderIdentity: string, seconds: string) => ({
+    ...lease,
+    spec: { holderIdentity, leaseDurationSeconds: 15, renewTime: `2026-01-01T00:00:${seconds}Z` }
+  })
+  const afterRenewal = (seconds: string): string =>
+    new Outcomes()
+      .put(0, "leases", heldBy("one", "00.100000"))
+      .put(20_000, "leases", heldBy("one", seconds))
+      .put(21_000, "leases", heldBy("two", "21.000000"))
+      .check("leader-election.takeover-needs-expiry")
+  expect(afterRenewal("00.900000")).toBe("held")
+  expect(afterRenewal("01.000000")).toContain("after 1000 ms")
 })

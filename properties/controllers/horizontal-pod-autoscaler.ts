@@ -6,6 +6,7 @@
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 import { followsMetrics } from "#properties/controllers/horizontal-pod-autoscaler/decisions.ts"
 import { followsLoad } from "#properties/controllers/horizontal-pod-autoscaler/convergence.ts"
+import { scalingJustified } from "#properties/controllers/horizontal-pod-autoscaler/scalings.ts"
 import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 
 const each = "horizontalpodautoscalers.updated"
@@ -34,6 +35,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     }
   }),
   followsMetrics,
+  scalingJustified,
   followsLoad,
   sometimes({ id: "horizontal-pod-autoscaler.scaled-up", says: "a HorizontalPodAutoscaler scales its target up",
     each, while: (autoscaler, context) => changeOf(autoscaler, context) > 0 }),

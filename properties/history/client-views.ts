@@ -11,7 +11,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import { bothReplaced, type Replaced } from "#model/events/replaceable.ts"
+import { bothReplaced, componentsIn, partsOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import {
@@ -39,6 +39,7 @@ export interface ViewOptions {
 }
 
 interface List {
+  readonly at_ms: number
   readonly seq: number
   readonly revision: number
 }
@@ -80,6 +81,8 @@ export class ClientViews {
   readonly #starts = new Map<string, Array<number>>()
   /** Each seq from which on the external client may be another process. */
   readonly #externalRestarts: Array<number> = []
+  /** The user agents of the external clients that have written. */
+  readonly #externalAgents = new Set<string>()
   #isSimulated = false
   #replaced: Replaced | undefined
 
@@ -96,11 +99,11 @@ export class ClientViews {
       case "object.created":
       case "object.updated":
       case "object.deleted": {
-        const { object, resource, revision } = event
+        const { object, resource, revision, writer } = event
+        if (writer?.startsWith(externalWriter) === true) this.#externalAgents.add(writer.slice(externalWriter.length))
         if (resource === "leases" || resource === "events") return
         const previous = event.type === "object.updated" ? event.previous : undefined
         const requests = this.#requests.of(line)
-        const writer = event.writer
         return append(this.#commits, resource, {
           seq,
           at_ms,
@@ -130,12 +133,12 @@ export class ClientViews {
     }
   }
 
-  #noteList({ actor, entity, event, seq }: Line): void {
+  #noteList({ actor, at_ms, entity, event, seq }: Line): void {
     if (event.type === "read.requested" || event.type === "serverWatch.opened") {
       if (event.agent === "kubelet" || event.agent === "kube-proxy") return
       const key = `${event.agent} ${event.resource}`
       if (event.type === "read.requested" || event.required > 0) this.#listing.set(`${actor} ${entity}`, key)
-      else if (event.initial !== undefined) append(this.#lists, key, { seq, revision: event.from })
+      else if (event.initial !== undefined) append(this.#lists, key, { at_ms, seq, revision: event.from })
       return
     }
     if (this.#listing.size === 0) return
@@ -143,13 +146,13 @@ export class ClientViews {
     if (key === undefined) return
     this.#listing.delete(`${actor} ${entity}`)
     if (event.type === "read.served" || event.type === "serverWatch.synced") {
-      append(this.#lists, key, { seq, revision: event.revision })
+      append(this.#lists, key, { at_ms, seq, revision: event.revision })
     }
   }
 
-  /** True if an external process takes the place of the controller manager, or of one of its controllers. */
-  get isManagerReplaced(): boolean {
-    return this.#replaced !== undefined && this.#replaced !== "scheduler"
+  /** True if an external process takes the place of the scheduler, or of this controller. */
+  isExternal(part: Replaceable): boolean {
+    return componentsIn(this.#replaced).some((component) => partsOf(component).includes(part))
   }
 
   /** See `Versioned.forget`. */
@@ -174,18 +177,27 @@ export class ClientViews {
   }
 
   /**
-   * True if the deleted object has a namesake, and a fault may have kept the external controller manager from watching
-   * when it was deleted. After the next list, an informer shows the two as an update of one object.
+   * True if the deleted object got a namesake while a fault delayed an external process, and that process has
+   * then listed the resource again. An informer shows the two as an update of one object.
    */
-  mayHaveMissedDeletion(resource: string, uid: string): boolean {
-    if (!this.isManagerReplaced) return false
+  mayHaveMissedDeletion(resource: string, uid: string, listedSince_ms = 0): boolean {
     const commits = (this.#commits.get(resource) ?? none) as ReadonlyArray<Commit<ApiObject>>
     const deletion = commits.findLast((commit) => commit.uid === uid)
     if (deletion === undefined) return false
     const namesake = commits.find(({ object, seq }) => seq > deletion.seq && keyOf(object) === keyOf(deletion.object))
     if (namesake === undefined) return false
+    const started = this.#starts.get(externalActor)?.findLast((seq) => seq <= this.#moment.seq) ?? 0
+    if (started > deletion.seq) return false
     const isDelayed = ({ at_ms }: Commit): boolean => this.#delays.overlap("external", at_ms, at_ms + viewLag_ms)
-    return isDelayed(deletion) && isDelayed(namesake)
+    if (!isDelayed(deletion) || !isDelayed(namesake)) return false
+    const lists = [...this.#externalAgents].flatMap((agent) => this.#lists.get(`${agent} ${resource}`) ?? [])
+    return lists.some(({ at_ms, revision }) => revision >= namesake.revision && at_ms >= listedSince_ms)
+  }
+
+  /** True if the client that created the object was told so. */
+  wasCreationConfirmed(resource: string, uid: string): boolean {
+    const requests = this.#commits.get(resource)?.find((commit) => commit.uid === uid)?.requests ?? none
+    return requests.every(({ response }) => response !== undefined && response.code < 300)
   }
 
   /** The time up to which an external process must have observed the resource's commits at `at_ms`. */
@@ -193,10 +205,34 @@ export class ClientViews {
     return this.#delays.observedUntil_ms("external", resource, at_ms)
   }
 
-  /** True if a fault may have failed the requests with which a replacement reacted to a commit at that time. */
+  /** True if a fault may have failed an external client's update of an object after its commit at that time. */
   mayHaveFailedToReact(resource: string, committed_ms: number): boolean {
-    if (!this.isManagerReplaced) return false
     return this.#delays.mayFailReaction("external", resource, committed_ms)
+  }
+
+  /** See `Delays.actedBy_ms`. */
+  actedBy_ms(client: ClientKind, at_ms: number): number {
+    return this.#delays.actedBy_ms(client, at_ms)
+  }
+
+  /** The views that a client of Plimsoll's API server can have had between two times, before the current event. */
+  between(client: ClientKind, from_ms: number, to_ms: number): PossibleViews {
+    const firstLater = [...this.#commits.values()].map(
+      (commits) => commits[commits.findLastIndex(({ at_ms }) => at_ms <= to_ms) + 1]?.seq ?? Infinity
+    )
+    const end = Math.min(this.#moment.seq, ...firstLater)
+    return new PossibleViews({
+      store: this.#store,
+      now: this.#moment,
+      process: undefined,
+      wasDelayed: (until_ms) => this.#delays.overlap(client, from_ms - viewLag_ms, until_ms),
+      written: end,
+      firstSent: end,
+      lastSent: end,
+      commits: (resource) => this.#commits.get(resource) ?? none,
+      oldest: (resource) => ({ at_ms: this.#delays.observedUntil_ms(client, resource, from_ms), revision: 0 }),
+      ownRequests: () => none
+    })
   }
 
   /** The views in which the writer can have decided on this commit, which must be the current event. */

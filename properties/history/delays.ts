@@ -12,13 +12,18 @@ import { caughtUp_ms, relist_ms, request_ms, retried_ms, viewLag_ms } from "#pro
 import { type ClientKind, kindOfProcess } from "#properties/history/clients.ts"
 import type { Period } from "#properties/history/periods.ts"
 
+interface Failing {
+  readonly verb?: string
+  readonly resource?: string
+}
+
 interface Delay extends Period {
   /** Absent if every client is affected. Every delay affects the clients of the kind "other". */
   readonly client?: ClientKind | undefined
   /** Present if only the watches of this resource are affected. */
   readonly resource?: string | undefined
-  /** True if requests may also fail. */
-  readonly failsRequests?: boolean
+  /** Present if requests may also fail: those with this verb and resource, or all. */
+  readonly fails?: Failing | undefined
 }
 
 const affects = (delay: Delay, client: ClientKind): boolean =>
@@ -36,10 +41,14 @@ const clientOf = (fault: Fault): ClientKind | undefined => {
   return fault.type === "host.fail" || machinesOf(fault).some(isOnPath) ? undefined : "other"
 }
 
-const failsRequests = (fault: Fault): boolean => {
-  if (fault.type === "watch.hold") return false
-  return fault.type === "request.fail" || !("process" in fault) || isServer(fault.process)
+const failingOf = (fault: Fault): Failing | undefined => {
+  if (fault.type === "watch.hold") return undefined
+  if (!("process" in fault) || isServer(fault.process)) return {}
+  return fault.type === "request.fail" ? fault : undefined
 }
+
+const failsUpdates = (failing: Failing, resource: string): boolean =>
+  (failing.resource ?? resource) === resource && [undefined, "get", "update", "patch"].includes(failing.verb)
 
 /** How long after the end of a fault its clients may still be behind. */
 const recovery_ms = (fault: Fault, lasted_ms: number): number => {
@@ -91,7 +100,7 @@ export class Delays {
         this.#begin(`fault ${fault.id}`, at_ms, {
           client: clientOf(fault),
           resource,
-          failsRequests: failsRequests(fault)
+          fails: failingOf(fault)
         })
         if (!lasting.has(fault.type)) this.#end(`fault ${fault.id}`, at_ms, () => recovery_ms(fault, 0))
         return
@@ -100,7 +109,7 @@ export class Delays {
         return this.#end(`fault ${event.fault.id}`, at_ms, (lasted_ms) => recovery_ms(event.fault, lasted_ms))
       case "process.crashed":
       case "process.stopped":
-        if (isServer(event.process)) this.#begin(event.process, at_ms, { failsRequests: true })
+        if (isServer(event.process)) this.#begin(event.process, at_ms, { fails: {} })
         return
       case "process.started":
         return this.#end(event.process, at_ms, () => caughtUp_ms)
@@ -138,11 +147,22 @@ export class Delays {
     return this.#all.some((delay) => delay.to_ms >= from_ms && delay.from_ms < to_ms && affects(delay, client))
   }
 
-  /** True if a fault may have failed the requests with which the client reacted to a commit at that time. */
+  /** True if a fault may have failed the client's reading or updating of an object after its commit at that time. */
   mayFailReaction(client: ClientKind, resource: string, committed_ms: number): boolean {
     return this.#all
-      .filter((delay) => delay.failsRequests === true && affects(delay, client) && delay.to_ms >= committed_ms)
+      .filter(({ fails }) => fails !== undefined && failsUpdates(fails, resource))
+      .filter((delay) => affects(delay, client) && delay.to_ms >= committed_ms)
       .some(({ from_ms }) => this.observedUntil_ms(client, resource, from_ms) <= committed_ms)
+  }
+
+  /** The time by which the client has acted on a response that it was sent at `at_ms`. Infinity during a delay. */
+  actedBy_ms(client: ClientKind, at_ms: number): number {
+    let by_ms = at_ms + viewLag_ms
+    for (const delay of this.#all) {
+      if (delay.from_ms > by_ms) break
+      if (delay.resource === undefined && affects(delay, client)) by_ms = Math.max(by_ms, delay.to_ms + viewLag_ms)
+    }
+    return by_ms
   }
 
   /** The time up to which a client that writes at `at_ms` must have observed every commit of the resource. */

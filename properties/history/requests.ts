@@ -4,6 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import { externalActor } from "#properties/history/clients.ts"
 import type { ControlPlane } from "#properties/history/control-plane.ts"
 
 type Sent = Extract<Line["event"], { readonly type: "request.sent" }>
@@ -44,6 +45,8 @@ export class Requests {
   readonly #causes = new Map<number, ReadonlyArray<Request>>()
   /** By target: when a status write was last rejected as invalid. */
   readonly #invalid = new Map<string, number>()
+  /** By target: when an external client's creation was last rejected because the name was taken. */
+  readonly #taken = new Map<string, number>()
 
   constructor(controlPlane: ControlPlane) {
     this.#controlPlane = controlPlane
@@ -73,6 +76,7 @@ export class Requests {
       const others = this.#open.get(target)!.filter((one) => one !== request)
       if (others.length === 0) this.#open.delete(target)
       else this.#open.set(target, others)
+      if (code === 409 && request.event.verb === "create" && actor === externalActor) this.#taken.set(target, at_ms)
       if (code === 422 && request.event.subresource === "status") this.#invalid.set(target, at_ms)
     }
   }
@@ -97,6 +101,11 @@ export class Requests {
   /** The requests that can have caused this change of the current batch. An API server's own write needs none. */
   of({ seq }: Line): ReadonlyArray<Request> {
     return this.#causes.get(seq) ?? none
+  }
+
+  /** When an external client last got AlreadyExists for that object; -Infinity if none did. */
+  foundExisting_ms(resource: string, key: string): number {
+    return this.#taken.get(`/registry/${resource}/${key}`) ?? -Infinity
   }
 
   /** When a write of that object's status was last rejected as invalid; -Infinity if none was. Ask at quiescence. */

@@ -22,6 +22,7 @@ import { leadsTo, type LeadsTo, needing } from "#properties/property.ts"
 import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
+import { unlessLeakedOn, unlessNamesakeMissed } from "#properties/scheduler/outside/replaced-pod.ts"
 import { unlessVictimReplaced } from "#properties/scheduler/outside/replaced-victim.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
@@ -204,7 +205,9 @@ export const fittingPodIsBound: LeadsTo["make"] = (history) => {
         isPrompt ??= history.faultFree.isSinceStart && !history.now.pods.all().some(mayHoldCapacity)
         const wait_ms = isPrompt && history.faultFree.wasSettled(since_ms) ? prompt_ms : schedule_ms
         const within_ms = wait_ms + perPodAhead_ms * ahead + (awaitsFlush ? flush_ms : 0)
-        yield { objects: [pod], exempt: unlessVictimReplaced(history, pod),
+        yield { objects: [pod],
+          exempt: [...unlessVictimReplaced(history, pod), ...unlessNamesakeMissed(history, pod),
+            ...unlessLeakedOn(history, witness)],
           entity: `Pod ${keyOf(pod)}`, since_ms, seq, within_ms, detail: `it fits ${witness}, but has no node` }
       }
     }

@@ -8,7 +8,7 @@ import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { claimsOf } from "#model/objects/volume-constants.ts"
+import { claimsOf, managedByController } from "#model/objects/volume-constants.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
@@ -135,3 +135,12 @@ export const zonesOf = (history: Pick<History, "now">, pod: Pod): ReadonlyArray<
   volumesOf(history, pod).flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? [])
 export const isInZones = ({ metadata }: Node, zones: ReadonlyArray<string>): boolean =>
   zones.every((zone) => metadata.labels?.[zoneLabel] === zone)
+
+/**
+ * Kubernetes' controller ignores the pods of a Node without the kubelet's annotation, such as one that a user has
+ * re-created (addNodeToDswp, v1.36). The simulated controller manages every Node.
+ */
+export const unmanagedNode: Exemption = { name: "unmanaged-node" }
+export const isUnmanaged = ({ views }: History, node: Node | undefined): boolean =>
+  views.isExternal("persistentvolume-attach-detach-controller") && node !== undefined
+  && node.metadata.annotations?.[managedByController] === undefined

@@ -29,7 +29,8 @@ import { isHeldUpByContainer } from "#properties/scheduler/eventually-runs.ts"
 import { hasDefaultScheduler, isReady, isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
-  Attachments, isInZones, meetsRequest, namesUnusableVolume, unfencedAttachment, volumeAt, zonesOf
+  Attachments, isInZones, isUnmanaged, meetsRequest, namesUnusableVolume, unfencedAttachment, unmanagedNode, volumeAt,
+  zonesOf
 } from "#properties/storage/attachments.ts"
 import { isAllowedFor } from "#properties/storage/allowed-topologies.ts"
 
@@ -145,6 +146,12 @@ class Claimers {
   }
 }
 
+const exemptionOf = (history: History, pod: Pod): Pick<Obligation, "exempt"> => {
+  if (isBlockedByHook(history, pod)) return { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] }
+  const node = history.now.nodes.named(nodeOf(pod))
+  return isUnmanaged(history, node) ? { exempt: [{ exemption: unmanagedNode, until_ms: Infinity }] } : {}
+}
+
 const claimersRun = leadsTo("storage.pod-with-claims-runs",
   "a pod whose claims are usable and needed by no other pod eventually leaves the Pending phase",
   [], (history) => {
@@ -163,8 +170,7 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
       open: () => since.open((uid) => ({ objects: [claimers.pods.get(uid)],
         entity: nameOf(claimers.pods.get(uid)!), within_ms: run_ms,
         detail: "it is Pending although its claims are usable and a node can run it",
-        ...isBlockedByHook(history, claimers.pods.get(uid)!)
-          ? { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] } : {} }))
+        ...exemptionOf(history, claimers.pods.get(uid)!) }))
     }
   }, ["pods.", "nodes.", "persistentvolumeclaims.", "persistentvolumes.", "configmaps.", "secrets."])
 

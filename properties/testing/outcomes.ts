@@ -5,13 +5,14 @@ import { Monitors } from "#properties/harness/check/monitors.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { Run } from "#properties/harness/run.ts"
 import { externalActor } from "#properties/history/clients.ts"
+import { operatorProperties } from "#properties/operator.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 
 /** The message of the first violation; otherwise the exemptions that applied, or "held", or "untested". */
 const verdict = (
   message: string | undefined, { exempted, premises }: { readonly exempted: object; readonly premises: number }
 ): string => message ?? (Object.keys(exempted).join() || (premises > 0 ? "held" : "untested"))
-const only = (id: string) => properties.filter((property) => property.id === id)
+const only = (id: string) => [...properties, ...operatorProperties].filter((property) => property.id === id)
 
 type Written = Parameters<Commits["put"]>[2]
 export const objectOf = (kind: string, name: string, fields: object = {}, meta: object = {}): Written =>
@@ -28,9 +29,9 @@ export class Outcomes {
   readonly #commits = new Commits()
   readonly #isExternal: boolean
 
-  constructor({ isRecording = false, isExternal = false } = {}) {
+  constructor({ isRecording = false, isExternal = false, replaced = "controller-manager" } = {}) {
     this.#isExternal = isExternal
-    if (isExternal) this.event(0, "world", { type: "run.started", workers: [], replaced: "controller-manager" })
+    if (isExternal) this.event(0, "world", { type: "run.started", workers: [], replaced })
     else if (!isRecording) {
       this.event(0, "world", { type: "run.started", workers: [] })
         .event(0, "machine/cp-0", { type: "process.started", process: manager })
@@ -69,6 +70,13 @@ export class Outcomes {
     if (actor === manager) this.writtenBy("kube-controller-manager")
     if (actor === externalActor) this.writtenBy("external/manager")
     return this.event(at_ms, actor, { type: "request.answered", code: 200 }, id)
+  }
+
+  /** The external process, which a write makes known, is served a current list. */
+  list(at_ms: number, resource: string): this {
+    return this.write(at_ms, "create", "events", objectOf("Event", "listed"), externalActor)
+      .event(at_ms, "api-server/0", { type: "read.requested", agent: "manager", resource })
+      .event(at_ms, "api-server/0", { type: "read.served", revision: this.#commits.revision })
   }
 
   /** Checks the events, and then quiescence `after_ms` after the last one. */

@@ -13,7 +13,7 @@ import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, sync_ms, unable_max_ms } from "#properties/history/bounds.ts"
-import { missedTimeOverlooked } from "#properties/known-defects.ts"
+import { existingJobNotFound, type KnownDefect, missedTimeOverlooked } from "#properties/known-defects.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 
 export const queue = "cronjob"
@@ -59,6 +59,21 @@ const isOverlooked = ({ epoch_ms, at_ms, faultFree }: History, cronJob: CronJob,
     && latestTime(next, last_ms, synced_ms) === undefined
 }
 
+/** After AlreadyExists Kubernetes reads the Job without its namespace, which fails, and then backs off. */
+const hasFoundJobExisting = (history: History, { metadata }: CronJob, due_ms: number): boolean => {
+  const { epoch_ms, now, requests, views } = history
+  if (!views.isExternal("cronjob-controller")) return false
+  return [...now.jobs.changedBy("namespace", metadata.namespace, 0)]
+    .flatMap((uid) => now.jobs.known(uid) ?? [])
+    .filter((job) => job.metadata.name.replace(/-\d+$/, "") === metadata.name)
+    .some((job) => epoch_ms + requests.foundExisting_ms("jobs", keyOf(job)) >= due_ms)
+}
+
+const defectOf = (history: History, cronJob: CronJob, open_ms: number, due_ms: number): KnownDefect | undefined => {
+  if (isOverlooked(history, cronJob, open_ms)) return missedTimeOverlooked
+  return hasFoundJobExisting(history, cronJob, due_ms) ? existingJobNotFound : undefined
+}
+
 /** `open_ms`: since when the CronJob has had its spec, and has been allowed to start a Job. */
 const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obligation | undefined => {
   const { metadata, spec: { startingDeadlineSeconds }, status } = cronJob
@@ -72,8 +87,7 @@ const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obli
     Math.max(skipped_ms, millisOf(status.lastScheduleTime ?? metadata.creationTimestamp)))
   if (due_ms > now_ms) return undefined
   const name = exemptionOf(history, cronJob, due_ms)
-  const defect = isOverlooked(history, cronJob, open_ms) ? missedTimeOverlooked : undefined
-  const exemption = name === undefined ? defect : { name }
+  const exemption = name === undefined ? defectOf(history, cronJob, open_ms, due_ms) : { name }
   return {
     objects: [cronJob],
     entity: `CronJob ${keyOf(cronJob)}`, since_ms: Math.max(open_ms, due_ms - epoch_ms), within_ms: caughtUp_ms,

@@ -58,7 +58,9 @@ const matchesRecentSets = always({
     for (const revision of recentRevisions(history, "replicasets", line)) {
       const sets = history.at(revision).replicasets.by("owner", uid)
       const gained = gainedSince(history, uid, revision, at_ms)
-      for (const candidateSets of gained.length === 0 ? [sets] : [sets, [...sets, ...gained]]) {
+      // After an adoption Kubernetes goes on with the orphan in its cache (ClaimReplicaSets).
+      const cached = gained.map((set) => history.at(revision).replicasets.get(set.metadata.uid) ?? set)
+      for (const candidateSets of gained.length === 0 ? [sets] : [sets, [...sets, ...gained], [...sets, ...cached]]) {
         if (matches(candidateSets)) return true
         seen.push(candidateSets)
       }

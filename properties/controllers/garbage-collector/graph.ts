@@ -145,7 +145,9 @@ export class OwnerGraph {
 
   /** True if Kubernetes' collector may still have the owner in its graph, because it has seen only the namesake. */
   mayBeRemembered(owner: OwnerReference): boolean {
-    return this.#history.views.mayHaveMissedDeletion(this.#resourceOf(owner) ?? "", owner.uid)
+    const { views } = this.#history
+    return views.isExternal("garbage-collector-controller")
+      && views.mayHaveMissedDeletion(this.#resourceOf(owner) ?? "", owner.uid)
   }
 
   /** Drops an owner that has no dependent left, so that memory does not grow with a long recording. */

@@ -9,20 +9,19 @@ import { syncPeriod_ms } from "#model/limits/controllers/horizontal-pod-autoscal
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 import { keyOf } from "#model/kinds.ts"
 import { changesByItself } from "#properties/cluster/quiescence.ts"
-import { podsOf, type Target } from "#properties/controllers/horizontal-pod-autoscaler/targets.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
+import { podsOf, type Target, targetResourceOf } from "#properties/controllers/horizontal-pod-autoscaler/targets.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { type Context, eventually } from "#properties/property.ts"
 
-/** How long a run waits for windows and policies. They may take hours, and `follows-metrics` checks each step. */
+/** How long a run waits for windows and policies. They may take hours, and other properties check each step. */
 const patience_ms = 900_000 // ASSUMED: three default windows.
 const holdingBack: ReadonlySet<string | undefined> =
   new Set(["ScaleUpStabilized", "ScaleDownStabilized", "ScaleUpLimit", "ScaleDownLimit"])
 
-const resources = { Deployment: "deployments", ReplicaSet: "replicasets", StatefulSet: "statefulsets" } as const
-const targetOf = ({ metadata, spec: { scaleTargetRef } }: Autoscaler, { now }: Context): Target | undefined => {
-  const [, resource] = Object.entries(resources).find(([kind]) => kind === scaleTargetRef.kind) ?? []
-  return resource === undefined || scaleTargetRef.apiVersion?.startsWith("apps/") !== true ? undefined
-    : now[resource].named(`${metadata.namespace}/${scaleTargetRef.name}`) as Target | undefined
+const targetOf = ({ metadata, spec }: Autoscaler, { now }: Context): Target | undefined => {
+  const resource = targetResourceOf(spec)
+  return resource && now[resource].named(`${metadata.namespace}/${spec.scaleTargetRef.name}`) as Target | undefined
 }
 
 const isShared = (autoscaler: Autoscaler, context: Context): boolean => {
@@ -37,10 +36,14 @@ const isShared = (autoscaler: Autoscaler, context: Context): boolean => {
 export const followsLoad = eventually({
   id: "horizontal-pod-autoscaler.follows-load",
   says: "at quiescence a HorizontalPodAutoscaler's target has the replicas that its load calls for",
-  each: "horizontalpodautoscalers", needs: ["pods", "deployments", "replicasets"], isOurs: true,
+  each: "horizontalpodautoscalers", needs: ["pods", "deployments", "replicasets", writersAndFaults],
   recalls: ["metrics.served", "phase.began"],
   while: (autoscaler, context) => (targetOf(autoscaler, context)?.spec.replicas ?? 0) > 0,
-  unless: [{ name: "pods-of-several-autoscalers", when: isShared }],
+  unless: [
+    { name: "pods-of-several-autoscalers", when: isShared },
+    // A run in real time ends without waiting for a sync period or a window.
+    { name: "not-yet-due", when: (_, { history }) => history.end_ms !== undefined }
+  ],
   check: (autoscaler, context) => {
     const { at_ms, history, last, now } = context
     const { spec, status: { conditions = [] } } = autoscaler

@@ -66,7 +66,7 @@ export const markPodsNotReady: Duty = {
 const firstUndisturbedSync_ms = (history: History, node: Node, since_ms: number): number | undefined => {
   const { holders, now, views } = history
   const first_ms = Math.max(since_ms, holders.of("kube-controller-manager", history.at_ms)?.since_ms ?? since_ms)
-  if (!views.mayHaveFailedToReact("nodes", first_ms)) return since_ms
+  if (!views.isExternal("node-lifecycle") || !views.mayHaveFailedToReact("nodes", first_ms)) return since_ms
   return now.nodes.versions(node.metadata.uid)
     .find(({ at_ms }) => at_ms > first_ms && !views.mayHaveFailedToReact("nodes", at_ms))?.at_ms
 }

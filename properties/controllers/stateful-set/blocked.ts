@@ -4,9 +4,11 @@
  */
 import { controllerOf, isSelected } from "#model/controller.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
 import { claimKeys } from "#properties/controllers/stateful-set/claims.ts"
 import { nameOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import type { History } from "#properties/history.ts"
+import { claimRemovalNotSynced } from "#properties/known-defects.ts"
 import type { Exemption } from "#properties/property.ts"
 
 const cannotAdopt = (set: StatefulSet, pod: Pod): boolean => {
@@ -14,14 +16,26 @@ const cannotAdopt = (set: StatefulSet, pod: Pod): boolean => {
   return owner === undefined ? !isSelected(set.spec.selector, pod) : owner.uid !== set.metadata.uid
 }
 
-export const blockedSync = ({ now }: History, set: StatefulSet): Exemption | undefined => {
+/** True if the last sync may have found the claim of a scaled-down pod. Kubernetes then waits without a retry. */
+const wasStale = (history: History, set: StatefulSet, claim: string): boolean => {
+  if (history.requests.isSimulated || set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete")
+    return false
+  return viewsSinceLastSync(history, "statefulsets", set)
+    .versions("persistentvolumeclaims", claim)
+    .some((state) => state?.metadata.ownerReferences?.some(({ kind }) => kind === "Pod") === true)
+}
+
+export const blockedSync = (history: History, set: StatefulSet): Exemption | undefined => {
+  const { now } = history
   const isTerminating = (claim: string): boolean =>
     now.persistentvolumeclaims.named(claim)?.metadata.deletionTimestamp !== undefined
   for (let ordinal = startOf(set); ordinal < startOf(set) + (set.spec.replicas ?? 1); ordinal++) {
     const pod = now.pods.named(nameOf(set, ordinal))
     if (pod !== undefined && cannotAdopt(set, pod)) return { name: "name-taken" }
     if (pod !== undefined && pod.status.phase !== "Pending") continue
-    if (claimKeys(set, `${set.metadata.name}-${ordinal}`).some(isTerminating)) return { name: "claim-terminating" }
+    const claims = claimKeys(set, `${set.metadata.name}-${ordinal}`)
+    if (claims.some(isTerminating)) return { name: "claim-terminating" }
+    if (pod === undefined && claims.some((claim) => wasStale(history, set, claim))) return claimRemovalNotSynced
   }
   return undefined
 }

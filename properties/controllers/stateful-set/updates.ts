@@ -8,10 +8,11 @@ import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
+import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
 import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { predatesUpdate, stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
-import { stuckRollback } from "#properties/known-defects.ts"
+import { claimOwnerNotSynced, stuckRollback } from "#properties/known-defects.ts"
 import { always, eventually, type Property } from "#properties/property.ts"
 
 const ordinalsOf = (set: StatefulSet): ReadonlyArray<number> =>
@@ -64,13 +65,19 @@ const claimsFollowPolicy = eventually({
   while: (set, { history, now }) => !hasDeletionTimestamp(set) && (set.spec.volumeClaimTemplates ?? []).length > 0
     && blockedSync(history, set) === undefined
     && ordinalsOf(set).every((ordinal) => isHealthy(now.pods.named(nameOf(set, ordinal)))),
-  check: ({ metadata: { namespace, uid }, spec }, { now }) => {
+  check: (set, { history, now }) => {
+    const { metadata: { namespace, uid }, spec } = set
     const { whenDeleted = "Retain" } = spec.persistentVolumeClaimRetentionPolicy ?? {}
     for (const pod of now.pods.by("owner", uid).filter(isHealthy)) {
       for (const { metadata } of spec.volumeClaimTemplates!) {
-        const claim = now.persistentvolumeclaims.named(`${namespace}/${metadata?.name}-${pod.metadata.name}`)
+        const key = `${namespace}/${metadata?.name}-${pod.metadata.name}`
+        const claim = now.persistentvolumeclaims.named(key)
         const owner = claim && controllerOf(claim)?.uid
         if (claim === undefined || (owner ?? uid) !== uid || (owner === uid) === (whenDeleted === "Delete")) continue
+        const observed = viewsSinceLastSync(history, "statefulsets", set).versions("persistentvolumeclaims", key)
+        if (observed.some((state) => state !== undefined && (controllerOf(state)?.uid ?? uid) !== uid)) {
+          return claimOwnerNotSynced
+        }
         return `${owner === uid ? "owns" : "does not own"} ${claim.metadata.name}, but whenDeleted is ${whenDeleted}`
       }
     }

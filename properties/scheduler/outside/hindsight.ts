@@ -10,6 +10,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
 import { request_ms, slow, sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import { writerOf } from "#properties/history/clients.ts"
+import { assumedPodLeaked } from "#properties/known-defects.ts"
 import {
   about,
   always,
@@ -23,6 +24,7 @@ import {
 import type { Need } from "#properties/required-events.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 import { attemptedVersions, type Decision, isWaiting } from "#properties/scheduler/outside/decisions.ts"
+import { leakedPods } from "#properties/scheduler/outside/replaced-pod.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 
@@ -59,11 +61,14 @@ export class Hindsight {
   readonly #requests: SchedulerRequests
   readonly #since_ms: number
   readonly #waiting: ReadonlyArray<Pod>
+  readonly #leaked: ReadonlyArray<Pod>
   /** True if the scheduler's requests may not show all that it had decided. */
   readonly isIncomplete: boolean
 
-  constructor(history: History, decision: Decision) {
+  /** `leaked` are deleted pods that the scheduler may still count. */
+  constructor(history: History, decision: Decision, leaked: ReadonlyArray<Pod> = []) {
     const { line, pod, views } = decision
+    this.#leaked = leaked
     this.#history = history
     this.#decision = decision
     this.#requests = history.part(SchedulerRequests)
@@ -80,11 +85,12 @@ export class Hindsight {
 
   /** The pods that the scheduler may have placed before the decision, with a binding that a view may lack. */
   get assumed(): ReadonlyArray<Unconfirmed> {
-    return this.#waiting.flatMap((pod): ReadonlyArray<Unconfirmed> => {
+    const placed = this.#waiting.flatMap((pod): ReadonlyArray<Unconfirmed> => {
       const node = nodeOf(this.#history.now.pods.known(pod.metadata.uid)!)
       if (this.#mayHaveBeenElsewhere(pod, node)) return [{ pod, node: undefined }]
       return node === "" ? [] : [{ pod, node }]
     })
+    return [...placed, ...this.#leaked.map((pod) => ({ pod, node: nodeOf(pod) }))]
   }
 
   /** A binding that was abandoned leaves no trace of its node. */
@@ -155,6 +161,15 @@ const isDue = ({ line }: Decision, at_ms: number, { sent_ms }: SchedulerRequests
 /** These show that time has passed, also in a cluster without Leases. */
 const ticks = ["leases.updated", "request.sent", "serverWatch.bookmarked", "phase.began"]
 
+const judgeWithHindsight = (history: History, judge: Judge["judge"], decision: Decision): Judgement => {
+  const result = judge(decision, new Hindsight(history, decision))
+  if (typeof result !== "string") return result
+  const nodes = history.now.nodes.all().map(({ metadata }) => metadata.name)
+  const leaked = leakedPods(history, nodes)
+  if (leaked.length === 0) return result
+  return typeof judge(decision, new Hindsight(history, decision, leaked)) === "string" ? result : assumedPodLeaked
+}
+
 /** A property that checks decisions with hindsight. */
 export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule): Always => {
   const monitor: Always["make"] = (history, _, exempted) => {
@@ -165,7 +180,7 @@ export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule
       let cases = 0
       while (doubtful.length > 0 && isDue(doubtful[0]!, history.at_ms, requests)) {
         const due = doubtful.shift()!
-        const result = judge(due, new Hindsight(history, due))
+        const result = judgeWithHindsight(history, judge, due)
         if (typeof result === "string") {
           const found = `at ${(due.line.at_ms / 1_000).toFixed(1)} s, Pod ${keyOf(due.pod)} ${result}`
           return { ...about([due.pod], found), actor: writerOf(due.line) }

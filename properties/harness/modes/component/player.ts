@@ -161,11 +161,17 @@ export class Player {
       violations: result.all,
       milestones,
       trace: played.files?.trace,
-      replacedCases: { ...played.replacedCases, "operator.keeps-running": { premises: 1, exempted: {} } },
+      replacedCases: withLastProcess(played.replacedCases),
       cases: withReached(played.cases, result.reached),
       charts: input.script === undefined ? chartClaims(coverage, selection.ids) : []
     }
   }
+}
+
+/** The property sees only exits. The process that ran until the end is one more case. */
+const withLastProcess = (cases: Played["replacedCases"]): Played["replacedCases"] => {
+  const { exempted = {}, premises = 0 } = cases["operator.keeps-running"] ?? {}
+  return { ...cases, "operator.keeps-running": { premises: premises + 1, exempted } }
 }
 
 const finishTrace = ({ files, input, result }: Played, { id, shrunk, why }: TraceRequest): void => {

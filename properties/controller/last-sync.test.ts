@@ -1,0 +1,65 @@
+/** The known defects in which a change triggers no sync, each with its cause and without it. */
+import { expect, it } from "vitest"
+import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+
+const external = () => new Outcomes({ isExternal: true })
+const claim = (meta) => objectOf("PersistentVolumeClaim", "data-db-0", {}, meta)
+const statefulSet = (persistentVolumeClaimRetentionPolicy) =>
+  objectOf("StatefulSet", "db", {
+    spec: {
+      replicas: 1,
+      template: {},
+      volumeClaimTemplates: [{ metadata: { name: "data" } }],
+      persistentVolumeClaimRetentionPolicy
+    },
+    status: { observedGeneration: 1, updateRevision: "db-1" }
+  })
+
+it("a missing pod is known only if the last sync can have found a scaled-down pod's claim", () => {
+  const scaledAt = (at_ms, start) =>
+    start
+      .put(0, "persistentvolumeclaims", claim(ownedBy("Pod", "db-0")))
+      .drop(10_000, "persistentvolumeclaims", claim({}))
+      .put(at_ms, "statefulsets", statefulSet({ whenScaled: "Delete" }))
+      .check("stateful-set.converges")
+  expect(scaledAt(10_000, external())).toBe("claim-removal-not-synced")
+  expect(scaledAt(20_000, external())).toContain("has no pod 0")
+  expect(scaledAt(10_000, new Outcomes())).toContain("has no pod 0")
+})
+
+it("a claim without its owner is known only if the last sync can have found another owner", () => {
+  const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] }
+  const createdAt = (at_ms) =>
+    new Outcomes()
+      .put(0, "persistentvolumeclaims", claim(ownedBy("StatefulSet", "earlier")))
+      .put(10_000, "persistentvolumeclaims", claim({}))
+      .put(at_ms, "statefulsets", statefulSet({ whenDeleted: "Delete" }))
+      .put(at_ms, "pods", objectOf("Pod", "db-0", { status }, ownedBy("StatefulSet", "db")))
+      .check("stateful-set.claims-follow-retention-policy")
+  expect(createdAt(10_000)).toBe("claim-owner-not-synced")
+  expect(createdAt(20_000)).toContain("does not own data-db-0")
+})
+
+it("a missing revision is known only if the last sync can have found it", () => {
+  const revision = objectOf("ControllerRevision", "db-1")
+  const changedAt = (at_ms, start) =>
+    start
+      .put(0, "controllerrevisions", revision)
+      .drop(10_000, "controllerrevisions", revision)
+      .put(at_ms, "statefulsets", statefulSet({}))
+      .check("stateful-set.newest-revision-matches-template")
+  expect(changedAt(10_000, external())).toBe("revision-not-synced")
+  expect(changedAt(20_000, external())).toContain("has no ControllerRevision")
+  expect(changedAt(10_000, new Outcomes())).toContain("has no ControllerRevision")
+})
+
+it("a DaemonSet may miss a Node that returns to its pod, but not one that needs a pod", () => {
+  const withPodOn = (nodeName) =>
+    external()
+      .put(0, "daemonsets", objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } } }))
+      .put(0, "pods", objectOf("Pod", "agent-1", { spec: { nodeName } }, ownedBy("DaemonSet", "agent")))
+      .put(30_000, "nodes", objectOf("Node", "one"))
+      .check("daemon-set.converges")
+  expect(withPodOn("one")).toBe("taint-not-synced")
+  expect(withPodOn("other")).toContain("has no pod for one")
+})
