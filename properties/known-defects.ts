@@ -140,12 +140,17 @@ export const existingJobNotFound: KnownDefect = {
   name: "existing-job-not-found", source: "pkg/controller/cronjob/cronjob_controllerv2.go syncCronJob",
   says: "after a failed status write a CronJob never records its Job, and backs off past later scheduled times"
 }
+export const generationInherited: KnownDefect = {
+  name: "generation-inherited", source: "pkg/controller/daemon/daemon_controller.go storeDaemonSetStatus",
+  says: "a re-created DaemonSet or StatefulSet keeps the higher observedGeneration of the one that had its name"
+}
 
 /** The simulator has none of these, so they exempt nothing in a simulated run. */
 export const notSimulated: ReadonlyArray<KnownDefect> = [
   noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored, hostPortForgotten,
   recreatedOwnerMissed, expectationsInherited, taintNotRetried, nodeHealthInherited, failedAttachIgnored,
-  preemptorNotWoken, replacedPodMissed, claimRemovalNotSynced, revisionNotSynced, existingJobNotFound, assumedPodLeaked
+  preemptorNotWoken, replacedPodMissed, claimRemovalNotSynced, revisionNotSynced, existingJobNotFound, assumedPodLeaked,
+  generationInherited
 ]
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
@@ -154,5 +159,5 @@ export const knownDefects: ReadonlyArray<KnownDefect> = [
   relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle, hostPortForgotten, missedTimeOverlooked,
   recreatedOwnerMissed, orphansCollected, budgetNotSynced, expectationsInherited, taintNotRetried, nodeHealthInherited,
   failedAttachIgnored, preemptorNotWoken, replacedPodMissed, claimOwnerNotSynced, claimRemovalNotSynced,
-  revisionNotSynced, existingJobNotFound, assumedPodLeaked
+  revisionNotSynced, existingJobNotFound, assumedPodLeaked, generationInherited
 ]

@@ -9,6 +9,7 @@
  * Source: pkg/controller/volume/attachdetach/reconciler/reconciler.go, statusupdater, v1.36.
  * Deviates: The attach-detach controller syncs a volume when an event concerns it; Kubernetes reconciles all volumes
  * every 100 ms.
+ * Deviates: A volume is detached once its claim is gone. Kubernetes keeps it attached until the pod ends.
  * Deviates: A volume on a deleted Node is always detached by force, after six minutes. Kubernetes detaches it at once
  * if the Node's last status did not report it in use.
  * Deviates: If a detach is abandoned because the node still uses the volume, the volume stays out of

@@ -78,7 +78,7 @@ const isSmall = always({
 })
 
 /** Describes what is wrong with the Service's slices as of the current event. */
-const checkCurrentSlices = ({ now }: History, service: Service): string | undefined => {
+const checkCurrentSlices = ({ now, requests }: History, service: Service): string | undefined => {
   const { namespace, uid } = service.metadata
   // Removing an ownerReference does not change the generation, so the controller does not notice it.
   const isDisowned = (slice: EndpointSlice): boolean => controllerOf(slice) === undefined
@@ -87,7 +87,11 @@ const checkCurrentSlices = ({ now }: History, service: Service): string | undefi
   const slices = now.endpointslices.by("namespace", namespace).filter((slice) => isManaged(slice)
     ? serviceKeyOf(slice) === keyOf(service)
     : controllerOf(slice)?.uid === uid && !isManaged(now.endpointslices.first(slice.metadata.uid)!.object!))
-  const foreign = slices.find((slice) => controllerOf(slice)?.uid !== uid && !isDisowned(slice))
+  // Kubernetes keeps an equal placeholder, whichever Service it was created for (reconcileByAddressType).
+  const isOrphanedPlaceholder = (slice: EndpointSlice): boolean =>
+    !requests.isSimulated && slices.length === 1 && controllerOf(slice) === undefined && endpointsOf(slice).length === 0
+  const foreign = slices
+    .find((slice) => controllerOf(slice)?.uid !== uid && !isDisowned(slice) && !isOrphanedPlaceholder(slice))
   return foreign === undefined ? checkSlices(service, {
     slices, pods: now.pods.by("namespace", namespace), hasNode: (name) => now.nodes.named(name) !== undefined
   }) : `has ${foreign.metadata.name}, which was created for another owner`

@@ -307,3 +307,64 @@ it("a renewal within the second of the previous one does not delay a takeover", 
   expect(afterRenewal("00.900000")).toBe("held")
   expect(afterRenewal("01.000000")).toContain("after 1000 ms")
 })
+
+it("a Service may keep an earlier Service's placeholder only if that is an orphan", () => {
+  const managed = {
+    "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+    "kubernetes.io/service-name": "web"
+  }
+  const keeping = (meta: object): string =>
+    external()
+      .put(
+        0,
+        "endpointslices",
+        objectOf("EndpointSlice", "web-1", { addressType: "IPv4" }, { ...meta, labels: managed })
+      )
+      .put(0, "services", objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }))
+      .check("endpoint-slice.converges")
+  expect(keeping({})).toBe("held")
+  expect(keeping(ownedBy("Service", "earlier"))).toContain("another owner")
+})
+
+it.each([
+  ["daemon-set", "DaemonSet", "daemonsets"],
+  ["stateful-set", "StatefulSet", "statefulsets"]
+])("%s: a higher observedGeneration is known only if a namesake had it", (component, kind, resource) => {
+  const earlier = objectOf(kind, "web", {}, { uid: "old", generation: 3 })
+  const observing = (observedGeneration: number): string =>
+    external()
+      .put(0, resource, earlier)
+      .drop(0, resource, earlier)
+      .put(0, resource, objectOf(kind, "web", { status: { observedGeneration } }))
+      .check(`${component}.generation-observed`, 3_600_000)
+  expect(observing(3)).toBe("generation-inherited")
+  expect(observing(4)).toContain("observedGeneration 4")
+})
+
+it("a volume may stay attached for a pod only if its claim outlived the pod's creation", () => {
+  const claim = objectOf("PersistentVolumeClaim", "data")
+  const volume = (spec: object) =>
+    objectOf("PersistentVolume", "disk", {
+      spec: { csi: { volumeHandle: "disk" }, persistentVolumeReclaimPolicy: "Delete", ...spec },
+      status: { phase: "Released" }
+    })
+  const pod = objectOf("Pod", "web", {
+    spec: { nodeName: "a", volumes: [{ persistentVolumeClaim: { claimName: "data" } }] }
+  })
+  const attachment = objectOf("VolumeAttachment", "a", {
+    spec: { nodeName: "a", source: { persistentVolumeName: "disk" } }
+  })
+  const createdAt = (at_ms: number, id: string): string =>
+    external()
+      .put(0, "persistentvolumeclaims", claim)
+      .put(0, "persistentvolumes", volume({ claimRef: claim.metadata }), volume({}))
+      .put(0, "volumeattachments", attachment)
+      .drop(10_000, "persistentvolumeclaims", claim)
+      .put(at_ms, "pods", pod)
+      .event(at_ms, "storage/array", { type: "volume.attached", node: "a" }, "disk")
+      .check(`storage.${id}`, 3_600_000)
+  expect(createdAt(10_000, "released-volume-deleted")).toBe("attached-for-pod")
+  expect(createdAt(20_000, "released-volume-deleted")).toContain("still Released")
+  expect(createdAt(10_000, "unused-volume-detached")).toBe("untested")
+  expect(createdAt(20_000, "unused-volume-detached")).toContain("still attached")
+})

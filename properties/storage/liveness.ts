@@ -174,6 +174,25 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
     }
   }, ["pods.", "nodes.", "persistentvolumeclaims.", "persistentvolumes.", "configmaps.", "secrets."])
 
+/**
+ * Kubernetes' controller keeps a volume attached until the pod ends, even if the pod's claim has lost that volume.
+ * Source: pkg/controller/volume/attachdetach/populator findAndRemoveDeletedPods, v1.36.
+ */
+const isKeptForPod = ({ now, views }: History, volume: PersistentVolume | undefined, node: string): boolean => {
+  if (volume === undefined || !views.isExternal("persistentvolume-attach-detach-controller")) return false
+  const claims = now.persistentvolumes.versions(volume.metadata.uid)
+    .flatMap(({ object }) => object?.spec.claimRef ?? [])
+  return now.pods.by("node", node).filter(needsVolumes).some((pod) => {
+    const created_ms = now.pods.first(pod.metadata.uid)!.at_ms
+    const observed_ms = views.externallyObservedUntil_ms("persistentvolumeclaims", created_ms)
+    return claims.some(({ name = "", namespace = "", uid = "" }) => {
+      const last = now.persistentvolumeclaims.versions(uid).at(-1)
+      return isUsedBy(namespace, name, pod) && last !== undefined
+        && (last.object !== undefined || last.at_ms > observed_ms)
+    })
+  })
+}
+
 const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
   "a volume that no pod on a node needs is eventually detached from that node", [], (history) => {
     const attachments = history.part(Attachments)
@@ -181,6 +200,7 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
     const isNeeded = (handle: string, node: string): boolean => {
       const { name = "", namespace = "" } = volumeAt(history, handle)?.spec.claimRef ?? {}
       return history.now.pods.by("node", node).some((pod) => needsVolumes(pod) && isUsedBy(namespace, name, pod))
+        || isKeptForPod(history, volumeAt(history, handle), node)
     }
     return {
       line: (line) => {
@@ -210,8 +230,14 @@ const releasedIsDeleted = leadsTo({
   while: (volume) => volume.status.phase === "Released" && volume.spec.persistentVolumeReclaimPolicy === "Delete"
     && (annotationOf(volume, provisionedBy) ?? driver) === driver,
   unless: [{ ...unfencedAttachment,
-    when: ({ spec }, { history }) => history.part(Attachments).of(spec.csi?.volumeHandle ?? "").unfenced.length > 0 }],
-  related: { "volume.detached": (_, { entity, history }) => [volumeAt(history, entity)] },
+    when: ({ spec }, { history }) => history.part(Attachments).of(spec.csi?.volumeHandle ?? "").unfenced.length > 0 },
+  { name: "attached-for-pod", when: (volume, { history }) => history.part(Attachments)
+    .of(volume.spec.csi?.volumeHandle ?? "").nodes.some((node) => isKeptForPod(history, volume, node)) }],
+  optional: ["pods", "persistentvolumeclaims"],
+  related: {
+    "volume.attached": (_, { entity, history }) => [volumeAt(history, entity)],
+    "volume.detached": (_, { entity, history }) => [volumeAt(history, entity)]
+  },
   within_ms: detach_ms + 2 * slow(driverRetry_ms_max), detail: () => "it is still Released"
 })
 

@@ -85,12 +85,21 @@ export class Hindsight {
 
   /** The pods that the scheduler may have placed before the decision, with a binding that a view may lack. */
   get assumed(): ReadonlyArray<Unconfirmed> {
-    const placed = this.#waiting.flatMap((pod): ReadonlyArray<Unconfirmed> => {
-      const node = nodeOf(this.#history.now.pods.known(pod.metadata.uid)!)
-      if (this.#mayHaveBeenElsewhere(pod, node)) return [{ pod, node: undefined }]
-      return node === "" ? [] : [{ pod, node }]
-    })
+    const placed = this.#waiting.flatMap((pod) => this.#placementOf(pod))
     return [...placed, ...this.#leaked.map((pod) => ({ pod, node: nodeOf(pod) }))]
+  }
+
+  /** The pod of the decision itself, if it may have been assumed. A victim can be chosen before its binding commits. */
+  get assumedSubject(): ReadonlyArray<Unconfirmed> {
+    const { pod } = this.#decision
+    const wasUnbound = this.versionsSince(pod).some((version) => version !== undefined && nodeOf(version) === "")
+    return wasUnbound ? this.#placementOf(pod) : []
+  }
+
+  #placementOf(pod: Pod): ReadonlyArray<Unconfirmed> {
+    const node = nodeOf(this.#history.now.pods.known(pod.metadata.uid)!)
+    if (this.#mayHaveBeenElsewhere(pod, node)) return [{ pod, node: undefined }]
+    return node === "" ? [] : [{ pod, node }]
   }
 
   /** A binding that was abandoned leaves no trace of its node. */

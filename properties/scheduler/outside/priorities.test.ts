@@ -27,6 +27,12 @@ describe("a victim", () => {
     ["makes room", preemptor(full(), { cpu: 5 }).preempt("low"), "would not fit on a"]
   ])("%s", (_, trace, outcome) => expect(trace.check("victim-needed")).toContain(outcome))
 
+  it("may be a pod whose binding is still on its way", () => {
+    const deleted = () => preemptor(full().remove("low").pod("q", { cpu: 2, priority: 1 })).preempt("q")
+    expect(deleted().bind("q", "a").check("victim-needed")).toBe("held")
+    expect(deleted().check("victim-needed")).toContain("fits on a without")
+  })
+
   it("of equal priority is not one too many", () => {
     const twins = cluster()
       .node("b", { unschedulable: true })

@@ -90,7 +90,8 @@ class Deletion {
     const { views } = this.#decision
     let result: string | Exemption | undefined
     for (const pod of this.preemptors) {
-      const attempt = { history, views, pod, unconfirmed: unconfirmedFor(pod, this.#hindsight) }
+      const unconfirmed = [...unconfirmedFor(pod, this.#hindsight), ...(this.#hindsight?.assumedSubject ?? [])]
+      const attempt = { history, views, pod, unconfirmed }
       const reads = clusterChanges(history, this.#decision, pod)
       const own = views.allow(reads, (view) => check(pod, new ClusterView(attempt, view)))
       if (own === true) return true
