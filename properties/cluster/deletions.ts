@@ -43,6 +43,11 @@ const isNodeLost = (past: Past, { spec: { nodeName } }: Pod): boolean => nodeNam
   && past.named("nodes", nodeName).some((node) =>
     node === undefined || node.spec.taints?.some(({ effect }) => effect === "NoExecute") === true)
 
+/** The pod garbage collector deletes such a pod again by name (gcUnscheduledTerminating). */
+const isUnscheduledNamesake = (earlier: ApiObject, deleted: ApiObject): boolean =>
+  earlier.kind === "Pod" && earlier.metadata.uid !== deleted.metadata.uid && hasDeletionTimestamp(earlier)
+  && !(earlier as Pod).spec.nodeName
+
 const exceedsHistory = (count: number, limit = Infinity): boolean => count > limit
 
 const reasons: { readonly [R in Resource]?: (past: Past, object: Objects[R]) => boolean } = {
@@ -97,6 +102,8 @@ export const deletionJustified: Property = needing(["objects", writersAndFaults]
     const reason = reasons[event.resource as Resource] as ((past: Past, object: ApiObject) => boolean) | undefined
     // Most deletions name no uid, so they may have been meant for an earlier object of that name.
     return past.named(event.resource as Resource, keyOf(event.object))
-      .some((one) => one !== undefined && (isGarbage(past, one) || reason?.(past, one) === true)) ? satisfied
+      .some((one) => one !== undefined
+        && (isGarbage(past, one) || reason?.(past, one) === true || isUnscheduledNamesake(one, event.object)))
+      ? satisfied
       : `the controller manager deleted ${nameOf(event.object)}, but no recent state of the cluster gives a reason`
   }, changesOfObjects, { alsoAbout: ["garbage-collector-controller"] }))

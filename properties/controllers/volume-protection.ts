@@ -15,6 +15,9 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
   says: "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it",
   invariants: [63], each: "persistentvolumeclaims", needs: ["pods"],
   while: (claim) => hasDeletionTimestamp(claim) && claim.metadata.finalizers?.includes(claimProtection) === true,
+  // A simulated cluster without storage runs neither a driver nor this controller.
+  unless: [{ name: "no-storage", when: (_, { history: { processes } }) =>
+    processes.get("controller-manager/0") !== undefined && processes.get("csi-driver/0") === undefined }],
   check: (claim, { now }) => now.pods.by("namespace", claim.metadata.namespace)
     .some((pod) => isUsedBy(claim.metadata.namespace, claim.metadata.name, pod) && !isReleasedBy(pod, claim))
     || `is terminating and unused, but still has the finalizer ${claimProtection}`

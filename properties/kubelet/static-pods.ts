@@ -19,6 +19,10 @@ import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, sometimes
 } from "#properties/property.ts"
 
+/** A static pod of higher priority may preempt another. Source: Preemptable in pkg/kubelet/types, v1.36. */
+const wasPreempted = (history: History, node: string, uid: string): boolean =>
+  history.part(Kubelets).worker(node, uid)?.evictions.some(({ event }) => event.type === "podWorker.preempted") === true
+
 const oneByName = always({
   id: "kubelet.static-pod-waits-for-predecessor", uses: [Kubelets],
   says: "a static pod starts only after the previous static pod with its name has terminated",
@@ -52,6 +56,10 @@ const runsItsManifests = needing(["pods", "nodes", ...Kubelets.needs, ...Manifes
           exempted?.({ name: "rejected" })
           continue
         }
+        if (wasPreempted(history, node, uid)) {
+          exempted?.({ name: "preempted" })
+          continue
+        }
         const key = podKey(staticNamespace, name)
         if (containers.ofPod(key).length === 0) return about([refOfKey("Pod", key)],
           `${node} does not run static pod ${name} despite its manifest`)
@@ -67,8 +75,8 @@ const runsItsManifests = needing(["pods", "nodes", ...Kubelets.needs, ...Manifes
           `pod ${leftover.pod} is static and runs on ${leftover.node} without a manifest`)
     } }
   }, [], {
-    trust: { taken: "that this kubelet refused the pod of this manifest, or that it has finished: either must be "
-      + "true" }
+    trust: { taken: "that this kubelet refused or preempted the pod of this manifest, or that it has finished: "
+      + "each must be justified" }
   }))
 
 /** A kubelet connects to the runtime and lists its containers, and tries again if it cannot read the manifests. */
@@ -118,12 +126,15 @@ const startsWithoutApi = (history: History) => {
 
 /** This holds regardless of changes to the mirror pod or to other manifests. */
 const keepsRunning = always({
-  id: "kubelet.static-pod-keeps-running", ...using(Manifests, NodeFaults),
+  id: "kubelet.static-pod-keeps-running", ...using(Kubelets, Manifests, NodeFaults),
   says: "before any fault, a static pod keeps running while its manifest is unchanged",
   each: "container.stopping",
   while: ({ podUid }, { history }) =>
     history.faultFree.isSinceStart && history.part(Manifests).get(podUid)?.spec.containers
     .every((one) => !isProbed(one) && one.lifecycle === undefined) === true,
+  unless: [{ name: "preempted", when: ({ podUid }, { history }) =>
+    wasPreempted(history, history.part(Manifests).get(podUid)?.spec.nodeName ?? "", podUid) }],
+  trust: { taken: "that this kubelet preempted the pod, which must be justified" },
   // The kubelet may still act on a removal that preceded the manifest's return.
   check: ({ pod, podUid }, { at_ms, history }) =>
     at_ms - (history.part(Manifests).unchanged(podUid)?.since.at_ms ?? at_ms) <= startDeadline_ms

@@ -12,6 +12,7 @@ import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import { annotationOf, claimsOf, selectedNode, provisionedBy } from "#model/objects/volume-constants.ts"
+import { isOver } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { afterFault } from "#properties/exemptions.ts"
 import { reported_ms } from "#properties/history/bounds.ts"
@@ -126,8 +127,9 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
     }
     const waited_ms = at_ms - (began.take(actor, entity) ?? -Infinity)
     if (event.reason !== "NotBound") return undefined
+    // A finished pod leaves the scheduler's informer, as a deleted one does.
     const isJustified = waited_ms >= bindTimeout_ms || now.pods.get(entity) === undefined || nodeOf(pod!) !== ""
-      || claims.some((key) => isInvalidated(key, entity, event.node))
+      || isOver(pod!) || claims.some((key) => isInvalidated(key, entity, event.node))
     return isJustified ? satisfied : !faultFree.isSinceStart ? afterFault
       : `${actor} stopped waiting for the claims of ${pod!.metadata.name} after ${Math.round(waited_ms)} ms; ` +
         `the timeout is ${bindTimeout_ms} ms`

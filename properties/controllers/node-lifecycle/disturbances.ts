@@ -57,6 +57,11 @@ export class Disturbances {
     this.#until_ms.set(seq, this.#active.size > 0 ? Infinity : this.#latest_ms)
   }
 
+  /** When the last fault ceased to delay the controller, however long ago. A grace period may outlast the recovery. */
+  get lastFault_ms(): number {
+    return this.#until_ms.at(this.#moment)
+  }
+
   /** When the last disturbance ended. The result is later than the current time while one lasts. */
   get ended_ms(): number {
     const { at_ms, informers, processes } = this.#history

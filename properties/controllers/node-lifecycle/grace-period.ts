@@ -65,7 +65,7 @@ class Silence {
   of(node: Node, store: Stored): { readonly least_ms: number; readonly most_ms: number } | undefined {
     const { at_ms, limits } = this.#history
     const leadsSince_ms = this.#leadsSince_ms
-    const { ended_ms } = this.#disturbances
+    const { ended_ms, lastFault_ms } = this.#disturbances
     if (leadsSince_ms === undefined || at_ms - ended_ms < limits.nodeMonitorPeriod_ms + latency_ms) return undefined
     // A fast clock may have shortened the part of the silence that fell into the disturbance.
     if (ended_ms > -Infinity && !this.#history.faultFree.doClocksAgree) return undefined
@@ -73,7 +73,7 @@ class Silence {
     const throttled_ms = queued_ms(store)
     // The controller may not have observed a very recent heartbeat.
     const observed_ms = at_ms - last_ms < latency_ms + throttled_ms ? before_ms : last_ms
-    const since_ms = Math.max(last_ms, leadsSince_ms, ended_ms, this.#zones.recovered_ms)
+    const since_ms = Math.max(last_ms, leadsSince_ms, ended_ms, lastFault_ms, this.#zones.recovered_ms)
     const hasRestarted = this.#hasRestarted && this.#restarted_ms > ended_ms
     return { most_ms: at_ms - Math.max(observed_ms, hasRestarted ? this.#restarted_ms : -Infinity),
       least_ms: at_ms - since_ms - limits.nodeMonitorPeriod_ms - throttled_ms }
