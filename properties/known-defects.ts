@@ -144,13 +144,17 @@ export const generationInherited: KnownDefect = {
   name: "generation-inherited", source: "pkg/controller/daemon/daemon_controller.go storeDaemonSetStatus",
   says: "a re-created DaemonSet or StatefulSet keeps the higher observedGeneration of the one that had its name"
 }
+export const expectationsNotRetried: KnownDefect = {
+  name: "expectations-not-retried", source: "pkg/controller/controller_utils.go SatisfiedExpectations",
+  says: "a workload gets no further pods after one of them was created and deleted between two lists"
+}
 
 /** The simulator has none of these, so they exempt nothing in a simulated run. */
 export const notSimulated: ReadonlyArray<KnownDefect> = [
   noActivePodsInBackOff, taintNotSynced, patchHitsNamesake, relabelledSlice, sliceDeletionIgnored, hostPortForgotten,
   recreatedOwnerMissed, expectationsInherited, taintNotRetried, nodeHealthInherited, failedAttachIgnored,
   preemptorNotWoken, replacedPodMissed, claimRemovalNotSynced, revisionNotSynced, existingJobNotFound, assumedPodLeaked,
-  generationInherited
+  generationInherited, expectationsNotRetried
 ]
 
 export const knownDefects: ReadonlyArray<KnownDefect> = [
@@ -159,5 +163,5 @@ export const knownDefects: ReadonlyArray<KnownDefect> = [
   relabelledSlice, sliceDeletionIgnored, rejectedPodsPileUp, foregroundCycle, hostPortForgotten, missedTimeOverlooked,
   recreatedOwnerMissed, orphansCollected, budgetNotSynced, expectationsInherited, taintNotRetried, nodeHealthInherited,
   failedAttachIgnored, preemptorNotWoken, replacedPodMissed, claimOwnerNotSynced, claimRemovalNotSynced,
-  revisionNotSynced, existingJobNotFound, assumedPodLeaked, generationInherited
+  revisionNotSynced, existingJobNotFound, assumedPodLeaked, generationInherited, expectationsNotRetried
 ]

@@ -39,9 +39,10 @@ const addsUp = ({ status }: StatefulSet): boolean => {
 const isFresh = ({ status }: StatefulSet): boolean => status.replicas === 0 && (status.availableReplicas ?? 0) === 0
   && status.observedGeneration === undefined && status.updateRevision === undefined
 
-/** currentRevision may change only to updateRevision. */
+/** currentRevision may change only to updateRevision. The first status may be that of an updated namesake. */
 const revisionsAreValid = (before: StatefulSet, { status }: StatefulSet): boolean =>
   status.currentRevision === before.status.currentRevision || status.currentRevision === status.updateRevision
+  || (before.status.observedGeneration === undefined && (status.observedGeneration ?? 0) > 1)
 const statusRules: ChangeRules<StatefulSet> = [
   ["status.observedGeneration is ahead of metadata.generation", (before, { metadata, status }) =>
     observesByName(before.status, status, metadata.generation)],

@@ -16,6 +16,7 @@ import { quantity } from "#model/objects/quantity.ts"
 import { memoryPressureKey } from "#model/objects/taints.ts"
 import { kindOf } from "#model/observed.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { awaitsMissedPod } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { objectsAt } from "#properties/event-objects.ts"
@@ -245,7 +246,7 @@ const desiredIsActual = (history: History) => {
           .filter((pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod)).length
         const name = `replica set ${metadata.name}`
         const isShort = actual < spec.replicas && mayBeRejected(history, set)
-        if (actual !== spec.replicas && !isShort) return about([set],
+        if (actual !== spec.replicas && !isShort && !awaitsMissedPod(history, set)) return about([set],
           `${name} has ${actual} pods, expected ${spec.replicas}`)
         if (status.replicas !== actual) return about([set],
           `${name} has status.replicas ${status.replicas}, expected ${actual}`)

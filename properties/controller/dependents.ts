@@ -7,6 +7,7 @@ import { controllerOf } from "#model/controller.ts"
 import { apiVersionOf } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { type AnyObjects, type KeptResource, kindOf } from "#model/observed.ts"
+import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { deploymentsOf, isNamespaceTerminating, setCreationRejected } from "#properties/controller/rejections.ts"
 import { inheritedGeneration } from "#properties/controller/reused-names.ts"
 import { longestPause_ms, unlessStale } from "#properties/controller/staleness.ts"
@@ -91,7 +92,8 @@ export const generationObserved = <R extends Generational>(
   by: "controller-manager", ...queue === undefined ? {} : { queue },
   within_ms: retried_ms, ...of === "daemonsets"
     ? { uses: [PendingExpectations],
-      unless: [namespaceTerminating, unsatisfiedExpectations("daemonset"), inheritedGeneration("daemonsets")] }
+      unless: [namespaceTerminating, unsatisfiedExpectations("daemonset"), inheritedGeneration("daemonsets"),
+        missedPodAwaited] }
     : { unless: [namespaceTerminating, ...of === "statefulsets" ? [inheritedGeneration("statefulsets")] : []] },
   ...of === "deployments" ? {
     optional: ["pods", "resourcequotas"] as const, related: { resourcequotas: deploymentsOf },

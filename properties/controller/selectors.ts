@@ -17,7 +17,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import { mayBePredecessorsStatus, reusedName } from "#properties/controller/reused-names.ts"
-import { recentRevisions } from "#properties/controller/recent.ts"
+import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
 import { isExternallyManaged } from "#properties/controllers/job/fields.ts"
 import { workloadStatus } from "#properties/foreign-writes.ts"
@@ -110,11 +110,15 @@ const statusMatchesRecentPods = (history: History) => {
     if (equal({ ...counts, conditions: [] }, { ...previous.status, conditions: [] })) return undefined
     if (exemption !== undefined) return exemption
     const last = views.get(line.entity) ?? 0
+    const claimed = [...history.now.pods.changedBy("owner", line.entity, line.at_ms - lag_ms)]
     let view = Infinity
     for (const revision of [last, ...recentRevisions(history, "pods", line)]) {
       if (revision < last || revision >= view) continue
       const pods = history.at(revision).pods.by("owner", line.entity).filter((pod) => selects(object, pod))
-      if (isReported(object, pods)) view = revision
+      // After an adoption Kubernetes goes on with the orphan in its cache (ClaimPods).
+      const adopted = claimed.flatMap((uid) => history.at(revision).pods.get(uid) ?? [])
+        .filter((pod) => controllerOf(pod) === undefined && selects(object, pod))
+      if (isReported(object, pods) || isReported(object, [...pods, ...adopted])) view = revision
     }
     if (view < Infinity) views.set(line.entity, view)
     const since = last > 0 ? ` since revision ${last}, which its previous status reflected` : ""

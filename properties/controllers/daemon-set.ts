@@ -24,6 +24,7 @@ import { historyLimited, revisionMatchesTemplate } from "#properties/controller/
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
+import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
@@ -168,7 +169,7 @@ const converges = eventually({
   id: "daemon-set.converges",
   says: "at quiescence a DaemonSet's status is correct, eligible nodes have its pod and excluded nodes have none",
   each: "daemonsets", needs: ["pods", "nodes"], optional: ["controllerrevisions"], uses: [Restrictions],
-  while: (set) => !hasDeletionTimestamp(set),
+  while: (set) => !hasDeletionTimestamp(set), unless: [missedPodAwaited],
   check: (set, { history, now }) => {
     const owned = now.pods.by("owner", set.metadata.uid)
     for (const node of now.nodes.all()) {

@@ -368,3 +368,30 @@ it("a volume may stay attached for a pod only if its claim outlived the pod's cr
   expect(createdAt(10_000, "unused-volume-detached")).toBe("untested")
   expect(createdAt(20_000, "unused-volume-detached")).toContain("still attached")
 })
+
+it("a missing pod is known only if its predecessor may have existed between two lists", () => {
+  const fields = { spec: { replicas: 1, selector, template }, status: { observedGeneration: 1, replicas: 0 } }
+  const pod = podOf("ReplicaSet", "web-a")
+  const after = (start: Outcomes, listed: string): string =>
+    start
+      .put(1_000, "replicasets", objectOf("ReplicaSet", "web", fields))
+      .put(1_000, "pods", pod)
+      .drop(9_000, "pods", pod)
+      .list(10_000, listed)
+      .check("replica-set.converges")
+  expect(after(held(external(), 0, "pods"), "pods")).toBe("expectations-not-retried")
+  expect(after(held(external(), 0, "pods"), "nodes")).toContain("0 active")
+  expect(after(held(external(), 0, "nodes"), "pods")).toContain("0 active")
+})
+
+it("a ReplicaSet may count an orphan as it was in the cache only if it has adopted it", () => {
+  const set = (status: object) => objectOf("ReplicaSet", "web", { spec: { selector, template }, status })
+  const after = (meta: object): string =>
+    external()
+      .put(60_000, "replicasets", set({}))
+      .put(60_000, "pods", objectOf("Pod", "stray", {}, { labels }), objectOf("Pod", "stray", {}, meta))
+      .put(60_000, "replicasets", set({ replicas: 1, fullyLabeledReplicas: 1 }))
+      .check("replica-set.status-matches-recent-pods")
+  expect(after(ownedBy("ReplicaSet", "web"))).toBe("held")
+  expect(after({})).toContain("matching no recent state")
+})

@@ -185,13 +185,26 @@ export class ClientViews {
     const deletion = commits.findLast((commit) => commit.uid === uid)
     if (deletion === undefined) return false
     const namesake = commits.find(({ object, seq }) => seq > deletion.seq && keyOf(object) === keyOf(deletion.object))
-    if (namesake === undefined) return false
+    return namesake !== undefined && this.#mayHaveSkipped(resource, deletion, namesake, listedSince_ms)
+  }
+
+  /** True if the deleted object may have existed only between two lists of an external process. */
+  mayHaveMissedObject(resource: string, uid: string): boolean {
+    const commits = this.#commits.get(resource)?.filter((commit) => commit.uid === uid) ?? none
+    const [creation] = commits
+    const deletion = commits.at(-1)
+    if (creation === undefined || deletion === undefined) return false
+    if (creation.at_ms <= this.externallyObservedUntil_ms(resource, deletion.at_ms)) return false
+    return this.#mayHaveSkipped(resource, creation, deletion, 0)
+  }
+
+  /** True if a fault delayed the running external process at both commits, and it has listed the resource since. */
+  #mayHaveSkipped(resource: string, first: Commit, last: Commit, listedSince_ms: number): boolean {
     const started = this.#starts.get(externalActor)?.findLast((seq) => seq <= this.#moment.seq) ?? 0
-    if (started > deletion.seq) return false
     const isDelayed = ({ at_ms }: Commit): boolean => this.#delays.overlap("external", at_ms, at_ms + viewLag_ms)
-    if (!isDelayed(deletion) || !isDelayed(namesake)) return false
+    if (started > first.seq || !isDelayed(first) || !isDelayed(last)) return false
     const lists = [...this.#externalAgents].flatMap((agent) => this.#lists.get(`${agent} ${resource}`) ?? [])
-    return lists.some(({ at_ms, revision }) => revision >= namesake.revision && at_ms >= listedSince_ms)
+    return lists.some(({ at_ms, revision }) => revision >= last.revision && at_ms >= listedSince_ms)
   }
 
   /** True if the client that created the object was told so. */

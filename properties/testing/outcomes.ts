@@ -5,14 +5,14 @@ import { Monitors } from "#properties/harness/check/monitors.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { Run } from "#properties/harness/run.ts"
 import { externalActor } from "#properties/history/clients.ts"
-import { operatorProperties } from "#properties/operator.ts"
+import { externalOnly } from "#properties/replaced.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 
 /** The message of the first violation; otherwise the exemptions that applied, or "held", or "untested". */
 const verdict = (
   message: string | undefined, { exempted, premises }: { readonly exempted: object; readonly premises: number }
 ): string => message ?? (Object.keys(exempted).join() || (premises > 0 ? "held" : "untested"))
-const only = (id: string) => [...properties, ...operatorProperties].filter((property) => property.id === id)
+const only = (id: string) => [...properties, ...externalOnly].filter((property) => property.id === id)
 
 type Written = Parameters<Commits["put"]>[2]
 export const objectOf = (kind: string, name: string, fields: object = {}, meta: object = {}): Written =>

@@ -16,6 +16,7 @@ import {
 } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
+import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { backOffAfter_ms } from "#properties/controllers/job/back-off-record.ts"
 import {
   failedCreation, indexesIn, hasOutcomeCondition, isExternallyManaged, isTracked, jobOf, mostActive
@@ -99,7 +100,7 @@ const missingPodsCreated = leadsTo({
   from_ms: (job, context) => Math.max(...failures_ms(job, context)),
   within_ms: (job, context) =>
     caughtUp_ms + slow(backOffAfter_ms(failuresOf(job, context))) + recovery_ms(context.history, job, "job"),
-  unless: [creationRejected, unsatisfiedExpectations("job"), inheritsExpectations,
+  unless: [creationRejected, unsatisfiedExpectations("job"), inheritsExpectations, missedPodAwaited,
     // The backoff counts from timestamps, so clock skew can extend it by that skew.
     { ...clockSkew, when: (job, context) => clockSkew.when(job, context) && failuresOf(job, context) > 0 }],
   detail: (job, context) => `it has ${unfinished(job, context)} unfinished pods, expected ${desiredOf(job)}`

@@ -11,6 +11,7 @@ import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { lag_ms, recentRevisions, wasRecently } from "#properties/controller/recent.ts"
+import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import {
@@ -159,7 +160,7 @@ const converges = eventually({
   invariants: [90], each: "jobs", needs: ["pods", "times"], uses: [Restrictions],
   while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job),
   // The controller batches the changes of a Job and its pods before it syncs.
-  unless: [{ name: "recording-ended", when: ({ metadata: { uid } }, { history, now }) =>
+  unless: [missedPodAwaited, { name: "recording-ended", when: ({ metadata: { uid } }, { history, now }) =>
     podChangedBeforeEnd(history, "owner", uid, 2 * batch_ms)
       || changedBeforeEnd(history, now.jobs, uid, 2 * batch_ms) }],
   check: (job, { history, now }) => {

@@ -151,7 +151,8 @@ export const objects: ByChart = {
     atCreation: "status.replicas and availableReplicas are 0, and observedGeneration and updateRevision are absent.",
     atUpdate: `of the spec, only replicas, ordinals, template, updateStrategy, revisionHistoryLimit,
       persistentVolumeClaimRetentionPolicy and minReadySeconds change. If the status changes: ${observesByName};
-      currentRevision changes only to updateRevision; collisionCount does not decrease.`
+      currentRevision changes only to updateRevision, unless observedGeneration goes from absent to above 1;
+      collisionCount does not decrease.`
   }),
   "daemon-set.daemonSet": stagedChart({
     ...rollout,
