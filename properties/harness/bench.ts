@@ -14,6 +14,12 @@ import type { Measured } from "#properties/harness/bench/measured.ts"
 import { tablesIn, wholeWorkloadBench, workloadBench } from "#properties/harness/bench/workload.ts"
 
 const args = process.argv.slice(2)
+const flags = ["--json", "--only", "--base", "--openb", "--manifests"]
+const unknown = args.find((arg) => arg.startsWith("-") && !flags.includes(arg))
+if (unknown !== undefined) {
+  console.error(`bench: there is no flag ${unknown}; there are ${flags.join(", ")}`)
+  process.exit(64)
+}
 const asJson = args.includes("--json")
 const base = args.includes("--base") ? args[args.indexOf("--base") + 1] ?? "" : undefined
 if (base !== undefined && (base === "" || !existsSync(mainOf(base)))) {
