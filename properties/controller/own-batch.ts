@@ -8,7 +8,6 @@
  * v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { controllerOf } from "#model/controller.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import { fastestClock } from "#model/limits/hardware.ts"
@@ -28,9 +27,7 @@ const ownCommits = (
   isOfKind: (commit: Commit<Pod>) => boolean,
   isOwnersWrite: (commit: Commit<Pod>) => boolean
 ): ReadonlyArray<Pod> => {
-  const commits = views
-    .uncertain("pods")
-    .filter((commit) => controllerOf(commit.object)?.uid === owner.metadata.uid && isOfKind(commit))
+  const commits = views.uncertain("pods", owner.metadata.uid).filter(isOfKind)
   const isDelayed = commits.length > 0 && views.wasDelayed(at_ms)
   const isCounted = (commit: Commit<Pod>): boolean =>
     isOwnersWrite(commit) &&

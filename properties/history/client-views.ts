@@ -9,6 +9,7 @@
  *
  * Recordings show no requests and no faults. There a cache is at most `sync_ms` old.
  */
+import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import { bothReplaced, componentsIn, partsOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
@@ -73,6 +74,8 @@ export class ClientViews {
   readonly #delays: Delays
   /** By resource, oldest first. Omits Leases and Events. */
   readonly #commits = new Map<string, Array<Commit>>()
+  /** The same by "<resource> <uid of the controller>". The views of a busy client span very many commits. */
+  readonly #ownedCommits = new Map<string, Array<Commit>>()
   /** By "<user agent> <resource>". The server does not know which process of a component it serves. */
   readonly #lists = new Map<string, Array<List>>()
   /** By server and request: the key in `#lists` of a list that is being served. */
@@ -104,16 +107,10 @@ export class ClientViews {
         if (resource === "leases" || resource === "events") return
         const previous = event.type === "object.updated" ? event.previous : undefined
         const requests = this.#requests.of(line)
-        return append(this.#commits, resource, {
-          seq,
-          at_ms,
-          revision,
-          uid: entity,
-          object,
-          previous,
-          writer,
-          requests
-        })
+        const commit = { seq, at_ms, revision, uid: entity, object, previous, writer, requests }
+        const owner = controllerOf(object as ApiObject)?.uid
+        if (owner !== undefined) append(this.#ownedCommits, `${resource} ${owner}`, commit)
+        return append(this.#commits, resource, commit)
       }
       case "run.started":
         this.#isSimulated = true
@@ -157,9 +154,16 @@ export class ClientViews {
 
   /** See `Versioned.forget`. */
   forget(before_ms: number): void {
-    for (const commits of this.#commits.values()) {
-      commits.splice(0, commits.findLastIndex(({ at_ms }) => at_ms < before_ms) + 1)
+    for (const lists of [this.#commits, this.#ownedCommits]) {
+      for (const [key, commits] of lists) {
+        commits.splice(0, commits.findLastIndex(({ at_ms }) => at_ms < before_ms) + 1)
+        if (commits.length === 0) lists.delete(key)
+      }
     }
+  }
+
+  #commitsOf(resource: string, owner?: string): ReadonlyArray<Commit> {
+    return (owner === undefined ? this.#commits.get(resource) : this.#ownedCommits.get(`${resource} ${owner}`)) ?? none
   }
 
   /**
@@ -242,7 +246,7 @@ export class ClientViews {
       written: end,
       firstSent: end,
       lastSent: end,
-      commits: (resource) => this.#commits.get(resource) ?? none,
+      commits: (resource, owner) => this.#commitsOf(resource, owner),
       oldest: (resource) => ({ at_ms: this.#delays.observedUntil_ms(client, resource, from_ms), revision: 0 }),
       ownRequests: () => none
     })
@@ -269,7 +273,7 @@ export class ClientViews {
       written: line.seq,
       firstSent,
       lastSent: isUntilCommit || requests.length === 0 ? line.seq : Math.max(...requests.map(({ seq }) => seq)),
-      commits: (resource) => this.#commits.get(resource) ?? none,
+      commits: (resource, owner) => this.#commitsOf(resource, owner),
       oldest: (resource): OldestView => ({
         at_ms: this.#isSimulated ? this.#delays.observedUntil_ms(kind, resource, decided_ms) : decided_ms - sync_ms,
         revision: this.#oldestList(`${writer.replace(externalWriter, "")} ${resource}`, requests, firstSent)

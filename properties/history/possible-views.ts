@@ -37,7 +37,7 @@ export interface Bounds {
   readonly written: number
   readonly firstSent: number
   readonly lastSent: number
-  readonly commits: (resource: string) => ReadonlyArray<Commit>
+  readonly commits: (resource: string, owner?: string) => ReadonlyArray<Commit>
   readonly oldest: (resource: string) => OldestView
   /** The requests that can have caused another commit, if the same process sent them. */
   readonly ownRequests: (commit: Commit) => ReadonlyArray<Request>
@@ -115,10 +115,13 @@ export class PossibleViews {
     return [...states, undefined]
   }
 
-  /** The earlier commits that the oldest view lacks, newest first. Those after the request are in no view. */
-  uncertain<R extends Listed>(resource: R): ReadonlyArray<Commit<AnyObjects[R]>> {
+  /**
+   * The earlier commits that the oldest view lacks, newest first. Those after the request are in no view. `owner`
+   * selects those after which the object has the controller with this uid.
+   */
+  uncertain<R extends Listed>(resource: R, owner?: string): ReadonlyArray<Commit<AnyObjects[R]>> {
     const { at_ms, revision } = this.#bounds.oldest(resource)
-    const commits = this.#bounds.commits(resource) as ReadonlyArray<Commit<AnyObjects[R]>>
+    const commits = this.#bounds.commits(resource, owner) as ReadonlyArray<Commit<AnyObjects[R]>>
     const found: Array<Commit<AnyObjects[R]>> = []
     for (let index = commits.length - 1; index >= 0; index--) {
       const commit = commits[index]!
