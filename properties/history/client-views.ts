@@ -108,7 +108,8 @@ export class ClientViews {
         const previous = event.type === "object.updated" ? event.previous : undefined
         const requests = this.#requests.of(line)
         const commit = { seq, at_ms, revision, uid: entity, object, previous, writer, requests }
-        const owner = controllerOf(object as ApiObject)?.uid
+        // The clients of the etcd rig write values that are no API objects.
+        const owner = object.metadata === undefined ? undefined : controllerOf(object as ApiObject)?.uid
         if (owner !== undefined) append(this.#ownedCommits, `${resource} ${owner}`, commit)
         return append(this.#commits, resource, commit)
       }
