@@ -1,6 +1,6 @@
 /**
- * Properties of the HorizontalPodAutoscaler controller, over its committed statuses. A status is written on the version
- * that the sync read, so it comes with the spec that the decision was made for.
+ * Properties of the HorizontalPodAutoscaler controller. Those in this file read its committed statuses. A status is
+ * written on the version that the sync read, so it comes with the spec that the decision was made for.
  * Source: pkg/controller/podautoscaler/horizontal.go, v1.36.
  */
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"

@@ -108,7 +108,7 @@ export class ClientViews {
         const previous = event.type === "object.updated" ? event.previous : undefined
         const requests = this.#requests.of(line)
         const commit = { seq, at_ms, revision, uid: entity, object, previous, writer, requests }
-        // The clients of the etcd rig write values that are no API objects.
+        // A direct client of etcd may write a value that is no API object.
         const owner = object.metadata === undefined ? undefined : controllerOf(object as ApiObject)?.uid
         if (owner !== undefined) append(this.#ownedCommits, `${resource} ${owner}`, commit)
         return append(this.#commits, resource, commit)
