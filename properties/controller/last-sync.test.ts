@@ -63,3 +63,11 @@ it("a DaemonSet may miss a Node that returns to its pod, but not one that needs 
   expect(withPodOn("one")).toBe("taint-not-synced")
   expect(withPodOn("other")).toContain("has no pod for one")
 })
+
+it("a DaemonSet must count a new Node for which it has created a pod", () => {
+  const outcomes = external()
+    .put(0, "daemonsets", objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } } }))
+    .put(30_000, "nodes", objectOf("Node", "one"))
+    .put(30_000, "pods", objectOf("Pod", "agent-1", { spec: { nodeName: "one" } }, ownedBy("DaemonSet", "agent")))
+  expect(outcomes.check("daemon-set.converges")).toContain("expected 1")
+})

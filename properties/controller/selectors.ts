@@ -81,6 +81,10 @@ const ownershipMatches = (history: History) => {
   }
 }
 
+const isOwnedAfter = ({ now }: History, pod: string, owner: string, after: number): boolean =>
+  now.pods.versions(pod).some(({ object, revision }) =>
+    revision > after && object !== undefined && controllerOf(object)?.uid === owner)
+
 const isReported = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
   const active = pods.filter((pod) => isActive(pod))
   const labelled = active.filter((pod) => Object.entries(set.spec.template.metadata.labels ?? {})
@@ -116,7 +120,8 @@ const statusMatchesRecentPods = (history: History) => {
       if (revision < last || revision >= view) continue
       const pods = history.at(revision).pods.by("owner", line.entity).filter((pod) => selects(object, pod))
       // After an adoption Kubernetes goes on with the orphan in its cache (ClaimPods).
-      const adopted = claimed.flatMap((uid) => history.at(revision).pods.get(uid) ?? [])
+      const adopted = claimed.filter((uid) => isOwnedAfter(history, uid, line.entity, revision))
+        .flatMap((uid) => history.at(revision).pods.get(uid) ?? [])
         .filter((pod) => controllerOf(pod) === undefined && selects(object, pod))
       if (isReported(object, pods) || isReported(object, [...pods, ...adopted])) view = revision
     }

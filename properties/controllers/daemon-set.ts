@@ -24,7 +24,7 @@ import { historyLimited, revisionMatchesTemplate } from "#properties/controller/
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
-import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
+import { awaitsMissedPod, missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
@@ -154,6 +154,12 @@ const statusMatchesRecentState = always({
   }
 })
 
+/** The controller creates a pod only for a node that it has observed. Returns when that name first had a Node. */
+const nodeRevisionShownBy = ({ now }: History, pod: Pod): number => {
+  const first = [...now.nodes.history(targetOf(pod) ?? "")].at(-1)
+  return first !== undefined && first.seq < now.pods.first(pod.metadata.uid)!.seq ? first.revision : 0
+}
+
 /**
  * A change of a node enqueues the DaemonSet only if a pod must be created or deleted, or its status reports a
  * misscheduled pod (syncNodeUpdate). So the status can miss a NoSchedule taint, or a Node that returns to its pod.
@@ -161,27 +167,34 @@ const statusMatchesRecentState = always({
 const predatesNodeChange = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): boolean => {
   if (set.status.numberMisscheduled || history.requests.isSimulated) return false
   const differs = (before: Node, after: Node): boolean => !equal(runsOn(set, before), runsOn(set, after))
-  return viewsSinceLastSync(history, "daemonsets", set, lag_ms).allow({ nodes: { differs } }, ({ nodes }) =>
+  const atLeast = Math.max(0, ...owned.map((pod) => nodeRevisionShownBy(history, pod)))
+  return viewsSinceLastSync(history, "daemonsets", set, lag_ms).allow({ nodes: { atLeast, differs } }, ({ nodes }) =>
     checkStatusCounts(set, countsOf(set, nodes.all(), owned, isUpdated(history, set))) === undefined) === true
+}
+
+const checkPlacement = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): string | undefined => {
+  for (const node of history.now.nodes.all()) {
+    const { name } = node.metadata
+    const { shouldRun, mayKeepRunning } = runsOn(set, node)
+    const podsOnNode = owned.filter((pod) => targetOf(pod) === name)
+    const active = podsOnNode.filter(isActive)
+    // The controller deletes a failed pod and recreates it after a backoff, and waits for a terminating pod.
+    if (shouldRun && podsOnNode.length === 0 && !mayBeRejected(history, set)) return `has no pod for ${name}`
+    if (!mayKeepRunning && active.length > 0) return `still has ${active[0]!.metadata.name} on ${name}`
+    if (active.length > 1 && !isSurging(set)) return `has ${active.length} pods on ${name}`
+  }
+  return undefined
 }
 
 const converges = eventually({
   id: "daemon-set.converges",
   says: "at quiescence a DaemonSet's status is correct, eligible nodes have its pod and excluded nodes have none",
   each: "daemonsets", needs: ["pods", "nodes"], optional: ["controllerrevisions"], uses: [Restrictions],
-  while: (set) => !hasDeletionTimestamp(set), unless: [missedPodAwaited],
+  while: (set) => !hasDeletionTimestamp(set),
   check: (set, { history, now }) => {
     const owned = now.pods.by("owner", set.metadata.uid)
-    for (const node of now.nodes.all()) {
-      const { name } = node.metadata
-      const { shouldRun, mayKeepRunning } = runsOn(set, node)
-      const podsOnNode = owned.filter((pod) => targetOf(pod) === name)
-      const active = podsOnNode.filter(isActive)
-      // The controller deletes a failed pod and recreates it after a backoff, and waits for a terminating pod.
-      if (shouldRun && podsOnNode.length === 0 && !mayBeRejected(history, set)) return `has no pod for ${name}`
-      if (!mayKeepRunning && active.length > 0) return `still has ${active[0]!.metadata.name} on ${name}`
-      if (active.length > 1 && !isSurging(set)) return `has ${active.length} pods on ${name}`
-    }
+    const misplaced = checkPlacement(history, set, owned)
+    if (misplaced !== undefined) return awaitsMissedPod(history, set) ? missedPodAwaited : misplaced
     const isCurrent = isUpdated(history, set, { isQuiescent: true })
     const wrong = checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isCurrent))
     return wrong !== undefined && predatesNodeChange(history, set, owned) ? taintNotSynced : wrong

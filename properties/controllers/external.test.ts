@@ -395,3 +395,26 @@ it("a ReplicaSet may count an orphan as it was in the cache only if it has adopt
   expect(after(ownedBy("ReplicaSet", "web"))).toBe("held")
   expect(after({})).toContain("matching no recent state")
 })
+
+it("a ReplicaSet must not count an orphan that it adopts only later", () => {
+  const set = (status: object) => objectOf("ReplicaSet", "web", { spec: { selector, template }, status })
+  const outcomes = external()
+    .put(60_000, "replicasets", set({}))
+    .put(60_000, "pods", objectOf("Pod", "stray", {}, { labels }))
+    .put(60_000, "replicasets", set({ replicas: 1, fullyLabeledReplicas: 1 }))
+    .put(61_000, "pods", podOf("ReplicaSet", "stray"))
+  expect(outcomes.check("replica-set.status-matches-recent-pods")).toContain("matching no recent state")
+})
+
+it.each([
+  ["job", "Job", "jobs", { startTime: creationTimestamp, active: 5 }, "reports 5 active"],
+  ["daemon-set", "DaemonSet", "daemonsets", { desiredNumberScheduled: 5 }, "desiredNumberScheduled 5"]
+])("%s: a missed pod does not excuse a wrong status", (component, kind, resource, status, found) => {
+  const pod = podOf(kind, "web-a")
+  const outcomes = held(external(), 0, "pods")
+    .put(1_000, resource, objectOf(kind, "web", { spec: { parallelism: 1, template }, status }))
+    .put(1_000, "pods", pod)
+    .drop(9_000, "pods", pod)
+    .list(10_000, "pods")
+  expect(outcomes.check(`${component}.converges`)).toContain(found)
+})

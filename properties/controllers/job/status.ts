@@ -11,7 +11,7 @@ import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { lag_ms, recentRevisions, wasRecently } from "#properties/controller/recent.ts"
-import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
+import { awaitsMissedPod, missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import {
@@ -152,7 +152,7 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
     }
     if (spec.podReplacementPolicy === "Failed" && awaitsTermination(history, uid)) return { name: "recording-ended" }
   }
-  return `has ${active.length} active pods, expected ${desired}`
+  return awaitsMissedPod(history, job) ? missedPodAwaited : `has ${active.length} active pods, expected ${desired}`
 }
 
 const converges = eventually({
@@ -160,7 +160,7 @@ const converges = eventually({
   invariants: [90], each: "jobs", needs: ["pods", "times"], uses: [Restrictions],
   while: (job) => !hasDeletionTimestamp(job) && !isExternallyManaged(job),
   // The controller batches the changes of a Job and its pods before it syncs.
-  unless: [missedPodAwaited, { name: "recording-ended", when: ({ metadata: { uid } }, { history, now }) =>
+  unless: [{ name: "recording-ended", when: ({ metadata: { uid } }, { history, now }) =>
     podChangedBeforeEnd(history, "owner", uid, 2 * batch_ms)
       || changedBeforeEnd(history, now.jobs, uid, 2 * batch_ms) }],
   check: (job, { history, now }) => {
@@ -172,6 +172,8 @@ const converges = eventually({
       const result = checkRunning(history, job, pods)
       return typeof result === "string" && mayInheritExpectations(history, job) ? expectationsInherited : result
     }
+    const isSuspended = active.length === 0 && isTrue(job.status.conditions, "Suspended")
+    if (!isSuspended && awaitsMissedPod(history, job)) return missedPodAwaited
     if (active.length > 0) return `is suspended but has the active pod ${active[0]!.metadata.name}`
     return (isTrue(job.status.conditions, "Suspended") && job.status.startTime === undefined)
       || (mayInheritExpectations(history, job) ? expectationsInherited
