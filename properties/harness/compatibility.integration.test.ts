@@ -1,4 +1,4 @@
-/** The modes of release 0.2.0 that start another program or take long. compatibility.test.ts has the others. */
+/** The modes of earlier releases that start another program or take long. compatibility.test.ts has the others. */
 import { expect, it } from "vitest"
 import { invocations } from "#properties/testing/invocations.ts"
 import { lostSinceRelease } from "#properties/testing/release-surface.ts"

@@ -10,10 +10,13 @@ import { readStored, runInputOf } from "#properties/harness/modes/stored.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
 import { fixtures, invocations } from "#properties/testing/invocations.ts"
-import { exportsOf, flagsOf, lostSinceRelease, readSurface } from "#properties/testing/release-surface.ts"
+import {
+  exportsOf, flagsOf, historyMembers, idsOf, lostSinceRelease, readSurface, releaseFile, releases
+} from "#properties/testing/release-surface.ts"
 import { loadCorpus, openCorpus } from "#properties/harness/modes/campaign/corpus-directory.ts"
 import { helpOf } from "#properties/harness/docs/cli.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
+import { History } from "#properties/history.ts"
 import * as library from "#properties/library.ts"
 import releasedNames from "#properties/released-names.json" with { type: "json" }
 
@@ -111,8 +114,8 @@ describe("files of release 0.1.0", () => {
   })
 })
 
-describe("a program written against release 0.2.0", () => {
-  const { exports, flags } = readSurface()
+describe.each(releases)("a program written against release $version", ({ commit }) => {
+  const { exports, flags } = readSurface(commit)
 
   it("finds its exports", async () => {
     for (const [specifier, names] of Object.entries(exports)) {
@@ -124,8 +127,67 @@ describe("a program written against release 0.2.0", () => {
       expect(missing(names, flagsOf(await helpOf(command))), command).toEqual([])
     }
   })
-  it.each(invocations.filter(({ isSlow }) => !isSlow))("keeps the output of $name", async (invocation) => {
-    expect(await lostSinceRelease(invocation)).toEqual([])
+})
+
+it.each(invocations.filter(({ isSlow }) => !isSlow))("$name keeps the output of each release", async (invocation) => {
+  expect(await lostSinceRelease(invocation)).toEqual([])
+})
+
+describe("a property or a selection written against release 0.3.0", () => {
+  const { history, propertyIds } = readSurface("f3bad7f3")
+
+  it("finds each property by its id", () => {
+    expect(missing(propertyIds, idsOf(library.properties))).toEqual([])
+  })
+  it("finds the members of the history and of its parts", () => {
+    expect(missing(history, historyMembers(new History()))).toEqual([])
+  })
+})
+
+describe("files of release 0.3.0", () => {
+  const given = (file) => releaseFile("f3bad7f3", file)
+  const written = (file) => given(`written/${file}`)
+  const jsonOf = async (...args) => JSON.parse((await inProcess(...args, "--json", "--out", newDirectory())).stdout)
+
+  it.each(["session", "violation"])("the %s trace is read whole, and replays", async (name) => {
+    const file = written(`${name}.ndjson.gz`)
+    const stored = readText(file).trimEnd().split("\n").slice(1, -1).map((line) => JSON.parse(line))
+    expect(readStored(file).lines).toEqual(stored)
+    expect(JSON.parse((await inProcess("show", file, "--json")).stdout).lines).toHaveLength(stored.length)
+    expect(await inProcess("replay", file)).toMatchObject({ status: 0 })
+  })
+  it.each(["without-events.ndjson.gz", "regression.json"])("%s replays to a trace with events", async (file) => {
+    const trace = newTrace()
+    expect(await inProcess("replay", written(file), "--to", trace)).toMatchObject({ status: 0 })
+    expect(readStored(trace).lines.length).toBeGreaterThan(100)
+  })
+  it("a request log gives the session with its last write", async () => {
+    const trace = newTrace()
+    await inProcess("replay", written("session.requests.ndjson.gz"), "--to", trace)
+    const secrets = readStored(trace).lines.filter(({ event }) => event.object?.kind === "Secret")
+    expect(secrets.map(({ event }) => event.object.metadata.name)).toContain("first")
+  })
+  it("campaign results keep their violations and their counts", async () => {
+    expect(await jsonOf("merge", written("held"))).toMatchObject({ verdict: "held", runs: 2 })
+    const flags = ["--shrink-seconds", "0", "--properties", given("no-node.expectations.yaml")]
+    expect(await jsonOf("merge", written("violated"), ...flags)).toMatchObject({ broken: { id: "expect.no-node" } })
+  })
+  it("a corpus entry is read", () => {
+    const directory = newDirectory()
+    cpSync(written("corpus"), directory, { recursive: true })
+    expect(loadCorpus(openCorpus(directory), expect.fail)).toHaveLength(1)
+  })
+  it("the scenario of a counterexample violates the same property", async () => {
+    const { findings } = await jsonOf("run", written("app.drain-finishes.scenario.yaml"))
+    expect(findings).toMatchObject([{ id: "app.drain-finishes" }])
+  })
+  it("plimsoll.yaml names the manifests, the cluster and the expectations, and waives the finding", async () => {
+    const report = await jsonOf("check", "--config", given("plimsoll.yaml"), "--jobs", "1")
+    expect(report.verdict).toBe("held")
+    expect(JSON.stringify(report)).toContain("The budget blocks every drain on purpose.")
+  })
+  it("a recording holds", async () => {
+    expect(await jsonOf("judge", written("recording.ndjson.gz"))).toMatchObject({ verdict: "held" })
   })
 })
 

@@ -1,9 +1,15 @@
-/** What a program can rely on in release 0.2.0. As a script, it records that from a built checkout of the release. */
+/**
+ * What a program can rely on in a release since 0.2.0. As a script with the arguments CHECKOUT and COMMIT, it records
+ * that from a built checkout of the release.
+ */
 import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import type { helpOf } from "#properties/harness/docs/cli.ts"
-import { fixtures, type Invocation, invocations, invoke } from "#properties/testing/invocations.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
+import type { History } from "#properties/history.ts"
+import type { Property } from "#properties/property.ts"
+import { type Invocation, invocations, invoke } from "#properties/testing/invocations.ts"
 
 interface Surface {
   /** Names separated by spaces, for each import path. */
@@ -12,16 +18,45 @@ interface Surface {
   readonly flags: Record<string, string>
   /** Facts about the output, under the comma-separated names of the invocations that share them. */
   readonly outputs: Record<string, ReadonlyArray<string>>
+  /** Property ids and their aliases, separated by spaces. Recorded since 0.3.0. */
+  propertyIds?: string
+  /** The members of `History` and of its parts, separated by spaces. Recorded since 0.3.0. */
+  history?: string
 }
 
-const surfaceFile = join(fixtures, "surface.json")
+export const releases = [
+  { version: "0.2.0", commit: "f586f01a" },
+  { version: "0.3.0", commit: "f3bad7f3" }
+] as const
+
+export const releaseFile = (commit: string, file: string): string =>
+  packageFile(`traces/fixtures/releases/${commit}/${file}`)
+
 const withoutJUnit = /^(component|crash-each-write|serve|envtest|replay|model-check) /
 /** The keys of these objects are data, which depends on the run. */
 const keyedByData = /\.(faults|operations|sometimes|sometimesById|cases|exempted|tables|changed)$/
 /** Events have their own schema, and the other values are present only in some runs. */
 const notEntered = /\.(event|exempted|knownDefects)$/
 
-export const readSurface = (): Surface => JSON.parse(readFileSync(surfaceFile, "utf8")) as Surface
+export const readSurface = (commit: string): Surface =>
+  JSON.parse(readFileSync(releaseFile(commit, "surface.json"), "utf8")) as Surface
+
+export const idsOf = (properties: ReadonlyArray<Property>): ReadonlyArray<string> =>
+  properties.flatMap(({ aliases = [], id }) => [id, ...aliases])
+
+/** The names of an object's fields, methods and accessors, including inherited ones. */
+const membersOf = (value: unknown): ReadonlyArray<string> => {
+  if (typeof value !== "object" || value === null || value === Object.prototype) return []
+  const own = Object.getOwnPropertyNames(value).filter((name) => name !== "constructor")
+  return [...own, ...membersOf(Object.getPrototypeOf(value))]
+}
+
+/** The members of a history, such as "able", and those of each of its parts, such as "able.actor". */
+export const historyMembers = (history: History): ReadonlyArray<string> =>
+  membersOf(history).flatMap((name) => {
+    const ofPart = membersOf(history[name as keyof History])
+    return [name, ...ofPart.map((member) => `${name}.${member}`)]
+  })
 
 /** The values and types that a source file exports. */
 export const exportsOf = async (file: URL): Promise<ReadonlyArray<string>> => {
@@ -74,14 +109,22 @@ const outputOf = async (invocation: Invocation, program?: string): Promise<Reado
   return facts
 }
 
-/** Runs an invocation, and returns the facts about the release's output that are no longer true. */
-export const lostSinceRelease = async (invocation: Invocation): Promise<ReadonlyArray<string>> => {
-  const released = Object.entries(readSurface().outputs)
+const releasedOutput = (commit: string, invocation: Invocation): ReadonlyArray<string> => {
+  const released = Object.entries(readSurface(commit).outputs)
     .filter(([names]) => names.split(", ").includes(invocation.name))
     .flatMap(([, facts]) => facts)
-  if (released.length === 0) throw new Error(`the output of "${invocation.name}" was not recorded`)
+  if (released.length === 0) throw new Error(`the output of "${invocation.name}" was not recorded for ${commit}`)
+  return released
+}
+
+/** Runs an invocation, and returns the facts about any release's output that are no longer true. */
+export const lostSinceRelease = async (invocation: Invocation): Promise<ReadonlyArray<string>> => {
   const present = await outputOf(invocation)
-  return released.filter((fact) => !present.has(fact))
+  return releases.flatMap(({ commit, version }) =>
+    releasedOutput(commit, invocation)
+      .filter((fact) => !present.has(fact))
+      .map((fact) => `${version}: ${fact}`)
+  )
 }
 
 const recordSurface = async (checkout: string): Promise<Surface> => {
@@ -96,6 +139,11 @@ const recordSurface = async (checkout: string): Promise<Surface> => {
   for (const [specifier, file] of Object.entries(modules)) {
     surface.exports[specifier] = (await exportsOf(urlOf(file))).join(" ")
   }
+
+  const library = (await import(urlOf(modules.plimsoll).href)) as { readonly properties: ReadonlyArray<Property> }
+  surface.propertyIds = idsOf(library.properties).join(" ")
+  const history = (await import(urlOf("properties/history.ts").href)) as { readonly History: typeof History }
+  surface.history = historyMembers(new history.History()).join(" ")
 
   const docs = (await import(urlOf("properties/harness/docs/cli.ts").href)) as { readonly helpOf: typeof helpOf }
   const { subcommands = [] } = await docs.helpOf()
@@ -117,5 +165,8 @@ const recordSurface = async (checkout: string): Promise<Surface> => {
 }
 
 if (import.meta.main) {
-  writeFileSync(surfaceFile, `${JSON.stringify(await recordSurface(resolve(process.argv[2]!)), undefined, 1)}\n`)
+  const [checkout, commit] = process.argv.slice(2)
+  if (checkout === undefined || commit === undefined) throw new Error("expected the arguments CHECKOUT and COMMIT")
+  const surface = await recordSurface(resolve(checkout))
+  writeFileSync(releaseFile(commit, "surface.json"), `${JSON.stringify(surface, undefined, 1)}\n`)
 }
