@@ -4,35 +4,39 @@ import { expect, it, onTestFinished } from "vitest"
 import { playScenario } from "#properties/harness/modes/scenario/play.ts"
 import { OutputDirectory } from "#properties/harness/report/output-directory.ts"
 import { readScenario } from "#properties/harness/scenario.ts"
-import { knownDefects, notSimulated } from "#properties/known-defects.ts"
+import { knownDefects } from "#properties/known-defects.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 const directory = "examples/known-defects"
 
-const played = async (name: string) => {
+const played = async (file: string) => {
   const out = newDirectory()
   onTestFinished(() => rmSync(out, { recursive: true }))
-  const scenario = readScenario(`${directory}/${name}.scenario.yaml`)
+  const scenario = readScenario(file)
   const { found, outcomes } = await playScenario(scenario, { seeds: 1, out: new OutputDirectory(out, "test") })
   const lastAssertion = scenario.steps.findLastIndex((step) => "select" in step) + 1
   return { broken: found?.broken, undecided: outcomes[0].undecided, cases: outcomes[0].cases, lastAssertion }
 }
 
 it("each known defect has a scenario, and each scenario a defect", () => {
-  expect(readdirSync(directory).sort()).toEqual(knownDefects.map(({ name }) => `${name}.scenario.yaml`).sort())
+  const files = readdirSync(directory).map((file) => `${directory}/${file}`)
+  expect(files.sort()).toEqual(knownDefects.map(({ scenario }) => scenario).sort())
 })
 
-it.each(knownDefects.filter((defect) => !notSimulated.includes(defect)))(
+it.each(knownDefects.filter(({ isSimulated }) => isSimulated))(
   "the simulator shows $name",
-  async ({ name }) => {
-    const { broken, cases, undecided } = await played(name)
+  async ({ name, scenario }) => {
+    const { broken, cases, undecided } = await played(scenario)
     expect([broken, undecided]).toEqual([undefined, []])
     // Its symptom is in no object.
     if (name === "preemption-without-backoff") expect(cases["cluster.no-hot-loop"].exempted[name]).toBeGreaterThan(0)
   }
 )
 
-it.each(notSimulated)("the simulator performs the steps of $name, but lacks the symptom", async ({ name }) => {
-  const { broken, lastAssertion } = await played(name)
-  expect([broken?.id, Number(broken?.line?.entity)]).toEqual(["app.step-succeeds", lastAssertion])
-})
+it.each(knownDefects.filter(({ isSimulated }) => !isSimulated))(
+  "the simulator performs the steps of $name, but lacks the symptom",
+  async ({ scenario }) => {
+    const { broken, lastAssertion } = await played(scenario)
+    expect([broken?.id, Number(broken?.line?.entity)]).toEqual(["app.step-succeeds", lastAssertion])
+  }
+)

@@ -134,7 +134,7 @@ it("a stuck rollback is known only if the pod got its revision before the correc
   const [id, start] = ["stateful-set.outdated-pod-replaced", () => new Outcomes().put(0, "statefulsets", db("bad"))]
   expect(start().put(0, "pods", pod).put(20_000, "statefulsets", db("good")).check(id)).toBe("stuck-rollback")
   expect(start().put(20_000, "statefulsets", db("good")).put(60_000, "pods", pod).check(id))
-    .toContain("when its updateRevision was already good")
+    .toContain("instead of replacing it with revision good")
 })
 
 it("a running pod that stays Pending is known only while its container's postStart hook has not returned", () => {
@@ -159,7 +159,7 @@ it("a headless label is known only if the Service has been headless", () => {
     .put(0, "endpointslices", objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels }))
     .check("endpoint-slice.visible-to-proxies")
   expect(from("None")).toBe("stale-headless-label")
-  expect(from("10.0.0.1")).toContain("was never headless")
+  expect(from("10.0.0.1")).toContain("is not headless")
 })
 
 it("a Service without an EndpointSlice is known only in a recording, if its slice was relabelled", () => {

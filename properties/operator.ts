@@ -3,9 +3,7 @@
  * so properties/harness/operator/ decides them and records a violation as an event. A replay reports it again.
  */
 import { replaceable } from "#model/events/replaceable.ts"
-import { replacedPodMissed } from "#properties/known-defects.ts"
 import { always, type Property } from "#properties/property.ts"
-import { hasListedGatedNamesake } from "#properties/scheduler/outside/replaced-pod.ts"
 
 /** These give warnings, unless --only names them. */
 const advisorySentences = {
@@ -49,10 +47,9 @@ export const operatorProperties: ReadonlyArray<Property> = Object.entries(operat
     id,
     says,
     [],
-    (history) =>
+    () =>
       ({ event }) => {
         if (event.type !== "operator.violated" || event.id !== id) return undefined
-        if (id === "operator.keeps-running" && hasListedGatedNamesake(history)) return replacedPodMissed
         return { found: event.message, objects: event.objects ?? [], field: event.field }
       },
     ["operator.violated"],

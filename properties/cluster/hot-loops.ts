@@ -8,20 +8,15 @@
  * property checks. Each write of one permits one of the other.
  * - A component that lost a watch acts on a stale cache until it relists, and other components undo its writes, such as
  * a mirror pod of a deleted Node. The same holds for a silent watch on a server whose etcd member is paused.
- * - A preemptor whose victims could not be deleted is retried without backoff (prepareCandidateAsync activates it),
- * which is a hot loop while the API server rejects its writes. This is a known defect.
  * - The attempts of an external scheduler at one write of an unbound pod count once.
  * - A new Node is written twenty times per sync while the cache is stale (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
 import { relayOf } from "#model/events/replaceable.ts"
-import type { Pod } from "#model/objects/pod.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 import { relist_ms, request_ms } from "#properties/history/bounds.ts"
-import { keyOf } from "#model/kinds.ts"
-import { preemptionWithoutBackoff } from "#properties/known-defects.ts"
 
 /**
  * The allowed rate, and also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms,
@@ -33,9 +28,7 @@ const perMinute = 60 // ASSUMED: 100 runs keep to 24; an eviction whose writes f
 const conflictOverNode = 1 / 5 // ASSUMED: 14 syncs of 20 attempts then count as 56 writes.
 
 /** kube-scheduler's attempts to patch a pod's status if the server fails (PatchPodStatus, retry.DefaultBackoff). */
-const patchAttempts = 4
-/** A victim is patched and deleted. */
-const writesPerPreemption = patchAttempts + 1
+export const patchAttempts = 4
 
 /** A token bucket that is refilled by time and by changes to other objects. */
 interface Bucket {
@@ -61,60 +54,6 @@ const isForDeletedNode = (history: History, actor: string, key: string): boolean
 const lacksWatch = ({ at_ms, informers }: History, actor: string): boolean => informers.of(actor).some((entity) =>
   informers.withoutWatch(actor, entity).some(({ from_ms, to_ms }) => from_ms < at_ms - request_ms && at_ms <= to_ms))
 
-/** Counts the writes that the retries of failed preemptions may add. */
-class FailedPreemptions {
-  readonly #pods: History["now"]["pods"]
-  /** By preemptor: the pods that its latest preemption writes. */
-  readonly #concerned = new ByActor<ReadonlySet<string>>()
-  readonly #writes = new ByActor<number>()
-
-  constructor({ now }: History) {
-    this.#pods = now.pods
-  }
-
-  onEvent({ actor, entity, event }: Line): void {
-    if (event.type === "preemption.began") {
-      const victims = event.victims.flatMap((uid) => this.#pods.known(uid) ?? [])
-      const nominated = this.#pods.all().filter((pod) => pod.status.nominatedNodeName === event.node)
-      const keys = [event.pod, ...victims.map(keyOf), ...nominated.map(keyOf)]
-      this.#concerned.set(actor, entity, new Set(keys.map((key) => `pods/${key}`)))
-    } else if (event.type === "preemption.ended") {
-      const pods = this.#concerned.take(actor, entity)
-      if (!event.hasFailed || pods === undefined) return
-      for (const pod of pods) this.#allow(actor, pod)
-    }
-  }
-
-  /**
-   * An external scheduler shows no preemptions. A failed write to a bound pod stands for one whose preemptor may be any
-   * pending pod of a higher priority.
-   */
-  onFailedWrite(actor: string, object: string): void {
-    if (actor !== relayOf("scheduler") || !object.startsWith("pods/")) return
-    const victim = this.#pods.named(object.slice("pods/".length))
-    if (!victim?.spec.nodeName) return
-    const mayPreempt = ({ spec }: Pod): boolean => !spec.nodeName && (spec.priority ?? 0) > (victim.spec.priority ?? 0)
-    const preemptors = this.#pods.all().filter(mayPreempt)
-    for (const pod of preemptors.length === 0 ? [] : [victim, ...preemptors]) this.#allow(actor, `pods/${keyOf(pod)}`)
-  }
-
-  #allow(actor: string, pod: string): void {
-    this.#writes.set(actor, pod, (this.#writes.get(actor, pod) ?? 0) + writesPerPreemption)
-  }
-
-  /** Returns true if a retry explains one more write of the object. */
-  spend(actor: string, object: string): boolean {
-    const writes = this.#writes.get(actor, object) ?? 0
-    if (writes > 0) this.#writes.set(actor, object, writes - 1)
-    return writes > 0
-  }
-
-  forget(process: string): void {
-    this.#concerned.forget(process)
-    this.#writes.forget(process)
-  }
-}
-
 const isBounded = (history: History): (line: Line) => MonitorResult => {
   const buckets = new ByActor<Bucket>()
   const changes = new Map<string, number>()
@@ -135,7 +74,6 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
   const writtenStale_ms = new Map<string, number>()
   /** By fault: the process whose writes another client now precedes with its own. That client is a user who acts. */
   const contended = new Map<number, string>()
-  const preemptions = new FailedPreemptions(history)
   const countWrite = (actor: string, object: string): void => {
     const name = `${componentOf(actor)} ${object}`
     let writers = written.get(name)
@@ -156,13 +94,10 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       const { fault } = event
       if (fault.type === "request.fail" && fault.outcome === "conflict") contended.set(fault.id, fault.process)
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const memory of [buckets, sent, preemptions]) memory.forget(event.process)
-    } else if (event.type.startsWith("preemption.")) preemptions.onEvent(line)
-    else if (event.type === "request.outcomeUnknown") preemptions.onFailedWrite(actor, sent.get(actor, entity) ?? "")
-    else if (event.type === "request.answered") {
+      for (const memory of [buckets, sent]) memory.forget(event.process)
+    } else if (event.type === "request.answered") {
       const object = sent.take(actor, entity)
       if (object === undefined) return undefined
-      if (event.code >= 400) preemptions.onFailedWrite(actor, object)
       if (event.revision !== undefined) countWrite(actor, object)
       else if (event.code === 409 && [...contended.values()].includes(actor)) buckets.get(actor, object)!.tokens++
       else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
@@ -183,20 +118,17 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
     if (isStale) writtenStale_ms.set(object, at_ms)
     const isExempt = at_ms - (writtenStale_ms.get(object) ?? -Infinity) < relist_ms
     const tokens = isExempt ? perMinute : Math.min(perMinute, filled) - 1
-    if (tokens < 0 && preemptions.spend(actor, object)) return preemptionWithoutBackoff
+    if (tokens < 0) {
+      return `${actor} writes ${object} more than ${perMinute} times a minute, although nothing else changes`
+    }
     buckets.set(actor, object, { tokens, at_ms, others, operations })
-    return isExempt ? { name: "stale-cache" } : tokens >= 0 ? satisfied
-      : `${actor} writes ${object} more than ${perMinute} times a minute, although nothing else changes`
+    return isExempt ? { name: "stale-cache" } : satisfied
   }
 }
 
 export const hotLoops: ReadonlyArray<Property> = [
   always("cluster.no-hot-loop",
     `a component writes one object at most ${perMinute} times a minute, unless users act or other objects change`,
-    [112], isBounded, ["request.sent", "request.answered", "request.outcomeUnknown", "operation.invoked", "step.began",
-      "object.", "fault.injected", "fault.ended", "process.crashed", "process.stopped", "preemption."], {
-        renewals: "none",
-        trust: { taken: "that a preemption failed, which allows one more attempt: one of its own requests must have "
-          + "failed" }
-      })
+    [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "step.began",
+      "object.", "fault.injected", "fault.ended", "process.crashed", "process.stopped"], { renewals: "none" })
 ]

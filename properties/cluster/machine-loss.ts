@@ -16,7 +16,6 @@ import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { changesByItself } from "#properties/cluster/quiescence.ts"
-import { awaitsMissedPod } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
 import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/pending-pods.ts"
@@ -89,8 +88,7 @@ const replicasRun = (history: History) => {
     metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected(history, { metadata })
     && !createsInvalidPods({ spec: { template } })
     && !changesByItself(history.programs, template) && mayBePlaced(template.spec)
-  const missingOf = (set: ReplicaSet): string | undefined =>
-    isChecked(set) && !awaitsMissedPod(history, set) ? shortOf(set) : undefined
+  const missingOf = (set: ReplicaSet): string | undefined => isChecked(set) ? shortOf(set) : undefined
 
   return {
     line: (line: Line): number => {

@@ -233,7 +233,7 @@ const liesOfOthers: typeof lies = {
     [withFields("deployments", "spec", { replicas: 3 }), /has not scaled shop-0-.* from 2 toward 3/]],
   "endpoint-slice.visible-to-proxies": [
     [altered(change("endpointslices"), (one) => ({ ...one, metadata: { ...one.metadata,
-      labels: { ...one.metadata.labels, "service.kubernetes.io/headless": "" } } })), /was never headless/]],
+      labels: { ...one.metadata.labels, "service.kubernetes.io/headless": "" } } })), /is not headless/]],
   "daemon-set.converges": [
     [withFields("daemonsets", "status", { numberReady: 7 }), /numberReady 7/]],
   "daemon-set.rollout-finishes": [

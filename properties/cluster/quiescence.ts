@@ -16,7 +16,6 @@ import { quantity } from "#model/objects/quantity.ts"
 import { memoryPressureKey } from "#model/objects/taints.ts"
 import { kindOf } from "#model/observed.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { awaitsMissedPod } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { objectsAt } from "#properties/event-objects.ts"
@@ -245,11 +244,11 @@ const desiredIsActual = (history: History) => {
         const actual = now.pods.by("owner", metadata.uid)
           .filter((pod) => pod.metadata.deletionTimestamp === undefined && !isOver(pod)).length
         const name = `replica set ${metadata.name}`
+        if (status.replicas !== actual) return { field: "status.replicas",
+          ...about([set], `${name} has status.replicas ${status.replicas}, expected ${actual}`) }
         const isShort = actual < spec.replicas && mayBeRejected(history, set)
-        if (actual !== spec.replicas && !isShort && !awaitsMissedPod(history, set)) return about([set],
+        if (actual !== spec.replicas && !isShort) return about([set],
           `${name} has ${actual} pods, expected ${spec.replicas}`)
-        if (status.replicas !== actual) return about([set],
-          `${name} has status.replicas ${status.replicas}, expected ${actual}`)
       }
       return count
     }

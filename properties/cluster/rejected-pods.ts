@@ -6,9 +6,7 @@
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isSurging } from "#properties/controllers/daemon-set/pods.ts"
-import { committed, type History } from "#properties/history.ts"
-import { rejectedPodsPileUp } from "#properties/known-defects.ts"
+import { committed } from "#properties/history.ts"
 import { about, always, type MonitorResult, needing, type Property, satisfied } from "#properties/property.ts"
 
 /** By the controller's kind. ASSUMED: more than stale caches explain. */
@@ -40,17 +38,15 @@ export class RejectedPods {
   }
 }
 
-const areBounded = ({ now }: History): ((line: Line) => MonitorResult) => {
+const areBounded = (): ((line: Line) => MonitorResult) => {
   const rejected = new RejectedPods()
   return (line) => {
     const rejection = rejected.onEvent(line)
     if (rejection === undefined) return undefined
     const { count, isTooMany, pod } = rejection
     if (!isTooMany) return satisfied
-    const { kind, name, uid } = controllerOf(pod)!
-    const hasSurged = now.daemonsets.versions(uid).some(({ object }) => object !== undefined && isSurging(object))
-    if (kind === "ReplicaSet" || hasSurged) return rejectedPodsPileUp
-    return about([pod], `DaemonSet ${name} has ${count} rejected pods on ${pod.spec.nodeName}`)
+    const { kind, name } = controllerOf(pod)!
+    return about([pod], `${kind} ${name} has ${count} rejected pods on ${pod.spec.nodeName}`)
   }
 }
 

@@ -17,7 +17,6 @@ import {
   creationRejected, mayBeRejected, onRestrictions, recovery_ms, restrictingKinds, Restrictions
 } from "#properties/controller/rejections.ts"
 import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
-import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { caughtUp_ms, retried_ms, sync_ms } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
@@ -103,7 +102,7 @@ const desiredCountReached = (controller: Controller, Counted: CountsPart): Prope
     within_ms: (owner, { history }) =>
       caughtUp_ms + recovery_ms(history, owner, queue) + perDependent_ms * Math.abs(lacking(owner, history)),
     unless: [...[creationRejected, missedByRelist(controller), evictedAgain].map(whileLacking),
-      unsatisfiedExpectations(queue), missedPodAwaited],
+      unsatisfiedExpectations(queue)],
     detail: (owner, { history }) => `it has ${history.part(Counted).of(owner).active}, expected ${wants(owner)}`
   })
 }
@@ -206,7 +205,6 @@ export const convergence = (controller: Controller): ReadonlyArray<Property> => 
           && !awaitsAvailability(history, owner.metadata.uid, seconds)
         const exemption = counts.active >= controller.wants(owner) ? undefined
           : [creationRejected, missed].find(({ when }) => when(owner, context))
-        if (counts.active !== controller.wants(owner) && missedPodAwaited.when(owner, context)) return missedPodAwaited
         return mismatch(controller, owner, counts, isSettled, () => exemption !== undefined) ?? exemption
       }
     }),

@@ -7,9 +7,7 @@ import { controllerOf } from "#model/controller.ts"
 import { apiVersionOf } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { type AnyObjects, type KeptResource, kindOf } from "#model/observed.ts"
-import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { deploymentsOf, isNamespaceTerminating, setCreationRejected } from "#properties/controller/rejections.ts"
-import { inheritedGeneration } from "#properties/controller/reused-names.ts"
 import { longestPause_ms, unlessStale } from "#properties/controller/staleness.ts"
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import type { History } from "#properties/history.ts"
@@ -91,10 +89,8 @@ export const generationObserved = <R extends Generational>(
     && premise(object as AnyObjects[R]),
   by: "controller-manager", ...queue === undefined ? {} : { queue },
   within_ms: retried_ms, ...of === "daemonsets"
-    ? { uses: [PendingExpectations],
-      unless: [namespaceTerminating, unsatisfiedExpectations("daemonset"), inheritedGeneration("daemonsets"),
-        missedPodAwaited] }
-    : { unless: [namespaceTerminating, ...of === "statefulsets" ? [inheritedGeneration("statefulsets")] : []] },
+    ? { uses: [PendingExpectations], unless: [namespaceTerminating, unsatisfiedExpectations("daemonset")] }
+    : { unless: [namespaceTerminating] },
   ...of === "deployments" ? {
     optional: ["pods", "resourcequotas"] as const, related: { resourcequotas: deploymentsOf },
     unless: [namespaceTerminating, setCreationRejected]

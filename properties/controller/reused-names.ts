@@ -6,9 +6,7 @@
  * statefulset/stateful_set_status_updater.go, daemon/daemon_controller.go storeDaemonSetStatus, v1.36.
  */
 import type { Line } from "#model/events.ts"
-import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { History } from "#properties/history.ts"
-import { generationInherited } from "#properties/known-defects.ts"
 import type { Context, Unless } from "#properties/property.ts"
 
 export const retriedByName = ["replicasets", "replicationcontrollers", "statefulsets", "daemonsets"] as const
@@ -37,15 +35,3 @@ export const mayBePredecessorsStatus = ({ now }: History, { event }: Line): bool
 
 export const reusedName: Unless<unknown, Context & { readonly line: Line }> =
   { name: "reused-name", when: (_, { history, line }) => mayBePredecessorsStatus(history, line) }
-
-/** Kubernetes' DaemonSet and StatefulSet controllers write no status only to lower its observedGeneration. */
-export const inheritedGeneration = (resource: "daemonsets" | "statefulsets"): Unless<ApiObject> => ({
-  ...generationInherited,
-  when: (object, { history, now }) => {
-    const { metadata: { generation, uid }, status: { observedGeneration = 0 } } = object as unknown as Reported
-    if (history.requests.isSimulated || observedGeneration <= generation) return false
-    return [...now[resource].history(keyOf(object))]
-      .some(({ object: earlier }) =>
-        earlier?.metadata.uid !== uid && earlier?.metadata.generation === observedGeneration)
-  }
-})

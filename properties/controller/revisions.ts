@@ -8,9 +8,7 @@ import type { PodTemplate } from "#model/objects/pod.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { namespaceTerminating } from "#properties/controller/dependents.ts"
-import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
 import type { History } from "#properties/history.ts"
-import { revisionNotSynced } from "#properties/known-defects.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
 const label = "controller-revision-hash"
@@ -62,17 +60,14 @@ export const revisionMatchesTemplate = (component: string, of: "statefulsets" | 
   says: `at quiescence the revision that a ${kinds[of].kind} rolls out has its current template`,
   each: of as "statefulsets", needs: ["controllerrevisions", writersAndFaults], optional: ["pods"],
   while: (set) => !hasDeletionTimestamp(set), unless: [namespaceTerminating],
-  check: (set, { history, now }) => {
+  check: (set, { now }) => {
     const { metadata: { namespace, uid }, status: { updateRevision } } = set
     const newest = updateRevision !== undefined ? now.controllerrevisions.named(`${namespace}/${updateRevision}`)
       : now.controllerrevisions.by("owner", uid).toSorted((a, b) => b.revision - a.revision)[0]
     if (newest !== undefined) {
       return standsFor(newest, set) || `rolls out ${newest.metadata.name}, which has another template`
     }
-    const wasObserved = of === "statefulsets" && history.views.isExternal("statefulset-controller")
-      && viewsSinceLastSync(history, of, set).versions("controllerrevisions", `${namespace}/${updateRevision}`)
-        .some((revision) => revision !== undefined)
-    return wasObserved ? revisionNotSynced : "has no ControllerRevision for its template"
+    return "has no ControllerRevision for its template"
   }
 })
 

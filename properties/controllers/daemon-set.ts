@@ -23,8 +23,6 @@ import { expectationsLowered } from "#properties/controller/expectations-lowered
 import { historyLimited, revisionMatchesTemplate } from "#properties/controller/revisions.ts"
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
-import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
-import { awaitsMissedPod, missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { reusedName } from "#properties/controller/reused-names.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
@@ -36,7 +34,6 @@ import {
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import { awaitsAvailability } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
-import { taintNotSynced } from "#properties/known-defects.ts"
 import {
   always, eventually, leadsTo, type Property, sharing, sometimes, type Traits, type Unless
 } from "#properties/property.ts"
@@ -91,7 +88,7 @@ const duplicateDeleted = leadsTo({
 })
 
 /** Computes the status counts, node by node. Ignores pods that have both finished and been deleted. */
-const countsOf = (
+export const countsOf = (
   set: DaemonSet, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>, isCurrent: ((pod: Pod) => boolean) | undefined
 ): Readonly<Record<string, number>> => {
   const counts = { desiredNumberScheduled: 0, currentNumberScheduled: 0, numberMisscheduled: 0, numberReady: 0 }
@@ -154,24 +151,6 @@ const statusMatchesRecentState = always({
   }
 })
 
-/** The controller creates a pod only for a node that it has observed. Returns when that name first had a Node. */
-const nodeRevisionShownBy = ({ now }: History, pod: Pod): number => {
-  const first = [...now.nodes.history(targetOf(pod) ?? "")].at(-1)
-  return first !== undefined && first.seq < now.pods.first(pod.metadata.uid)!.seq ? first.revision : 0
-}
-
-/**
- * A change of a node enqueues the DaemonSet only if a pod must be created or deleted, or its status reports a
- * misscheduled pod (syncNodeUpdate). So the status can miss a NoSchedule taint, or a Node that returns to its pod.
- */
-const predatesNodeChange = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): boolean => {
-  if (set.status.numberMisscheduled || history.requests.isSimulated) return false
-  const differs = (before: Node, after: Node): boolean => !equal(runsOn(set, before), runsOn(set, after))
-  const atLeast = Math.max(0, ...owned.map((pod) => nodeRevisionShownBy(history, pod)))
-  return viewsSinceLastSync(history, "daemonsets", set, lag_ms).allow({ nodes: { atLeast, differs } }, ({ nodes }) =>
-    checkStatusCounts(set, countsOf(set, nodes.all(), owned, isUpdated(history, set))) === undefined) === true
-}
-
 const checkPlacement = (history: History, set: DaemonSet, owned: ReadonlyArray<Pod>): string | undefined => {
   for (const node of history.now.nodes.all()) {
     const { name } = node.metadata
@@ -194,10 +173,10 @@ const converges = eventually({
   check: (set, { history, now }) => {
     const owned = now.pods.by("owner", set.metadata.uid)
     const misplaced = checkPlacement(history, set, owned)
-    if (misplaced !== undefined) return awaitsMissedPod(history, set) ? missedPodAwaited : misplaced
+    if (misplaced !== undefined) return misplaced
     const isCurrent = isUpdated(history, set, { isQuiescent: true })
     const wrong = checkStatusCounts(set, countsOf(set, now.nodes.all(), owned, isCurrent))
-    return wrong !== undefined && predatesNodeChange(history, set, owned) ? taintNotSynced : wrong
+    return wrong && { field: "status", found: wrong }
   }
 })
 

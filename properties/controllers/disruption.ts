@@ -22,13 +22,11 @@ import { generationObserved } from "#properties/controller/dependents.ts"
 import { lag_ms, recentPodRevisions, recentStates } from "#properties/controller/recent.ts"
 import { delayedWrite, staleSync } from "#properties/controller/staleness.ts"
 import { covers, entryIsRemoved, hasFailed, removedEntries } from "#properties/controllers/disruption/disrupted-pods.ts"
-import { mayHaveMissedChange } from "#properties/controllers/disruption/missed-change.ts"
 import { conditionIsCleared, conditionIsNotClearedEarly } from "#properties/controllers/disruption/stale-condition.ts"
 import { afterFault, clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
-import { budgetNotSynced } from "#properties/known-defects.ts"
 import {
   about, always, type Checked, eventually, type MonitorResult, needing, type Property, satisfied, sharing, sometimes,
   type Traits, withTraits
@@ -245,12 +243,8 @@ const converges = eventually({
   invariants: [103], each: "poddisruptionbudgets", needs: ["pods"],
   optional: ["deployments", "replicasets", "statefulsets"],
   while: (budget) => budget.metadata.deletionTimestamp === undefined && !hasFailed(budget),
-  check: (budget, { history }) => {
-    const result =
-      cannotBeCounted(history, budget) ? "synced successfully, but Jobs have no scale" : checkStatus(history, budget)
-    const isObserved = budget.status.observedGeneration === budget.metadata.generation
-    return typeof result === "string" && isObserved && mayHaveMissedChange(history, budget) ? budgetNotSynced : result
-  }
+  check: (budget, { history }) =>
+    cannotBeCounted(history, budget) ? "synced successfully, but Jobs have no scale" : checkStatus(history, budget)
 })
 
 const traits: Traits = { releasedBy: ["poddisruptionbudgets/status"] }

@@ -30,9 +30,6 @@ import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slic
 import { sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
 import {
-  type KnownDefect, relabelledSlice, sliceDeletionIgnored, staleHeadlessLabel
-} from "#properties/known-defects.ts"
-import {
   about, always, type CountExemption, eventually, type MonitorResult, needing, type Property, sometimes
 } from "#properties/property.ts"
 
@@ -97,67 +94,25 @@ const checkCurrentSlices = ({ now, requests }: History, service: Service): strin
   }) : `has ${foreign.metadata.name}, which was created for another owner`
 }
 
-/** Kubernetes' controller waits for each slice that it has written for a Service of this name to be listed. */
-const hasLostSlice = ({ now }: History, service: Service): boolean => {
-  const isListed = ({ object }: { readonly object?: EndpointSlice | undefined }): boolean =>
-    object === undefined || (isManaged(object) && serviceKeyOf(object) === keyOf(service))
-  return [...now.endpointslices.changedBy("namespace", service.metadata.namespace, 0)].some((uid) => {
-    const versions = now.endpointslices.versions(uid)
-    return versions.slice(0, 1).every(isListed) && !versions.every(isListed)
-  })
-}
-
-/**
- * True if the last change of the Service's slices deleted one that Kubernetes' controller does not track, and so syncs
- * nothing for (onEndpointSliceDelete): the placeholder of an earlier Service, or a slice from before it became leader.
- */
-const hasUntrackedDeletion = ({ at_ms, holders, now, views }: History, service: Service): boolean => {
-  const { namespace, uid } = service.metadata
-  const [versions] = [...now.endpointslices.changedBy("namespace", namespace, 0)]
-    .map((one) => now.endpointslices.versions(one))
-    .filter((all) => all.some(({ object }) => object !== undefined && serviceKeyOf(object) === keyOf(service)))
-    .toSorted((a, b) => b.at(-1)!.seq - a.at(-1)!.seq)
-  const [written, deleted] = [versions?.[0], versions?.at(-1)]
-  if (written?.object === undefined || deleted?.object !== undefined) return false
-  const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
-  if (deleted!.at_ms < leads_ms) return false
-  // The Service's first sync must have found the slice in its cache.
-  if (deleted!.at_ms < views.externallyObservedUntil_ms("endpointslices", now.services.first(uid)!.at_ms)) return false
-  return ownerOf(written.object) === uid ? written.at_ms < leads_ms
-    : endpointsOf(versions!.at(-2)!.object!).length === 0
-}
-
-/** The simulated controller has neither defect. */
-const defectOf = (history: History, service: Service): KnownDefect | undefined =>
-  history.requests.isSimulated ? undefined : hasLostSlice(history, service) ? relabelledSlice
-    : hasUntrackedDeletion(history, service) ? sliceDeletionIgnored : undefined
-
 const converges = eventually({
   id: "endpoint-slice.converges",
   says: "at quiescence a Service's EndpointSlices list each of its pods once, and no other pod",
   invariants: [99], each: "services", needs: ["endpointslices", "pods", "nodes"], while: isReconciled,
   unless: [namespaceTerminating],
-  check: (service, { history }) => {
-    const mismatch = checkCurrentSlices(history, service)
-    return mismatch && (defectOf(history, service) ?? mismatch)
-  }
+  check: (service, { history }) => checkCurrentSlices(history, service)
 })
 
 const headless = "service.kubernetes.io/headless"
 const isHeadless = ({ spec: { clusterIP = "" } }: Service): boolean => clusterIP === "" || clusterIP === "None"
 
-/** The controller ignores this label when it compares a slice with its Service (setEndpointSliceLabels). */
 const visibleToProxies = eventually({
   id: "endpoint-slice.visible-to-proxies",
   says: "at quiescence no EndpointSlice of a Service with a cluster IP is labelled headless",
   each: "services", needs: ["endpointslices"], while: (service) => isReconciled(service) && !isHeadless(service),
-  check: ({ metadata: { uid } }, { history, now }) => {
+  check: ({ metadata: { uid } }, { now }) => {
     const slice = now.endpointslices.by("owner", uid)
       .find((one) => isManaged(one) && one.metadata.labels?.[headless] !== undefined)
-    if (slice === undefined) return true
-    const wasHeadless = history.origins.seen_ms(uid) !== undefined
-      || now.services.versions(uid).some(({ object }) => isHeadless(object!))
-    return wasHeadless ? staleHeadlessLabel : `was never headless, but ${slice.metadata.name} has the label ${headless}`
+    return slice === undefined || `is not headless, but ${slice.metadata.name} has the label ${headless}`
   }
 })
 
@@ -200,7 +155,7 @@ const convergesPromptly = (history: History, _: unknown, exempted?: CountExempti
       if (service === undefined || checkCurrentSlices(history, service) !== what) continue
       const exemption = !faultFree.wasCaughtUp(since_ms) ? recentFault
         : (waits.get(keyOf(service)) ?? 0) >= since_ms ? { name: "retry-backoff" }
-        : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : defectOf(history, service)
+        : hasPodOnRecreatedNode(history, service) ? { name: "recreated-object" } : undefined
       if (exemption === undefined) return about([service],
         `Service ${keyOf(service)} ${what} since ${Math.round(since_ms)} ms`)
       exempted?.(exemption)

@@ -17,10 +17,8 @@ import { finalization } from "#properties/controllers/garbage-collector/finaliza
 import {
   type AnyObject, type Dependent, hasFinalizer, OwnerGraph, ownersOf
 } from "#properties/controllers/garbage-collector/graph.ts"
-import { waitsForCycle } from "#properties/controllers/garbage-collector/cycles.ts"
 import { caughtUp_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
-import { foregroundCycle, recreatedOwnerMissed } from "#properties/known-defects.ts"
 import { always, leadsTo, needing, type Obligation, type Property, sometimes } from "#properties/property.ts"
 
 /** Allows for an outage and then the last backoff, which is as long as all earlier ones together. */
@@ -78,10 +76,8 @@ const eventuallyActsOn = (isDue: (graph: OwnerGraph, one: Dependent) => boolean)
           .map((each) => graph.changed(each)).filter((line) => line !== undefined)
           .reduce((last, line) => line.seq > last.seq ? line : last)
         const owners = ownersOf(one.object).map((owner) => `${owner.name} (${graph.stateOf(owner, one.object)})`)
-        const isMissed = ownersOf(one.object).some((owner) => graph.mayBeRemembered(owner))
         yield { ...obligation(graph, `${one.resource} ${name}`, since, [one], `its owners are ${owners.join(", ")}`),
-          objects: [one.object], retry: slowestRetry(history, uid, [one]),
-          ...isMissed && { exempt: [{ exemption: recreatedOwnerMissed, until_ms: Infinity }] } }
+          objects: [one.object], retry: slowestRetry(history, uid, [one]) }
       }
     }
   }
@@ -141,8 +137,7 @@ const ownerFinalized = (history: History) => {
         if (releasedOnce.has(uid) || isBlocked(uid, owner)) continue
         yield { ...obligation(graph, owner.metadata.name, graph.changed(uid)!, graph.of(uid),
           `it has the finalizers ${owner.metadata.finalizers?.join(", ")}, and no terminating dependent blocks it`),
-        objects: [owner], retry: slowestRetry(history, uid, graph.of(uid)),
-        ...waitsForCycle(history, graph, owner) && { exempt: [{ exemption: foregroundCycle, until_ms: Infinity }] } }
+        objects: [owner], retry: slowestRetry(history, uid, graph.of(uid)) }
       }
     }
   }

@@ -161,7 +161,9 @@ const converges = eventually({
       || awaitsAvailability(history, set.metadata.uid, set.spec.minReadySeconds)
     const exemption = mayBeRejected(history, set) ? creationRejected
       : isWaiting ? { name: "recording-ended" } : undefined
-    return checkStatusCounts(set, countsOf(set, pods)) ?? (wrong && (blockedSync(history, set) ?? exemption ?? wrong))
+    const miscounted = checkStatusCounts(set, countsOf(set, pods))
+    if (miscounted !== undefined) return { field: "status", found: miscounted }
+    return wrong && (blockedSync(history, set) ?? exemption ?? wrong)
   }
 })
 

@@ -7,10 +7,8 @@ import { isActive } from "#model/pod/phase.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { slow } from "#properties/history/bounds.ts"
-import { hookBlocks } from "#properties/kubelet/blocking-hooks.ts"
 import { isEphemeral, isNodeReady, isRunning, machineOf, stops_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
 import { about, eventually, leadsTo, needing, type Property, sometimes, type Unless } from "#properties/property.ts"
 
 /**
@@ -42,11 +40,11 @@ const terminatingPodIsRemoved = leadsTo({
 
 /** The deadline is noticed between syncs, and a sync may wait for a volume, or without end for a postStart hook. */
 const deadlineIsEnforced = leadsTo({
-  id: "kubelet.active-deadline-enforced", uses: [CloudMachines, Runs], needs: ["nodes"], isOurs: true,
+  id: "kubelet.active-deadline-enforced", uses: [CloudMachines], needs: ["nodes"], isOurs: true,
   says: "a pod with activeDeadlineSeconds eventually ends once that time has passed",
   each: "pods",
   while: (pod) => pod.spec.activeDeadlineSeconds !== undefined && Boolean(pod.status.startTime) && isActive(pod),
-  unless: [...nodeIsGone, clockSkew, hookBlocks],
+  unless: [...nodeIsGone, clockSkew],
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
   within_ms: ({ spec }) => (spec.activeDeadlineSeconds! + spec.terminationGracePeriodSeconds) * 1000 + attachWait_ms
     + stops_ms,

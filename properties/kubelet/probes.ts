@@ -10,8 +10,6 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { noticed_ms, request_ms, slow } from "#properties/history/bounds.ts"
-import { blockedByHook } from "#properties/known-defects.ts"
-import { isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { clockTolerance_ms, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -250,8 +248,7 @@ const followsProbe = (
           // A later change in the program's health has no event to point to.
           ...from_ms === 0 ? { seq: run.started.seq } : {},
           since_ms: run.started.at_ms + slow(from_ms), by: `kubelet/${pod.spec.nodeName}`, reads: ["pods"],
-          within_ms: slow(roundsOf([spec, startupProbe]) + grace_ms) + stops_ms,
-          ...isBlockedByHook(history, pod) ? { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] } : {}
+          within_ms: slow(roundsOf([spec, startupProbe]) + grace_ms) + stops_ms
         }
       }
     }

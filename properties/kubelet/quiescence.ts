@@ -11,8 +11,6 @@ import { isMirror } from "#model/objects/pod/static.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import { boundSince_ms, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import type { History } from "#properties/history.ts"
-import { blockedByHook } from "#properties/known-defects.ts"
-import { hookBlocks, isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { allOf } from "#properties/kubelet/container-statuses.ts"
 import {
   failedByPodGc, isNodeReady, isPlain, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
@@ -71,7 +69,7 @@ const statusesConverge = eventually({
   id: "kubelet.container-statuses-converge", ...ofRuns,
   says: "at quiescence a pod's status gives the state of each container and the reason for any wait",
   each: "pods", while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context),
-  unless: [recentChange, hookBlocks],
+  unless: [recentChange],
   check: (pod, { history }) => allOf(pod).flatMap((one) => {
     const wrong = describeMismatch(pod, one, history)
     return wrong === undefined ? [] : `has container ${one.name}, which ${wrong}; its status is ${JSON.stringify(one)}`
@@ -129,7 +127,7 @@ const runsOrWaits = eventually({
 const addressConverges = eventually({
   id: "kubelet.pod-ip-converges", ...ofRuns,
   says: "at quiescence the podIP of a Running pod is the address of its ready sandbox",
-  each: "pods", unless: [recentChange, hookBlocks],
+  each: "pods", unless: [recentChange],
   while: (pod, context) => pod.status.phase === "Running" && isServed(pod, context) && isKubeletRunning(pod, context),
   check: ({ metadata, spec, status: { podIP } }, { history }) => {
     const ip = history.part(Runs).sandboxes(metadata.uid).findLast((one) => one.isReady)?.created.event.ip ?? podIP
@@ -138,7 +136,7 @@ const addressConverges = eventually({
 })
 
 const phaseConverges = eventually({
-  id: "kubelet.running-status-converges", needs: ["runtimes"], uses: [Runs],
+  id: "kubelet.running-status-converges", needs: ["runtimes"],
   says: "at quiescence a running pod has phase Running, and a Ready pod's containers are running",
   each: "pods",
   while: (pod) => pod.spec.nodeName !== undefined && pod.metadata.deletionTimestamp === undefined && !isMirror(pod),
@@ -146,8 +144,7 @@ const phaseConverges = eventually({
     const { metadata: { uid }, spec: { containers, nodeName }, status: { phase } } = pod
     const { length } = history.containers.ofUid(uid).filter((run) => containers.some(({ name }) => name === run.name))
     if (length === containers.length && phase !== "Running") {
-      return isBlockedByHook(history, pod) ? blockedByHook
-        : `runs on ${nodeName} but has phase ${phase}; expected Running`
+      return { field: "status.phase", found: `runs on ${nodeName} but has phase ${phase}; expected Running` }
     }
     // A pod that pod GC marked Failed keeps stale conditions if no kubelet that knew it is left.
     return !isReady(pod) || length >= containers.length

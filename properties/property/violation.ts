@@ -1,5 +1,16 @@
 /** A violation as a monitor reports it. The harness decides by its fields, and only prints its text. */
+import type { Line } from "#model/events.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { type ObjectRef, type Referent, refsOf } from "#properties/object-ref.ts"
+
+/** A scheduler's decision that a monitor reports at a later event. The causes of known defects read it. */
+export interface LateDecision {
+  readonly line: Line
+  /** The scheduler had observed the pods at least until this time. */
+  readonly observedUntil_ms: number
+  /** True if the decision is allowed for a scheduler that still counts these deleted pods on their nodes. */
+  readonly isAllowedWith: (pods: ReadonlyArray<Pod>) => boolean
+}
 
 export interface Violation {
   /** What happened, with the values that show it. */
@@ -12,9 +23,12 @@ export interface Violation {
   readonly actor?: string | undefined
   /** The path of the field concerned in the first object: "spec.replicas". */
   readonly field?: string | undefined
+  readonly decision?: LateDecision | undefined
+  /** Further violations at the same event. Each is reported only if those before it are exempt. */
+  readonly others?: ReadonlyArray<Violation> | undefined
 }
 
-export interface ViolationFields extends Omit<Violation, "objects"> {
+export interface ViolationFields extends Omit<Violation, "decision" | "objects" | "others"> {
   /** API objects or references. An undefined entry is omitted, so the result of a lookup needs no test. */
   readonly objects?: ReadonlyArray<Referent | undefined> | undefined
 }

@@ -15,15 +15,11 @@ import { isOver } from "#model/pod/phase.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import { caughtUp_ms, elected_ms, slack_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { hookBlocks } from "#properties/kubelet/blocking-hooks.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { leadsTo, type LeadsTo, needing } from "#properties/property.ts"
 import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
 import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
-import { unlessLeakedOn, unlessNamesakeMissed } from "#properties/scheduler/outside/replaced-pod.ts"
-import { unlessVictimReplaced } from "#properties/scheduler/outside/replaced-victim.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
@@ -205,9 +201,7 @@ export const fittingPodIsBound: LeadsTo["make"] = (history) => {
         isPrompt ??= history.faultFree.isSinceStart && !history.now.pods.all().some(mayHoldCapacity)
         const wait_ms = isPrompt && history.faultFree.wasSettled(since_ms) ? prompt_ms : schedule_ms
         const within_ms = wait_ms + perPodAhead_ms * ahead + (awaitsFlush ? flush_ms : 0)
-        yield { objects: [pod],
-          exempt: [...unlessVictimReplaced(history, pod), ...unlessNamesakeMissed(history, pod),
-            ...unlessLeakedOn(history, witness)],
+        yield { objects: [pod, { kind: "Node", name: witness }],
           entity: `Pod ${keyOf(pod)}`, since_ms, seq, within_ms, detail: `it fits ${witness}, but has no node` }
       }
     }
@@ -243,9 +237,7 @@ export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, 
     configmaps: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace),
     secrets: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace)
   },
-  uses: [Runs],
   unless: [
-    hookBlocks,
     { name: "held-up-by-container", when: isHeldUpByContainer },
     { name: "missing-reference", when: (pod, { now }) => missingReference(now, pod) !== undefined },
     { name: "node-stays-faulty",

@@ -18,10 +18,7 @@ import {
 import { isOver } from "#model/pod/phase.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { blockedByHook } from "#properties/known-defects.ts"
-import { isBlockedByHook } from "#properties/kubelet/blocking-hooks.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
 import { refOfKey } from "#properties/object-ref.ts"
 import { eventually, leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
@@ -147,7 +144,6 @@ class Claimers {
 }
 
 const exemptionOf = (history: History, pod: Pod): Pick<Obligation, "exempt"> => {
-  if (isBlockedByHook(history, pod)) return { exempt: [{ exemption: blockedByHook, until_ms: Infinity }] }
   const node = history.now.nodes.named(nodeOf(pod))
   return isUnmanaged(history, node) ? { exempt: [{ exemption: unmanagedNode, until_ms: Infinity }] } : {}
 }
@@ -156,7 +152,6 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
   "a pod whose claims are usable and needed by no other pod eventually leaves the Pending phase",
   [], (history) => {
     const claimers = new Claimers(history)
-    history.part(Runs)
     const since = new Since()
     return {
       line: (line) => {

@@ -4,15 +4,11 @@
 import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import type { Line } from "#model/events.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
-import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { millisOf } from "#model/objects/time.ts"
-import { uniqueNameOf } from "#model/objects/volume-constants.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { backTo } from "#properties/history/versioned.ts"
 import { committed, type History } from "#properties/history.ts"
 import { clockSkew } from "#properties/exemptions.ts"
-import { failedAttachIgnored } from "#properties/known-defects.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 import { isReady } from "#properties/scheduler/fit.ts"
 import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } from "#properties/storage/attachments.ts"
@@ -30,33 +26,6 @@ const oneNodeWrites = always({
       + `${volume.metadata.name} while ${other!.node} had it mounted for pod ${other!.podUid}`
   }
 })
-
-/**
- * True if an external controller created an attachment of the volume beside one that it takes for uncertain: the driver
- * had reported an error, the request that created it got no successful response, or a new leader did not find it in the
- * Node's status (processVolumeAttachments, v1.36).
- */
-const followsFailedAttach = ({ epoch_ms, now, views }: History, volume: PersistentVolume): boolean => {
-  if (!views.isExternal("persistentvolume-attach-detach-controller")) return false
-  const lives = now.volumeattachments.all()
-    .filter(({ spec }) => spec.source.persistentVolumeName === volume.metadata.name)
-    .map(({ metadata }) => now.volumeattachments.versions(metadata.uid))
-    .toSorted(([a], [b]) => a!.seq - b!.seq)
-  const last = lives.at(-1)?.[0]
-  if (last === undefined) return false
-  // For the rest of the cluster, `holders` names the simulated manager that runs beside the external one.
-  const acquired = now.leases.named("kube-system/kube-controller-manager")?.spec.acquireTime
-  const elected_ms = acquired ? millisOf(acquired) - epoch_ms : -Infinity
-  const wasUnlisted = (node: string): boolean => views.between("external", elected_ms, elected_ms)
-    .versions("nodes", node)
-    .some((state) => state?.status.volumesAttached?.some(({ name }) => name === uniqueNameOf(volume)) !== true)
-  return lives.slice(0, -1).some((versions) => {
-    const { metadata, spec } = versions[0]!.object!
-    return versions.some(({ object, seq }) => seq < last.seq && object?.status?.attachError !== undefined)
-      || !views.wasCreationConfirmed("volumeattachments", metadata.uid)
-      || (versions[0]!.at_ms < elected_ms && wasUnlisted(spec.nodeName))
-  })
-}
 
 /**
  * VolumeAttachments that a deposed leader requested before another one was created. A paused API server still creates
@@ -105,7 +74,6 @@ const attachedOnce = always("storage.single-node-attachment", "a single-node vol
       const { name } = volume.metadata
       if (nodes.length < 2) return satisfied
       if (unfenced.length > 0) return unfencedAttachment
-      if (followsFailedAttach(history, volume)) return failedAttachIgnored
       return nodes.some((node) => late.has(name, node)) ? { name: "late-request" }
         : `single-node volume ${name} is attached to ${nodes.join(" and ")}`
     }

@@ -3,7 +3,6 @@
  * Source: pkg/controller/cronjob/cronjob_controllerv2.go syncCronJob, utils.go nextScheduleTime, v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { latestTime } from "#model/controllers/cron-job/rules.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
@@ -13,7 +12,6 @@ import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, sync_ms, unable_max_ms } from "#properties/history/bounds.ts"
-import { existingJobNotFound, type KnownDefect, missedTimeOverlooked } from "#properties/known-defects.ts"
 import { leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 
 export const queue = "cronjob"
@@ -47,53 +45,32 @@ const firstAfter = (cronJob: CronJob, from_ms: number): number => {
   return known.get(cronJob)![1]
 }
 
-/** True if Kubernetes finds no due time, although a scheduled one had passed when the controller could act on it. */
-const isOverlooked = ({ epoch_ms, at_ms, faultFree }: History, cronJob: CronJob, open_ms: number): boolean => {
-  const { metadata, spec, status } = cronJob
-  const next = scheduleOf(spec.schedule, spec.timeZone)
-  if (typeof next === "string" || spec.startingDeadlineSeconds !== undefined) return false
-  const last_ms = millisOf(status.lastScheduleTime ?? metadata.creationTimestamp)
-  const able_ms = faultFree.isSinceStart ? 0 : (faultFree.since_ms ?? at_ms) + unable_max_ms
-  const synced_ms = epoch_ms + Math.min(at_ms, Math.max(open_ms + sync_ms, able_ms))
-  return next(last_ms) <= synced_ms && next(synced_ms) > epoch_ms + at_ms - caughtUp_ms
-    && latestTime(next, last_ms, synced_ms) === undefined
-}
+/** Since when the CronJob has had its spec, and has been allowed to start a Job. */
+export const openSince_ms = ({ now }: History, { metadata }: CronJob): number => now.cronjobs
+  .since(metadata.uid, (before) => before.metadata.generation === metadata.generation && mayStart(before))!.at_ms
 
-/** After AlreadyExists Kubernetes reads the Job without its namespace, which fails, and then backs off. */
-const hasFoundJobExisting = (history: History, { metadata }: CronJob, due_ms: number): boolean => {
-  const { epoch_ms, now, requests, views } = history
-  if (!views.isExternal("cronjob-controller")) return false
-  return [...now.jobs.changedBy("namespace", metadata.namespace, 0)]
-    .flatMap((uid) => now.jobs.known(uid) ?? [])
-    .filter((job) => job.metadata.name.replace(/-\d+$/, "") === metadata.name)
-    .some((job) => epoch_ms + requests.foundExisting_ms("jobs", keyOf(job)) >= due_ms)
-}
-
-const defectOf = (history: History, cronJob: CronJob, open_ms: number, due_ms: number): KnownDefect | undefined => {
-  if (isOverlooked(history, cronJob, open_ms)) return missedTimeOverlooked
-  return hasFoundJobExisting(history, cronJob, due_ms) ? existingJobNotFound : undefined
-}
-
-/** `open_ms`: since when the CronJob has had its spec, and has been allowed to start a Job. */
-const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obligation | undefined => {
+/** The Unix time of the first Job that the CronJob must start. It may be in the future. */
+export const dueTime_ms = (history: History, cronJob: CronJob, open_ms: number): number => {
   const { metadata, spec: { startingDeadlineSeconds }, status } = cronJob
   const { epoch_ms, faultFree: { isSinceStart, since_ms = Infinity } } = history
   // With a deadline, the times that pass before the controller is sure to work may be skipped.
   const skipped_ms = startingDeadlineSeconds === undefined ? -Infinity
     : epoch_ms + Math.max(open_ms, since_ms + (isSinceStart ? 0 : unable_max_ms))
-  const now_ms = epoch_ms + history.at_ms
-  if (skipped_ms > now_ms) return undefined
-  const due_ms = firstAfter(cronJob,
-    Math.max(skipped_ms, millisOf(status.lastScheduleTime ?? metadata.creationTimestamp)))
-  if (due_ms > now_ms) return undefined
+  if (skipped_ms > epoch_ms + history.at_ms) return Infinity
+  return firstAfter(cronJob, Math.max(skipped_ms, millisOf(status.lastScheduleTime ?? metadata.creationTimestamp)))
+}
+
+const obligationOf = (history: History, cronJob: CronJob, open_ms: number): Obligation | undefined => {
+  const { at_ms, epoch_ms } = history
+  const due_ms = dueTime_ms(history, cronJob, open_ms)
+  if (due_ms > epoch_ms + at_ms) return undefined
   const name = exemptionOf(history, cronJob, due_ms)
-  const exemption = name === undefined ? defectOf(history, cronJob, open_ms, due_ms) : { name }
   return {
     objects: [cronJob],
     entity: `CronJob ${keyOf(cronJob)}`, since_ms: Math.max(open_ms, due_ms - epoch_ms), within_ms: caughtUp_ms,
     detail: `it has started no Job for ${timeOf(due_ms)} or a later time`,
     by: "controller-manager", reads: ["cronjobs", "jobs"], retry: { queue, key: keyOf(cronJob) },
-    exempt: exemption === undefined ? [] : [{ exemption, until_ms: Infinity }]
+    exempt: name === undefined ? [] : [{ exemption: { name }, until_ms: Infinity }]
   }
 }
 

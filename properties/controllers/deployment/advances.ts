@@ -8,11 +8,8 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import { scaled } from "#model/objects/int-or-string.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { isRolling, newSetOf, sum } from "#properties/controllers/deployment/sets.ts"
-import { isStuckInScaling } from "#properties/controllers/deployment/stuck-in-scaling.ts"
 import type { History } from "#properties/history.ts"
-import { stuckInScaling } from "#properties/known-defects.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
 const nextStep = ({ now }: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>): string | undefined => {
@@ -36,10 +33,10 @@ const nextStep = ({ now }: History, deployment: Deployment, sets: ReadonlyArray<
 export const rolloutAdvances: Property = eventually({
   id: "deployment.rollout-advances",
   says: "at quiescence a Deployment has taken every step of its rollout that maxSurge and maxUnavailable allow",
-  each: "deployments", needs: ["replicasets", "pods"], uses: [ScaledBy],
+  each: "deployments", needs: ["replicasets", "pods"],
   while: (deployment) => !hasDeletionTimestamp(deployment) && deployment.spec.paused !== true,
   check: (deployment, { history, now }) => {
     const step = nextStep(history, deployment, now.replicasets.by("owner", deployment.metadata.uid))
-    return step && (isStuckInScaling(history, deployment) ? stuckInScaling : `has not ${step}`)
+    return step && `has not ${step}`
   }
 })

@@ -8,12 +8,9 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { deploymentsOf, setCreationRejected } from "#properties/controller/rejections.ts"
-import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { deploymentOf } from "#properties/controllers/deployment/sets.ts"
-import { isStuckInScaling } from "#properties/controllers/deployment/stuck-in-scaling.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { retried_ms } from "#properties/history/bounds.ts"
-import { stuckInScaling } from "#properties/known-defects.ts"
 import { always, leadsTo, type Property } from "#properties/property.ts"
 
 export const unlimited_s = 2_147_483_647 // HasProgressDeadline: math.MaxInt32
@@ -74,7 +71,7 @@ const progressReported = leadsTo({
   says: "a Deployment eventually reports that its rollout is complete or has exceeded its progress deadline",
   trust: { unchecked: "that a sync failed, which allows a backoff: a read or a stale cache may be the cause, and no "
     + "event shows it" },
-  each: "deployments", optional: ["resourcequotas"], uses: [ScaledBy],
+  each: "deployments", optional: ["resourcequotas"],
   while: (deployment) => {
     const { paused, progressDeadlineSeconds = unlimited_s } = deployment.spec
     const reason = progressOf(deployment)?.reason
@@ -88,8 +85,7 @@ const progressReported = leadsTo({
   from_ms: (deployment, { history }) => isComplete(deployment) ? -Infinity
     : updatedAt_ms(deployment) - history.epoch_ms + deployment.spec.progressDeadlineSeconds * 1_000,
   by: "controller-manager", reads: ["deployments", "replicasets"], queue: "deployment", within_ms: retried_ms,
-  unless: [clockSkew, setCreationRejected,
-    { ...stuckInScaling, when: (deployment, { history }) => isStuckInScaling(history, deployment) }],
+  unless: [clockSkew, setCreationRejected],
   detail: (deployment) => `its Progressing condition has the reason ${progressOf(deployment)?.reason}, expected `
     + (isComplete(deployment) ? "NewReplicaSetAvailable" : "ProgressDeadlineExceeded")
 })

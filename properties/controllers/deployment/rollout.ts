@@ -7,15 +7,13 @@ import { maxUnavailableOf } from "#model/controllers/deployment.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { lag_ms, recentStates, recentVersions, wasRecently } from "#properties/controller/recent.ts"
+import { lag_ms, recentStates, recentVersions } from "#properties/controller/recent.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { ScaledBy, scaledByAnother } from "#properties/controllers/deployment/scaled-by.ts"
 import {
   annotationOf, deploymentOf, isOf, isRolling, isSteady, newSetOf, specChanged, sum, wasPaused
 } from "#properties/controllers/deployment/sets.ts"
-import { byAge } from "#properties/controllers/deployment/sizes.ts"
 import type { History } from "#properties/history.ts"
-import { guessedShare, staleAvailableCount } from "#properties/known-defects.ts"
 import { always, type Exemption, type Property } from "#properties/property.ts"
 
 const desiredOf = (set: ReplicaSet): number | undefined => annotationOf(set, "desired-replicas")
@@ -35,22 +33,6 @@ const isUneven = (set: ReplicaSet, previous: ReplicaSet, sets: ReadonlyArray<Rep
   const desiredSizes = [previous, set].map(desiredOf)
   return desiredSizes[0] !== desiredSizes[1]
     && sets.some((one) => one.spec.replicas > 0 && !desiredSizes.includes(desiredOf(one)))
-}
-
-/**
- * True if an adopted ReplicaSet without size annotations is scaled proportionally. Its share is then based on the
- * Deployment's status.replicas, which may be far lower, so it can grow when all should shrink (util
- * getReplicaSetFraction, GetReplicaSetProportion).
- */
-const isShareGuessed = (history: History, deployment: Deployment, set: ReplicaSet, previous: ReplicaSet): boolean => {
-  const { at_ms, now: { replicasets } } = history
-  const sets = replicasets.by("owner", deployment.metadata.uid)
-  const hasNoSize = (one: ReplicaSet): boolean =>
-    one.spec.replicas > 0 && annotationOf(one, "max-replicas") === undefined
-  if (sets.length < 2) return false
-  if (wasPaused(history, deployment, at_ms)) return [previous, ...sets].some(hasNoSize)
-  return hasNoSize(previous) && sets.some(({ metadata: { uid } }) => wasRecently(replicasets, uid, at_ms,
-    (one) => one.spec.replicas > 0 && (desiredOf(one) ?? desiredOf(set)) !== desiredOf(set)))
 }
 
 const common = { needs: ["deployments", "leases", "times"], uses: [ScaledBy] } as const
@@ -74,28 +56,11 @@ const maxSurge = always({
     if (total <= limit) return true
     const isResized = previous !== undefined && previous.spec.replicas > 0
     if (isResized && isUneven(set, previous, sets)) return proportionalScaling
-    if (isResized && isShareGuessed(history, deployment, set, previous)) return guessedShare
     if (isAnyScaledByAnother(history, sets)) return scaledByAnother
     return unlessStale(context, deployment, `was scaled up to ${set.spec.replicas}: the ReplicaSets of `
       + `${deployment.metadata.name} request ${total} pods, expected at most ${limit}`)
   }
 })
-
-/**
- * True if an old ReplicaSet recently had more available pods than replicas, and an older one had unavailable replicas.
- * If those use up the allowance, the controller scales down by the stale count (rolling.go cleanupUnhealthyReplicas).
- */
-const mayUseStaleCount = (
-  { now }: History, deployment: Deployment, sets: ReadonlyArray<ReplicaSet>, written: ReplicaSet, at_ms: number
-): boolean => {
-  const old = sets.filter((set) => !isOf(deployment, set)).toSorted(byAge)
-  const had = (sign: 1 | -1) => ({ metadata: { uid } }: ReplicaSet): boolean => wasRecently(now.replicasets, uid, at_ms,
-    // Every scale-down leaves more available pods than replicas, so the write's own result is no cause.
-    (one) => one !== written && one.spec.replicas > 0
-      && Math.sign((one.status.availableReplicas ?? 0) - one.spec.replicas) === sign)
-  const unhealthy = old.findIndex(had(-1))
-  return unhealthy >= 0 && old.slice(unhealthy + 1).some(had(1))
-}
 
 /**
  * The ReplicaSet's highest recent availableReplicas. For an old one this is capped at spec.replicas, because the
@@ -131,7 +96,6 @@ const maxUnavailable = always({
     if ([previous, ...sets].some((one) => (desiredOf(one) ?? desired) !== desired)
       || wasPaused(history, deployment, at_ms)) return proportionalScaling
     if (isAnyScaledByAnother(history, isNew ? [set] : sets)) return scaledByAnother
-    if (!isNew && mayUseStaleCount(history, deployment, sets, set, at_ms)) return staleAvailableCount
     return unlessStale(context, deployment, isNew ? `is the new ReplicaSet but was scaled down to ${replicas}`
       : `was scaled down to ${replicas}: ${available} pods of ${deployment.metadata.name} stay available, `
         + `expected at least ${needed}`)

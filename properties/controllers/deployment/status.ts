@@ -13,15 +13,12 @@ import { checkStatusCounts } from "#properties/controller/dependents.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { areSetsOverQuota, isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
-import { ScaledBy } from "#properties/controllers/deployment/scaled-by.ts"
 import { prunable } from "#properties/controllers/deployment/set-writes.ts"
 import {
   countsOf, highestRevision, isOf, isRolling, newSetOf, prefix, sum
 } from "#properties/controllers/deployment/sets.ts"
-import { isStuckInScaling } from "#properties/controllers/deployment/stuck-in-scaling.ts"
 import { awaitsTermination } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
-import { stuckInScaling } from "#properties/known-defects.ts"
 import { always, type Checked, eventually, type Property } from "#properties/property.ts"
 
 /**
@@ -107,19 +104,18 @@ const checkSets = (history: History, deployment: Deployment, sets: ReadonlyArray
 const converges = eventually({
   id: "deployment.converges",
   says: "at quiescence a Deployment's status is correct and its ReplicaSets request the desired replicas",
-  each: "deployments", needs: ["replicasets"], optional: ["pods", "resourcequotas"], uses: [ScaledBy],
+  each: "deployments", needs: ["replicasets"], optional: ["pods", "resourcequotas"],
   while: (deployment) => !hasDeletionTimestamp(deployment),
   check: (deployment, { history, now }) => {
     const { metadata, spec } = deployment
     const sets = now.replicasets.by("owner", metadata.uid)
     const wrong = checkStatusCounts(deployment, countsOf(deployment, sets))
-    if (wrong !== undefined) return `${wrong} from its ReplicaSets`
+    if (wrong !== undefined) return { field: "status", found: `${wrong} from its ReplicaSets` }
     if (spec.paused === true) {
       const surplus = prunable({ deployment, sets })
       return surplus && `is paused and keeps ${surplus.metadata.name} beyond its history limit`
     }
-    const checked = checkSets(history, deployment, sets)
-    return typeof checked === "string" && isStuckInScaling(history, deployment) ? stuckInScaling : checked
+    return checkSets(history, deployment, sets)
   }
 })
 

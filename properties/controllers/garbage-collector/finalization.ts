@@ -8,13 +8,11 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { isCustom } from "#model/kinds/catalogue.ts"
-import { initialSync_ms } from "#model/limits/controllers/garbage-collector.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
 import { isManagersWrite, writersAndFaults } from "#properties/controller/decisions.ts"
 import { type AnyObject, hasFinalizer, OwnerGraph, ownersOf } from "#properties/controllers/garbage-collector/graph.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
-import { orphansCollected } from "#properties/known-defects.ts"
 import { about, always, type MonitorResult, needing, type Property, satisfied } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 
@@ -26,13 +24,6 @@ const removedFinalizer = ({ event }: Line): string | undefined => {
   const finalizers = [foregroundFinalizer, orphanFinalizer]
   if (event.type === "object.updated" && finalizers.some((one) => hasFinalizer(event.object, one))) return undefined
   return finalizers.find((one) => hasFinalizer(before, one))
-}
-
-/** True if the collector has stopped waiting for a first list, which a fault may have delayed until now. */
-const mayBeUnlisted = ({ at_ms, holders }: History, observedUntil_ms: number): boolean => {
-  const leader = holders.of("kube-controller-manager", at_ms)
-  if (leader === undefined) return false
-  return observedUntil_ms <= leader.since_ms && at_ms - leader.since_ms >= initialSync_ms
 }
 
 const waitsForDependents = (history: History) => {
@@ -61,15 +52,13 @@ const waitsForDependents = (history: History) => {
           !isCustom(resource) &&
           views.versions(resource, keyOf(object)).every((state) => blocks(state as AnyObject | undefined))
       )
-    if (blockers.length === 0) return satisfied
-    const blocker = blockers.find(({ resource }) => !mayBeUnlisted(history, views.observedUntil_ms(resource)))
-    return blocker === undefined
-      ? orphansCollected
-      : about(
-          [event.object],
-          `${nameOf(event.object)} lost the finalizer ${finalizer}, although ${blocker.resource} ` +
-            `${keyOf(blocker.object)} still depends on it`
-        )
+    const [blocker] = blockers
+    if (blocker === undefined) return satisfied
+    return about(
+      [event.object, ...blockers.map(({ object }) => object)],
+      `${nameOf(event.object)} lost the finalizer ${finalizer}, although ${blocker.resource} ` +
+        `${keyOf(blocker.object)} still depends on it`
+    )
   }
 }
 

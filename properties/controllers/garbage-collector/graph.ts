@@ -143,13 +143,6 @@ export class OwnerGraph {
     return this.#customKindOf(owner)?.isServed === false
   }
 
-  /** True if Kubernetes' collector may still have the owner in its graph, because it has seen only the namesake. */
-  mayBeRemembered(owner: OwnerReference): boolean {
-    const { views } = this.#history
-    return views.isExternal("garbage-collector-controller")
-      && views.mayHaveMissedDeletion(this.#resourceOf(owner) ?? "", owner.uid)
-  }
-
   /** Drops an owner that has no dependent left, so that memory does not grow with a long recording. */
   #forget(uid: string): void {
     this.#byOwner.delete(uid)

@@ -16,13 +16,11 @@ import {
 } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
-import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { backOffAfter_ms } from "#properties/controllers/job/back-off-record.ts"
 import {
   failedCreation, indexesIn, hasOutcomeCondition, isExternallyManaged, isTracked, jobOf, mostActive
 } from "#properties/controllers/job/fields.ts"
 import { checkIndex } from "#properties/controllers/job/indexes.ts"
-import { inheritsExpectations } from "#properties/controllers/job/inherited-expectations.ts"
 import { missingFromTemplate } from "#properties/controllers/job/template.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
@@ -100,7 +98,7 @@ const missingPodsCreated = leadsTo({
   from_ms: (job, context) => Math.max(...failures_ms(job, context)),
   within_ms: (job, context) =>
     caughtUp_ms + slow(backOffAfter_ms(failuresOf(job, context))) + recovery_ms(context.history, job, "job"),
-  unless: [creationRejected, unsatisfiedExpectations("job"), inheritsExpectations, missedPodAwaited,
+  unless: [creationRejected, unsatisfiedExpectations("job"),
     // The backoff counts from timestamps, so clock skew can extend it by that skew.
     { ...clockSkew, when: (job, context) => clockSkew.when(job, context) && failuresOf(job, context) > 0 }],
   detail: (job, context) => `it has ${unfinished(job, context)} unfinished pods, expected ${desiredOf(job)}`

@@ -19,8 +19,6 @@ import { unsatisfiedExpectations, PendingExpectations } from "#properties/contro
 import {
   indexesIn, indexOf, hasOutcomeCondition, isExternallyManaged, isTracked, retriedSync_ms, uncountedOf
 } from "#properties/controllers/job/fields.ts"
-import { missedPodAwaited } from "#properties/controller/missed-creation.ts"
-import { inheritsExpectations } from "#properties/controllers/job/inherited-expectations.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { always, leadsTo, type Property } from "#properties/property.ts"
@@ -217,7 +215,7 @@ const reported = leadsTo({
   restarts: (job, previous) => isDue(job) !== isDue(previous) || deadline_ms(job) !== deadline_ms(previous),
   from_ms: (job, { history }) => isDue(job) ? -Infinity : deadline_ms(job) - history.epoch_ms,
   by: "controller-manager", reads: ["jobs", "pods"], within_ms: retriedSync_ms,
-  unless: [clockSkew, unsatisfiedExpectations("job"), inheritsExpectations, missedPodAwaited],
+  unless: [clockSkew, unsatisfiedExpectations("job")],
   detail: (job) => `${isDue(job) ? "its counts decide its outcome" : "its deadline has passed"}, but it has neither `
     + "FailureTarget nor SuccessCriteriaMet"
 })

@@ -11,32 +11,18 @@ import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { lag_ms, recentRevisions, wasRecently } from "#properties/controller/recent.ts"
-import { awaitsMissedPod, missedPodAwaited } from "#properties/controller/missed-creation.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import {
-  hasPolicy, ignoresFailures, hasOutcomeCondition, isExternallyManaged, mostActive, uncountedOf
+  ignoresFailures, hasOutcomeCondition, isExternallyManaged, mostActive, uncountedOf
 } from "#properties/controllers/job/fields.ts"
-import { mayInheritExpectations } from "#properties/controllers/job/inherited-expectations.ts"
 import { hasEnough, exceedsBackoffLimit } from "#properties/controllers/job/outcome.ts"
 import { awaitsTermination, changedBeforeEnd, podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
-import {
-  completionBeforeStart, expectationsInherited, noActivePodsInBackOff, suspendedJobCannotFinish
-} from "#properties/known-defects.ts"
 import { always, type Checked, eventually, type Property } from "#properties/property.ts"
 import { genericRun_ms } from "#model/limits/container-runtime.ts"
 
 const hasFailures = (job: Job): boolean => (job.status.failed ?? 0) + uncountedOf(job, "failed").length > 0
-
-/** True if one of the Job's pods failed or was deleted so recently that its backoff may delay a missing pod. */
-const isInBackOff = ({ at_ms, now: { pods }, origins }: History, job: Job): boolean => {
-  const [{ uid }, since_ms] = [job.metadata, at_ms - podBackOff_ms_max - lag_ms]
-  // Such a pod may have been removed before the recording began.
-  return (hasFailures(job) || hasPolicy(job)) && ((origins.seen_ms(uid) ?? -Infinity) >= since_ms
-    || [...pods.changedBy("owner", uid, since_ms)].some((pod) =>
-      pods.known(pod)?.status.phase === "Failed" || pods.known(pod)?.metadata.deletionTimestamp !== undefined))
-}
 
 const matchesRecentPods = always({
   id: "job.status-matches-recent-pods",
@@ -50,7 +36,6 @@ const matchesRecentPods = always({
   check: (job, context) => {
     const { at_ms, entity, history, line, now, previous } = context
     const { active = 0, ready = 0, terminating = 0 } = job.status
-    let isShort = false
     for (const revision of recentRevisions(history, "pods", line)) {
       const pods = history.at(revision).pods.by("owner", entity)
       const running = pods.filter(isActive)
@@ -59,10 +44,6 @@ const matchesRecentPods = always({
       if (ready !== running.filter(isReady).length
         || terminating !== pods.filter((pod) => !isActive(pod) && !isOver(pod)).length) continue
       if (isCounted) return true
-      isShort ||= running.length < mostActive(job)
-    }
-    if (active === 0 && isShort && !history.requests.isSimulated && isInBackOff(history, job)) {
-      return noActivePodsInBackOff
     }
     // A pod that the sync deletes counts as terminating, even if it is removed at once.
     const planned = history.origins.lastOf(`job:${keyOf(job)}`, ({ type }) => type === "sync.planned")
@@ -107,25 +88,6 @@ const checkFinished = (history: History, job: Job, active: ReadonlyArray<Pod>): 
     || `is Complete with ${succeeded} of ${completions} completions`
 }
 
-/**
- * The API server rejects the final status in two cases (pkg/registry/batch/job/strategy.go, v1.36):
- * - Suspending the Job cleared its startTime, and it has completions (RejectFinishedJobWithoutStartTime,
- *   kubernetes/kubernetes#132144).
- * - The controller's clock is behind the one that set startTime (RejectCompletionTimeBeforeStartTime).
- */
-const checkDecided = ({ faultFree, now, requests }: History, job: Job): Checked => {
-  const { metadata: { uid }, spec, status } = job
-  // A recording does not show rejections.
-  const wasRejected = !requests.isSimulated || requests.statusRejected_ms("jobs", keyOf(job))
-    >= now.jobs.since(uid, hasOutcomeCondition)!.at_ms
-  if (wasRejected && spec.suspend === true && spec.completions !== 0 && status.startTime === undefined) {
-    return suspendedJobCannotFinish
-  }
-  return wasRejected && !faultFree.doClocksAgree && isTrue(status.conditions, "SuccessCriteriaMet")
-    && status.startTime !== undefined ? completionBeforeStart
-    : "has an interim condition and no running pods, but is neither Complete nor Failed"
-}
-
 const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Checked => {
   const { metadata: { uid }, spec, status } = job
   const active = pods.filter(isActive)
@@ -134,10 +96,7 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
   if (status.startTime === undefined) return "has no startTime"
   const mayBeInBackOff = podChangedBeforeEnd(history, "owner", uid, podBackOff_ms_max + reaction_ms)
   if ((status.active ?? 0) !== active.length || (status.ready ?? 0) !== ready) {
-    // During a backoff Kubernetes' status has no active pods, and is rejected if one is ready.
-    return mayBeInBackOff && active.length < mostActive(job)
-      && (hasFailures(job) || pods.some((pod) => pod.status.phase === "Failed")) ? noActivePodsInBackOff
-      : `reports ${status.active ?? 0} active and ${status.ready ?? 0} ready, expected ${active.length} and ${ready}`
+    return `reports ${status.active ?? 0} active and ${status.ready ?? 0} ready, expected ${active.length} and ${ready}`
   }
   if (exceedsBackoffLimit(job, active)) return "has exceeded its backoffLimit but has not failed"
   const desired = spec.completions === undefined && (status.succeeded ?? 0) > 0 ? active.length : mostActive(job)
@@ -152,7 +111,7 @@ const checkRunning = (history: History, job: Job, pods: ReadonlyArray<Pod>): Che
     }
     if (spec.podReplacementPolicy === "Failed" && awaitsTermination(history, uid)) return { name: "recording-ended" }
   }
-  return awaitsMissedPod(history, job) ? missedPodAwaited : `has ${active.length} active pods, expected ${desired}`
+  return `has ${active.length} active pods, expected ${desired}`
 }
 
 const converges = eventually({
@@ -167,17 +126,13 @@ const converges = eventually({
     const pods = now.pods.by("owner", job.metadata.uid)
     const active = pods.filter(isActive)
     if (isFinished(job)) return checkFinished(history, job, active)
-    if (hasOutcomeCondition(job) && pods.every(isOver)) return checkDecided(history, job)
-    if (job.spec.suspend !== true) {
-      const result = checkRunning(history, job, pods)
-      return typeof result === "string" && mayInheritExpectations(history, job) ? expectationsInherited : result
+    if (hasOutcomeCondition(job) && pods.every(isOver)) {
+      return "has an interim condition and no running pods, but is neither Complete nor Failed"
     }
-    const isSuspended = active.length === 0 && isTrue(job.status.conditions, "Suspended")
-    if (!isSuspended && awaitsMissedPod(history, job)) return missedPodAwaited
+    if (job.spec.suspend !== true) return checkRunning(history, job, pods)
     if (active.length > 0) return `is suspended but has the active pod ${active[0]!.metadata.name}`
     return (isTrue(job.status.conditions, "Suspended") && job.status.startTime === undefined)
-      || (mayInheritExpectations(history, job) ? expectationsInherited
-        : "is suspended but lacks the Suspended condition or still has a startTime")
+      || "is suspended but lacks the Suspended condition or still has a startTime"
   }
 })
 

@@ -15,7 +15,6 @@ import {
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import type { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import type { History } from "#properties/history.ts"
-import { type KnownDefect, taintNotRetried } from "#properties/known-defects.ts"
 
 export interface Due {
   /** What is found and what is expected, to follow the Node's name. */
@@ -23,8 +22,6 @@ export interface Due {
   readonly since_ms: number
   /** The timers that must run out first, on the controller's clock. */
   readonly timers_ms?: number
-  /** The reason why Kubernetes may leave it undone. */
-  readonly defect?: KnownDefect | undefined
 }
 export interface Duty {
   /** True for an update of a Node that gives the controller this duty. It only counts the cases. */
@@ -62,27 +59,16 @@ export const markPodsNotReady: Duty = {
     ({ detail: `is Unknown, but its pod ${metadata.name} is still ready`, since_ms: readySince_ms(now, node) }))
 }
 
-/** Kubernetes syncs a Node once for each change and each new leader. Undefined if all those syncs may have failed. */
-const firstUndisturbedSync_ms = (history: History, node: Node, since_ms: number): number | undefined => {
-  const { holders, now, views } = history
-  const first_ms = Math.max(since_ms, holders.of("kube-controller-manager", history.at_ms)?.since_ms ?? since_ms)
-  if (!views.isExternal("node-lifecycle") || !views.mayHaveFailedToReact("nodes", first_ms)) return since_ms
-  return now.nodes.versions(node.metadata.uid)
-    .find(({ at_ms }) => at_ms > first_ms && !views.mayHaveFailedToReact("nodes", at_ms))?.at_ms
-}
-
 export const syncNoScheduleTaints: Duty = {
   begins: (node, previous) => requiredKeys(node).join() !== requiredKeys(previous).join(),
   due: (node, history) => {
     const detail = readyOf(node) === "none" ? undefined : checkTaints(node)
-    if (detail === undefined) return []
-    const since_ms = requiredSince_ms(history.now, node)
-    const synced_ms = firstUndisturbedSync_ms(history, node, since_ms)
-    return [synced_ms === undefined ? { detail, since_ms, defect: taintNotRetried } : { detail, since_ms: synced_ms }]
+    return detail === undefined ? [] : [{ detail, since_ms: requiredSince_ms(history.now, node) }]
   }
 }
 
-const hasStaleTaint = (node: Node): boolean => evictingKeys(node).some((key) => !requiredKeys(node).includes(key))
+export const hasStaleTaint = (node: Node): boolean =>
+  evictingKeys(node).some((key) => !requiredKeys(node).includes(key))
 /** Applies whichever client added the taint: markNodeAsReachable, SwapNodeControllerTaint. */
 export const removeStaleTaint: Duty = {
   begins: (node, previous) => hasStaleTaint(node) && !hasStaleTaint(previous),

@@ -18,11 +18,10 @@ import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { Disturbances } from "#properties/controllers/node-lifecycle/disturbances.ts"
 import type { Stored } from "#properties/history/store.ts"
-import { nodeHealthInherited } from "#properties/known-defects.ts"
 import { alsoKnownAs, always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** A watch event, a write and its retry. */
-const latency_ms = 3 * request_ms
+export const latency_ms = 3 * request_ms
 
 /** Bounds how long a node has been silent from its controller's point of view. */
 class Silence {
@@ -87,15 +86,6 @@ const ageWhenMarked_ms = (before: Node, { metadata, status }: Node): number => {
     : millisOf(marked) - millisOf(metadata.creationTimestamp)
 }
 
-/** Kubernetes keeps the time of the last heartbeat by name, and restarts it only for a Node that has a status. */
-const mayInheritSilence = ({ at_ms, holders, now, requests }: History, node: Node): boolean => {
-  if (requests.isSimulated || readyOf(node) !== "none") return false
-  const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? Infinity
-  const versions = [...now.nodes.history(node.metadata.name)]
-  return versions.some((version) => version.object === undefined && version.at_ms > leads_ms)
-    && at_ms - versions.at(-1)!.at_ms >= nodeStartupGracePeriod_ms - latency_ms
-}
-
 const isMarkedOnTime = (history: History) => {
   const silence = new Silence(history)
   const check = (previous: Node, node: Node, revision: number): MonitorResult => {
@@ -104,7 +94,6 @@ const isMarkedOnTime = (history: History) => {
     if (waited === undefined) return controlPlaneFault
     const grace_ms = readyOf(previous) === "none" ? nodeStartupGracePeriod_ms : nodeMonitorGracePeriod_ms
     const isEarly = Math.max(waited.most_ms, ageWhenMarked_ms(previous, node)) < grace_ms
-    if (isEarly && mayInheritSilence(history, previous)) return nodeHealthInherited
     const found = isEarly ? `at most ${waited.most_ms}`
       : waited.least_ms > grace_ms + nodeMonitorPeriod_ms + latency_ms ? `at least ${waited.least_ms}` : undefined
     return found === undefined ? satisfied

@@ -50,8 +50,8 @@ function* dueNow(all: ReadonlyArray<duties.Duty>, history: History, zones: Zones
   if (leader === undefined) return
   for (const node of history.now.nodes.all()) {
     if (healthy.has(node)) continue
-    for (const { defect, detail, since_ms, timers_ms = 0 } of all.flatMap(({ due }) => due(node, history, zones))) {
-      yield { objects: [node], exempt: defect === undefined ? [] : [{ exemption: defect, until_ms: Infinity }],
+    for (const { detail, since_ms, timers_ms = 0 } of all.flatMap(({ due }) => due(node, history, zones))) {
+      yield { objects: [node],
         entity: `Node ${node.metadata.name}`, detail, since_ms: Math.max(since_ms, leader.since_ms),
         timers_ms: timers_ms + 2 * history.limits.nodeMonitorPeriod_ms }
     }
@@ -92,7 +92,7 @@ const afterFaults = ({ duties: all, id, inCore, invariants = [], reads, says }: 
 
 /** Checked once per monitor period. Lease renewals serve as clock ticks. A disturbance restarts the deadline. */
 const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =>
-  always(id, says, invariants, (history, _, exempted) => {
+  always(id, says, invariants, (history) => {
     const disturbances = history.part(Disturbances)
     const [zones, healthy] = [new Zones(history), new HealthyNodes(history)]
     let checked_ms = 0
@@ -100,14 +100,15 @@ const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =
       const { at_ms, now } = history
       checked_ms = at_ms
       let throttled_ms: number | undefined
-      for (const { detail, entity, exempt, objects, since_ms, timers_ms } of dueNow(all, history, zones, healthy)) {
+      const late: Array<Violation> = []
+      for (const { detail, entity, objects, since_ms, timers_ms } of dueNow(all, history, zones, healthy)) {
         const late_ms = at_ms - Math.max(since_ms, disturbances.ended_ms) - timers_ms - sync_ms
         if (late_ms > 0 && late_ms > (throttled_ms ??= queued_ms(now))) {
-          if (exempt[0] !== undefined) exempted?.(exempt[0].exemption)
-          else return about(objects, `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`)
+          late.push(about(objects, `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`))
         }
       }
-      return undefined
+      const [first, ...others] = late
+      return first && { ...first, others }
     }
     return (line) => {
       const isDue = line.at_ms - checked_ms >= history.limits.nodeMonitorPeriod_ms

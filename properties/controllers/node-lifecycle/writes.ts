@@ -4,13 +4,10 @@
  */
 import type { Line } from "#model/events.ts"
 import type { OperationOf } from "#model/events/operations.ts"
-import { keyOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node, NodeCondition, Taint } from "#model/objects/node.ts"
-import type { Pod } from "#model/objects/pod.ts"
 import { evictingKeys, mirroringTaints, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
-import { committed, type History } from "#properties/history.ts"
-import { patchHitsNamesake } from "#properties/known-defects.ts"
+import { committed } from "#properties/history.ts"
 import { always, type Property, type MonitorResult } from "#properties/property.ts"
 
 /** The conditions that the kubelet maintains. The control plane maintains NetworkUnavailable. */
@@ -29,11 +26,6 @@ const unknownConditions = ({ metadata, status: { conditions = [] } }: Node, time
 }
 const describe = (conditions: ReadonlyArray<Pick<NodeCondition, "type" | "status" | "reason" | "message">>): string =>
   conditions.map(({ message, reason, status, type }) => `${type} ${status}, ${reason}: ${message}`).join("; ")
-
-/** kube-scheduler's patch names no uid, and has only the fields that differ from its cached pod's condition. */
-const followsUnschedulable = ({ now, requests }: History, pod: Pod): boolean => !requests.isSimulated
-  && [...now.pods.history(keyOf(pod))].some(({ object }) => object?.metadata.uid !== pod.metadata.uid
-    && object?.status.conditions?.some(({ status, type }) => type === "PodScheduled" && status === "False"))
 
 const addedTaints = (node: Node, previous: Node): ReadonlyArray<Taint> =>
   mirroringTaints(node).filter(({ key }) => mirroringTaints(previous).every((one) => one.key !== key))
@@ -110,11 +102,8 @@ export const writes: ReadonlyArray<Property> = [
     id: "node-lifecycle.pod-condition-status-valid", says: "the status of a pod condition is True, False or Unknown",
     alsoAbout: ["scheduler"],
     each: "pods.updated",
-    check: (pod, { history }) => {
+    check: (pod) => {
       const invalid = pod.status.conditions?.find(({ status }) => !statuses.has(status))
-      if (invalid?.type === "PodScheduled" && !invalid.status && followsUnschedulable(history, pod)) {
-        return patchHitsNamesake
-      }
       return invalid && `has the condition ${invalid.type}="${invalid.status}", expected True, False or Unknown`
     }
   }),

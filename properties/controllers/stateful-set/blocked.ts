@@ -4,11 +4,9 @@
  */
 import { controllerOf, isSelected } from "#model/controller.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
 import { claimKeys } from "#properties/controllers/stateful-set/claims.ts"
 import { nameOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import type { History } from "#properties/history.ts"
-import { claimRemovalNotSynced } from "#properties/known-defects.ts"
 import type { Exemption } from "#properties/property.ts"
 
 const cannotAdopt = (set: StatefulSet, pod: Pod): boolean => {
@@ -16,17 +14,7 @@ const cannotAdopt = (set: StatefulSet, pod: Pod): boolean => {
   return owner === undefined ? !isSelected(set.spec.selector, pod) : owner.uid !== set.metadata.uid
 }
 
-/** True if the last sync may have found the claim of a scaled-down pod. Kubernetes then waits without a retry. */
-const wasStale = (history: History, set: StatefulSet, claim: string): boolean => {
-  if (history.requests.isSimulated || set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete")
-    return false
-  return viewsSinceLastSync(history, "statefulsets", set)
-    .versions("persistentvolumeclaims", claim)
-    .some((state) => state?.metadata.ownerReferences?.some(({ kind }) => kind === "Pod") === true)
-}
-
-export const blockedSync = (history: History, set: StatefulSet): Exemption | undefined => {
-  const { now } = history
+export const blockedSync = ({ now }: History, set: StatefulSet): Exemption | undefined => {
   const isTerminating = (claim: string): boolean =>
     now.persistentvolumeclaims.named(claim)?.metadata.deletionTimestamp !== undefined
   for (let ordinal = startOf(set); ordinal < startOf(set) + (set.spec.replicas ?? 1); ordinal++) {
@@ -35,7 +23,6 @@ export const blockedSync = (history: History, set: StatefulSet): Exemption | und
     if (pod !== undefined && pod.status.phase !== "Pending") continue
     const claims = claimKeys(set, `${set.metadata.name}-${ordinal}`)
     if (claims.some(isTerminating)) return { name: "claim-terminating" }
-    if (pod === undefined && claims.some((claim) => wasStale(history, set, claim))) return claimRemovalNotSynced
   }
   return undefined
 }

@@ -8,12 +8,10 @@ import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
-import { viewsSinceLastSync } from "#properties/controller/last-sync.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
 import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
-import { predatesUpdate, stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
-import { claimOwnerNotSynced, stuckRollback } from "#properties/known-defects.ts"
-import { always, eventually, type Property } from "#properties/property.ts"
+import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
+import { about, always, eventually, type Property } from "#properties/property.ts"
 
 const ordinalsOf = (set: StatefulSet): ReadonlyArray<number> =>
   Array.from({ length: set.spec.replicas ?? 1 }, (_, i) => startOf(set) + i)
@@ -43,8 +41,8 @@ const outdatedPodReplaced = eventually({
     const pods = now.pods.by("owner", set.metadata.uid)
     const stuck = stuckRollbackPod(set, pods)
     if (stuck !== undefined) {
-      return predatesUpdate(history, set, stuck) ? stuckRollback : `waits for ${stuck.metadata.name}, which it created `
-        + `at revision ${revisionOf(stuck)} when its updateRevision was already ${set.status.updateRevision}`
+      return `waits for ${stuck.metadata.name} at revision ${revisionOf(stuck)}, which is not Ready, instead of `
+        + `replacing it with revision ${set.status.updateRevision}`
     }
     const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0
     const desired = ordinalsOf(set).map((ordinal) => pods.find((pod) => ordinalOf(pod, set) === ordinal))
@@ -65,7 +63,7 @@ const claimsFollowPolicy = eventually({
   while: (set, { history, now }) => !hasDeletionTimestamp(set) && (set.spec.volumeClaimTemplates ?? []).length > 0
     && blockedSync(history, set) === undefined
     && ordinalsOf(set).every((ordinal) => isHealthy(now.pods.named(nameOf(set, ordinal)))),
-  check: (set, { history, now }) => {
+  check: (set, { now }) => {
     const { metadata: { namespace, uid }, spec } = set
     const { whenDeleted = "Retain" } = spec.persistentVolumeClaimRetentionPolicy ?? {}
     for (const pod of now.pods.by("owner", uid).filter(isHealthy)) {
@@ -74,11 +72,8 @@ const claimsFollowPolicy = eventually({
         const claim = now.persistentvolumeclaims.named(key)
         const owner = claim && controllerOf(claim)?.uid
         if (claim === undefined || (owner ?? uid) !== uid || (owner === uid) === (whenDeleted === "Delete")) continue
-        const observed = viewsSinceLastSync(history, "statefulsets", set).versions("persistentvolumeclaims", key)
-        if (observed.some((state) => state !== undefined && (controllerOf(state)?.uid ?? uid) !== uid)) {
-          return claimOwnerNotSynced
-        }
-        return `${owner === uid ? "owns" : "does not own"} ${claim.metadata.name}, but whenDeleted is ${whenDeleted}`
+        return about([set, claim],
+          `${owner === uid ? "owns" : "does not own"} ${claim.metadata.name}, but whenDeleted is ${whenDeleted}`)
       }
     }
     return true

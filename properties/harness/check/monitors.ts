@@ -18,9 +18,11 @@ import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/vi
 import { scheduledWork } from "#properties/history/scheduled-work.ts"
 import { History } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
+import { defectsOf } from "#properties/known-defects.ts"
 import { type ObjectRef, refsOf, refText } from "#properties/object-ref.ts"
 import type { Exemption, Obligation, Property, MonitorResult } from "#properties/property.ts"
 import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
+import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 import { isViolation, messageOf, type Violation } from "#properties/property/violation.ts"
 
 interface Monitor {
@@ -37,8 +39,11 @@ interface Monitor {
   /** The cases that held; for `leadsTo`, the obligations that were opened. */
   cases: number
   readonly exempted: Map<string, number>
-  /** The exempted obligations that have been counted. */
-  readonly counted: Set<string>
+  /** By obligation: the name of the exemption under which it has been counted. */
+  readonly counted: Map<string, string>
+  readonly defects: ReadonlyArray<KnownDefect>
+  /** By obligation: the defect that has excused it, and when its cause was last shown. */
+  readonly excused: Map<string, { readonly exemption: KnownDefect; readonly until_ms: number }>
 }
 
 type Phase = "core" | "healed"
@@ -50,6 +55,23 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
 const countExemption = ({ exempted }: Monitor, { name }: Exemption): void =>
   void exempted.set(name, (exempted.get(name) ?? 0) + 1)
+
+const keyOfObligation = ({ entity, seq, since_ms }: Obligation): string => `${entity} ${seq ?? since_ms}`
+
+/** An obligation counts once: under a known defect if one excuses it, or else under its first exemption. */
+const countOnce = (monitor: Monitor, obligation: Obligation, exemption: Exemption): void => {
+  const { counted, defects, exempted } = monitor
+  const key = keyOfObligation(obligation)
+  const before = counted.get(key)
+  if (before !== undefined) {
+    if (before === exemption.name || !defects.some((defect) => defect === exemption)) return
+    const left = (exempted.get(before) ?? 0) - 1
+    if (left > 0) exempted.set(before, left)
+    else exempted.delete(before)
+  }
+  counted.set(key, exemption.name)
+  countExemption(monitor, exemption)
+}
 
 /** A user's monitor need not count the obligations that it opens. The first that is seen shows that it had a case. */
 const firstObligation = ({ cases, open }: Monitor): number => {
@@ -115,7 +137,9 @@ export class Monitors {
 
   #make(property: Property, index: number): Monitor {
     const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
-      isDone: false, cases: 0, exempted: new Map(), counted: new Set() }
+      isDone: false, cases: 0, exempted: new Map(), counted: new Map(), defects: defectsOf(property.id),
+      excused: new Map() }
+    for (const part of monitor.defects.flatMap(({ uses = [] }) => uses)) this.#history.part(part)
     const instance = property.make(this.#history, (cause) => this.givenUp.push({ id: property.id, cause }),
       (exemption) => countExemption(monitor, exemption))
     const onEvent = typeof instance === "function" ? instance : instance.line?.bind(instance)
@@ -179,13 +203,10 @@ export class Monitors {
         if (result === undefined || result === false) continue
         if (typeof result === "number") monitor.cases += result
         else if (typeof result === "string" || isViolation(result)) {
-          const broken = brokenOf("safety", property, this.#completed(property, result, line), line.at_ms)
-          if (this.released.covers(property, broken.objects, this.store, line.seq)) {
-            countExemption(monitor, foreignWrite)
-            continue
-          }
+          const violation = this.#firstBindingAt(monitor, result, line)
+          if (violation === undefined) continue
           monitor.isDone = !this.#keepsGoing
-          into.push([index, { ...broken, line }])
+          into.push([index, { ...brokenOf("safety", property, violation, line.at_ms), line }])
         } else if (typeof result === "object" && property.kind === "always") countExemption(monitor, result)
         else if (result === true && property.kind === "sometimes") {
           monitor.isDone = true
@@ -197,6 +218,31 @@ export class Monitors {
         into.push([index, { ...exceptionFailure(monitor, error, line.at_ms), line }])
       }
     }
+  }
+
+  /** Counts the exempt violations at an event, up to the first that is not exempt. */
+  #firstBindingAt(monitor: Monitor, result: Violation | string, line: Line): Violation | undefined {
+    const others = typeof result === "string" ? [] : result.others ?? []
+    for (const reported of [result, ...others]) {
+      const violation = this.#completed(monitor.property, reported, line)
+      const exemption = this.#exemptionOf(monitor, violation, line)
+      if (exemption === undefined) return violation
+      countExemption(monitor, exemption)
+    }
+    return undefined
+  }
+
+  /** `line` is absent at quiescence. */
+  #exemptionOf(monitor: Monitor, { decision, field, objects = [] }: Violation, line?: Line): Exemption | undefined {
+    const { property } = monitor
+    if (this.released.covers(property, objects, this.store, line?.seq)) return foreignWrite
+    return this.#defectOf(monitor, { id: property.id, objects, field, decision, line })
+  }
+
+  #defectOf({ defects }: Monitor, finding: Finding): KnownDefect | undefined {
+    const history = this.#history
+    const { isSimulated } = history.requests
+    return defects.find((defect) => (defect.isSimulated || !isSimulated) && defect.cause(finding, history))
   }
 
   /** Until the next fault, an event that closes a user's obligation after its deadline is a violation. */
@@ -237,16 +283,26 @@ export class Monitors {
     return phase === "healed" ? this.#leadsTo : this.#leadsTo.filter(({ property }) => "inCore" in property)
   }
 
-  #stateOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline["state"] {
-    const { exemptions, state } = this.released.covers(monitor.property, obligation.objects ?? [], this.store)
-      ? { exemptions: [foreignWrite], state: "exempt" as const }
-      : deadlineOf(this.#history, obligation, healed_ms, now_ms)
-    // An obligation counts once, under the first exemption that applies to it.
-    const key = exemptions.length === 0 ? undefined : `${obligation.entity} ${obligation.seq ?? obligation.since_ms}`
-    if (key !== undefined && !monitor.counted.has(key)) {
-      monitor.counted.add(key)
-      countExemption(monitor, exemptions[0]!)
+  /** A known defect suspends the deadline while its cause is shown, and the deadline then starts again. */
+  #deadlineOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
+    const { defects, excused, property } = monitor
+    const { exempt = [], objects = [] } = obligation
+    if (this.released.covers(property, objects, this.store)) return { state: "exempt", exemptions: [foreignWrite] }
+    const deadline = deadlineOf(this.#history, obligation, healed_ms, now_ms)
+    if (deadline.state === "exempt" || defects.length === 0) return deadline
+    const defect = this.#defectOf(monitor, { id: property.id, objects: refsOf(objects), obligation })
+    if (defect !== undefined) {
+      excused.set(keyOfObligation(obligation), { exemption: defect, until_ms: now_ms })
+      return { state: "exempt", exemptions: [defect] }
     }
+    const ended = excused.size === 0 ? undefined : excused.get(keyOfObligation(obligation))
+    if (ended === undefined) return deadline
+    return deadlineOf(this.#history, { ...obligation, exempt: [ended, ...exempt] }, healed_ms, now_ms)
+  }
+
+  #stateOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline["state"] {
+    const { exemptions: [exemption], state } = this.#deadlineOf(monitor, obligation, now_ms, healed_ms)
+    if (exemption !== undefined) countOnce(monitor, obligation, exemption)
     return state
   }
 
@@ -290,28 +346,34 @@ export class Monitors {
     }
   }
 
-  /** A monitor returns only its first violation, so it is asked again without the objects of a released one. */
-  #holdsUnlessReleased(monitor: Monitor): Exclude<MonitorResult, string> {
-    const hidden = new Set<string>()
-    let result = monitor.holds()
+  /**
+   * Evaluates an `eventually` property, and counts the exemptions of this evaluation alone. A monitor returns only its
+   * first violation, so it is asked again without the subject of one that is exempt.
+   */
+  #holdsUnlessExempt(monitor: Monitor): Exclude<MonitorResult, string> {
+    const hidden = new Map<string, Exemption>()
+    const evaluate = (): MonitorResult => {
+      monitor.exempted.clear()
+      for (const exemption of hidden.values()) countExemption(monitor, exemption)
+      return hidden.size === 0 ? monitor.holds() : this.#history.without(new Set(hidden.keys()), monitor.holds)
+    }
+    let result = evaluate()
     while (typeof result === "string" || isViolation(result)) {
       const violation = this.#completed(monitor.property, result)
-      const { objects = [] } = violation
-      if (!this.released.covers(monitor.property, objects, this.store)) return violation
-      const uid = objects[0]?.uid
-      if (uid === undefined) return foreignWrite
+      const exemption = this.#exemptionOf(monitor, violation)
+      if (exemption === undefined) return violation
+      const uid = violation.objects?.[0]?.uid
+      if (uid === undefined) return exemption
       if (hidden.has(uid)) return undefined
-      countExemption(monitor, foreignWrite)
-      result = this.#history.without(hidden.add(uid), () => monitor.holds())
+      hidden.set(uid, exemption)
+      result = evaluate()
     }
     return result
   }
 
-  /** Counts only the latest evaluation, because the same objects are evaluated again and again. */
   #evaluate(monitor: Monitor, now_ms: number): Broken | undefined {
-    monitor.exempted.clear()
     try {
-      const result = this.#holdsUnlessReleased(monitor)
+      const result = this.#holdsUnlessExempt(monitor)
       monitor.cases = typeof result === "number" ? result : 0
       if (isViolation(result)) return brokenOf("liveness", monitor.property, result, now_ms)
       if (typeof result === "object") countExemption(monitor, result)
@@ -337,17 +399,13 @@ export class Monitors {
   /** The id of a liveness property that is not true yet, whatever its deadline. It counts no case. */
   firstUnmet(now_ms: number, ignored: ReadonlySet<string>): string | undefined {
     this.#history.advanceTo(now_ms)
-    const isUnmet = ({ holds, open, property }: Monitor): boolean => {
-      if (ignored.has(property.id)) return false
-      const isBinding = (objects: Obligation["objects"] = []): boolean =>
-        !this.released.covers(property, refsOf(objects), this.store)
+    const isUnmet = (monitor: Monitor): boolean => {
+      if (ignored.has(monitor.property.id)) return false
       try {
-        for (const obligation of open()) {
-          const { state } = deadlineOf(this.#history, obligation, now_ms, now_ms)
-          if (state !== "exempt" && isBinding(obligation.objects)) return true
+        for (const obligation of monitor.open()) {
+          if (this.#deadlineOf(monitor, obligation, now_ms, now_ms).state !== "exempt") return true
         }
-        const result = holds()
-        return typeof result === "string" || (isViolation(result) && isBinding(result.objects))
+        return isViolation(this.#holdsUnlessExempt({ ...monitor, exempted: new Map() }))
       } catch {
         // The healed phase reports an exception that persists.
         return true

@@ -170,7 +170,7 @@ export interface PropertySpec {
     /** An event with one of these prefixes meets the need. Empty for a resource, and for what every trace has. */
     readonly events: ReadonlyArray<string>
   }>
-  /** The named exemptions of a declared property. A property with its own monitor may have others. */
+  /** The exemptions that the property declares, and the known defects that break it. Its monitor may have others. */
   readonly exemptions: ReadonlyArray<{ readonly name: string; readonly atMost_ms?: number }>
   readonly aliases: ReadonlyArray<string>
   /** True if it is never checked on the trace of another implementation. */

@@ -8,6 +8,7 @@ import { componentOfFile, listedComponents } from "#properties/harness/spec/comp
 import { eventSpecs } from "#properties/harness/spec/events.ts"
 import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
 import { headerOf, limitId, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { defectsOf } from "#properties/known-defects.ts"
 import type { Property } from "#properties/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { isSource, needsOf, prefixesOf, sources } from "#properties/required-events.ts"
@@ -28,7 +29,7 @@ const propertySpec = (property: Property): PropertySpec => ({
   needs: needsOf(property).map((name) => isSource(name)
     ? { name, description: sources[name], events: prefixesOf(name) }
     : { name, description: `committed ${name}`, events: [] }),
-  exemptions: (property.exemptions ?? []).map(({ atMost_ms, name }) =>
+  exemptions: [...property.exemptions ?? [], ...defectsOf(property.id)].map(({ atMost_ms, name }) =>
     ({ name, ...atMost_ms !== undefined && { atMost_ms } })),
   aliases: property.aliases ?? [], isSimulatorOnly: property.isOurs === true,
   isJudgeOnly: recordedOnly.includes(property)

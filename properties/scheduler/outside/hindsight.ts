@@ -10,7 +10,6 @@ import type { Pod } from "#model/objects/pod.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
 import { request_ms, slow, sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import { writerOf } from "#properties/history/clients.ts"
-import { assumedPodLeaked } from "#properties/known-defects.ts"
 import {
   about,
   always,
@@ -21,10 +20,10 @@ import {
   satisfied,
   type Violation
 } from "#properties/property.ts"
+import type { LateDecision } from "#properties/property/violation.ts"
 import type { Need } from "#properties/required-events.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 import { attemptedVersions, type Decision, isWaiting } from "#properties/scheduler/outside/decisions.ts"
-import { leakedPods } from "#properties/scheduler/outside/replaced-pod.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 
@@ -170,14 +169,12 @@ const isDue = ({ line }: Decision, at_ms: number, { sent_ms }: SchedulerRequests
 /** These show that time has passed, also in a cluster without Leases. */
 const ticks = ["leases.updated", "request.sent", "serverWatch.bookmarked", "phase.began"]
 
-const judgeWithHindsight = (history: History, judge: Judge["judge"], decision: Decision): Judgement => {
-  const result = judge(decision, new Hindsight(history, decision))
-  if (typeof result !== "string") return result
-  const nodes = history.now.nodes.all().map(({ metadata }) => metadata.name)
-  const leaked = leakedPods(history, nodes)
-  if (leaked.length === 0) return result
-  return typeof judge(decision, new Hindsight(history, decision, leaked)) === "string" ? result : assumedPodLeaked
-}
+const lateDecision = (history: History, judge: Judge["judge"], decision: Decision): LateDecision => ({
+  line: decision.line,
+  observedUntil_ms: decision.views.observedUntil_ms("pods"),
+  isAllowedWith: (pods) =>
+    history.justBefore(() => typeof judge(decision, new Hindsight(history, decision, pods)) !== "string")
+})
 
 /** A property that checks decisions with hindsight. */
 export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule): Always => {
@@ -189,10 +186,10 @@ export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule
       let cases = 0
       while (doubtful.length > 0 && isDue(doubtful[0]!, history.at_ms, requests)) {
         const due = doubtful.shift()!
-        const result = judgeWithHindsight(history, judge, due)
+        const result = judge(due, new Hindsight(history, due))
         if (typeof result === "string") {
           const found = `at ${(due.line.at_ms / 1_000).toFixed(1)} s, Pod ${keyOf(due.pod)} ${result}`
-          return { ...about([due.pod], found), actor: writerOf(due.line) }
+          return { ...about([due.pod], found), actor: writerOf(due.line), decision: lateDecision(history, judge, due) }
         }
         if (result === true) cases += satisfied
         else if (result !== undefined) exempted?.(result)

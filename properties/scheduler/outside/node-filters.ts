@@ -6,7 +6,6 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import type { History } from "#properties/history.ts"
-import { hostPortForgotten } from "#properties/known-defects.ts"
 import type { Checked, Property } from "#properties/property.ts"
 import {
   add,
@@ -31,7 +30,6 @@ import {
   nodeChanges,
   podChanges
 } from "#properties/scheduler/outside/decisions.ts"
-import { hasForgottenPort } from "#properties/scheduler/outside/shared-ports.ts"
 
 /** A node that is missing from every view passes. scheduler.bound-node-exists reports it. */
 const passesOnNode = ({ pod, views }: Decision, passes: (pod: Pod, node: Node) => boolean): boolean => {
@@ -122,12 +120,7 @@ export const nodeFilters: ReadonlyArray<Property> = [
     says: "the scheduler binds a pod only to a node on which its host ports are free",
     invariants: [65],
     appliesTo: usesHostPorts,
-    check: (binding, history) => {
-      const result = checkBeside(binding, history, (pod, _, others) => checkPorts(pod, others))
-      if (typeof result !== "string") return result
-      const place = { isPreemption: false, node: nodeOf(binding.pod), since_ms: binding.line.at_ms }
-      return hasForgottenPort(history, binding.pod, place) ? hostPortForgotten : result
-    }
+    check: (binding, history) => checkBeside(binding, history, (pod, _, others) => checkPorts(pod, others))
   })
 ]
 

@@ -10,7 +10,6 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { committed, type History } from "#properties/history.ts"
 import { retried_ms, slow } from "#properties/history/bounds.ts"
 import type { Commit } from "#properties/history/possible-views.ts"
-import { hostPortForgotten } from "#properties/known-defects.ts"
 import { leadsTo, type LeadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { add, fits, nodeOf, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
 import { namespaceSelector, selectsNamespaces } from "#properties/scheduler/outside/affinity.ts"
@@ -27,9 +26,7 @@ import {
 } from "#properties/scheduler/outside/decisions.ts"
 import { decisionRule, type Hindsight, type Judgement } from "#properties/scheduler/outside/hindsight.ts"
 import { checkCapacity, checkPorts } from "#properties/scheduler/outside/node-filters.ts"
-import { unlessVictimReplaced } from "#properties/scheduler/outside/replaced-victim.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
-import { hasForgottenPort } from "#properties/scheduler/outside/shared-ports.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 
 const nominationOf = ({ status }: Pod): string => status.nominatedNodeName ?? ""
@@ -59,8 +56,6 @@ const checkNomination = (history: History, nomination: Decision, hindsight: Hind
   if (result !== false) return result
   if (hadNamesake(nomination)) return recreatedPod
   if (selectsNamespaces(nomination.pod)) return namespaceSelector
-  const place = { isPreemption: true, node: name, since_ms: views.observedUntil_ms("pods") }
-  if (hasForgottenPort(history, nomination.pod, place)) return hostPortForgotten
   // The write may repeat an old nomination.
   if (hindsight?.isIncomplete === true || hindsight?.hasLostStatus(nomination.pod) === true)
     return { name: "lost-write" }
@@ -183,11 +178,7 @@ const uselessNominationsEnd: LeadsTo["make"] = (history) => {
       }
       return Math.max(0, open.size - before)
     },
-    *open() {
-      for (const [uid, obligation] of open) {
-        yield { ...obligation, exempt: unlessVictimReplaced(history, history.now.pods.known(uid)!) }
-      }
-    }
+    open: () => open.values()
   }
 }
 

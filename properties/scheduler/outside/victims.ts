@@ -10,7 +10,6 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { covers } from "#properties/controllers/disruption/disrupted-pods.ts"
 import { committed, type History, isChange } from "#properties/history.ts"
-import { hostPortForgotten } from "#properties/known-defects.ts"
 import { always, type Exemption, type Property } from "#properties/property.ts"
 import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 import { namespaceSelector } from "#properties/scheduler/outside/affinity.ts"
@@ -18,7 +17,6 @@ import { clusterChanges, ClusterView } from "#properties/scheduler/outside/clust
 import { Constraints } from "#properties/scheduler/outside/constraints.ts"
 import { type Decision, hadNamesake, recreatedPod } from "#properties/scheduler/outside/decisions.ts"
 import { decisionRule, type Hindsight, type Judgement, waitingPods } from "#properties/scheduler/outside/hindsight.ts"
-import { hasForgottenPort } from "#properties/scheduler/outside/shared-ports.ts"
 import { dependsOnNamespaces, unconfirmedFor } from "#properties/scheduler/outside/unschedulable.ts"
 import { violatingPods } from "#properties/scheduler/preemption.ts"
 
@@ -156,9 +154,6 @@ const victimRule = (id: string, says: string, check: (deletion: Deletion) => Jud
           const deletion = new Deletion(history, decision, hindsight)
           const result = check(deletion)
           if (typeof result !== "string") return result
-          const since_ms = decision.views.observedUntil_ms("pods")
-          const place = { isPreemption: true, node: nodeOf(decision.pod), since_ms }
-          if (deletion.preemptors.some((pod) => hasForgottenPort(history, pod, place))) return hostPortForgotten
           return hadNamesake(decision) ? recreatedPod : `was deleted by the scheduler, ${result}`
         }
       }

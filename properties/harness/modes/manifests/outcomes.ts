@@ -4,11 +4,11 @@ import type { Outcome } from "#properties/harness/application/trial.ts"
 import { addedCounts, plural, sumOf } from "#properties/harness/counts.ts"
 import type { Statistics } from "#properties/harness/report/report.ts"
 import { duration } from "#properties/harness/report/terminal.ts"
-import { type KnownDefect, knownDefects } from "#properties/known-defects.ts"
+import type { CountedDefect } from "#properties/harness/report/known-defects.ts"
+import { knownDefects } from "#properties/known-defects.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
-interface WorkedAround extends KnownDefect {
-  readonly count: number
+interface WorkedAround extends CountedDefect {
   readonly subjects: ReadonlyArray<string>
 }
 
@@ -20,7 +20,7 @@ export const workedAroundIn = (outcomes: ReadonlyArray<Outcome>): ReadonlyArray<
       .filter(({ reference }) => reference === defect.source)
     const subjects = [...new Set(met.map(({ subject }) => subject))]
     const says = `${defect.says}; the step deleted a pod of ${subjects.join(", ")}`
-    return met.length === 0 ? [] : [{ ...defect, says, count: met.length, subjects }]
+    return met.length === 0 ? [] : [{ name: defect.name, source: defect.source, says, count: met.length, subjects }]
   })
 
 export const statisticsOf = (outcomes: ReadonlyArray<Outcome>): Statistics => ({

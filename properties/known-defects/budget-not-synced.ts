@@ -1,14 +1,13 @@
 /**
- * The cause of the known defect budget-not-synced. For a change of a pod, Kubernetes syncs only one of the budgets that
- * cover the pod's new state, and for a change of a scale none. The simulator misses only the scales of StatefulSets
- * and ReplicationControllers.
- * Source: pkg/controller/disruption/disruption.go updatePod, getPdbForPod, v1.36.
+ * For a change of a pod, Kubernetes syncs only one of the budgets that cover the pod's new state, and for a change of a
+ * scale none. The simulator misses only the scales of StatefulSets and ReplicationControllers.
  */
 import { controllerOf } from "#model/controller.ts"
 import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { covers } from "#properties/controllers/disruption/disrupted-pods.ts"
 import type { History } from "#properties/history.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
 
 const unwatched = ["statefulsets", "replicationcontrollers"] as const
 const scalable = [...unwatched, "replicasets", "deployments"] as const
@@ -48,7 +47,7 @@ const wasScaledSince = (history: History, budget: Budget, revision: number): boo
   )
 }
 
-export const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
+const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
   const change = lastChangeOfPods(history, budget)
   if (change === undefined) return false
   if (wasScaledSince(history, budget, change.revision)) return true
@@ -57,4 +56,22 @@ export const mayHaveMissedChange = (history: History, budget: Budget): boolean =
   const others = budgets.filter(({ metadata }) => metadata.uid !== budget.metadata.uid)
   if (others.length === budgets.length) return false
   return !covers(budget, change.pod) || others.some((other) => covers(other, change.pod))
+}
+
+const cause = (finding: Finding, history: History): boolean => {
+  const budget = objectOf(finding, history, "poddisruptionbudgets")
+  if (budget === undefined || budget.status.observedGeneration !== budget.metadata.generation) return false
+  return mayHaveMissedChange(history, budget)
+}
+
+export const budgetNotSynced: KnownDefect = {
+  name: "budget-not-synced",
+  says: "a PodDisruptionBudget's status misses a new scale, a pod that leaves it, or one that has two budgets",
+  requires: "The last change scaled a controller, took a pod out of the budget, or was to a pod with two budgets",
+  source: "pkg/controller/disruption/disruption.go getPdbForPod",
+  scenario: "examples/known-defects/budget-not-synced.scenario.yaml",
+  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
+  isSimulated: true,
+  breaks: ["disruption.status-converges"],
+  cause
 }

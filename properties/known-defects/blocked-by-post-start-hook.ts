@@ -1,0 +1,51 @@
+/**
+ * The kubelet runs a postStart hook inside the sync of its pod, and handles no other container of the pod until the
+ * hook returns (startContainer in kuberuntime_container.go).
+ */
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+import type { History } from "#properties/history.ts"
+import { statusesOf } from "#properties/kubelet/facts.ts"
+import { mayNeverAnswerHook } from "#properties/kubelet/programs.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+/** True if a container has started, its program may never respond to the hook, and the kubelet has not reported it. */
+const isBlockedByHook = (history: History, pod: Pod): boolean =>
+  containersOf(pod.spec).some((container) => {
+    if (container.lifecycle?.postStart === undefined) return false
+    const run = history.part(Runs).started(pod.metadata.uid, container.name).at(-1)
+    return (
+      run !== undefined &&
+      mayNeverAnswerHook(run.program, container) &&
+      !statusesOf(pod).some(({ containerID }) => containerID === run.id)
+    )
+  })
+
+const cause = (finding: Finding, history: History): boolean => {
+  if (finding.id === "kubelet.running-status-converges" && finding.field !== "status.phase") return false
+  const pod = objectOf(finding, history, "pods")
+  return pod !== undefined && isBlockedByHook(history, pod)
+}
+
+export const blockedByHook: KnownDefect = {
+  name: "blocked-by-post-start-hook",
+  says: "a postStart hook that never returns blocks its pod's status, probes and activeDeadlineSeconds",
+  requires: "A container has started, is not yet reported, and its program may never answer the hook",
+  source: "kubernetes/kubernetes#113606",
+  scenario: "examples/known-defects/blocked-by-post-start-hook.scenario.yaml",
+  shownBy: { binaries: "No real kubelet" },
+  isSimulated: true,
+  breaks: [
+    "scheduler.scheduled-pod-runs",
+    "storage.pod-with-claims-runs",
+    "kubelet.active-deadline-enforced",
+    "kubelet.container-statuses-converge",
+    "kubelet.pod-ip-converges",
+    "kubelet.running-status-converges",
+    "kubelet.readiness-follows-probe",
+    "kubelet.liveness-failure-kills"
+  ],
+  uses: [Runs],
+  cause
+}

@@ -1,0 +1,80 @@
+/**
+ * A controller waits until it has observed the pods that it created. A new list lacks one that is already gone, and the
+ * expiry of the expectations triggers no sync.
+ */
+import { isTrue } from "#model/api-server/status-laws.ts"
+import { controllerOf } from "#model/controller.ts"
+import { isFinished } from "#model/controllers/job/laws.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { expectationsTimeout_ms } from "#model/limits/controller.ts"
+import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import { isActive, isOver } from "#model/pod/phase.ts"
+import { objectWithUid } from "#properties/event-objects.ts"
+import type { History } from "#properties/history.ts"
+import { hasOutcomeCondition, isRunningJob, mostActive } from "#properties/known-defects/causes/jobs.ts"
+import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
+
+const controllers: Readonly<Record<string, Replaceable>> = {
+  ReplicaSet: "replicaset-controller",
+  ReplicationController: "replicationcontroller-controller",
+  Job: "job-controller",
+  DaemonSet: "daemonset-controller"
+}
+
+/** True if the controller may have missed one of the owner's pods, and no pod has changed since that wait expired. */
+const awaitsMissedPod = ({ now, views }: History, { metadata }: ApiObject): boolean => {
+  const uids = [...now.pods.changedBy("owner", metadata.uid, 0)]
+  const changed_ms = Math.max(...uids.map((uid) => now.pods.versions(uid).at(-1)?.at_ms ?? 0))
+  const lastCreated = Math.max(...uids.map((uid) => now.pods.versions(uid)[0]?.seq ?? 0))
+  return uids.some((uid) => {
+    const [created] = now.pods.versions(uid)
+    // The controller has stopped waiting if it has created a pod since that one was deleted.
+    if (created === undefined || now.pods.versions(uid).at(-1)!.seq < lastCreated) return false
+    if (now.pods.get(uid) !== undefined || controllerOf(created.object!)?.uid !== metadata.uid) return false
+    return changed_ms < created.at_ms + expectationsTimeout_ms && views.mayHaveMissedObject("pods", uid)
+  })
+}
+
+/** The controller still writes the status while it waits, so only the number of pods can be wrong at quiescence. */
+const hasWrongPodCount = ({ now }: History, owner: ApiObject): boolean => {
+  const pods = now.pods.by("owner", owner.metadata.uid)
+  const active = pods.filter(isActive).length
+  if (owner.kind === "DaemonSet") return true
+  if (owner.kind !== "Job") return active !== (owner as ReplicaSet).spec.replicas
+  if (isFinished(owner) || (hasOutcomeCondition(owner) && pods.every(isOver))) return false
+  if (owner.spec.suspend === true) return active > 0 || !isTrue(owner.status.conditions, "Suspended")
+  return isRunningJob(owner) && (owner.status.active ?? 0) === active && active !== mostActive(owner)
+}
+
+const cause = ({ field, objects: [subject], obligation }: Finding, history: History): boolean => {
+  if (subject?.uid === undefined || field?.startsWith("status") === true) return false
+  const controller = controllers[subject.kind]
+  if (controller === undefined || !history.views.isExternal(controller)) return false
+  const owner = objectWithUid(history.now, subject.uid)!
+  return awaitsMissedPod(history, owner) && (obligation !== undefined || hasWrongPodCount(history, owner))
+}
+
+export const expectationsNotRetried: KnownDefect = {
+  name: "expectations-not-retried",
+  says: "a workload gets no further pods after one of them was created and deleted between two lists",
+  requires: "Between two lists one of its pods was created and deleted",
+  source: "pkg/controller/controller_utils.go SatisfiedExpectations",
+  scenario: "examples/known-defects/expectations-not-retried.scenario.yaml",
+  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
+  isSimulated: false,
+  breaks: [
+    "replica-set.desired-count-reached",
+    "replica-set.converges",
+    "replication-controller.desired-count-reached",
+    "replication-controller.converges",
+    "job.missing-pods-created",
+    "job.outcome-reported",
+    "job.converges",
+    "daemon-set.generation-observed",
+    "daemon-set.converges",
+    "cluster.workloads-converge",
+    "cluster.replicas-survive-machine-loss"
+  ],
+  cause
+}

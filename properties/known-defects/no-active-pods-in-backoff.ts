@@ -1,0 +1,78 @@
+/**
+ * While a backoff delays a missing pod, Kubernetes computes a status without active pods. The API server rejects that
+ * status if a pod is ready.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { podBackOff_ms_max } from "#model/limits/controllers/job.ts"
+import type { Job } from "#model/objects/job.ts"
+import { isActive, isOver, isReady } from "#model/pod/phase.ts"
+import { committed, type History } from "#properties/history.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
+import { podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
+import { hasOutcomeCondition, isRunningJob, mostActive } from "#properties/known-defects/causes/jobs.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+const hasFailures = ({ status }: Job): boolean =>
+  (status.failed ?? 0) + (status.uncountedTerminatedPods?.failed?.length ?? 0) > 0
+
+/** True if one of the Job's pods failed or was deleted so recently that its backoff may delay a missing pod. */
+const isInBackOff = ({ at_ms, now: { pods }, origins }: History, job: Job): boolean => {
+  const hasPolicy = job.spec.podFailurePolicy !== undefined || job.spec.backoffLimitPerIndex !== undefined
+  if (!hasFailures(job) && !hasPolicy) return false
+  const { uid } = job.metadata
+  const since_ms = at_ms - podBackOff_ms_max - sync_ms
+  // Such a pod may have been removed before the recording began.
+  if ((origins.seen_ms(uid) ?? -Infinity) >= since_ms) return true
+  return [...pods.changedBy("owner", uid, since_ms)]
+    .flatMap((pod) => pods.known(pod) ?? [])
+    .some((pod) => pod.status.phase === "Failed" || hasDeletionTimestamp(pod))
+}
+
+/** True if the Job recently lacked a pod, and the status has the other counts of that moment. */
+const wasShort = (history: History, job: Job, revision: number): boolean => {
+  const { uid } = job.metadata
+  const { ready = 0, terminating = 0 } = job.status
+  const since_ms = history.at_ms - sync_ms
+  const revisions = [...history.now.pods.changedBy("owner", uid, since_ms)]
+    .flatMap((pod) => history.now.pods.versions(pod))
+    .filter((version) => version.at_ms >= since_ms)
+    .flatMap((version) => [version.revision, version.revision - 1])
+  return [revision, ...revisions].some((recent) => {
+    const pods = history.at(recent).pods.by("owner", uid)
+    const active = pods.filter(isActive)
+    const leaving = pods.filter((pod) => !isActive(pod) && !isOver(pod))
+    return active.length < mostActive(job) && ready === active.filter(isReady).length && terminating === leaving.length
+  })
+}
+
+const endsInBackOff = (history: History, job: Job): boolean => {
+  const { uid } = job.metadata
+  if (!isRunningJob(job) || !podChangedBeforeEnd(history, "owner", uid, podBackOff_ms_max + reaction_ms)) return false
+  const pods = history.now.pods.by("owner", uid)
+  if (hasOutcomeCondition(job) && pods.every(isOver)) return false
+  const active = pods.filter(isActive)
+  const isCounted =
+    (job.status.active ?? 0) === active.length && (job.status.ready ?? 0) === active.filter(isReady).length
+  if (isCounted || active.length >= mostActive(job)) return false
+  return hasFailures(job) || pods.some((pod) => pod.status.phase === "Failed")
+}
+
+const cause = (finding: Finding, history: History): boolean => {
+  const job = objectOf(finding, history, "jobs")
+  if (job === undefined) return false
+  const write = finding.line && committed(finding.line, "jobs")
+  if (write === undefined) return endsInBackOff(history, job)
+  return (job.status.active ?? 0) === 0 && wasShort(history, job, write.revision) && isInBackOff(history, job)
+}
+
+export const noActivePodsInBackOff: KnownDefect = {
+  name: "no-active-pods-in-backoff",
+  says: "a Job reports no active pods while a backoff delays a missing one",
+  requires: "A pod is missing, and one failed within the longest backoff",
+  source: "pkg/controller/job/job_controller.go manageJob",
+  scenario: "examples/known-defects/no-active-pods-in-backoff.scenario.yaml",
+  shownBy: { binaries: "Yes" },
+  isSimulated: false,
+  breaks: ["job.status-matches-recent-pods", "job.converges"],
+  cause
+}

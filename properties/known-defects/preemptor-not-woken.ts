@@ -1,0 +1,43 @@
+/**
+ * kube-scheduler holds a preemptor back while a pod with its last victim's name exists, so it ignores the victim's
+ * removal if a namesake follows at once. The periodic flush skips a pod that is held back
+ * (movePodsToActiveOrBackoffQueue).
+ */
+import { keyOf } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import type { History } from "#properties/history.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+const isMarked = (pod: Pod | undefined): boolean =>
+  pod?.status.conditions?.some(({ reason }) => reason === "PreemptionByScheduler") === true
+
+/** True if, in the preemptor's life, a pod of its nominated node was replaced by a namesake that was then marked. */
+const hasReplacedVictim = ({ now }: History, preemptor: Pod): boolean => {
+  const node = now.pods.get(preemptor.metadata.uid)?.status.nominatedNodeName
+  if (node === undefined) return false
+  const since_ms = now.pods.first(preemptor.metadata.uid)!.at_ms
+  return [...now.pods.changedBy("node", node, since_ms)].some((uid) => {
+    const victim = now.pods.known(uid)
+    if (victim === undefined) return false
+    const removal = now.pods.versions(uid).at(-1)!
+    const namesakes = [...now.pods.history(keyOf(victim))].filter(({ seq }) => seq > removal.seq)
+    return namesakes.some(({ object }) => isMarked(object))
+  })
+}
+
+const cause = (finding: Finding, history: History): boolean => {
+  const preemptor = objectOf(finding, history, "pods")
+  return preemptor !== undefined && hasReplacedVictim(history, preemptor)
+}
+
+export const preemptorNotWoken: KnownDefect = {
+  name: "preemptor-not-woken",
+  says: "a preemptor is not woken if its victim is replaced by a namesake during the preemption",
+  requires: "A namesake replaced its victim during the preemption",
+  source: "pkg/scheduler/framework/preemption isRunningPreemption",
+  scenario: "examples/known-defects/preemptor-not-woken.scenario.yaml",
+  shownBy: { binaries: "3 of 5 seeds", controlPlane: "Scheduler 1.36.2, not 1.34.3" },
+  isSimulated: false,
+  breaks: ["scheduler.feasible-pod-scheduled", "scheduler.useless-nomination-cleared"],
+  cause
+}

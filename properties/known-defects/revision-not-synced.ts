@@ -1,0 +1,26 @@
+/** The StatefulSet controller does not watch ControllerRevisions, so the deletion of one triggers no sync. */
+import type { History } from "#properties/history.ts"
+import { viewsSinceLastSync } from "#properties/known-defects/causes/last-sync.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+const cause = (finding: Finding, history: History): boolean => {
+  const set = objectOf(finding, history, "statefulsets")
+  if (set === undefined || !history.views.isExternal("statefulset-controller")) return false
+  const key = `${set.metadata.namespace}/${set.status.updateRevision}`
+  if (history.now.controllerrevisions.named(key) !== undefined) return false
+  return viewsSinceLastSync(history, "statefulsets", set)
+    .versions("controllerrevisions", key)
+    .some((revision) => revision !== undefined)
+}
+
+export const revisionNotSynced: KnownDefect = {
+  name: "revision-not-synced",
+  says: "a StatefulSet's deleted ControllerRevision is not replaced until the StatefulSet or a pod changes",
+  requires: "The revision was deleted after the last sync",
+  source: "pkg/controller/statefulset NewStatefulSetController",
+  scenario: "examples/known-defects/revision-not-synced.scenario.yaml",
+  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
+  isSimulated: false,
+  breaks: ["stateful-set.newest-revision-matches-template"],
+  cause
+}

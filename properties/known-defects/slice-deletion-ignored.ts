@@ -1,0 +1,49 @@
+/**
+ * Kubernetes' controller syncs nothing for the deletion of a slice that it does not track (onEndpointSliceDelete): the
+ * placeholder of an earlier Service, or a slice from before it became leader.
+ */
+import { controllerOf } from "#model/controller.ts"
+import { endpointsOf, serviceKeyOf } from "#model/controllers/endpoint-slice/endpoints.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { Service } from "#model/objects/service.ts"
+import type { History } from "#properties/history.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+/** True if the last change of the Service's slices was such a deletion. */
+const hasUntrackedDeletion = ({ at_ms, holders, now, views }: History, service: Service): boolean => {
+  const { namespace, uid } = service.metadata
+  const [versions] = [...now.endpointslices.changedBy("namespace", namespace, 0)]
+    .map((one) => now.endpointslices.versions(one))
+    .filter((all) => all.some(({ object }) => object !== undefined && serviceKeyOf(object) === keyOf(service)))
+    .toSorted((a, b) => b.at(-1)!.seq - a.at(-1)!.seq)
+  const [written, deleted] = [versions?.[0], versions?.at(-1)]
+  if (written?.object === undefined || deleted?.object !== undefined) return false
+  const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
+  if (deleted!.at_ms < leads_ms) return false
+  // The Service's first sync must have found the slice in its cache.
+  if (deleted!.at_ms < views.externallyObservedUntil_ms("endpointslices", now.services.first(uid)!.at_ms)) return false
+  return controllerOf(written.object)?.uid === uid
+    ? written.at_ms < leads_ms
+    : endpointsOf(versions!.at(-2)!.object!).length === 0
+}
+
+const cause = (finding: Finding, history: History): boolean => {
+  const service = objectOf(finding, history, "services")
+  if (service === undefined) return false
+  if (finding.line === undefined) return hasUntrackedDeletion(history, service)
+  // The event at which a missed deadline is noticed may be the late repair.
+  return history.justBefore(() => hasUntrackedDeletion(history, service))
+}
+
+export const sliceDeletionIgnored: KnownDefect = {
+  name: "slice-deletion-ignored",
+  says: "a deleted EndpointSlice is not replaced if the running controller has not written it for that Service",
+  requires:
+    "The last change of its slices deleted an earlier Service's placeholder, or a slice that is older than the leader",
+  source: "pkg/controller/endpointslice/endpointslice_controller.go",
+  scenario: "examples/known-defects/slice-deletion-ignored.scenario.yaml",
+  shownBy: { binaries: "Yes" },
+  isSimulated: false,
+  breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
+  cause
+}

@@ -1,0 +1,47 @@
+/**
+ * A change of a node enqueues a DaemonSet only if a pod must be created or deleted, or its status reports a
+ * misscheduled pod. So the status can miss a NoSchedule taint, or a Node that returns to its pod.
+ */
+import { targetOf } from "#model/controllers/daemon-set/view.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { checkStatusCounts } from "#properties/controller/dependents.ts"
+import { countsOf } from "#properties/controllers/daemon-set.ts"
+import { isUpdated, runsOn } from "#properties/controllers/daemon-set/pods.ts"
+import type { History } from "#properties/history.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
+import { viewsSinceLastSync } from "#properties/known-defects/causes/last-sync.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+/** The controller creates a pod only for a node that it has observed. Returns when that name first had a Node. */
+const nodeRevisionShownBy = ({ now }: History, pod: Pod): number => {
+  const first = [...now.nodes.history(targetOf(pod) ?? "")].at(-1)
+  return first !== undefined && first.seq < now.pods.first(pod.metadata.uid)!.seq ? first.revision : 0
+}
+
+const cause = (finding: Finding, history: History): boolean => {
+  const set = objectOf(finding, history, "daemonsets")
+  if (set === undefined || finding.field !== "status" || set.status.numberMisscheduled) return false
+  const owned = history.now.pods.by("owner", set.metadata.uid)
+  const differs = (before: Node, after: Node): boolean => !equal(runsOn(set, before), runsOn(set, after))
+  const atLeast = Math.max(0, ...owned.map((pod) => nodeRevisionShownBy(history, pod)))
+  const views = viewsSinceLastSync(history, "daemonsets", set, sync_ms)
+  const isExplained = views.allow(
+    { nodes: { atLeast, differs } },
+    ({ nodes }) => checkStatusCounts(set, countsOf(set, nodes.all(), owned, isUpdated(history, set))) === undefined
+  )
+  return isExplained === true
+}
+
+export const taintNotSynced: KnownDefect = {
+  name: "taint-not-synced",
+  says: "a DaemonSet's status misses a change of a node, such as a NoSchedule taint, that needs no change of a pod",
+  requires: "The change needs no pod, and is newer than the last sync",
+  source: "pkg/controller/daemon/daemon_controller.go syncNodeUpdate",
+  scenario: "examples/known-defects/taint-not-synced.scenario.yaml",
+  shownBy: { binaries: "Yes" },
+  isSimulated: false,
+  breaks: ["daemon-set.converges"],
+  cause
+}
