@@ -58,6 +58,7 @@ import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
 import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { Taint } from "#model/objects/node.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
+import type { NodeLimits } from "#model/events/node-limits.ts"
 
 export interface WorkerConfig {
   readonly name: string
@@ -97,6 +98,7 @@ export interface Topology {
   readonly endpointsPerSlice_max?: number
   /** Overrides the number of terminated pods above which the pod garbage collector deletes them. */
   readonly terminatedPods_max?: number
+  readonly nodeLimits?: NodeLimits
   /** Overrides each controller's client QPS and burst. */
   readonly controllerRequests_per_s?: number
   /** Overrides the time between two renewals of a node's Lease, and with it the node monitor's grace period. */
@@ -293,11 +295,12 @@ const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd
 
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, programs, replaced, rig }: Topology
+  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, nodeLimits, programs, replaced, rig }: Topology
 ): void => {
   const isOfCloud = cloud !== undefined
   world.addMachine({
     name, role: "worker", hasStorage, isVirtual: isOfCloud, capacity: { pods: "110", ...capacity },
+    volumes_max: nodeLimits?.volumesPerNode_max,
     labels: { ...(programs === undefined ? {} : platformLabels), ...labels,
       ...(zone === "" ? {} : { "topology.kubernetes.io/zone": zone }),
       "kubernetes.io/hostname": name },
@@ -312,7 +315,9 @@ const addWorker = (
   const hasExternalAttacher =
     componentsIn(replaced).flatMap(partsOf).includes("persistentvolume-attach-detach-controller")
   const heartbeats = heartbeatsEvery(nodeHeartbeat_s)
-  const agent = kubelet.program({ node: name, programs, heartbeats, hasExternalAttacher }, parts.kubelet)
+  const evictionSoft_bytes = nodeLimits?.evictionSoft_bytes
+  const agent =
+    kubelet.program({ node: name, programs, heartbeats, hasExternalAttacher, evictionSoft_bytes }, parts.kubelet)
   world.addProcess({ name: `kubelet/${name}`, machine: name,
     program: events === true ? withEvents("kubelet", agent) : agent })
   if (disabled.includes("kube-proxy")) return

@@ -97,7 +97,8 @@ const connect = (
 }
 
 const run = (
-  parts: Parts, programs: ProgramRules | undefined, heartbeats: Heartbeats, hasExternalAttacher: boolean
+  parts: Parts, programs: ProgramRules | undefined, heartbeats: Heartbeats, hasExternalAttacher: boolean,
+  soft_bytes: number | undefined
 ) => Effect.gen(function*() {
   const [process, machine, journal, draws] = [yield* Process, yield* Machine, yield* Journal, yield* Draws]
   const api = yield* client.Client
@@ -112,7 +113,7 @@ const run = (
   const { ip } = yield* NodeNetwork
   const images = new ImageCollector(process, runtime, programs !== undefined)
   const nodeVolumes = parts.mounts(yield* NodeVolumes)
-  const evictions = new Evictions({ process, machine, journal, images, volumes: nodeVolumes })
+  const evictions = new Evictions({ process, machine, journal, images, volumes: nodeVolumes, soft_bytes })
   const agent = new NodeAgent({ process, machine, ip, draws, client: api, journal, problem, hasPods: () => isReady,
     heartbeats, hasExternalAttacher, images: () => images.listed,
     pressures: () => evictions.pressures })
@@ -173,14 +174,14 @@ const run = (
 })
 
 export const program = (
-  { hasExternalAttacher = false, heartbeats = heartbeatsEvery(), programs }: {
+  { evictionSoft_bytes, hasExternalAttacher = false, heartbeats = heartbeatsEvery(), programs }: {
     readonly node?: string; readonly programs?: ProgramRules | undefined; readonly heartbeats?: Heartbeats
-    readonly hasExternalAttacher?: boolean
+    readonly hasExternalAttacher?: boolean; readonly evictionSoft_bytes?: number | undefined
   } = {},
   replaced: Partial<Parts> = {}
 ): Effect.Effect<never, never, Process | Network | NodeNetwork | NodeVolumes | Disk | Machine | Draws | Journal> =>
   Effect.gen(function*() {
     const api = yield* client.make("kubelet")
-    const running = run({ ...defaultParts, ...replaced }, programs, heartbeats, hasExternalAttacher)
+    const running = run({ ...defaultParts, ...replaced }, programs, heartbeats, hasExternalAttacher, evictionSoft_bytes)
     return yield* Effect.provideService(running, client.Client, api)
   })

@@ -30,6 +30,7 @@ import { Processes } from "#properties/history/processes.ts"
 import { Requests } from "#properties/history/requests.ts"
 import { Store, type Stored } from "#properties/history/store.ts"
 import { Programs } from "#properties/history/programs.ts"
+import { lowNodeLimits, type NodeLimits } from "#model/events/node-limits.ts"
 
 /** A committed change to an object of that kind, or its initial observation at the start of an external trace. */
 export type Committed<R extends AnyResource> = Created<R> | Seen<R> | Updated<R> | Deleted<R>
@@ -101,6 +102,7 @@ export class History {
   heartbeats: Heartbeats = heartbeatsEvery()
   /** The Unix time at which `at_ms` is 0. */
   epoch_ms = epoch_ms
+  nodeLimits: NodeLimits = lowNodeLimits
 
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
   end_ms: number | undefined = undefined
@@ -168,6 +170,7 @@ export class History {
     if (this.#heard++ === 0 && line.event.type === "run.started") {
       const { nodeHeartbeat_s, terminatedPods_max } = line.event
       this.epoch_ms = line.event.epoch_ms ?? epoch_ms
+      this.nodeLimits = line.event.nodeLimits ?? lowNodeLimits
       if (terminatedPods_max !== undefined) this.limits = { ...this.limits, terminatedPods_max }
       if (nodeHeartbeat_s !== undefined) {
         this.heartbeats = heartbeatsEvery(nodeHeartbeat_s)

@@ -38,6 +38,7 @@ interface Dependencies {
   readonly machine: Machine["Service"]
   readonly journal: Journal["Service"]
   readonly images: ImageCollector
+  readonly soft_bytes?: number | undefined
   readonly volumes: NodeVolumes["Service"]
 }
 
@@ -122,13 +123,13 @@ export class Evictions {
   }
 
   #level(resource: Resource): "hard" | "soft" | undefined {
-    const { machine } = this.#on
+    const { machine, soft_bytes = limits.evictionSoft_bytes } = this.#on
     const injected = machine.pressure()[resource]
     if (resource !== "memory") return injected
     let free_bytes = amount("memory", machine.capacity["memory"] ?? "0")
     for (const bytes of machine.memoryByPod().values()) free_bytes -= bytes
     return free_bytes < limits.evictionHard_bytes ? "hard" : injected
-      ?? (free_bytes < limits.evictionSoft_bytes ? "soft" : undefined)
+      ?? (free_bytes < soft_bytes ? "soft" : undefined)
   }
 
   #observe(resource: Resource): void {

@@ -32,6 +32,7 @@ export interface MachineConfig {
   readonly isVirtual?: boolean
   /** Whether the machine has the network storage driver. */
   readonly hasStorage?: boolean
+  readonly volumes_max?: number | undefined
   /** The offset of the machine's wall clock from simulated time at the start of the run, in ms. */
   readonly skew_ms?: number
 }

@@ -9,7 +9,7 @@ import type { EventOf } from "#model/events.ts"
 
 export interface ProcessHost {
   readonly name: string
-  readonly config: { readonly hasStorage?: boolean }
+  readonly config: { readonly hasStorage?: boolean; readonly volumes_max?: number | undefined }
   readonly serves: boolean
   readonly monotonic_ms: number
   readonly clock: MachineClock

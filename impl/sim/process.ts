@@ -224,7 +224,8 @@ export class SimProcess {
       Context.add(Draws, world.draws),
       Context.add(Network, world.network.port(this.#address, scheduler)),
       Context.add(NodeNetwork, machine.nodeNetwork.port(scheduler)),
-      Context.add(NodeVolumes, world.storage.nodePort(machine.name, machine.config.hasStorage === true, scheduler)),
+      Context.add(NodeVolumes, world.storage.nodePort(
+        machine.name, machine.config.hasStorage === true, scheduler, machine.config.volumes_max)),
       Context.add(Storage, world.storage.port(scheduler)),
       Context.add(Disk, machine.disk.port(scheduler)),
       Context.add(Machine, machine.port(name, scheduler)),

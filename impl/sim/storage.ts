@@ -56,9 +56,11 @@ export class SimStorage {
   }
 
   /** The NodeVolumes port of a machine's kernel. */
-  nodePort(machine: string, hasDriver: boolean, owner: ProcessScheduler): NodeVolumes["Service"] {
+  nodePort(
+    machine: string, hasDriver: boolean, owner: ProcessScheduler, volumes_max = limits.volumesPerNode_max
+  ): NodeVolumes["Service"] {
     return {
-      limit: hasDriver ? limits.volumesPerNode_max : undefined,
+      limit: hasDriver ? volumes_max : undefined,
       mount: (mount) => Effect.flatMap(this.#mountTime(machine, mount.handle, owner), () => {
         const failed = this.#mount(machine, mount)
         return failed === undefined ? Effect.void : Effect.fail(failed)

@@ -5,6 +5,7 @@ import { groupOptions } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 import { replacedValues } from "#model/events/replaceable.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
+import { NodeLimits } from "#model/events/node-limits.ts"
 
 const Cloud = Schema.Struct({
   groups: Schema.Array(Schema.Struct({
@@ -39,6 +40,8 @@ export const RunEvent = [
     disabled: Schema.optionalKey(Schema.Array(Schema.Literals(optionalComponents))),
     /** --max-endpoints-per-slice, if it is not the default. */
     endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
+    /** The limits of the nodes, if they are not those of generated runs. */
+    nodeLimits: Schema.optionalKey(NodeLimits),
     /** --terminated-pod-gc-threshold of the controller-managers, if it is not the default. */
     terminatedPods_max: Schema.optionalKey(Schema.Number),
     /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */

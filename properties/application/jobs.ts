@@ -16,6 +16,7 @@ import {
 import { type ApplicationState, restartsOf } from "#properties/application/state.ts"
 import { refOfText } from "#properties/object-ref.ts"
 import { nameOf } from "#properties/property/declaration.ts"
+import { refusingObject } from "#properties/application/causes.ts"
 
 type Job = Objects["jobs"]
 
@@ -34,7 +35,11 @@ const whyUnfinished = (job: Job, state: ApplicationState): Problem | undefined =
   const pod = state.podsOf(job).find((candidate) => !isOver(candidate))
   if (pod === undefined) {
     const cause = state.creationFailure(job)
-    return { subject: nameOf(root), message: cause === undefined ? lead : `${lead}; ${cause}` }
+    return {
+      subject: nameOf(root),
+      message: cause === undefined ? lead : `${lead}; ${cause}`,
+      ...refusingObject(cause, state)
+    }
   }
   const index = runningContainer(pod, state)
   if (index < 0) return podProblem(pod, state, `${lead}; `)

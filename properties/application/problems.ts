@@ -10,8 +10,10 @@ import { stable_ms } from "#properties/application/timing.ts"
 import { refOfText } from "#properties/object-ref.ts"
 import type { Violation } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
+import { isPortOf } from "#properties/application/requests/routes.ts"
+import { absentReference, type Cause, refusingObject } from "#properties/application/causes.ts"
 
-export interface Problem {
+export interface Problem extends Cause {
   /** The object of a manifest that it concerns: "Deployment shop/web". */
   readonly subject: string
   readonly message: string
@@ -38,7 +40,7 @@ export const podProblem = (pod: Pod, state: ApplicationState, lead = ""): Proble
   const root = state.rootOf(pod)
   const { field, text } = reasonOf(pod, state)
   return { subject: nameOf(root), message: `${lead}pod ${pod.metadata.name} ${text}`,
-    field: field && `${podSpecPath(root)}.${field}` }
+    field: field && `${podSpecPath(root)}.${field}`, ...absentReference(pod, text) }
 }
 
 /** A rollout to an image that a step set and that cannot be pulled need not finish. */
@@ -97,7 +99,7 @@ export const shortfall = (workload: Workload, state: ApplicationState, lead: str
   const field = /PriorityClass/.test(failure ?? "") ? "priorityClassName"
     : /service ?account/i.test(failure ?? "") ? "serviceAccountName" : undefined
   return { subject: nameOf(workload), field: field && `spec.template.spec.${field}`,
-    message: failure === undefined ? lead : `${lead}; ${failure}` }
+    message: failure === undefined ? lead : `${lead}; ${failure}`, ...refusingObject(failure, state) }
 }
 
 const isChecked = (workload: Workload, state: ApplicationState): boolean =>
@@ -180,8 +182,11 @@ export const emptyServices = (now: Now): Findings => now.state.all("services").f
     .filter(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready === true))
   if (slices.length === 0) return { subject, message: "it has no ready endpoint", dependsOn: backends.map(nameOf) }
   const ports = service.spec.ports ?? []
-  const index = ports.findIndex(({ name = "" }) =>
-    !slices.some((slice) => slice.ports?.some((port) => (port.name ?? "") === name)))
+  // The clients of a headless Service choose their port themselves.
+  const routes = now.state.network.routesTo(`${service.metadata.namespace}/${service.metadata.name}`)
+  const index = ports.findIndex((own) =>
+    (service.spec.clusterIP !== "None" || routes.some((route) => isPortOf(route, own)))
+    && !slices.some((slice) => slice.ports?.some((port) => (port.name ?? "") === (own.name ?? ""))))
   return index < 0 ? [undefined] : { subject, field: `spec.ports[${index}].targetPort`,
     message: `port ${ports[index]!.port} has no endpoint: no pod has a port named ${ports[index]!.targetPort}` }
 })

@@ -5,7 +5,7 @@
 import { groupBy } from "#properties/group-by.ts"
 import { baselineOf } from "#properties/harness/application/baseline.ts"
 import { type Counterexample, counterexamplesOf } from "#properties/harness/application/counterexample.ts"
-import { keyOf, type Plan, type Ran, type Sighting } from "#properties/harness/application/plan.ts"
+import { causeOf, keyOf, type Plan, type Ran, type Sighting } from "#properties/harness/application/plan.ts"
 import { resilienceOf, type Row } from "#properties/harness/application/resilience.ts"
 import {
   type Baseline,
@@ -33,8 +33,10 @@ export interface Result extends Pick<Stages, "unfinished"> {
 
 const findings_max = 5
 
-const distinct = (sightings: ReadonlyArray<Sighting>): ReadonlyArray<Sighting> =>
-  [...groupBy(sightings, keyOf).values()].map(([first]) => first!)
+const distinct = (
+  sightings: ReadonlyArray<Sighting>,
+  key: (sighting: Sighting) => string = keyOf
+): ReadonlyArray<Sighting> => [...groupBy(sightings, key).values()].map(([first]) => first!)
 
 const deployOldVersion = async (plan: Plan, stop: AbortSignal): Promise<Baseline | undefined> => {
   if (plan.upgrade === undefined) return undefined
@@ -53,9 +55,10 @@ export const checkApplication = async (plan: Plan): Promise<Result> => {
   const runs = runsOf(stages)
   const isRefused = stages.deployed.outcome.rejections.length > 0
   const sightings = isRefused ? [] : runs.flatMap((ran) => ran.sightings)
-  const failures = distinct(sightings.filter(({ isAllowed }) => !isAllowed)).toSorted(
+  const sorted = distinct(sightings.filter(({ isAllowed }) => !isAllowed)).toSorted(
     (a, b) => Number(a.isExisting === true) - Number(b.isExisting === true)
   )
+  const failures = distinct(sorted, (sighting) => causeOf(sighting) ?? keyOf(sighting))
   const shown = plan.failFast === true ? 1 : findings_max
   return {
     findings: await counterexamplesOf(failures.slice(0, shown), plan),

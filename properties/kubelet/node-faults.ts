@@ -1,7 +1,7 @@
 /** A part of the history: the faults that were injected into each machine, and the states of its disk. */
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
-import { evictionHard_bytes, evictionSoft_bytes } from "#model/limits/kubelet.ts"
+import { evictionHard_bytes } from "#model/limits/kubelet.ts"
 import { lasting, machinesOf } from "#properties/faults.ts"
 import type { History } from "#properties/history.ts"
 import { slow } from "#properties/history/bounds.ts"
@@ -88,5 +88,6 @@ export const levelOf = (history: History, machine: string, resource: Resource, c
   if (capacity === undefined) return undefined
   const free = resource === "memory" ? capacity - usedBytes(history.part(Runs).memoryUsers(machine), clock_ms)
     : Infinity
-  return free < evictionHard_bytes ? "hard" : injected ?? (free < evictionSoft_bytes ? "soft" : "none")
+  return free < evictionHard_bytes ? "hard"
+    : injected ?? (free < history.nodeLimits.evictionSoft_bytes ? "soft" : "none")
 }

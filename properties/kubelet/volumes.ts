@@ -4,7 +4,7 @@
  * pkg/kubelet/volumemanager; pkg/volume/csi/nodeinfomanager.
  */
 import type { Line } from "#model/events.ts"
-import { attachWait_ms, volumesPerNode_max } from "#model/limits/storage.ts"
+import { attachWait_ms } from "#model/limits/storage.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -127,6 +127,7 @@ const publishesVolumeLimit = eventually("kubelet.csi-node-limit-published",
       holds: () => {
         const names = history.now.nodes.all().map(({ metadata }) => metadata.name)
           .filter((name) => hasVolumes && isNodeReady(history, name) && isRunning(history, `kubelet/${name}`))
+        const { volumesPerNode_max } = history.nodeLimits
         for (const name of names) {
           const count = history.now.csinodes.named(name)?.spec.drivers
             .find((one) => one.name === driver && one.nodeID === name)?.allocatable?.count

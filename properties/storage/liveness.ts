@@ -6,7 +6,7 @@ import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import { hasClaims, isUsedBy } from "#model/controllers/volume-protection.ts"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
-import { driverRetry_ms_max, storageTimeout_ms, volumesPerNode_max } from "#model/limits/storage.ts"
+import { driverRetry_ms_max, storageTimeout_ms } from "#model/limits/storage.ts"
 import { unmountTimeout_ms } from "#model/limits/controllers/attach-detach.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -54,11 +54,13 @@ class Since {
 class Claimers {
   readonly #now: History["now"]
   readonly #bound: Bound
+  readonly #history: History
   readonly pods = new Map<string, Pod>()
 
   constructor(history: History) {
     this.#now = history.now
     this.#bound = new Bound(history)
+    this.#history = history
   }
 
   onEvent(line: Line): void {
@@ -120,7 +122,7 @@ class Claimers {
         (other.spec.priority ?? 0) >= (pod.spec.priority ?? 0)
       if (nodeOf(other) === node || isNominated) for (const key of claimsOf(other)) claims.add(key)
     }
-    return claims.size <= volumesPerNode_max
+    return claims.size <= this.#history.nodeLimits.volumesPerNode_max
   }
   shouldRun(pod: Pod): boolean {
     if (hasDeletionTimestamp(pod) || isOver(pod) || pod.status.phase !== "Pending" || !this.#canHave(pod)) return false

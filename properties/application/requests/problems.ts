@@ -79,6 +79,7 @@ export const silentWebhooks = (now: Now): Findings => {
         subject,
         field,
         dependsOn: behind(service, now),
+        cause: `Service ${service}`,
         message: `the API server refuses every request that webhook "${name}" matches: ${cause}`
       }
     })

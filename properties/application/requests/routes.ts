@@ -1,6 +1,6 @@
 /**
  * The Service ports to which an Ingress or an HTTPRoute sends requests.
- * Deviates: No ingress or gateway controller runs. Every backend of a route gets requests, whatever its class, hosts,
+ * Deviates: No ingress or gateway controller runs. Every backend of a route gets requests, whatever its class,
  * paths, filters and TLS settings are.
  */
 import { selects } from "#model/objects/label-selector.ts"
@@ -39,6 +39,8 @@ interface Reference {
 interface Listener {
   readonly name?: string
   readonly port?: number
+  readonly protocol?: string
+  readonly hostname?: string
   readonly allowedRoutes?: { readonly namespaces?: { readonly from?: string; readonly selector?: LabelSelector } }
 }
 
@@ -106,6 +108,23 @@ export const isGranted = ({ route, service }: RouteBackend, all: ReadonlyArray<R
   )
 }
 
+/** A protocol with a domain prefix is an implementation's own, and may carry any kind of route. */
+const takesKind = ({ allowedRoutes, protocol = "HTTP" }: Listener, route: RoutingObject): boolean => {
+  const kinds = listAt(allowedRoutes, "kinds")
+  if (kinds.length > 0 && !kinds.some(({ kind }) => kind === route.kind)) return false
+  return !["TCP", "UDP", "TLS"].includes(protocol)
+}
+
+const coversHostname = (pattern: string, hostname: string): boolean =>
+  pattern === hostname || (pattern.startsWith("*.") && hostname.endsWith(pattern.slice(1)))
+
+/** Source: Gateway API v1, the field hostnames of HTTPRouteSpec. */
+const sharesHostname = ({ hostname }: Listener, route: RoutingObject): boolean => {
+  const hostnames = listAt<unknown>(route.spec, "hostnames").map(String)
+  if (!hostname || hostnames.length === 0) return true
+  return hostnames.some((own) => coversHostname(String(hostname), own) || coversHostname(own, String(hostname)))
+}
+
 /** False if no listener of the route's Gateways accepts it. A Gateway that is not stored is assumed to. */
 export const isAttached = (
   route: RoutingObject,
@@ -121,7 +140,9 @@ export const isAttached = (
         ({ kind, metadata }) => kind === "Gateway" && metadata.namespace === namespace && metadata.name === parent.name
       )
       if (gateway === undefined || (parent.kind ?? "Gateway") !== "Gateway") return true
-      return listAt<Listener>(gateway.spec, "listeners").some(({ allowedRoutes, name, port }) => {
+      return listAt<Listener>(gateway.spec, "listeners").some((listener) => {
+        const { allowedRoutes, name, port } = listener
+        if (!takesKind(listener, route) || !sharesHostname(listener, route)) return false
         if ((parent.sectionName ?? name) !== name || (parent.port ?? port) !== port) return false
         const { from, selector } = allowedRoutes?.namespaces ?? {}
         if (from !== "Selector") return from === "All" || namespace === route.metadata.namespace

@@ -5,11 +5,20 @@
 import type { ScriptObject, Step, Warning } from "#model/events/steps.ts"
 import { groupBy } from "#properties/group-by.ts"
 import type { Trial } from "#properties/harness/application/plan.ts"
-import { numberAt, rollable, targetOf, templateOf } from "#properties/harness/application/objects.ts"
+import {
+  numberAt,
+  resourceOf,
+  rollable,
+  targetOf,
+  templateOf,
+  valuesAt
+} from "#properties/harness/application/objects.ts"
 import type { Requirements } from "#properties/harness/application/flags.ts"
-import type { Placed } from "#properties/harness/application/trial.ts"
+import type { Outcome, Placed } from "#properties/harness/application/trial.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import type { Application } from "#properties/harness/application/prepare.ts"
+import { hookOf, recreation, waveOf } from "#properties/harness/read/manifests/hooks.ts"
 
 export const isUpdatedOnDelete = (workload: ScriptObject): boolean =>
   fieldOf(workload, "spec.updateStrategy.type") === "OnDelete"
@@ -21,14 +30,51 @@ export const replacementOf = (workload: ScriptObject): ReadonlyArray<Step> => {
   return isUpdatedOnDelete(workload) ? [restart, { type: "deletePod", target }] : [restart]
 }
 
+const nodesOf = (subject: string, placement: ReadonlyArray<Placed>): ReadonlyArray<string> =>
+  placement.find((placed) => placed.subject === subject)?.nodes ?? []
+
 /** The claims that the object's pods mount by name, as "<namespace>/<name>". */
 const claimsOf = (object: ScriptObject): ReadonlyArray<string> =>
   (templateOf(object)?.template.spec?.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) =>
     claim ? `${object.metadata.namespace}/${claim.claimName}` : []
   )
 
-const sharesClaim = (a: ScriptObject, b: ScriptObject): boolean =>
-  claimsOf(a).some((claim) => claimsOf(b).includes(claim))
+/** The claims of a StatefulSet's first pod. */
+const templatedClaimsOf = (object: ScriptObject): ReadonlyArray<string> =>
+  valuesAt(object, "spec.volumeClaimTemplates.metadata.name").map(
+    ({ value }) => `${object.metadata.namespace}/${String(value)}-${object.metadata.name}-0`
+  )
+
+const sharesClaim = (owner: ScriptObject, other: ScriptObject): boolean =>
+  [...claimsOf(owner), ...templatedClaimsOf(owner)].some((claim) => claimsOf(other).includes(claim))
+
+/** False for a Job that ends before the workload is created. */
+const runsBeside = (job: ScriptObject, workload: ScriptObject): boolean =>
+  hookOf(job)?.events.some((event) => /upgrade|post-install|Sync/.test(event)) ?? waveOf(job) >= waveOf(workload)
+
+/** The step that runs a Job or a CronJob once more. */
+const rerunOf = (job: ScriptObject): Step => {
+  if (job.kind === "CronJob") return { type: "trigger", target: targetOf(job) }
+  const metadata = { name: job.metadata.name, namespace: job.metadata.namespace!, annotations: recreation }
+  return { type: "apply", objects: [{ ...job, metadata }] }
+}
+
+/** One trial for each Job or CronJob that shares a claim with a running pod. It runs on another node if one fits. */
+const jobTrials = (
+  objects: ReadonlyArray<ScriptObject>,
+  placement: ReadonlyArray<Placed>,
+  seed: number
+): ReadonlyArray<Trial> =>
+  objects
+    .filter((job) => resourceOf(job) === "jobs" || resourceOf(job) === "cronjobs")
+    .flatMap((job): ReadonlyArray<Trial> => {
+      const owners = rollable(objects).filter((workload) => sharesClaim(workload, job) && runsBeside(job, workload))
+      const nodes = new Set(owners.flatMap((owner) => nodesOf(subjectOf(owner), placement)))
+      if (nodes.size === 0) return []
+      const avoided = [...nodes].map((node): Step => ({ type: "avoid", node }))
+      const steps: ReadonlyArray<Step> = [...avoided, rerunOf(job), { type: "settle" }]
+      return [{ condition: "rollout", name: `job-elsewhere-${job.metadata.name}`, steps, seed }]
+    })
 
 /** The workloads that mount a claim by name, by the node of their first pod. */
 export const claimUsersByNode = (
@@ -45,13 +91,9 @@ export const placementTrials = (
   objects: ReadonlyArray<ScriptObject>,
   placement: ReadonlyArray<Placed>,
   seed: number
-): ReadonlyArray<Trial> =>
-  [...claimUsersByNode(objects, placement)].map(([node, users]) => {
+): ReadonlyArray<Trial> => {
+  const moves = [...claimUsersByNode(objects, placement)].map(([node, users]): Trial => {
     const steps: Array<Step> = [{ type: "avoid", node }]
-    for (const object of objects) {
-      if (object.kind !== "CronJob" || !users.some((user) => sharesClaim(user, object))) continue
-      steps.push({ type: "trigger", target: targetOf(object) }, { type: "settle" })
-    }
     // If all users of a claim moved together, they could meet again on the other node.
     const moved = users.filter((user, index) => !users.slice(0, index).some((other) => sharesClaim(user, other)))
     for (const workload of moved) {
@@ -61,8 +103,43 @@ export const placementTrials = (
       if (movesTogether) steps.push({ type: "deletePod", target: targetOf(workload) })
       else steps.push(...replacementOf(workload))
     }
-    return { condition: "rollout", name: `rollout-off-${node}`, steps: [...steps, { type: "settle" }], seed }
+    const name = `rollout-off-${node}`
+    return {
+      condition: "rollout",
+      name,
+      steps: [...steps, { type: "settle" }],
+      seed,
+      moves: { node, workloads: moved }
+    }
   })
+  return [...moves, ...jobTrials(objects, placement, seed)]
+}
+
+/** True if the manifests or the cluster leave the workload's pod no other node. */
+const isPinned = (workload: ScriptObject, node: string, { objects, topology }: Application): boolean => {
+  const { affinity, nodeName, nodeSelector } = templateOf(workload)!.template.spec!
+  const constraints = JSON.stringify([nodeSelector, affinity?.nodeAffinity])
+  if (nodeName || affinity?.podAffinity || /kubernetes\.io\/hostname|metadata\.name/.test(constraints)) return true
+  if (numberAt(workload, "spec.updateStrategy.rollingUpdate.partition", 0) > 0) return true
+  if (objects.some((object) => object.kind === "PersistentVolume" && fieldOf(object, "spec.nodeAffinity"))) return true
+  const own = topology.workers.find(({ name }) => name === node)
+  return !topology.workers.some((other) => other !== own && other.zone === own?.zone && !other.taints?.length)
+}
+
+/** Adds to the outcome of a trial that was to move pods, if they stayed on their node. */
+export const withUnmoved = (outcome: Outcome, { moves }: Trial, application: Application): Outcome => {
+  if (moves === undefined || outcome.violations.length > 0 || outcome.isStopped) return outcome
+  const undecided = [...outcome.undecided]
+  const notChecked: Array<string> = []
+  for (const workload of moves.workloads) {
+    const nodes = nodesOf(subjectOf(workload), outcome.placement)
+    if (nodes.some((node) => node !== moves.node)) continue
+    const lead = `a rollout of ${subjectOf(workload)} to another node`
+    if (isPinned(workload, moves.node, application)) notChecked.push(`${lead}: it can run only on ${moves.node}`)
+    else undecided.push(`${lead} did not take place, because only ${moves.node} had room for its pod; see --cluster`)
+  }
+  return { ...outcome, undecided, notChecked }
+}
 
 const asksForSpread = (workload: ScriptObject): boolean => {
   const { affinity, containers, topologySpreadConstraints } = templateOf(workload)!.template.spec!

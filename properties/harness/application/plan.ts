@@ -27,6 +27,8 @@ export interface Trial {
   readonly name: string
   readonly steps: ReadonlyArray<Step>
   readonly seed: number
+  /** The workloads whose pods must leave the node, or the trial shows nothing. */
+  readonly moves?: { readonly node: string; readonly workloads: ReadonlyArray<ScriptObject> }
 }
 
 export interface Upgrade {
@@ -84,6 +86,12 @@ export interface Ran {
 /** Violations with the same key are one finding. */
 export const keyOf = ({ broken, subject }: Violation): string =>
   `${broken.id} ${broken.id.startsWith("app.") ? subject : ""}`
+
+/** The absent object or the webhook that explains the violation. Violations with the same cause are one finding. */
+export const causeOf = ({ broken, outcome, subject }: Violation & Pick<Sighting, "outcome">): string | undefined => {
+  if (broken.kind !== "liveness") return undefined
+  return outcome.problems.find((problem) => problem.subject === subject && problem.cause !== undefined)?.cause
+}
 
 /** Those of the violations that a run can be told to accept. */
 export const acceptable = (violations: ReadonlyArray<Violation>): ReadonlyArray<Accepted> =>

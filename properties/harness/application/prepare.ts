@@ -153,10 +153,12 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
       return { ...manifest, object: placed(manifest.object, location?.namespaced ?? true, namespace) }
     })
   let manifests = withoutDuplicates(deployed, (warning) => warnings.push(warning))
+  const written = manifests
   if (!hasControllers) manifests = withCustomWorkloads(manifests, cluster.customResources, (note) => notes.push(note))
   manifests = withPreexisting(manifests)
   manifests.forEach(checkAnnotations)
 
+  const replaced = written.filter(({ object }, index) => object.kind !== manifests[index]!.object.kind)
   const served = manifests.filter(({ object }) => locationOf(object) !== undefined)
   const unserved = manifests.filter(({ object }) => locationOf(object) === undefined)
   const all = [...objectsOf(manifests), ...later]
@@ -172,12 +174,12 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
   const moved = objectsOf(given).filter((object) => inServiceRange(object) !== object)
   return {
     application: { topology, uncheckedServices, objects },
-    sources: new Map([...unserved, ...served].map((manifest) => [subjectOf(manifest.object), manifest])),
+    sources: new Map([...replaced, ...unserved, ...served].map((manifest) => [subjectOf(manifest.object), manifest])),
     waivers: manifests.flatMap((manifest) => annotatedWaivers(subjectOf(manifest.object), manifest)),
     warnings: [
       ...warnings,
       ...supplied.warnings,
-      ...referenceWarnings(all),
+      ...referenceWarnings([...objectsOf(replaced), ...all]),
       ...programWarnings(topology.programs ?? [], all, laterImages),
       ...all.flatMap((object) => requestWarnings(object, cluster)),
       ...grownFor.map((workload) => nodeCountWarning(workload, topology.workers.length))

@@ -3,7 +3,7 @@ import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import type { selects } from "#model/objects/label-selector.ts"
 import { imageSettings, type ProgramRules } from "#model/objects/programs/settings.ts"
 import { labelTexts } from "#properties/expectations/matches.ts"
-import { templateOf, unlessMalformed } from "#properties/harness/application/objects.ts"
+import { templateOf, unlessMalformed, valuesAt } from "#properties/harness/application/objects.ts"
 import {
   isCustomObject,
   type Labels,
@@ -25,7 +25,7 @@ const containersOf = (workload: ScriptObject) => {
 }
 
 const autoscalerTarget: Check = (autoscaler, all) => {
-  const { kind, name } = fieldOf(autoscaler, "spec.scaleTargetRef") as { kind: string; name: string }
+  const { kind = "Deployment", name } = fieldOf(autoscaler, "spec.scaleTargetRef") as { kind?: string; name: string }
   const target = subjectOf({ kind, metadata: { ...autoscaler.metadata, name } })
   if (all.some((object) => subjectOf(object) === target)) return []
   const workloads = all.filter((object) => templateOf(object) !== undefined).map(subjectOf)
@@ -52,14 +52,19 @@ const budgetSelector: Check = (budget, all) => {
 const targetPorts = (service: ScriptObject, backends: Objects): ReturnType<Check> => {
   const declared = backends.flatMap(containersOf).flatMap(({ ports }) => ports ?? [])
   const numbers = [...new Set(declared.map(({ containerPort }) => containerPort))]
-  if (numbers.length === 0) return []
+  const isHeadless = fieldOf(service, "spec.clusterIP") === "None"
   const ports = fieldOf(service, "spec.ports") as ReadonlyArray<{ port: number; targetPort?: unknown }> | undefined
   return (ports ?? []).flatMap(({ port, targetPort }, index) => {
     // A headless Service forwards nothing, and often has a port only as a placeholder.
-    const target = targetPort || (fieldOf(service, "spec.clusterIP") === "None" ? undefined : port)
-    if (typeof target !== "number" || numbers.includes(target)) return []
+    const target = targetPort || (isHeadless ? undefined : port)
+    const field = `spec.ports[${index}].targetPort`
+    if (isHeadless && typeof target === "string" && !declared.some(({ name }) => name === target)) {
+      const message = `port ${port} gets no DNS record, because no pod has a port named ${target}`
+      return [{ id: "manifest.target-port", field, message }]
+    }
+    if (typeof target !== "number" || numbers.length === 0 || numbers.includes(target)) return []
     const message = `its target port is ${target}, but its pods declare only ${numbers.join(", ")}`
-    return [{ id: "manifest.target-port", field: `spec.ports[${index}].targetPort`, message }]
+    return [{ id: "manifest.target-port", field, message }]
   })
 }
 
@@ -73,16 +78,66 @@ const serviceBackends: Check = (service, all) => {
   return [{ id: "manifest.service-selector", field: "spec.selector", message }]
 }
 
+const probeHandlers = ["startupProbe", "readinessProbe", "livenessProbe"].flatMap((probe) =>
+  ["httpGet", "tcpSocket", "grpc"].map((handler) => `${probe}.${handler}`)
+)
+
+const probePorts: Check = (workload) => {
+  const declared = new Set(
+    containersOf(workload)
+      .flatMap(({ ports }) => ports ?? [])
+      .map((port) => port.containerPort)
+  )
+  const containers = valuesAt(workload, `${templateOf(workload)!.path}.spec.containers`)
+  return containers
+    .filter(({ value }) => valuesAt(value, "ports").length > 0)
+    .flatMap(({ field, value }) => probeHandlers.flatMap((path) => valuesAt(value, path, field)))
+    .flatMap(({ field, value }) => {
+      const { host, port } = value as { host?: string; port?: unknown }
+      if (host || typeof port !== "number" || declared.has(port)) return []
+      const message = `a probe calls port ${port}, but its pod declares only ${[...declared].join(", ")}`
+      return [{ id: "manifest.probe-port", field: `${field}.port`, message }]
+    })
+}
+
+/** Argo Rollouts creates no pod for such a Rollout, so this warning always fails the check. */
+export const rolloutServiceId = "manifest.rollout-service"
+const rolloutServiceFields = [
+  "blueGreen.activeService",
+  "blueGreen.previewService",
+  "canary.stableService",
+  "canary.canaryService"
+]
+
+const rolloutServices: Check = (rollout, all) => {
+  const services = all.filter(({ kind }) => kind === "Service").map(subjectOf)
+  return rolloutServiceFields
+    .flatMap((path) => valuesAt(rollout, `spec.strategy.${path}`))
+    .flatMap(({ field, value }) => {
+      const service = subjectOf({ kind: "Service", metadata: { ...rollout.metadata, name: String(value) } })
+      if (value === "" || services.includes(service)) return []
+      const message = `it gets no pods, because ${service} does not exist${nearestHint("Service", service, services)}`
+      return [{ id: rolloutServiceId, field, message }]
+    })
+}
+
 const checks = new Map<string, Check>([
   ["HorizontalPodAutoscaler", autoscalerTarget],
   ["PodDisruptionBudget", budgetSelector],
-  ["Service", serviceBackends]
+  ["Service", serviceBackends],
+  ["keda.sh/ScaledObject", autoscalerTarget],
+  ["argoproj.io/Rollout", rolloutServices]
 ])
 
+const checkFor = (object: ScriptObject): Check | undefined => {
+  if (templateOf(object) !== undefined) return probePorts
+  return checks.get(isCustomObject(object) ? `${object.apiVersion.split("/")[0]}/${object.kind}` : object.kind)
+}
+
 export const referenceWarnings = (all: Objects): ReadonlyArray<Warning> => {
-  const latest = new Map(all.filter((object) => !isCustomObject(object)).map((object) => [subjectOf(object), object]))
+  const latest = new Map(all.filter(checkFor).map((object) => [subjectOf(object), object]))
   return [...latest].flatMap(([subject, object]) =>
-    unlessMalformed(() => checks.get(object.kind)?.(object, all) ?? [], []).map((found) => ({ ...found, subject }))
+    unlessMalformed(() => checkFor(object)!(object, all), []).map((found) => ({ ...found, subject }))
   )
 }
 

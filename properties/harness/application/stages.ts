@@ -17,6 +17,7 @@ import { randomSteps, sampleWith } from "#properties/harness/application/random-
 import type { Outcome, Violation } from "#properties/harness/application/trial.ts"
 import { isRollback, isUpgrade, randomUpgrade, upgradeTrials } from "#properties/harness/application/upgrade-steps.ts"
 import { pool } from "#properties/harness/processes/pool.ts"
+import { withUnmoved } from "#properties/harness/application/placement.ts"
 
 /** What is known about the old version of an upgrade. */
 export interface Baseline {
@@ -131,7 +132,7 @@ const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<
     ...disruptions(application, deployed.outcome.placement, budget, seed),
     ...(upgrade === undefined ? [] : upgradeTrials(upgrade, baseline!.deployed.placement, seed))
   ]
-  const work = (index: number): Promise<Ran> => {
+  const work = async (index: number): Promise<Ran> => {
     const { condition, name, steps } = trials[index]!
     progress(index / (trials.length + context.runs), `disruption ${index + 1} of ${trials.length}: ${name}`)
     const why = `plimsoll check -f measured the disruption ${name} with --seed ${seed}`
@@ -142,7 +143,8 @@ const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<
       measuring: requiredUnder(context, condition),
       trace: { file: context.traceFile(name, "resilience"), why }
     }
-    return perform(condition, task, context)
+    const ran = await perform(condition, task, context)
+    return ran.sightings.length > 0 ? ran : { ...ran, outcome: withUnmoved(ran.outcome, trials[index]!, application) }
   }
   const isLast = (ran: Ran): boolean => context.failFast === true && hasFailed(ran)
   const single = await inOrder(trials.length, work, isLast, context)

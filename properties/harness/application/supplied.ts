@@ -14,12 +14,15 @@ import type { ManifestObject } from "#properties/harness/read/manifests/exported
 import { orderAnnotationsOf, preexistingKey } from "#properties/harness/read/manifests/hooks.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { nearestHint } from "#properties/nearest-name.ts"
+import { declaredKeys, whyNotCreated } from "#properties/harness/application/declared-secrets.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 type Annotations = Readonly<Record<string, string>>
 
 export interface Supplied {
   readonly objects: ReadonlyArray<ManifestObject>
+  /** The custom object that provides a placeholder, by their subjects. */
+  readonly providers: ReadonlyMap<string, string>
   readonly notes: ReadonlyArray<string>
   readonly warnings: ReadonlyArray<Warning>
 }
@@ -50,10 +53,10 @@ const bodyOf = (kind: string, keys: ReadonlyArray<string>): object => {
 /** The needs are all for one object. */
 const placeholder = (
   needs: ReadonlyArray<Need>,
-  annotations: Annotations = { [preexistingKey]: "true" }
+  annotations: Annotations = { [preexistingKey]: "true" },
+  keys: ReadonlyArray<string> = needs.flatMap((need) => need.keys)
 ): ManifestObject => {
   const { kind, metadata } = needs[0]!
-  const keys = needs.flatMap((need) => need.keys)
   return { apiVersion: "v1", kind, metadata: { ...metadata, annotations }, ...bodyOf(kind, keys) }
 }
 
@@ -101,6 +104,7 @@ export const suppliedFor = (
   const defined = new Set(all.map(subjectOf))
   const declared = declaredIn(all, cluster)
   const objects: Array<ManifestObject> = []
+  const providers = new Map<string, string>()
   const notes: Array<string> = []
   const warnings: Array<Warning> = []
   for (const [missing, needs] of groupBy(all.flatMap(needsOf), subjectOf)) {
@@ -113,14 +117,17 @@ export const suppliedFor = (
     }
     if (hasControllers) continue
     const custom = declared.get(missing)
-    if (custom !== undefined) {
-      objects.push(placeholder(needs, orderAnnotationsOf(custom)))
+    const obstacle = custom && whyNotCreated(custom, all)
+    if (custom !== undefined && obstacle === undefined) {
+      objects.push(placeholder(needs, orderAnnotationsOf(custom), declaredKeys(custom, metadata.name)))
+      providers.set(missing, subjectOf(custom))
       notes.push(`${subjectOf(custom)} provides the ${kind} ${metadata.name}`)
       continue
     }
     const similar = [...defined, ...declared.keys()].filter((other) => other !== missing && isTypoOf(missing, other))
     const creator = similar.length === 0 ? creatorOf(needs, all) : undefined
-    const lead = `it needs the ${kind} "${metadata.name}", which the manifests lack`
+    const cause = custom ? `${subjectOf(custom)} does not create, because ${obstacle}` : "the manifests lack"
+    const lead = `it needs the ${kind} "${metadata.name}", which ${cause}`
     const place = { subject: subjectOf(workload), field }
     if (creator === undefined) {
       if (defined.has(missing)) continue
@@ -136,5 +143,5 @@ export const suppliedFor = (
       warnings.push({ id: "manifest.assumed-object", ...place, message })
     }
   }
-  return { objects, notes, warnings }
+  return { objects, providers, notes, warnings }
 }

@@ -50,6 +50,8 @@ export interface Outcome {
   readonly replicas: ReadonlyArray<readonly [subject: string, Replicas]>
   readonly requests: ReadonlyArray<readonly [subject: string, Requests]>
   readonly undecided: ReadonlyArray<string>
+  /** What the run was meant to try, and the manifests or the cluster do not allow. */
+  readonly notChecked?: ReadonlyArray<string>
   /** True if the signal ended the run early. */
   readonly isStopped: boolean
   readonly cases: CaseCounts

@@ -17,6 +17,7 @@ import { componentsIn, type Relay, relayMachine, relayOf, relays, replacedValues
 import { optionalComponents, rigs } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
+import { NodeLimits } from "#model/events/node-limits.ts"
 
 const Strings = Schema.Record(Schema.String, Schema.String)
 
@@ -63,6 +64,7 @@ export const Topology = Schema.Struct({
   etcdWatchBatch: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
   /** --max-endpoints-per-slice of the controller-managers, if it is not the default. */
   endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
+  nodeLimits: Schema.optionalKey(NodeLimits),
   /** --terminated-pod-gc-threshold of the controller-managers, if it is not the default. */
   terminatedPods_max: Schema.optionalKey(Schema.Number),
   /** --kube-api-qps and --kube-api-burst of the controller-managers, if they are not the defaults. */

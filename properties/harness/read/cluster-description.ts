@@ -2,7 +2,7 @@
 import { resourcesFor } from "#model/kinds/catalogue.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { groupBy } from "#properties/group-by.ts"
-import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, zonesFor } from
+import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, podSpecOf, zonesFor } from
   "#properties/harness/read/cluster-description/demand.ts"
 import { exclusiveWorkloads } from "#properties/harness/read/cluster-description/node-count.ts"
 import { ClusterDescription, NodeGroup } from "#properties/harness/read/cluster-description/schema.ts"
@@ -58,11 +58,16 @@ const zonesOf = ({ zones }: ClusterDescription, demands: ReadonlyArray<Demand>):
 const podsPerNode = 200
 /** A run on more nodes takes too long to be the default. */
 const defaultNodesPerZone_max = 70
+const defaultVolumesPerNode = 127 // ASSUMED: the largest of the common drivers' limits.
+
+/** Such a pod needs a second node in its volume's zone, or no trial could move it. */
+const mountsClaim = ({ object }: Demand): boolean =>
+  [fieldOf(podSpecOf(object), "volumes")].flat().some((volume) => fieldOf(volume, "persistentVolumeClaim"))
 
 /** The size of the default cluster, and the workloads for which it has more nodes than usual. */
 const defaultSize = (zones: number, demands: ReadonlyArray<Demand>) => {
   const sets = labelSetsFor(demands).length
-  const usualPerZone = sets === 1 ? 2 : 1
+  const usualPerZone = sets === 1 || demands.some(mountsClaim) ? 2 : 1
   const grownFor = exclusiveWorkloads(demands, zones).filter(({ nodesPerZone }) => nodesPerZone > usualPerZone)
   // An autoscaler's maximum is often a number never reached.
   const reached = ({ object, pods }: Demand): number =>
@@ -138,6 +143,8 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
       etcds: controlPlane, apiServers: Math.min(3, controlPlane), schedulers: Math.min(3, controlPlane),
       controllerManagers: Math.min(3, controlPlane), hasStorage: true, resources: resourcesFor(objects),
       hasStorageClasses: false, programs: description.programs ?? [],
+      // A kubelet has no soft eviction threshold by default.
+      nodeLimits: { volumesPerNode_max: description.volumesPerNode ?? defaultVolumesPerNode, evictionSoft_bytes: 0 },
       workers: nodes.map(({ name, template }) => ({ name, ...template }))
         .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
       // A lost machine counts against the quota while its replacement starts.

@@ -14,6 +14,7 @@ import {
   type WrittenFile
 } from "#properties/harness/report/written-files.ts"
 import { movedScenarioText } from "#properties/harness/scenario/move.ts"
+import { ReservedNames } from "#properties/harness/report/reserved-names.ts"
 
 const scenarioExtension = ".scenario.yaml"
 const extensions = [".ndjson", ".html", ".log", scenarioExtension]
@@ -47,6 +48,7 @@ export class OutputDirectory {
   readonly #earlier: Map<string, WrittenFile>
   /** The names that this command has given out, without their extensions. */
   readonly #taken = new Set<string>()
+  readonly #reserved: ReservedNames
   #archive: string | undefined
 
   /** Runs with the same `owner` replace each other's results. `inputs` are the paths that the command reads. */
@@ -54,6 +56,7 @@ export class OutputDirectory {
     this.path = path
     this.#owner = owner
     this.#inputs = new Set(inputs.map((input) => resolve(input)))
+    this.#reserved = new ReservedNames(path)
     this.#earlier = readWrittenFiles(path)
   }
 
@@ -83,10 +86,11 @@ export class OutputDirectory {
   close(): void {
     const names = [...this.#taken].flatMap((stem) => extensions.map((extension) => stem + extension))
     addWrittenFiles(this.path, this.#owner, names)
+    this.#reserved.release()
   }
 
   #take(stem: string): boolean {
-    if (this.#taken.has(stem)) return false
+    if (this.#taken.has(stem) || !this.#reserved.reserve(stem)) return false
     const kept = extensions.map((extension) => stem + extension).filter((name) => !this.#vacate(name))
     for (const name of kept)
       warn(`${join(this.path, name)} is not from this run; it is kept, and the new file gets another name`)

@@ -1,6 +1,7 @@
-/** The reporter for SARIF 2.1.0. The log has an error that is not suppressed exactly if the exit code is not 0. */
+/** The reporter for SARIF 2.1.0. The log has an error exactly if the exit code is not 0. */
+import { createHash } from "node:crypto"
 import { statSync } from "node:fs"
-import { isAbsolute, relative, sep } from "node:path"
+import { dirname, isAbsolute, join, relative, sep } from "node:path"
 import { pathToFileURL } from "node:url"
 import type { Location, Log, Message, Result } from "sarif"
 import { version } from "#properties/harness/package-files.ts"
@@ -28,24 +29,42 @@ const isFile = (path: string): boolean => {
 const firstLineOf = (file: string | undefined): SourceLine | undefined =>
   file === undefined ? undefined : { file, line: 1 }
 
-/** The first candidate that is in a file. */
+/** A template of a packaged subchart is in no file, so the archive or the chart around it stands for it. */
+const inFile = (source: SourceLine | undefined): SourceLine | undefined => {
+  if (source === undefined || isFile(source.file)) return source
+  for (let path = dirname(source.file); path !== dirname(path); path = dirname(path)) {
+    const file = [path, join(path, "Chart.yaml")].find(isFile)
+    if (file !== undefined) return firstLineOf(file)
+  }
+  return source.file.startsWith(`charts${sep}`) && isFile("Chart.yaml") ? firstLineOf("Chart.yaml") : undefined
+}
+
+/** The first candidate that is in a file. GitHub rejects a whole log if one result has no location. */
 const locationsOf = (...candidates: ReadonlyArray<SourceLine | undefined>): Array<Location> => {
-  const source = candidates.find((candidate) => candidate !== undefined && isFile(candidate.file))
-  if (source === undefined) return []
-  return [{ physicalLocation: { artifactLocation: { uri: uriOf(source.file) }, region: { startLine: source.line } } }]
+  const { file, line } = candidates.map(inFile).find(Boolean) ?? { file: "standard-input", line: 1 }
+  return [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } } }]
+}
+
+/** It identifies a result across commits, so it depends on no line, pod name or time. GitHub reads only this key. */
+const fingerprintOf = (rule: string, identity: unknown): Record<string, string> => {
+  const hash = createHash("sha256").update(JSON.stringify([rule, identity]))
+  return { primaryLocationLineHash: `${hash.digest("hex").slice(0, 16)}:1` }
 }
 
 /** SARIF reads "[text](target)" as a link even in plain text. */
 const messageOf = (text: string): Message => ({ text: text.includes("](") ? text.replace(/[\\[\]]/g, "\\$&") : text })
 
 const resultOf = (finding: Finding, { report }: Concluded): Result => {
-  const { actor, expected, found, kind, message, objects, property, replay, source, steps, trace, waiver } = finding
+  const { actor, expected, found, kind, message, objects, property, replay, says, source, steps, trace, waiver } =
+    finding
   const claim = report.claims.find(({ id }) => id === property)
   return {
     ruleId: property,
-    level: "error",
+    // GitHub ignores suppressions.
+    level: waiver === undefined ? "error" : "note",
     message: messageOf([message, ...steps.map((step, index) => `${index + 1}. ${step}`)].join("\n")),
     locations: locationsOf(source, claim?.source, firstLineOf(report.input), firstLineOf(trace)),
+    partialFingerprints: fingerprintOf(property, objects.length > 0 ? [objects, finding.field] : says),
     suppressions: waiver === undefined ? [] : [{ kind: "external", justification: waiver }],
     properties: { kind, objects, actor, expected, found, trace, replay }
   }
@@ -60,6 +79,7 @@ export const sarifOf = (concluded: Concluded): string => {
     level,
     message: messageOf(message),
     locations: locationsOf(source, firstLineOf(input)),
+    partialFingerprints: fingerprintOf(ruleId, message),
     suppressions: []
   })
   const results = [

@@ -51,9 +51,15 @@ export const uncoloured = (text: string): string =>
 /** All control characters but newline and tab, and the characters that reorder or break a line. */
 const unsafe = /(?![\n\t])[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu
 
+/** What a CI runner obeys: "::" at the start of a line, and "##[" or "##vso[" anywhere. */
+const runnerCommand = /^[^\S\n]*:(?=:)|#(?=#(?:vso|teamcity)?\[)/gm
+
+const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`
+
 /** The escapes are those of JSON, so a JSON document keeps its value. Colours from `coloured` stay. */
 export const escapeControls = (text: string): string => splitColoured(text).map(({ isColour, part }) => isColour ? part
-  : part.replace(unsafe, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)).join("")
+  : part.replace(unsafe, escaped).replace(runnerCommand, (start) => start.slice(0, -1) + escaped(start.at(-1)!)))
+  .join("")
 
 export const verdictWords: Readonly<Record<Verdict, string>> = {
   held: "held", safety: "violated", liveness: "violated", conformance: "violated", crash: "internal error",

@@ -3,9 +3,9 @@ import { groupBy } from "#properties/group-by.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
 import { type Concluded, type Finding, listed, optionalRow } from "#properties/harness/report/report.ts"
 import { findingRows, limited, summaryRows } from "#properties/harness/report/summary.ts"
-import { alignedTable, row, uncoloured, verdictLine } from "#properties/harness/report/terminal.ts"
+import { row, uncoloured, verdictLine } from "#properties/harness/report/terminal.ts"
 import { violationText } from "#properties/harness/report/violation.ts"
-import type { Resilience, ResilienceCell } from "#traces/page-data/campaign.ts"
+import { resilienceText } from "#properties/harness/report/resilience-text.ts"
 
 const steps_max = 20
 const findingsOfProperty_max = 4
@@ -30,22 +30,6 @@ const findingText = (finding: Finding, isVerbose: boolean): string => {
 /** A finding without colour and without its table of events, for a file or an exception. */
 export const plainFindingText = (finding: Finding): string => uncoloured(findingText({ ...finding, events: [] }, true))
 
-const resilienceText = ({ columns, notes, rows }: Resilience): string => {
-  const traces: Array<string> = []
-  const withFootnote = (cell: ResilienceCell | null): string => {
-    if (cell === null) return "-"
-    if (cell.harm === "none") return cell.text
-    if (!traces.includes(cell.trace)) traces.push(cell.trace)
-    return `${cell.text} [${traces.indexOf(cell.trace) + 1}]`
-  }
-  const table = alignedTable([
-    ["Resilience", ...columns],
-    ...rows.map(({ cells, label }) => [label, ...cells.map(withFootnote)])
-  ])
-  const footnotes = traces.map((trace, index) => `[${index + 1}] ${trace}`)
-  return [...table, "", ...[...notes, ...footnotes].map((note) => `  ${note}`)].join("\n")
-}
-
 /** `index` is the path of the index page. */
 export const textOf = (
   concluded: Pick<Concluded, "conclusion" | "report">,
@@ -61,7 +45,7 @@ export const textOf = (
     )
     sections.push(limited(texts, findingsOfProperty_max, isVerbose).join("\n\n"))
   }
-  if (report.resilience !== undefined) sections.push(resilienceText(report.resilience))
+  if (report.resilience !== undefined) sections.push(resilienceText(report.resilience, isVerbose))
   const rows = [...summaryRows(concluded, isVerbose), ...optionalRow("Index", index)]
   sections.push(rows.map((fact) => row(...fact)).join("\n"), verdictLine(conclusion.verdict, conclusion.sentence))
   return sections.join("\n\n")

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { Option, Schema } from "effect"
 
-const listName = ".plimsoll-files"
+export const listName = ".plimsoll-files"
 
 const WrittenFile = Schema.Struct({
   /** Relative to the directory. The pattern admits no path outside it. */
@@ -30,10 +30,12 @@ export const hashOf = (file: string): string | undefined => {
   return content && createHash("sha256").update(content).digest("hex")
 }
 
+export const listedLines = (directory: string): ReadonlyArray<string> =>
+  contentOf(join(directory, listName))?.toString().split("\n") ?? []
+
 /** The latest entry of each file that still exists, by name. A file without a valid entry counts as the user's. */
 export const readWrittenFiles = (directory: string): Map<string, WrittenFile> => {
-  const lines = contentOf(join(directory, listName))?.toString().split("\n") ?? []
-  const entries = lines.flatMap((line) => Option.toArray(decodeLine(line)))
+  const entries = listedLines(directory).flatMap((line) => Option.toArray(decodeLine(line)))
   return new Map(entries.filter(({ name }) => existsSync(join(directory, name))).map((entry) => [entry.name, entry]))
 }
 

@@ -135,7 +135,14 @@ export class Workload {
         ...(topology.resources === undefined ? {} : { resources: topology.resources }),
         ...(topology.programs === undefined ? {} : { programs: topology.programs }),
         ...(cloud === undefined ? {} : { cloud }),
-        ...Struct.pick(topology, ["epoch_ms", "controllers", "replaced", "rig", "disabledAdmissionPlugins"])
+        ...Struct.pick(topology, [
+          "epoch_ms",
+          "controllers",
+          "replaced",
+          "rig",
+          "disabledAdmissionPlugins",
+          "nodeLimits"
+        ])
       },
       "started"
     )

@@ -12,6 +12,8 @@ import { commandText } from "#properties/harness/report/command-text.ts"
 import { type Finding, findingOf, listed, sourceText } from "#properties/harness/report/report.ts"
 import { limited } from "#properties/harness/report/summary.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import { refOfText } from "#properties/object-ref.ts"
+import { causeOf } from "#properties/harness/application/plan.ts"
 
 export interface Setting extends Sources {
   /** The command that deploys the manifests. */
@@ -41,11 +43,14 @@ export const lastActiveStep = ({ outcome, steps }: Counterexample): number =>
   1 + steps.slice(0, outcome.began_ms.length - 1).findLastIndex(({ type }) => type !== "settle" && type !== "advance")
 
 /** The first problem of each other object that follows from the violation, or of every other object. */
-const otherProblems = ({ broken, outcome, subject }: Counterexample, listsAll: boolean): ReadonlyArray<Problem> => {
+const otherProblems = (found: Counterexample, listsAll: boolean): ReadonlyArray<Problem> => {
+  const { broken, outcome, subject } = found
+  const cause = causeOf(found)
   if (broken.kind !== "liveness") return []
   const seen = new Set([subject ?? ""])
   return outcome.problems.filter((problem) => {
-    if (seen.has(problem.subject) || !(listsAll || followsFrom(problem, seen))) return false
+    const isRelated = followsFrom(problem, seen) || (cause !== undefined && problem.cause === cause)
+    if (seen.has(problem.subject) || !(listsAll || isRelated)) return false
     seen.add(problem.subject)
     // A Service without an endpoint is mostly a consequence of another problem.
     if (problem.id === "app.service-has-endpoint") return problem.field !== undefined
@@ -53,22 +58,28 @@ const otherProblems = ({ broken, outcome, subject }: Counterexample, listsAll: b
   })
 }
 
-/** The kubelet names an absent Secret or ConfigMap only in a message, whose wording is Kubernetes'. */
-const missingLines = (messages: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const missing = new Set(
-    messages.flatMap((message) => /(?:secret|configmap) "[^"]+"(?= not found)/.exec(message)?.[0] ?? [])
-  )
-  if (missing.size === 0) return []
-  const pronoun = missing.size === 1 ? "it" : "them"
-  return [[...missing].join(", "), `If a program or a person creates ${pronoun}, supply ${pronoun} with another -f.`]
+/** The absent Secrets and ConfigMaps, and what to do about them. */
+const missingLines = (problems: ReadonlyArray<Problem>, { sources }: Sources): ReadonlyArray<string> => {
+  const missing = [...new Set(problems.flatMap((problem) => problem.missing ?? []))]
+  const absent = missing.filter((subject) => !sources.has(subject))
+  const lines = missing
+    .filter((subject) => sources.has(subject))
+    .map((subject) => `${subject} is in the manifests, but it is created later, or was deleted before the pod started.`)
+  if (absent.length === 0) return lines
+  const names = absent.map(refOfText).map(({ kind, name }) => `${kind.toLowerCase()} "${name}"`)
+  const pronoun = absent.length === 1 ? "it" : "them"
+  return [names.join(", "), `If a program or a person creates ${pronoun}, supply ${pronoun} with another -f.`, ...lines]
 }
 
-const detailsOf = (found: Counterexample, { isOnlyFinding = false, isVerbose }: Setting): ReadonlyArray<Fact> => {
+const detailsOf = (found: Counterexample, setting: Setting): ReadonlyArray<Fact> => {
+  const { isOnlyFinding = false, isVerbose } = setting
   const { before, broken, isMinimal, outcome, steps } = found
-  const others = otherProblems(found, isOnlyFinding).map(({ message, subject }) => `${subject}: ${message}`)
+  const own = outcome.problems.filter(({ subject }) => subject === found.subject)
+  const related = otherProblems(found, isOnlyFinding)
+  const others = related.map(({ message, subject }) => `${subject}: ${message}`)
   const details = [
     ...listed("Also", limited(others, others_max, isVerbose)),
-    ...listed("Missing", missingLines([broken.message, ...others]))
+    ...listed("Missing", missingLines([...own, ...related], setting))
   ]
   if (found.isExisting !== undefined) details.unshift(["New", found.isExisting ? `no, ${existingText}` : "yes"])
   const last = lastActiveStep(found)
@@ -77,10 +88,10 @@ const detailsOf = (found: Counterexample, { isOnlyFinding = false, isVerbose }: 
     const faults = broken.kind === "liveness" ? ", with no fault in force" : ""
     details.push(["When", `${timeText(since_ms)} after step ${last + 1} began${faults}`])
   }
-  if (before > steps.length + 1 || !isMinimal) {
-    const caveat = isMinimal ? "" : "; the time ran out, so a shorter sequence may exist"
-    details.push(["Shrunk", `from ${plural(before + 1, "step")}${caveat}`])
-  }
+  const caveat = isMinimal ? "" : "a shorter sequence may exist, because --shrink-seconds ended the search"
+  if (before > steps.length + 1)
+    details.push(["Shrunk", `from ${plural(before + 1, "step")}${caveat && `; ${caveat}`}`])
+  else if (!isMinimal && last > 1) details.push(["Not shrunk", caveat])
   return details
 }
 

@@ -47,6 +47,7 @@ export interface Checked {
   /** With --suggest, one for each finding. */
   readonly suggestions: ReadonlyArray<Suggestion>
   readonly strictExcept: WaiverInput["strictExcept"]
+  readonly allowsExisting: boolean
   readonly properties: ReadonlyArray<Property>
   readonly choice: Choice
   readonly requirements: Requirements
@@ -153,6 +154,20 @@ const undecidedOf = (checked: Checked, { signal }: ModeContext): ReadonlyArray<s
   return signal.aborted ? ["the campaign was interrupted"] : reasons
 }
 
+const notCheckedIn = (checked: Checked): ReadonlyArray<string> => {
+  const { prepared, result } = checked
+  return [
+    ...absentFaults(checked).map((fault) => `the fault ${fault} never took place`),
+    ...(result.baseline?.deployed.violations ?? []).map(
+      ({ broken, subject }) =>
+        `an upgrade of a working ${subject ?? "application"}: the old version violates ${broken.id} from the start`
+    ),
+    ...result.outcomes.flatMap((outcome) => outcome.notChecked ?? []),
+    ...partialRollouts(prepared.application.objects),
+    ...prepared.notSimulated
+  ]
+}
+
 const runsText = ({ result, seed }: Checked): string => {
   const { generated, outcomes } = result
   const others = `, ${plural(outcomes.length - 1 - generated, "single disruption")}, ${count(generated)} generated`
@@ -162,7 +177,7 @@ const runsText = ({ result, seed }: Checked): string => {
 export const manifestsReport = (checked: Checked, context: ModeContext): Report => {
   const { choice, old, prepared, properties, result, seed, wall_ms } = checked
   const { generated, omitted, outcomes, resilience } = result
-  const { application, flags, notes, notSimulated } = prepared
+  const { flags, notes, notSimulated } = prepared
   const apply = applyCommand(flags.filename, flags)
   const findings = result.findings.map((found) => writtenFinding(found, checked, context))
   const claims = claimsIn(checked)
@@ -172,6 +187,7 @@ export const manifestsReport = (checked: Checked, context: ModeContext): Report 
     sources: sourcesOf(checked),
     warnings: warningsIn(checked),
     strictExcept: checked.strictExcept,
+    oldWarnings: checked.allowsExisting ? old!.warnings : [],
     unexercised: new Set(propertyIds.filter((id) => !claims.some((claim) => claim.id === id && claim.premises !== 0)))
   })
   const knownDefects = workedAroundIn(outcomes)
@@ -182,15 +198,7 @@ export const manifestsReport = (checked: Checked, context: ModeContext): Report 
     knownDefects,
     warnings: waived.warnings,
     undecided: undecidedOf(checked, context),
-    notChecked: [
-      ...absentFaults(checked).map((fault) => `the fault ${fault} never took place`),
-      ...(result.baseline?.deployed.violations ?? []).map(
-        ({ broken, subject }) =>
-          `an upgrade of a working ${subject ?? "application"}: the old version violates ${broken.id} from the start`
-      ),
-      ...partialRollouts(application.objects),
-      ...notSimulated
-    ],
+    notChecked: notCheckedIn(checked),
     facts: [
       ...applicationFacts(prepared, outcomes, runsText(checked), wall_ms),
       ...listed("Old version", old === undefined ? [] : [old.apply, ...old.notes]),

@@ -43,7 +43,7 @@ const cellOf = (cell: Cell | undefined): ResilienceCell | null => {
   if (failure === undefined || (failure === "violated" && isStuck)) return { ...link, harm, text }
   return {
     ...link,
-    text: `${failure} (${text})`,
+    text: failure === "run failed" ? `${text} *` : `${failure} (${text})`,
     harm: failure === "violated" || harm === "outage" ? "outage" : "unknown"
   }
 }
@@ -58,7 +58,7 @@ const notesOf = (cells: ReadonlyArray<Cell>): ReadonlyArray<string> => {
   if (cells.some((cell) => "requests" in cell))
     notes.push("Services: the failed requests, and the longest time in which all failed.")
   if (cells.some(({ failure }) => failure === "run failed"))
-    notes.push("Run failed: another object violated a property under this disruption.")
+    notes.push("*: another object violated a property under this disruption.")
   return notes
 }
 

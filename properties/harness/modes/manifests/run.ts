@@ -101,7 +101,18 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
   )
   const wall_ms = performance.now() - began_ms
   const report = manifestsReport(
-    { ...found, old, prepared, properties, choice, requirements, budget, seed, wall_ms },
+    {
+      ...found,
+      old,
+      allowsExisting: flags.failOn === "new",
+      prepared,
+      properties,
+      choice,
+      requirements,
+      budget,
+      seed,
+      wall_ms
+    },
     context
   )
   if (result.unfinished === undefined || context.signal.aborted) return report

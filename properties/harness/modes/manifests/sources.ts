@@ -37,7 +37,8 @@ export const placedWarnings = (warnings: ReadonlyArray<ObjectWarning>, sources: 
 export const refuseInvalid = ({ rejections }: Pick<Outcome, "rejections">, sources: Sources): void => {
   const lines = rejections.map(({ field, message, subject }) => {
     const source = sourceOf(sources, subject, field)
-    return `${source === undefined ? subject : sourceText(source)}: ${message}`
+    const hint = sources.sources.get(subject)?.hint ?? ""
+    return `${source === undefined ? subject : sourceText(source)}: ${message}${hint}`
   })
   if (lines.length > 0) throw new BadInput({ message: lines.join("\n") })
 }

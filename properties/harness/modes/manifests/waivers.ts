@@ -11,6 +11,7 @@ import { nearestHint } from "#properties/nearest-name.ts"
 import { refOfText } from "#properties/object-ref.ts"
 import type { Property } from "#properties/property.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import { rolloutServiceId } from "#properties/harness/application/references.ts"
 
 export interface WaiverInput extends Sources {
   readonly waivers: ReadonlyArray<Waiver>
@@ -20,6 +21,8 @@ export interface WaiverInput extends Sources {
   readonly unexercised: ReadonlySet<string>
   /** With --strict: the warnings of the old version that do not fail the check. Undefined without it. */
   readonly strictExcept: ReadonlyArray<ObjectWarning> | undefined
+  /** With --fail-on new: the warnings about the old version's manifests. */
+  readonly oldWarnings: ReadonlyArray<ObjectWarning>
 }
 
 export interface Waived {
@@ -47,7 +50,7 @@ export const checkWaivers = (
 }
 
 export const warningFinding = ({ id, message, source }: Warning, subject = ""): Finding => {
-  const says = "the manifests cause no such warning"
+  const says = id === rolloutServiceId ? "the Services of every Rollout exist" : "the manifests cause no such warning"
   const objects = subject === "" ? [] : [refOfText(subject)]
   return {
     ...findingOf({ id, kind: "safety", says, invariants: [], objects, expected: says, found: message, message }),
@@ -80,7 +83,8 @@ export const applyWaivers = (input: WaiverInput): Waived => {
   for (const group of groupBy(input.warnings, ({ id, subject }) => `${id} ${subject}`).values()) {
     const { id, subject } = group[0]!
     const waiver = reasonFor(id, subject)
-    const fails = strictExcept?.some((old) => old.id === id && old.subject === subject) === false
+    const except = strictExcept ?? (id === rolloutServiceId ? input.oldWarnings : undefined)
+    const fails = except?.some((old) => old.id === id && old.subject === subject) === false
     const placed = placedWarnings(group, input)
     if (waiver === undefined && !fails) warnings.push(...placed)
     else findings.push(...placed.map((warning) => ({ ...warningFinding(warning, subject), waiver })))

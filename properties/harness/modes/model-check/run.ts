@@ -10,16 +10,7 @@ import { BadInput, writeText } from "#properties/harness/report/outcome.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import { writePage } from "#properties/harness/report/write-pages.ts"
 import { type Report as SearchResult, slicedSearch } from "#properties/harness/search.ts"
-
-const isScope = (value: unknown): value is Scope => {
-  if (value === null || typeof value !== "object") return false
-  const { always, channels, components, name, says } = value as Partial<Scope>
-  return (
-    typeof name === "string" &&
-    typeof says === "string" &&
-    [always, channels, components].every((part) => part !== null && typeof part === "object")
-  )
-}
+import { checkedScope, isScope } from "#properties/harness/modes/model-check/user-scope.ts"
 
 /** Every scope that the module exports, alone or in an array. */
 const scopesIn = async (file: string): Promise<ReadonlyArray<Scope>> => {
@@ -27,11 +18,11 @@ const scopesIn = async (file: string): Promise<ReadonlyArray<Scope>> => {
   const found = Object.values(await loadUserModule(file, "--file"))
     .flat()
     .filter(isScope)
-  if (found.length > 0) return [...new Map(found.map((scope) => [scope.name, scope])).values()]
+  if (found.length > 0) return [...new Map(found.map((scope) => [scope.name, checkedScope(scope, file)])).values()]
   throw new BadInput({
     message:
-      `--file ${file} exports no scope: an object with name, says, components, channels ` +
-      "and always (the type Scope of plimsoll/model/cluster/scope.ts)"
+      `--file ${file} exports no scope: an object with name, says, components and channels ` +
+      "(the type Scope of plimsoll/model/cluster/scope.ts)"
   })
 }
 

@@ -113,10 +113,13 @@ const admits = (labels: Labels, { terms }: Demand): boolean => terms.some(({ mat
 
 const labelsFor = ({ matchExpressions = [] }: NodeSelectorTerm): Labels => Object.fromEntries(
   matchExpressions.flatMap(({ key, operator, values: [first = "true"] = [] }) => {
+    if (key.endsWith("kubernetes.io/os") && first !== "windows") return []
     const value = operator === "Gt" ? String(Number(first) + 1) : operator === "Lt" ? String(Number(first) - 1) : first
     const isAbsent = operator === "NotIn" || operator === "DoesNotExist"
-    return isAbsent || isOfOneNode(key) || key.endsWith("kubernetes.io/os") ? [] : [[key, value]]
+    return isAbsent || isOfOneNode(key) ? [] : [[key, value]]
   }))
+
+const systemOf = (labels: Labels): string => labels["kubernetes.io/os"] ?? labels["beta.kubernetes.io/os"] ?? "linux"
 
 /** Sets of labels such that each workload matches one. A DaemonSet gets no set of its own. */
 export const labelSetsFor = (demands: ReadonlyArray<Demand>): ReadonlyArray<Labels> => {
@@ -125,6 +128,8 @@ export const labelSetsFor = (demands: ReadonlyArray<Demand>): ReadonlyArray<Labe
     const joins = (pool: typeof pools[number]): boolean => {
       const users = [...pool.users, demand]
       const labels = [pool.labels, ...demand.terms.map((term) => ({ ...pool.labels, ...labelsFor(term) }))]
+        // Many charts have a DaemonSet for each operating system, whether the cluster has such nodes or not.
+        .filter((candidate) => !demand.isDaemon || systemOf(candidate) === systemOf(pool.labels))
         .find((candidate) => users.every((user) => admits(candidate, user)))
       if (labels !== undefined) Object.assign(pool, { labels, users })
       return labels !== undefined

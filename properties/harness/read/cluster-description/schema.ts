@@ -45,6 +45,8 @@ export const ClusterDescription = Schema.Struct({
   zones: Schema.optionalKey(Schema.Union([count(1, 26), Zones])),
   nodes: Schema.optionalKey(Schema.Union([count(1, 5_000), Schema.Array(NodeGroup).check(Schema.isMinLength(1))])),
   controlPlane: Schema.optionalKey(Schema.Literals([1, 3, 5])),
+  /** The number of volumes that one node can attach. */
+  volumesPerNode: Schema.optionalKey(count(1, 1_000)),
   /** What the containers of some images do; see docs/programs.md. */
   programs: Schema.optionalKey(Schema.Array(ProgramRule)),
   /** The objects that the platform supplies, in whichever namespace a pod needs them. */

@@ -18,16 +18,19 @@ export interface Located {
   readonly file: string
   /** The line of the field, or of its nearest ancestor that exists. */
   readonly lineAt: (path: Path) => number
+  /** Ends a message about a mistake in the document, if its text has a likely cause that a reader cannot see. */
+  readonly hint?: string | undefined
 }
 
 export const childOf = (parent: Located, ...path: Path): Located => ({
   value: path.reduce<unknown>((value, key) => (value as Record<string, unknown> | undefined)?.[key], parent.value),
   file: parent.file,
+  hint: parent.hint,
   lineAt: (rest) => parent.lineAt([...path, ...rest])
 })
 
-export const badInputAt = ({ file, lineAt }: Located, path: Path, message: string): BadInput =>
-  new BadInput({ message: `${file}:${lineAt(path)}: ${message}` })
+export const badInputAt = ({ file, hint = "", lineAt }: Located, path: Path, message: string): BadInput =>
+  new BadInput({ message: `${file}:${lineAt(path)}: ${message}${hint}` })
 
 export const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value)
@@ -70,7 +73,12 @@ class Source {
     this.#firstLine = firstLine
   }
   located(value: unknown): Located {
-    return { value, file: this.#file, lineAt: (path) => this.#lineAt(path) }
+    return { value, file: this.#file, lineAt: (path) => this.#lineAt(path), hint: this.#hint() }
+  }
+  #hint(): string {
+    if (!this.#text.includes("\u00a0")) return ""
+    const offset = this.#text.search(/^ *(?:-|(?:- +)?[\w./-]+:)?\u00a0/m)
+    return offset < 0 ? "" : `; line ${this.#line(offset)} has a no-break space (U+00A0), which is no space in YAML`
   }
   yamlValue(trees: YamlTrees, syntax: Syntax): unknown {
     if (this.#text.length > inputLimits.yamlDocument) throw overLimit("yamlDocument", this.#where(0))
@@ -103,7 +111,7 @@ class Source {
   #invalid(offset: number, why: string): BadInput {
     const action = /^[ \t]*(?:- +)?(?:[\w./-]+: +[^\s"'#]*)?\{\{-? *(?:\.[A-Z]|\/\*|[a-z]\w* )/m.exec(this.#text)
     return new BadInput({
-      message: action === null ? `${this.#where(offset)}: invalid YAML: ${why}`
+      message: action === null ? `${this.#where(offset)}: invalid YAML: ${why}${this.#hint()}`
         : `${this.#where(action.index)}: this is a template, not YAML; give the directory of its chart with -f`
     })
   }

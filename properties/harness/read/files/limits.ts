@@ -13,6 +13,8 @@ export const inputLimits = {
   recordLines: 500_000,
   /** One YAML document, or one item of a list in it. */
   yamlDocument: 8 * MiB,
+  /** The entries in brackets and braces of one YAML document, which the parser reads slowly. */
+  flowEntries: 500_000,
   /** The YAML aliases of one file, and what they expand to. */
   aliases: 50_000,
   aliasedValues: 1_000_000,
@@ -44,6 +46,7 @@ const limitMessages: Readonly<Record<keyof typeof inputLimits, string>> = {
   line: `a line or record is longer than the limit of ${size(inputLimits.line)}`,
   recordLines: `a record has more lines than the limit of ${number(inputLimits.recordLines)}`,
   yamlDocument: `a YAML document is longer than the limit of ${size(inputLimits.yamlDocument)}; use JSON`,
+  flowEntries: `a YAML document has more entries in brackets than the limit of ${number(inputLimits.flowEntries)}`,
   aliases: `the file has more YAML aliases than the limit of ${number(inputLimits.aliases)}`,
   aliasedValues: `the YAML aliases expand to more values than the limit of ${number(inputLimits.aliasedValues)}`,
   aliasedSize: `the YAML aliases expand to more text than the limit of ${size(inputLimits.aliasedSize)}`,

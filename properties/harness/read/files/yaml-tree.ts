@@ -48,6 +48,14 @@ const stack_max = inputLimits.nesting + 2
 /** The lexemes that are not in the text. */
 const markers: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR])
 
+const checkFlowEntries = (text: string, where: Where): void => {
+  if (text.split(",", inputLimits.flowEntries).length < inputLimits.flowEntries) return
+  let entries = 0
+  for (const lexeme of new Lexer().lex(text)) {
+    if (lexeme === "," && ++entries >= inputLimits.flowEntries) throw overLimit("flowEntries", where(0))
+  }
+}
+
 export class YamlTrees {
   #aliases = 0
   readonly #expanded: Extent = { values: 0, characters: 0, levels: 0 }
@@ -56,6 +64,7 @@ export class YamlTrees {
   parse(text: string, options: Options, where: Where): Document {
     const aliasesBefore = this.#aliases
     if (text.includes("*")) this.#countAliases(text, where)
+    if (text.length > 2 * inputLimits.flowEntries) checkFlowEntries(text, where)
     const [first, second] = new Composer(options).compose(this.#tokens(text, where), true, text.length)
     const document: Document = first!
     if (second !== undefined) {

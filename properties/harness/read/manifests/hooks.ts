@@ -64,3 +64,19 @@ export const orderAnnotationsOf = (object: Annotated): Readonly<Record<string, s
     Object.entries(annotationsOf(object)).flatMap(([key, value]) => (isOrder(key) ? [[key, String(value)]] : []))
   )
 }
+
+export const syncOptionsKey = "argocd.argoproj.io/sync-options"
+export const fluxForceKey = "kustomize.toolkit.fluxcd.io/force"
+
+/** The annotations with which each apply deletes the object and creates it again. */
+export const recreation: Readonly<Record<string, string>> = { [syncOptionsKey]: "Force=true,Replace=true" }
+
+export const hasSyncOption = (object: Annotated, option: string): boolean =>
+  wordsOf(object, syncOptionsKey).includes(option)
+
+export const isAlwaysRecreated = (object: Annotated): boolean =>
+  hasSyncOption(object, "Force=true") && hasSyncOption(object, "Replace=true")
+
+/** True if the tool deletes and creates the object when a change of it is refused. */
+export const isForced = (object: Annotated): boolean =>
+  hasSyncOption(object, "Force=true") || /^enabled$/i.test(String(annotationsOf(object)[fluxForceKey]))

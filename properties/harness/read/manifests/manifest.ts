@@ -10,6 +10,7 @@ export interface Manifest {
   readonly object: ManifestObject
   readonly file: string
   readonly line: number
+  readonly hint?: Located["hint"]
   /** The path of the Helm chart that it was rendered from. */
   readonly chart?: string
   /** The directory of the kustomization that it was built from. */
@@ -91,6 +92,7 @@ export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
     {
       object: value as ManifestObject,
       file,
+      hint: at.hint,
       get line() {
         return lineAt([])
       },

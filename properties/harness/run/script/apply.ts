@@ -11,7 +11,7 @@ import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import type { GivenObject, Resource } from "#model/kinds.ts"
 import { builtInKind, isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { isAccepted as isKnown } from "#properties/application/accepted.ts"
-import { hookOf, isHook } from "#properties/harness/read/manifests/hooks.ts"
+import { hookOf, isAlwaysRecreated, isForced, isHook } from "#properties/harness/read/manifests/hooks.ts"
 import { prunedObjects } from "#properties/harness/run/script/prune.ts"
 import { decodedField, type Rejection, rejectionOf } from "#properties/harness/run/script/rejection.ts"
 import { type Action, type Ending, poll_ms, retried, type Stage, until } from "#properties/harness/run/script/stage.ts"
@@ -82,7 +82,9 @@ export class Applier {
     return Effect.gen({ self: this }, function* () {
       const warnings: Array<Warning> = []
       for (const { applied, awaited, deleted } of waves) {
-        const replaced = applied.filter((object) => !comesFirst(object) && hookOf(object)?.isDeletedBefore)
+        const replaced = applied.filter(
+          (object) => !comesFirst(object) && (hookOf(object)?.isDeletedBefore || isAlwaysRecreated(object))
+        )
         const undeleted = yield* this.#delete([...deleted, ...replaced], stage)
         if (undeleted !== undefined) return { isAccepted: true, warnings, stopped: undeleted }
         const result = yield* this.#all(applied, stage)
@@ -158,7 +160,8 @@ export class Applier {
     })
   }
 
-  #all(objects: ReadonlyArray<ScriptObject>, { script, wrote }: Stage): Action<Applied> {
+  #all(objects: ReadonlyArray<ScriptObject>, stage: Stage): Action<Applied> {
+    const { script, wrote } = stage
     return Effect.gen({ self: this }, function* () {
       const warnings: Array<Warning> = []
       let isAccepted = true
@@ -166,7 +169,10 @@ export class Applier {
         const subject = subjectOf(object)
         const onWarning: OnWarning = (message) =>
           void warnings.push({ id: "step.api-warning", subject, message, ...decodedField(message) })
-        const rejection = yield* this.#one(object, onWarning)
+        let rejection = yield* this.#one(object, onWarning)
+        if (rejection !== undefined && isForced(object) && (yield* this.#delete([object], stage)) === undefined) {
+          rejection = yield* this.#one(object, onWarning)
+        }
         if (rejection === undefined) warnings.push(...sizeWarnings(object))
         else wrote({ type: "step.rejected", subject, ...rejection })
         // After a known refusal the step goes on, so that its later waves and its pruning are checked.

@@ -1,0 +1,14 @@
+/** The limits of a node that generated runs keep low, so that they reach them. A user's cluster has its own. */
+import { Schema } from "effect"
+import { evictionSoft_bytes } from "#model/limits/kubelet.ts"
+import { volumesPerNode_max } from "#model/limits/storage.ts"
+
+export const NodeLimits = Schema.Struct({
+  /** The number of volumes that the CSI driver attaches to one node. */
+  volumesPerNode_max: Schema.Number,
+  /** The kubelet's soft eviction threshold for available memory, or 0 for none. */
+  evictionSoft_bytes: Schema.Number
+})
+export type NodeLimits = typeof NodeLimits.Type
+
+export const lowNodeLimits: NodeLimits = { volumesPerNode_max, evictionSoft_bytes }
