@@ -87,9 +87,9 @@ export const labelValue = remembered((text) => [
   "MyValue", "my_value", "12345")])
 ])
 
-/** A generateName prefix may end with a dash. */
+/** A prefix may end with a dash. Kubernetes replaces it and the character before it (maskTrailingDash). */
 export const asPrefix = (complain: (text: string) => Complaints) => (prefix: string): Complaints =>
-  complain(prefix.endsWith("-") && prefix.length > 1 ? `${prefix.slice(0, -1)}a` : prefix)
+  complain(prefix.endsWith("-") && prefix.length > 1 ? `${prefix.slice(0, -2)}a` : prefix)
 
 /** Validates a name as a path segment. Source: ValidatePathSegmentName. */
 export const pathSegment = (text: string): Complaints => text === "." || text === ".." ? [`may not be '${text}'`]
