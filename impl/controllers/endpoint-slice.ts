@@ -17,7 +17,7 @@ import { groupsOf } from "#impl/controllers/endpoint-slice/endpoints.ts"
 import { type Awaited, OwnWrites, serviceOf } from "#impl/controllers/endpoint-slice/own-writes.ts"
 import { type Changes, controllerName, managedBy, pack } from "#impl/controllers/endpoint-slice/packing.ts"
 import { TriggerTimes } from "#impl/controllers/endpoint-slice/trigger-time.ts"
-import { Informers } from "#impl/informer.ts"
+import { type Index, Informers } from "#impl/informer.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { keyOf } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/endpoint-slice.ts"
@@ -89,6 +89,10 @@ const servicesOf = (parts: Parts, pod: Pod, view: View, before: Pod = pod): Read
   }).map(keyOf)
 }
 
+/** Returns the cached slices that the controller manages for a Service. */
+const slicesByService = (view: View): Index<EndpointSlice> =>
+  view.of("endpointslices").index("service", (slice) => isManaged(slice) ? [serviceOf(slice)] : [])
+
 /** The sync logic, with the state that one leader keeps between syncs. */
 class Reconciler {
   readonly #endpoints_max: number
@@ -118,14 +122,18 @@ class Reconciler {
     return hasManagerChanged || (isManaged(slice) && this.#own.isExternalChange(slice)) ? [serviceOf(slice)] : []
   }
 
+  /** A new slice that was deleted or relabelled between two lists causes no event for its Service. */
+  servicesWithLostSlices(view: View): ReadonlyArray<string> {
+    return this.#own.takeLost(slicesByService(view), Number(view.of("endpointslices").resourceVersion()))
+  }
+
   readonly reconcile = (
     sync: Sync<"services">, { object: service, view }: Seen<"services", never, object>, { client }: Services
   ): Effect.Effect<undefined, ApiError | NotYet> => Effect.gen({ self: this }, function*() {
     if (!needsSlices(service)) return undefined
     const { key } = sync
     const informer = view.of("endpointslices")
-    const managed = informer.index("service", (slice) => isManaged(slice) ? [serviceOf(slice)] : [])
-    const slices = managed(key).filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    const slices = slicesByService(view)(key).filter(({ metadata }) => metadata.deletionTimestamp === undefined)
     if (this.#parts.isBehind(this.#own, slices, key, Number(informer.resourceVersion()))) {
       sync.plan([], false, true)
       return yield* Effect.fail(new NotYet(`its informer does not show what it wrote into the slices of ${key}`))
@@ -191,6 +199,9 @@ export const controller = (config: Config = {}, replaced: Partial<Parts> = {}): 
       limiter: { first_ms: limits.retry_ms, max_ms: limits.retry_max_ms },
       also: { pods: (pod, view, _, before) => servicesOf(parts, pod, view, before),
         endpointslices: reconciler.servicesOfSlice, nodes: () => [] },
+      discovers: (_on, _watch, enqueue) => informers.of("endpointslices").addHandlers({
+        listed: () => reconciler.servicesWithLostSlices(informers).forEach((service) => enqueue(service))
+      }),
       alsoAfter_ms: { endpointslices: limits.sliceChange_ms }, act: reconciler.reconcile
     })(replaced).run
   })

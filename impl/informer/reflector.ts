@@ -37,6 +37,8 @@ export interface Handlers<O> {
   readonly updated?: (before: O, object: O) => void
   /** `isStale`: the object was missing from a relist (DeletedFinalStateUnknown); `object` is its last known state. */
   readonly deleted?: (object: O, isStale: boolean) => void
+  /** Called when the store reflects a new list. Deviates: client-go has no such handler. */
+  readonly listed?: () => void
 }
 
 export interface Services {
@@ -226,6 +228,7 @@ export class Reflector<R extends Resource> {
     this.#wrote({ type: "reflector.listed", resource: this.#resource, resourceVersion: Number(resourceVersion),
       objects: this.store.size, digest: this.store.digest, isStreamed: stream !== undefined },
     stream === undefined ? "disconnected" : "watching")
+    for (const { listed } of this.handlers) listed?.()
     if (!this.firstSync.isDone) this.firstSync.succeed(undefined)
   }
 

@@ -46,6 +46,23 @@ export class OwnWrites {
     return false
   }
 
+  /**
+   * Forgets the written slices that a cache of this revision no longer lists for their Service. Returns the keys of
+   * those Services.
+   */
+  takeLost(slicesOf: (service: string) => ReadonlyArray<EndpointSlice>, cacheRevision: number): ReadonlyArray<string> {
+    const services = new Set<string>()
+    for (const [service, byUid] of this.#byService) {
+      const cached = new Set(slicesOf(service).map(({ metadata }) => metadata.uid))
+      for (const [uid, awaited] of byUid) {
+        if (awaited === "gone" || awaited.revision > cacheRevision || cached.has(uid)) continue
+        byUid.delete(uid)
+        services.add(service)
+      }
+    }
+    return [...services]
+  }
+
   /** Whether another client created or modified the slice. */
   isExternalChange(slice: EndpointSlice): boolean {
     const awaited = this.#byService.get(serviceOf(slice))?.get(slice.metadata.uid)
