@@ -11,6 +11,7 @@ import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { actorAt, objectsAt } from "#properties/event-objects.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { leftOutBy } from "#properties/harness/check/left-out.ts"
+import { Openings } from "#properties/harness/check/openings.ts"
 import { foreignWrite, ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { subjectInText } from "#properties/harness/check/message-subject.ts"
 import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
@@ -41,6 +42,8 @@ interface Monitor {
   readonly exempted: Map<string, number>
   /** By obligation: the name of the exemption under which it has been counted. */
   readonly counted: Map<string, string>
+  /** For a built-in `leadsTo`: when its obligations were open. */
+  readonly openings?: Openings
   readonly defects: ReadonlyArray<KnownDefect>
   /** By obligation: the defect that has excused it, and when its cause was last shown. */
   readonly excused: Map<string, { readonly exemption: KnownDefect; readonly until_ms: number }>
@@ -138,7 +141,7 @@ export class Monitors {
   #make(property: Property, index: number): Monitor {
     const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
       isDone: false, cases: 0, exempted: new Map(), counted: new Map(), defects: defectsOf(property.id),
-      excused: new Map() }
+      excused: new Map(), ...property.kind === "leadsTo" && isBuiltIn(property) && { openings: new Openings() } }
     for (const part of monitor.defects.flatMap(({ uses = [] }) => uses)) this.#history.part(part)
     const instance = property.make(this.#history, (cause) => this.givenUp.push({ id: property.id, cause }),
       (exemption) => countExemption(monitor, exemption))
@@ -317,9 +320,13 @@ export class Monitors {
 
   *#overdue(monitor: Monitor, now_ms: number, healed_ms: number): Generator<Broken> {
     try {
-      for (const obligation of monitor.open()) {
-        if (this.#stateOf(monitor, obligation, now_ms, healed_ms) !== "overdue") continue
-        const { by, detail, entity, seq, since_ms, within_ms } = obligation
+      const obligations = [...monitor.open()]
+      monitor.openings?.record(obligations, now_ms)
+      for (const obligation of obligations) {
+        const closed_ms = monitor.openings?.lastClosed_ms(obligation) ?? -Infinity
+        if (this.#stateOf(monitor, obligation, now_ms, Math.max(healed_ms, closed_ms)) !== "overdue") continue
+        const { by, detail, entity, seq, within_ms } = obligation
+        const since_ms = Math.max(obligation.since_ms, closed_ms)
         const from = since_ms >= healed_ms ? "later" : `after the faults were healed at ${seconds(healed_ms)}`
         const message = `${entity}: ${detail ? `${detail}; ` : ""}pending since ${seconds(since_ms)}; ` +
           `the deadline was ${seconds(within_ms)} ${from}`
