@@ -16,6 +16,8 @@ export const healedCheck_ms = 5_000 // ASSUMED: how often liveness is checked; a
 export const safetyCheck_ms = 5_000
 const startAfterBoot_ms = 5_000 // ASSUMED: the processes of a machine start and connect.
 const longestBoot_ms = 300_000 // ASSUMED: a boot after the reset of a management controller takes 273 s.
+/** The healed phase of a generated run lasts at most this many times its planned length. */
+const healedLengths_max = 4 // ASSUMED: the longest deadline, of daemon-set.failed-pod-deleted, is over two lengths.
 
 export interface LivenessChecks {
   readonly monitors: Monitors
@@ -39,6 +41,8 @@ export class Liveness {
   unsettled: string | undefined
   /** When the phase's healing was complete, which is after the machines that it powered on have booted. */
   healed_ms = 0
+  /** The healed phase does not reach its time limit before this time, whatever its planned length. */
+  extendedTo_ms = 0
   readonly #input: RunInput
   readonly #checks: LivenessChecks
   /** Those of external processes come first, because the simulated components depend on their work. */
@@ -118,6 +122,7 @@ export class Liveness {
   checkHealed(now_ms: number, isLast: boolean): boolean {
     const isOnTime = this.checkDeadlines(now_ms)
     const awaited = this.#awaited(now_ms)
+    if (isOnTime && awaited !== undefined) this.#extend(now_ms)
     if (isOnTime && awaited === undefined) {
       // The property that failed last time usually fails again, and the others need not be evaluated. Later in the
       // phase the properties' own order decides which one is reported.
@@ -130,8 +135,18 @@ export class Liveness {
       this.isQuiescent = this.#unmet === undefined && now_ms >= Math.max(this.#started_ms, this.#input.until_ms ?? 0)
       if (this.isQuiescent) return this.#endQuiescent()
     }
-    if (isLast) this.#endUnsettled(now_ms, awaited)
+    if (isLast && now_ms >= this.extendedTo_ms) this.#endUnsettled(now_ms, awaited)
     return false
+  }
+
+  /**
+   * A generated run goes on until the awaited obligations are decided, and the cluster then has half a phase to settle.
+   * The time limit of a script or a session is its user's.
+   */
+  #extend(now_ms: number): void {
+    const { external, healed_ms, script, topology } = this.#input
+    if (script !== undefined || external !== undefined || topology.replaced !== undefined) return
+    this.extendedTo_ms = Math.min(now_ms + Math.floor(healed_ms / 2), this.#began_ms + healedLengths_max * healed_ms)
   }
 
   #endQuiescent(): true {

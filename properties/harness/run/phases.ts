@@ -61,6 +61,7 @@ export class Phases {
       this.phase = "over"
     } else if (this.phase === "healed") {
       if (liveness.checkHealed(now_ms, isLast)) this.phase = "over"
+      this.ends_ms = Math.max(this.ends_ms, liveness.extendedTo_ms)
     } else if (this.phase === "core") this.#checkCore(now_ms)
     else if (this.#checksDuringScript && now_ms % safetyCheck_ms === 0) this.#checkScript(now_ms)
     // A run with an external process goes on after other violations, but would now wait until its time limit.

@@ -65,8 +65,11 @@ export class RunLiveness {
     const { stop_ms, until_ms } = this.#input
     // A session records its end, except in release 0.2.0.
     const recorded_ms = isSession(this.#input) ? (until_ms ?? stop_ms) : undefined
-    const end_ms = Math.min(this.#limit_ms, recorded_ms ?? this.#assumedEnd_ms)
-    const isQuiescent = this.#checkBefore(end_ms) || this.#check(end_ms, true)
+    const last_ms = recorded_ms ?? this.#assumedEnd_ms
+    const wasQuiescent = this.#checkBefore(last_ms)
+    // Those checks may have extended the limit.
+    const end_ms = Math.min(this.#limit_ms, last_ms)
+    const isQuiescent = wasQuiescent || this.#check(end_ms, true)
     if (!isQuiescent && endsInRealTime(this.#input)) this.#liveness.endReplaced(end_ms)
     return end_ms
   }
@@ -89,6 +92,8 @@ export class RunLiveness {
   #check(now_ms: number, isLast: boolean): boolean {
     this.#checks.flush()
     if (endsInRealTime(this.#input)) return this.#liveness.checkReplaced(now_ms)
-    return this.#liveness.checkHealed(now_ms, isLast)
+    const isQuiescent = this.#liveness.checkHealed(now_ms, isLast)
+    this.#limit_ms = Math.max(this.#limit_ms, this.#liveness.extendedTo_ms)
+    return isQuiescent
   }
 }
