@@ -291,7 +291,8 @@ class Campaign {
       reached: [...reached],
       undecided,
       wall_ms: performance.now() - began_ms,
-      ...(broken === undefined ? {} : { broken, input })
+      ...(broken === undefined ? {} : { broken }),
+      ...(broken === undefined && undecided.length === 0 ? {} : { input })
     }
     this.#tally.add(ran)
     this.#division.add(ran)

@@ -29,7 +29,7 @@ export interface Ran {
   /** The checks that monitors gave up as inconclusive. */
   readonly undecided: ReadonlyArray<string>
   readonly broken?: Broken
-  /** Only for a run with a violation. */
+  /** Only for a run with a violation, or an inconclusive one. */
   readonly input?: RunInput
 }
 
@@ -51,6 +51,14 @@ export interface Failed {
   readonly broken: Broken
   /** The number of such runs. */
   readonly count: number
+}
+
+export interface Inconclusive {
+  /** See `nameOf`. */
+  readonly name: string
+  readonly reasons: ReadonlyArray<string>
+  /** Absent in the results of release 0.3.0 and earlier. */
+  readonly input: RunInput | undefined
 }
 
 export interface Summary {
@@ -80,6 +88,8 @@ export interface Summary {
   readonly missed: ReadonlyArray<string>
   /** Inconclusive checks: the number of runs with any, and the first few reasons. */
   readonly undecided: { readonly runs: number; readonly first: ReadonlyArray<string> }
+  /** The first few of those runs that have no violation. */
+  readonly inconclusive: ReadonlyArray<Inconclusive>
   /** The parts of the campaign that did not finish. If there are any, the verdict is not "held". */
   readonly unfinished: ReadonlyArray<string>
   /** The campaign was stopped by its signal. */
@@ -113,6 +123,7 @@ export class Tally {
   readonly #faults: Record<string, number> = {}
   readonly #operations: Record<string, number> = {}
   readonly #undecided: Array<string> = []
+  readonly #inconclusive: Array<Inconclusive> = []
   readonly #unfinished: Array<string> = []
   readonly #work: Record<string, number> = {}
   /** The rates of `sometimes` properties are those of such runs. */
@@ -149,6 +160,9 @@ export class Tally {
       if (this.#undecided.length < undecidedListed_max) this.#undecided.push(`${what} (${nameOf(ran)})`)
     }
     if (ran.broken !== undefined) this.#addFailure(ran, ran.broken)
+    else if (ran.undecided.length > 0 && this.#inconclusive.length < undecidedListed_max) {
+      this.#inconclusive.push({ name: nameOf(ran), reasons: ran.undecided, input: ran.input })
+    }
   }
 
   #addFailure({ example, input, run }: Ran, broken: Broken): void {
@@ -199,6 +213,7 @@ export class Tally {
       never,
       missed,
       undecided: { runs: this.#undecidedRuns, first: this.#undecided },
+      inconclusive: this.#inconclusive,
       unfinished,
       isAborted: this.#isAborted
     }

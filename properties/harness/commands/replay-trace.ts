@@ -61,14 +61,16 @@ const writeTrace = (flags: ReplayFlags, to: string): number => {
   const { file, json } = flags
   const stored = readStored(file)
   probeFile(to)
-  const { result: { broken, counts, verdict }, text } = "header" in stored
+  const { result: { broken, counts, undecided, verdict }, text } = "header" in stored
     ? rerun(stored.header, stored.header.broke, flags)
     : rerun(stored, stored.bug === undefined ? undefined : stored.broke, flags)
   if (!knownSecrets.isEmpty) console.error(`plimsoll: warning: ${to} holds the same values of Secrets as ${file}`)
   const isSession = "external" in Object(("header" in stored ? stored.header : stored).input)
   writeText(to, text, isSession || !knownSecrets.isEmpty)
-  console.log(json ? JSON.stringify({ verdict, id: broken?.id, says: broken?.says, lines: counts.lines, trace: to })
-    : `${outcomeText(broken, verdict)}: wrote ${plural(counts.lines, "event")} to ${to}`)
+  const outcome = `${outcomeText(broken, verdict)}: wrote ${plural(counts.lines, "event")} to ${to}`
+  console.log(json
+    ? JSON.stringify({ verdict, id: broken?.id, says: broken?.says, lines: counts.lines, trace: to, undecided })
+    : [outcome, ...undecided].join("\n  "))
   return 0
 }
 

@@ -6,6 +6,7 @@ import { plural } from "#properties/harness/counts.ts"
 import { counterexampleOf } from "#properties/harness/modes/campaign/counterexample.ts"
 import { coverageFacts, runFacts, speed } from "#properties/harness/modes/campaign/facts.ts"
 import { campaignFinding } from "#properties/harness/modes/campaign/finding.ts"
+import { saveInconclusive } from "#properties/harness/modes/campaign/inconclusive.ts"
 import type { Campaign } from "#properties/harness/modes/campaign/results.ts"
 import type { Reductions } from "#properties/harness/modes/campaign/workload.ts"
 import { chartClaims } from "#properties/harness/modes/chart-claims.ts"
@@ -150,6 +151,8 @@ export const campaignReport = async (
   )
   const { examples, faults, lines, operations, runs, seed, variations, wall_ms } = summary
   const knownDefects = knownDefectsIn(cases)
+  const inconclusive = saveInconclusive(campaign, context.out)
+  const replays = inconclusive.flatMap(({ name, replay }) => (replay === undefined ? [] : `${name}: ${replay}`))
   const charts = isOfOtherSimulator ? undefined : coveredCharts(coverage)
   return {
     claims: [...propertyClaims(campaign, checks), ...chartClaims(coverage, selection.ids)],
@@ -162,6 +165,7 @@ export const campaignReport = async (
       ...listed("Planted bug", bug === undefined ? [] : [`${bug.id} (${bug.source})`, bug.mechanism]),
       ...(note === undefined ? [] : [note]),
       ...runFacts(summary, context.isVerbose),
+      ...listed("Saved inputs", replays),
       ...(isOfOtherSimulator
         ? listed("Coverage", ["not shown: another version of the simulator counted it, on its own charts"])
         : coverageFacts(coverage, context.isVerbose))
@@ -172,6 +176,7 @@ export const campaignReport = async (
     junit: { suite: `plimsoll check --seed ${seed}`, conclusive: campaignCase },
     json: () => ({
       ...jsonOf(summary, coverage, options.properties, findings),
+      inconclusive,
       cases,
       knownDefects,
       reducedCluster: reductions

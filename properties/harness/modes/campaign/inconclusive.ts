@@ -1,0 +1,32 @@
+/** Saves the inputs of a campaign's inconclusive runs, as traces without events. */
+import type { Campaign } from "#properties/harness/modes/campaign/results.ts"
+import { traceOf } from "#properties/harness/modes/checks.ts"
+import { runInputOf } from "#properties/harness/modes/stored.ts"
+import { commandText } from "#properties/harness/report/command-text.ts"
+import { writeText } from "#properties/harness/report/outcome.ts"
+import { type OutputDirectory, writtenIfPossible } from "#properties/harness/report/output-directory.ts"
+import { make as makeRecorder } from "#traces/recorder.ts"
+
+export interface SavedRun {
+  readonly name: string
+  readonly reasons: ReadonlyArray<string>
+  /** The file with the input, and the command that runs it again. Absent if the input could not be saved. */
+  readonly trace?: string
+  readonly replay?: string
+}
+
+/** Throws BadInput if a stored input is invalid. */
+export const saveInconclusive = ({ bug, selected, summary }: Campaign, out: OutputDirectory): ReadonlyArray<SavedRun> =>
+  summary.inconclusive.map(({ input, name, reasons }) => {
+    if (input === undefined) return { name, reasons }
+    const why = `${name} of plimsoll check --seed ${summary.seed} was inconclusive`
+    const text = traceOf(makeRecorder(), runInputOf(input, `the result of ${name}`), undefined, {
+      why,
+      ...(bug && { bug })
+    })
+    const file = out.pathsFor(`inconclusive-${name.replaceAll(" ", "-")}`).trace
+    const trace = writtenIfPossible(file, () => writeText(file, text))
+    if (trace === undefined) return { name, reasons }
+    const replay = commandText(["replay", trace], { properties: selected?.properties, to: trace })
+    return { name, reasons, trace, replay }
+  })
