@@ -33,3 +33,19 @@ it("a state that stays wrong after the obligation is met is a violation", () => 
 it("a run is inconclusive after four times the length of the phase", () => {
   expect(outcomeOf({ within_ms: 500_000 })).toEqual(["unknown", 400_000])
 })
+
+it("a run does not wait for a deadline that starts again in the added time", () => {
+  const exemption = { name: "progress" }
+  const restarting = leadsTo("test.restarting", "is met", [], (history) => ({
+    open: () => {
+      const until_ms = history.at_ms - (history.at_ms % 200_000)
+      return [{ entity: "work", since_ms: 0, within_ms: 250_000, exempt: [{ exemption, until_ms }] }]
+    }
+  }))
+  const { counts, verdict } = run(
+    { ...smallRun([]), safety_ms: healed_ms, healed_ms: 100_000 },
+    { properties: [restarting] }
+  )
+  expect(verdict).toBe("held")
+  expect(counts.virtual_ms).toBeGreaterThanOrEqual(200_000)
+})

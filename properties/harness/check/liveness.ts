@@ -9,6 +9,7 @@ import { RunObservations } from "#properties/harness/check/observations.ts"
 import type { Replacement } from "#properties/harness/check/replacement.ts"
 import type { Broken } from "#properties/harness/check/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import type { Obligation } from "#properties/property.ts"
 import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
 
 export const healedCheck_ms = 5_000 // ASSUMED: how often liveness is checked; a check may cost the size of the store.
@@ -53,6 +54,8 @@ export class Liveness {
   #started_ms = 0
   /** The `eventually` property that did not hold when no obligation was open the last time. */
   #unmet: Broken | undefined
+  /** By property and entity: when the last exemption of each awaited obligation ended. */
+  readonly #startAtPlannedEnd_ms = new Map<string, number>()
 
   constructor(input: RunInput, checks: LivenessChecks) {
     this.#input = input
@@ -177,13 +180,29 @@ export class Liveness {
    */
   #awaited(now_ms: number): string | undefined {
     const half_ms = this.#began_ms + this.#input.healed_ms / 2
+    const isExtended = now_ms > this.#began_ms + this.#input.healed_ms
+    let first: string | undefined
     for (const monitors of this.#monitors) {
-      for (const [id, { entity, since_ms }] of monitors.pending(now_ms, this.healed_ms, "healed")) {
+      for (const [id, obligation] of monitors.pending(now_ms, this.healed_ms, "healed")) {
+        const { entity, since_ms } = obligation
         if (now_ms > half_ms && since_ms > half_ms) continue
-        return `${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
+        if (isExtended && this.#hasRestarted(id, obligation)) continue
+        first ??= `${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
+        if (!isExtended) return first
       }
     }
-    return undefined
+    return first
+  }
+
+  /**
+   * True if an exemption has started the deadline again since the planned end of the phase, which makes it a new
+   * obligation. The failed pods of a DaemonSet share one back-off, so each deletion does that for all the others.
+   */
+  #hasRestarted(id: string, { entity, exempt = [] }: Obligation): boolean {
+    const key = `${id} ${entity}`
+    const start_ms = Math.max(...exempt.map(({ until_ms }) => until_ms))
+    if (!this.#startAtPlannedEnd_ms.has(key)) this.#startAtPlannedEnd_ms.set(key, start_ms)
+    return start_ms > this.#startAtPlannedEnd_ms.get(key)!
   }
 
   /** One check of a run that ends in real time. Returns true if the run can end. */
