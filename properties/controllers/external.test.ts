@@ -384,6 +384,24 @@ it("a missing pod is known only if its predecessor may have existed between two 
   expect(after(held(external(), 0, "nodes"), "pods")).toContain("0 active")
 })
 
+it("a cluster-wide property counts that missing pod too, and still checks the status", () => {
+  const pod = podOf("ReplicaSet", "web-a")
+  const after = (listed: string, replicas: number): string =>
+    held(external(), 0, "pods")
+      .put(
+        1_000,
+        "replicasets",
+        objectOf("ReplicaSet", "web", { spec: { replicas: 1, selector, template }, status: { replicas } })
+      )
+      .put(1_000, "pods", pod)
+      .drop(9_000, "pods", pod)
+      .list(10_000, listed)
+      .check("cluster.workloads-converge")
+  expect(after("pods", 0)).toBe("expectations-not-retried")
+  expect(after("nodes", 0)).toContain("has 0 pods")
+  expect(after("pods", 1)).toContain("status.replicas 1")
+})
+
 it("a ReplicaSet may count an orphan as it was in the cache only if it has adopted it", () => {
   const set = (status: object) => objectOf("ReplicaSet", "web", { spec: { selector, template }, status })
   const after = (meta: object): string =>
