@@ -2,14 +2,14 @@
  * client: makes requests to the API server as client-go does. Spec: model/client.ts.
  *
  * Deviates: The client abandons a request without a timeout after 60 s; client-go leaves that to the server. The
- * journal has only mutating requests, without Lease renewals and dry runs.
+ * journal has only mutating requests, without Lease renewals and dry runs, and the reads of single objects in a sync.
  * Deviates: A read whose connection is lost fails at once, and its caller retries. client-go itself retries it after
  * 1 s, up to ten times. A retry after Retry-After does not wait for the client's rate limiter again.
  */
 import { Context, Effect, Layer } from "effect"
 import { type ApiError, OutcomeUnknown, errorFromStatus, Unreachable } from "#impl/client/errors.ts"
 import {
-  isJournalled, isServerTimeout, kindOf, type Mutation, type Recorder, recorderOf
+  isJournalled, isServerTimeout, kindOf, liveReadRecorder, type Mutation, type Recorder, recorderOf
 } from "#impl/client/recorder.ts"
 import { type CallResult, Transport, unsent, type WatchMail } from "#impl/client/transport.ts"
 import { Journal } from "#impl/journal.ts"
@@ -22,6 +22,8 @@ import { requestTimeout_ms } from "#model/limits.ts"
 import type { ApiObject, GivenObject, GivenObjects, Objects, Resource } from "#model/kinds.ts"
 import type { Binding, GivenContainer } from "#model/objects/pod.ts"
 import type { Scale } from "#model/objects/scale.ts"
+import { CurrentSync } from "#impl/client/current-sync.ts"
+import type { SyncFacts } from "#model/events/client.ts"
 
 export interface ListResult<O> {
   readonly resourceVersion: string
@@ -158,27 +160,39 @@ class Requests {
    * collection.
    */
   static readonly #call = Effect.fnUntraced(function*(
-    self: Requests, id: number, request: Request, timeout_ms: number, recorder?: Recorder
+    self: Requests, id: number, request: Request, timeout_ms: number
   ) {
     const kind = kindOf(request)
+    const recorder = self.#recorderOf(id, request, timeout_ms, yield* CurrentSync)
     const options = { timeout_ms, onSent: recorder?.sent }
     const deadline_ms = self.#process.monotonic_ms() + timeout_ms
     for (let retries = 0; ; retries++) {
       const response = yield* self.#transport.call(id, request, kind, options)
       const wait_s = retryAfter_s(response)
       if (wait_s === undefined || retries >= clientRetries_max || response.type !== "status") {
-        recorder?.ended(response)
+        recorder?.ended?.(response)
         return response
       }
-      recorder?.postponed(response.status.code, wait_s)
+      recorder?.postponed?.(response.status.code, wait_s)
       const timeoutRemaining_ms = deadline_ms - self.#process.monotonic_ms()
       yield* Effect.sleep(Math.max(0, Math.min(wait_s * 1000, timeoutRemaining_ms)))
       if (wait_s * 1000 >= timeoutRemaining_ms) {
-        recorder?.ended(unsent)
+        recorder?.ended?.(unsent)
         return unsent
       }
     }
   })
+
+  #recorderOf(id: number, request: Request, timeout_ms: number, sync?: SyncFacts): Partial<Recorder> | undefined {
+    const { verb } = request
+    if (verb === "list" || verb === "watch") return undefined
+    if (verb === "get") return sync && liveReadRecorder(this.#journal, this.#entityOf(id), request, sync)
+    return isJournalled(request) ? recorderOf(this.#journal, this.#entityOf(id), request, timeout_ms, sync) : undefined
+  }
+
+  #entityOf(id: number): string {
+    return `${this.#process.incarnation}.${id}`
+  }
 
   read<A extends CallResult["type"]>(request: Request, type: A, timeout_ms = requestTimeout_ms) {
     return Effect.flatMap(Requests.#call(this, this.#nextId++, request, timeout_ms), (response) =>
@@ -189,10 +203,7 @@ class Requests {
   mutate(
     request: Mutation, timeout_ms = requestTimeout_ms, onWarning?: BodyOptions["onWarning"]
   ): Effect.Effect<ApiObject | Scale | undefined, ApiError> {
-    const id = this.#nextId++
-    const recorder = !isJournalled(request) ? undefined
-      : recorderOf(this.#journal, `${this.#process.incarnation}.${id}`, request, timeout_ms)
-    return Effect.flatMap(Requests.#call(this, id, request, timeout_ms, recorder), (response) => {
+    return Effect.flatMap(Requests.#call(this, this.#nextId++, request, timeout_ms), (response) => {
       if (response.type === "object" && onWarning !== undefined) response.warnings?.forEach((text) => onWarning(text))
       if (response.type === "object") return Effect.succeed(response.object)
       const isSuccess = response.type === "list" || (response.type === "status" && response.status.status === "Success")

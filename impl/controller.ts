@@ -22,6 +22,7 @@ import type { Controller } from "#impl/ports/controllers.ts"
 import { type Limiter, make as makeQueue, run as runQueue, type WorkQueue } from "#impl/work-queue.ts"
 import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
+import { inSync } from "#impl/client/current-sync.ts"
 
 export { byController, controllerOf, ownerReference } from "#impl/controller/references.ts"
 export type { Outcome, Write } from "#impl/controller/sync.ts"
@@ -146,6 +147,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
   readonly #memory: M
   readonly #areSelected = perObjectCacheBy((selector: LabelSelector, owned: ApiObject) => isSelected(selector, owned))
   readonly #watched: Array<Informer<ApiObject>>
+  readonly #reads: Array<string>
 
   constructor(rule: Rule<R, W, P, M>, parts: P & Parts, on: Services, queue: WorkQueue) {
     const { informers, journal, process } = on
@@ -159,6 +161,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
     this.#controlled = this.#owned?.index("controller", byController) ?? (() => [])
     this.#orphans = this.#owned?.index("orphan", orphansByNamespace) ?? (() => [])
     this.#watched = [this.#objects, ...this.#owned === undefined ? [] : [this.#owned]]
+    this.#reads = rule.owns === undefined ? [rule.of] : [rule.of, rule.owns]
     if (rule.expects === true) this.#expectations = new Expectations(journal, rule.queue, process.monotonic_ms)
     if (rule.isConsistent === true) {
       this.#consistency = new Consistency((resource) => Number(informers.of(resource as Resource).resourceVersion()))
@@ -209,6 +212,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
         deleted: (object) => wake(object, "deleted")
       })
       this.#watched.push(informer)
+      this.#reads.push(resource)
     }
     for (const [resource, keysOf] of Object.entries(also)) watch(resource as Resource, keysOf as KeysOf<ApiObject>)
     this.#rule.discovers?.(this.#on, watch, (key) => this.#queue.add(key))
@@ -234,7 +238,8 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
       return Effect.void
     }
     const sync = new Sync(this.#shared, this.#rule.queue, this.#rule.of, key, object)
-    return Reconciler.#reconcile(this, sync).pipe(
+    const facts = this.#on.informers.syncOf(`${this.#rule.queue}:${key}`, this.#reads)
+    return inSync(facts, Reconciler.#reconcile(this, sync)).pipe(
       Effect.tap(() => Effect.sync(() => sync.ended("done"))),
       Effect.tapError(() => Effect.sync(() => sync.ended("failed"))))
   }

@@ -11,6 +11,7 @@ import { defaultParts, type Handlers, type Parts, Reflector, type Services } fro
 import { Journal } from "#impl/journal.ts"
 import { type Cell, Draws, Process } from "#impl/ports.ts"
 import type { Objects, Resource } from "#model/kinds.ts"
+import type { SyncFacts } from "#model/events/client.ts"
 
 export type { Selectors } from "#impl/informer/initial-list.ts"
 export type { Handlers, Parts } from "#impl/informer/reflector.ts"
@@ -37,6 +38,8 @@ export interface Informer<O> {
 export class Informers extends Context.Service<Informers, {
   /** Starts a reflector, or shares the existing one. */
   readonly of: <R extends Resource>(resource: R, selectors?: Selectors) => Informer<Objects[R]>
+  /** Describes a sync that begins now and reads the caches of these resources; by default, all caches. */
+  readonly syncOf: (key: string, resources?: ReadonlyArray<string>) => SyncFacts
 }>()("impl/Informers") {}
 
 const entityOf = (resource: Resource, { fieldSelector, labelSelector, namespace }: Selectors): string => {
@@ -111,13 +114,22 @@ export const make = (
     const process = yield* Process
     const services: Services = { client: yield* Client, process, journal: yield* Journal, draws: yield* Draws }
     const reflectors = new Map<string, Reflector<Resource>>()
+    /** The first reflector of each resource. */
+    const byResource = new Map<string, Pick<Reflector<Resource>, "resourceVersion">>()
+    let syncs = 0
     return Informers.of({
+      syncOf: (key, resources = [...byResource.keys()]) => {
+        const caches: Record<string, number> = {}
+        for (const resource of resources) caches[resource] = Number(byResource.get(resource)?.resourceVersion ?? 0)
+        return { id: ++syncs, key, caches, wall_ms: process.wall_ms() }
+      },
       of: <R extends Resource>(resource: R, selectors: Selectors = {}) => {
         const entity = entityOf(resource, selectors)
         let reflector = reflectors.get(entity) as unknown as Reflector<R> | undefined
         if (reflector === undefined) {
           reflector = new Reflector(services, resource, selectors, entity, { ...defaultParts, ...parts })
           reflectors.set(entity, reflector as unknown as Reflector<Resource>)
+          if (!byResource.has(resource)) byResource.set(resource, reflector)
           process.fork(reflector.run)
         }
         return new InformerHandle(reflector, process)

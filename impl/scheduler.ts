@@ -12,7 +12,7 @@ import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"
 import { type ApiError, messageOf as errorMessageOf, reasonOf } from "#impl/client/errors.ts"
 import { Events } from "#impl/client/events.ts"
-import { make as makeInformers } from "#impl/informer.ts"
+import { type Informers, make as makeInformers } from "#impl/informer.ts"
 import { Journal } from "#impl/journal.ts"
 import { run as runElected } from "#impl/leader-election.ts"
 import { Draws, type Network, Process } from "#impl/ports.ts"
@@ -35,6 +35,8 @@ import * as limits from "#model/limits/scheduler.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
+import { inSync } from "#impl/client/current-sync.ts"
+import type { SyncFacts } from "#model/events/client.ts"
 
 export { defaultParts, type Parts } from "#impl/scheduler/parts.ts"
 
@@ -61,7 +63,16 @@ interface Instance extends SchedulerState {
   readonly budgets: () => Iterable<PodDisruptionBudget>
   /** The resourceVersion that the pod informer has reached. */
   readonly observedVersion: () => string
+  readonly informers: typeof Informers.Service
 }
+/** The scheduler in one scheduling cycle, and in the work that follows from it. */
+interface InCycle extends Instance {
+  readonly cycle: SyncFacts
+}
+
+/** Makes requests that follow from the cycle, while the next cycles run. */
+const forkInCycle = ({ cycle, process }: InCycle, requests: Effect.Effect<void>): void =>
+  process.fork(inSync(cycle, requests))
 
 /** The newest observed version of the pod, unless it has been bound or replaced. */
 const pendingPod = ({ current }: Instance, { key, uid }: PodInfo): Pod | undefined => {
@@ -69,14 +80,14 @@ const pendingPod = ({ current }: Instance, { key, uid }: PodInfo): Pod | undefin
   return pod?.metadata.uid === uid && !isAssigned(pod) ? pod : undefined
 }
 
-const updateCondition = (scheduler: Instance, pod: Pod, failure: Failure): void => {
+const updateCondition = (scheduler: InCycle, pod: Pod, failure: Failure): void => {
   scheduler.events?.failed(pod, failure.message)
   const nominated = scheduler.nominator.nodeOf(pod.metadata.uid) ?? ""
   const patch = failurePatch(pod, failure, nominated, scheduler.process.wall_ms())
   if (patch === undefined) return
   const { namespace, name } = pod.metadata
   // A failure only loses the message; the next attempt writes it again.
-  scheduler.process.fork(Effect.ignore(scheduler.client.patchStatus("pods", namespace, name, patch)))
+  forkInCycle(scheduler, Effect.ignore(scheduler.client.patchStatus("pods", namespace, name, patch)))
 }
 
 /** Sets `status.nominatedNodeName`, so that other components know where the pod is going while its volumes bind. */
@@ -96,7 +107,7 @@ interface BindingFailure {
 }
 const failsAs = (step: string) => (error: BindingFailure["error"]): BindingFailure => ({ step, error })
 
-const bindingEnded = (scheduler: Instance, entry: QueuedPod, node: string, failure?: BindingFailure): void => {
+const bindingEnded = (scheduler: InCycle, entry: QueuedPod, node: string, failure?: BindingFailure): void => {
   const { binding, cache, current, parts, queue, record } = scheduler
   const { uid, key } = entry.info
   binding.delete(uid)
@@ -123,7 +134,7 @@ const bindingEnded = (scheduler: Instance, entry: QueuedPod, node: string, failu
 const nodeNamed = ({ cache }: Instance, node: string): NodeInfo | undefined =>
   cache.nodes.find(({ name }) => name === node)
 
-const bind = (scheduler: Instance, entry: QueuedPod, node: string): void => {
+const bind = (scheduler: InCycle, entry: QueuedPod, node: string): void => {
   const { metadata } = entry.info.pod
   scheduler.binding.add(entry.info.uid)
   scheduler.record.binding(entry.info.uid, { type: "podBinding.began", pod: entry.info.key, node }, "binding")
@@ -136,14 +147,14 @@ const bind = (scheduler: Instance, entry: QueuedPod, node: string): void => {
   const bound = volumes === undefined || claimsOf(entry.info.pod).length === 0 ? binding
     : volumes.preBind(entry.info.pod, nodeNamed(scheduler, node), publishNomination(scheduler, entry.info, node)).pipe(
       Effect.mapError(failsAs('running PreBind plugin "VolumeBinding"')), Effect.andThen(binding))
-  scheduler.process.fork(Effect.match(bound, {
+  forkInCycle(scheduler, Effect.match(bound, {
     onSuccess: () => bindingEnded(scheduler, entry, node),
     onFailure: (failure) => bindingEnded(scheduler, entry, node, failure)
   }))
 }
 
 /** Deletes the victims asynchronously, while scheduling cycles continue. */
-const startPreemption = (scheduler: Instance, pod: PodInfo, candidate: Candidate): void => {
+const startPreemption = (scheduler: InCycle, pod: PodInfo, candidate: Candidate): void => {
   const { client, events, nominator, process, queue, record } = scheduler
   const { node, victims, violations } = candidate
   // There is nothing to delete if all victims are already terminating.
@@ -152,7 +163,8 @@ const startPreemption = (scheduler: Instance, pod: PodInfo, candidate: Candidate
     victims: victims.map(({ uid }) => uid), violations }, "evicting")
   queue.preemptionBegan(pod.uid)
   const onDeleted = (victim: Pod): void => events?.preempted(victim, pod.pod, node.name)
-  process.fork(Effect.map(execute(client, nominator, pod, candidate, process.wall_ms(), onDeleted), (hasSucceeded) => {
+  const preemption = execute(client, nominator, pod, candidate, process.wall_ms(), onDeleted)
+  forkInCycle(scheduler, Effect.map(preemption, (hasSucceeded) => {
     record.preemption(pod.uid, { type: "preemption.ended", hasFailed: !hasSucceeded }, "idle")
     queue.preemptionEnded(pod.uid, !hasSucceeded)
   }))
@@ -160,7 +172,7 @@ const startPreemption = (scheduler: Instance, pod: PodInfo, candidate: Candidate
 
 /** `popped` is the pod as the cycle began. Kubernetes assumes that version (assumeAndReserve). */
 const handlePlaced = (
-  scheduler: Instance, entry: QueuedPod, popped: PodInfo, { evaluated, feasible, node }: Placed
+  scheduler: InCycle, entry: QueuedPod, popped: PodInfo, { evaluated, feasible, node }: Placed
 ): void => {
   const { cache, record } = scheduler
   const { uid } = entry.info
@@ -172,7 +184,7 @@ const handlePlaced = (
   bind(scheduler, entry, node)
 }
 
-const handleUnplaced = (scheduler: Instance, entry: QueuedPod, placement: Unplaced, preemption?: Preemption): void => {
+const handleUnplaced = (scheduler: InCycle, entry: QueuedPod, placement: Unplaced, preemption?: Preemption): void => {
   const { parts, queue, record } = scheduler
   const { nodes, rejections, rejectedBy, preFilterRejection } = placement
   const { info } = entry
@@ -207,9 +219,10 @@ const decide = ({ budgets, cache, draws, nominator, parts, placer, process }: In
 }
 
 /** One scheduling cycle. It decides on the state at its start, so the result may be stale by its end. */
-const cycle = Effect.fnUntraced(function*(scheduler: Instance, entry: QueuedPod) {
-  const { cache, queue, record } = scheduler
+const cycle = Effect.fnUntraced(function*(instance: Instance, entry: QueuedPod) {
+  const { cache, informers, queue, record } = instance
   const { uid, key } = entry.info
+  const scheduler: InCycle = { ...instance, cycle: informers.syncOf(`scheduler:${key}`) }
   record.cycle({ type: "scheduling.began", uid, pod: key, revision: Number(scheduler.observedVersion()) }, "scheduling")
   if (entry.info.pod.metadata.deletionTimestamp !== undefined) {
     record.cycle({ type: "scheduling.skipped", uid, reason: "deleting" }, "idle")
@@ -282,7 +295,7 @@ export const program = (
           budgets: () => budgets.values(), queue, cache, nominator, draws, client, process,
           current: (key) => pods.get(key), parts: allParts, record, binding,
           events: eventRecorder && podEvents(eventRecorder),
-          observedVersion: () => pods.resourceVersion(),
+          observedVersion: () => pods.resourceVersion(), informers,
           placer: new Placer(allParts.plugins,
             (pod, feasible, snapshot) => allParts.best(allParts.plugins, pod, feasible, snapshot),
             (pod, among) => allParts.tieBreak(draws, pod, among))

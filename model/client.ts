@@ -1,5 +1,6 @@
 /**
- * client: one mutating request, from sending until its outcome is known or declared unknown.
+ * client: one mutating request, from sending until its outcome is known or declared unknown. A second
+ * chart follows a sync's read of one object.
  *
  * States: idle, sent, waiting, succeeded, refused, unknown, unreached (initial: idle).
  * Time:   a client timeout is the event `request.outcomeUnknown`, never earlier than configured; a retry waits for
@@ -79,4 +80,14 @@ const chart = setup({
   }
 })
 
-export const charts = { "client.request": chart } as const
+const liveRead = setup({ types: { events: {} as Judged<EventOf<"liveRead">> } }).createMachine({
+  id: "liveRead",
+  initial: "idle",
+  states: {
+    idle: { description: "The sync has not asked for the object yet.", on: { "liveRead.began": "reading" } },
+    reading: { description: "The sync waits for the object.", on: { "liveRead.ended": "ended" } },
+    ended: { type: "final", tags: ["gone"], description: "The sync has the object, or an error." }
+  }
+})
+
+export const charts = { "client.request": chart, "client.liveRead": liveRead } as const

@@ -84,4 +84,5 @@ export interface StoreChange {
   readonly value: ApiObject | undefined
   readonly previous: ApiObject | undefined
   readonly writer?: string | undefined
+  readonly request?: string | undefined
 }

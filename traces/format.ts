@@ -10,9 +10,10 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
 
 /**
  * Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 3 added `omittedEvents`, and optional
- * fields of events and inputs. All are read.
+ * fields of events and inputs. Format 4 added the request of a commit, the sync of a request, the events `liveRead.*`,
+ * and `broke.obligation.repaired_ms`. All are read.
  */
-export const formatVersion = 3
+export const formatVersion = 4
 
 export const Header = Schema.Struct({
   plimsoll: Schema.Literal("trace"),
@@ -39,7 +40,9 @@ export const Header = Schema.Struct({
     /** For a missed deadline: its entity and start time and, if known, the responsible actor and the starting event. */
     obligation: Schema.optionalKey(Schema.Struct({
       entity: Schema.String, since_ms: Schema.Number,
-      actor: Schema.optionalKey(Schema.String), seq: Schema.optionalKey(Schema.Number)
+      actor: Schema.optionalKey(Schema.String), seq: Schema.optionalKey(Schema.Number),
+      /** When it was met after all. */
+      repaired_ms: Schema.optionalKey(Schema.Number)
     }))
   })),
   /** The id of the planted bug, if the run had one. */
@@ -105,7 +108,7 @@ const readHeader = (text: string | undefined, file: string, inspect: Inspect | u
   if (raw === null || typeof raw !== "object" || raw.plimsoll !== "trace") {
     throw new BadTrace({ message: `${file} is not a Plimsoll trace: line 1 must be a header with "plimsoll":"trace"` })
   }
-  if (raw.format !== 1 && raw.format !== 2 && raw.format !== formatVersion) {
+  if (![1, 2, 3, formatVersion].includes(raw.format as number)) {
     throw new BadTrace({
       message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${formatVersion}. ` +
         "Use the version of Plimsoll that the header names, or a newer one"

@@ -52,6 +52,8 @@ export interface Incoming<R extends Request = Request> {
   /** "<connection>/<request id>": names the request in the journal. */
   readonly entity: string
   readonly agent: string
+  /** The process that sent it, with its incarnation. */
+  readonly sender?: string | undefined
   readonly request: R
   /** On the process's monotonic clock. */
   readonly deadline_ms: number
@@ -59,16 +61,12 @@ export interface Incoming<R extends Request = Request> {
   readonly warnings?: Array<string>
 }
 
-const byWriter = new WeakMap<ServerContext, Map<string, ServerContext>>()
-
-/** The context in which a request runs, so that its commits name their writer. */
-export const contextFor = (context: ServerContext, { agent, request }: Incoming): ServerContext => {
+/** The storage through which a request writes, so that its commits name their writer and the request. */
+export const storageFor = (
+  { storage }: ServerContext, { agent, id, request, sender }: Incoming
+): ServerContext["storage"] => {
   const writer = request.user === undefined ? agent : externalWriter + agent
-  let known = byWriter.get(context)
-  if (known === undefined) byWriter.set(context, known = new Map())
-  let own = known.get(writer)
-  if (own === undefined) known.set(writer, own = { ...context, storage: context.storage.writtenBy(writer) })
-  return own
+  return storage.writtenBy(writer, sender && `${sender}.${id}`)
 }
 
 export const statusFrame = (id: number, failure: ApiFailed): ServerFrame =>

@@ -27,17 +27,18 @@ const marked = (revision: number, value: { readonly revision: number }): TruthLi
 
 /** The event for one change; undefined for a key that is neither an object nor the compaction key. */
 export const groundTruth = (revision: number, change: StoreChange): TruthLine | undefined => {
-  const { key, previous, value, writer = ownWriter } = change
+  const { key, previous, request, value, writer = ownWriter } = change
   if (key === compactionKey) return marked(revision, value as unknown as { readonly revision: number })
   if (!isObjectKey(key)) return undefined
   const resource = resourceOf(key)
   const object = value === undefined ? withVersion(previous!, revision) : decodeValue(value, revision)
   // `previous` was decoded with its revision when it was written, and that result is cached.
   const before = previous === undefined ? undefined : decodeValue(previous, 0)
+  const origin = request === undefined ? { writer } : { writer, request }
   const event: EventOf<"object"> = value === undefined
-    ? { type: "object.deleted", revision, resource, key, writer, object }
-    : before === undefined ? { type: "object.created", revision, resource, key, writer, object }
-    : { type: "object.updated", revision, resource, key, writer, object, previous: before }
+    ? { type: "object.deleted", revision, resource, key, ...origin, object }
+    : before === undefined ? { type: "object.created", revision, resource, key, ...origin, object }
+    : { type: "object.updated", revision, resource, key, ...origin, object, previous: before }
   const { chart, state } = stateOf(object, value === undefined)
   return { entity: object.metadata.uid, event, chart, state }
 }

@@ -2,7 +2,7 @@
 import { Effect } from "effect"
 import type { Authorization } from "#impl/api-server/authorization.ts"
 import { keyFor } from "#impl/api-server/codec.ts"
-import { contextFor, type Incoming, type ServerContext, statusFrame } from "#impl/api-server/context.ts"
+import { type Incoming, type ServerContext, statusFrame, storageFor } from "#impl/api-server/context.ts"
 import { evict } from "#impl/api-server/eviction.ts"
 import { get, list } from "#impl/api-server/reads.ts"
 import type { Served } from "#impl/api-server/registry/strategy.ts"
@@ -60,7 +60,7 @@ export class Session implements Client {
         if (frame.type === "cancel") this.#cancelled(frame.id)
         else this.#requested({
           id: frame.id, entity: `${this.#name}/${frame.id}`, agent: frame.userAgent, request: frame.request,
-          deadline_ms: context.process.monotonic_ms() + requestTimeout_ms, warnings: []
+          sender: frame.sender, deadline_ms: context.process.monotonic_ms() + requestTimeout_ms, warnings: []
         })
       },
       closed: () => {
@@ -131,11 +131,11 @@ export class Session implements Client {
 
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
     const { request } = incoming
-    const shared = contextFor(this.#context, incoming)
     const isRead = request.verb === "get" || request.verb === "list" || request.verb === "watch"
-    if (isRead) return this.#handle(shared, incoming)
+    if (isRead) return this.#handle(this.#context, incoming)
     const warn = (text: string): void => void incoming.warnings?.push(text)
-    const context = { ...shared, warn, rbac: this.#authorization?.policy }
+    const context = { ...this.#context, storage: storageFor(this.#context, incoming), warn,
+      rbac: this.#authorization?.policy }
     const webhooks = Webhooks.of(context, incoming)
     if (webhooks === undefined) return this.#handle(context, incoming)
     if (request.verb === "create" && "subresource" in request) {

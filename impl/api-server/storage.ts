@@ -49,6 +49,7 @@ export class Storage {
   readonly #idPrefix: string
   #operations = { count: 0 }
   #writer: string | undefined
+  #request: string | undefined
 
   constructor(client: EtcdClient, journal: Journal["Service"], parts: Parts, idPrefix: string) {
     this.#client = client
@@ -57,11 +58,12 @@ export class Storage {
     this.#idPrefix = idPrefix
   }
 
-  /** The same storage, whose commits are attributed to this client. */
-  writtenBy(writer: string): Storage {
+  /** The same storage, whose commits are attributed to this client and its request. */
+  writtenBy(writer: string, request?: string): Storage {
     const storage = new Storage(this.#client, this.#journal, this.#parts, this.#idPrefix)
     storage.#operations = this.#operations
     storage.#writer = writer
+    storage.#request = request
     return storage
   }
 
@@ -185,7 +187,7 @@ export class Storage {
         : { type: "kv.invoked", id, kind, key, expected, linearizable: true, value }, "pending")
       return this.#send(id, {
         type: "txn", compare: this.#parts.compareRevision(key, expected), success: [operation],
-        failure: [{ type: "range", key }], writer: this.#writer
+        failure: [{ type: "range", key }], writer: this.#writer, request: this.#request
       }, spaced("txn", key), deadline_ms, (response) => this.#attempted(id, kind, response, done))
     })
   }

@@ -5,6 +5,7 @@ import type { Request } from "#impl/ports/api.ts"
 import type { charts } from "#model/client.ts"
 import type { EventOf } from "#model/events.ts"
 import { slashed, spaced } from "#model/objects/string-interning.ts"
+import type { SyncFacts } from "#model/events/client.ts"
 
 type State = StateOf<(typeof charts)["client.request"]>
 type RequestEvent = EventOf<"request">
@@ -13,6 +14,9 @@ export type Mutation =
 
 const nameOf = (request: Request): string =>
   "name" in request ? request.name : "object" in request ? request.object.metadata?.name ?? "" : ""
+const keyOf = (request: Request): string =>
+  request.namespace === "" || request.namespace === undefined
+    ? nameOf(request) : `${request.namespace}/${nameOf(request)}`
 /** The kind of message on the network. Each kind has its own random latencies. */
 export const kindOf = (request: Request): string =>
   slashed(spaced(request.verb, request.resource), slashed(request.namespace ?? "", nameOf(request)))
@@ -29,14 +33,13 @@ export const isServerTimeout = (response: CallResult): boolean =>
   response.type === "status" && response.status.code === 504
 
 export const recorderOf = (
-  journal: Journal["Service"], entity: string, request: Mutation, timeout_ms: number
+  journal: Journal["Service"], entity: string, request: Mutation, timeout_ms: number, sync?: SyncFacts
 ): Recorder => {
   const write = (event: RequestEvent, state: State): void => journal.wrote("client.request", entity, event, state)
-  const key = request.namespace === "" || request.namespace === undefined
-    ? nameOf(request) : `${request.namespace}/${nameOf(request)}`
   const sent: RequestEvent = {
-    type: "request.sent", verb: request.verb, resource: request.resource, key, timeout_ms,
-    ...("subresource" in request && request.subresource !== undefined ? { subresource: request.subresource } : {})
+    type: "request.sent", verb: request.verb, resource: request.resource, key: keyOf(request), timeout_ms,
+    ...("subresource" in request && request.subresource !== undefined ? { subresource: request.subresource } : {}),
+    ...sync && { sync }
   }
   return {
     sent: () => write(sent, "sent"),
@@ -45,7 +48,7 @@ export const recorderOf = (
       if (response.type === "object") {
         const { uid, resourceVersion } = response.object.metadata
         write({ type: "request.answered", code: response.code, uid, revision: Number(resourceVersion) }, "succeeded")
-      } else if (response.type === "unsent") write({ type: "request.unreached" }, "unreached")
+      } else if (response.type === "unsent") write({ type: "request.unreached", ...sync && { sync } }, "unreached")
       else if (response.type === "list") write({ type: "request.answered", code: 200 }, "succeeded")
       else if (response.type === "unknown") write({ type: "request.outcomeUnknown", reason: response.reason },
         "unknown")
@@ -56,6 +59,21 @@ export const recorderOf = (
         write({ type: "request.answered", code, ...(reason === undefined ? {} : { reason }) },
           isFailure ? "refused" : "succeeded")
       }
+    }
+  }
+}
+
+/** Records that a sync begins to read one object, and returns the recorder of its response. */
+export const liveReadRecorder = (
+  journal: Journal["Service"], entity: string, request: Request, sync: SyncFacts
+): Pick<Recorder, "ended"> => {
+  const began = { type: "liveRead.began", resource: request.resource, key: keyOf(request), sync } as const
+  journal.wrote("client.liveRead", entity, began, "reading")
+  return {
+    ended: (response) => {
+      const metadata = response.type === "object" ? response.object.metadata : undefined
+      const found = metadata && { uid: metadata.uid, revision: Number(metadata.resourceVersion) }
+      journal.wrote("client.liveRead", entity, { type: "liveRead.ended", ...found }, "ended")
     }
   }
 }

@@ -47,6 +47,7 @@ export class Transport {
   readonly #network: Network["Service"]
   readonly #address: string
   readonly #userAgent: string
+  readonly #sender: string
   readonly #calls = new SmallMap<number, Call>()
   readonly #watches = new Map<number, Mailbox<WatchMail>>()
   #connection: Connection | undefined
@@ -59,6 +60,7 @@ export class Transport {
     this.#network = network
     this.#address = address
     this.#userAgent = userAgent
+    this.#sender = `${process.name} ${process.incarnation}`
   }
 
   /** Sends the request under this id, which must not be in use, and waits for its outcome. */
@@ -66,7 +68,7 @@ export class Transport {
     return Effect.suspend(() => {
       const call: Call = {
         id, kind, isSent: false, onSent: options.onSent, timeout_ms: options.timeout_ms,
-        frame: { type: "request", id, userAgent: this.#userAgent, request },
+        frame: { type: "request", id, userAgent: this.#userAgent, request, sender: this.#sender },
         cell: this.#process.cell<CallResult>(), timer: undefined
       }
       this.#calls.set(id, call)

@@ -21,6 +21,7 @@ export interface Revision {
   readonly revision: number
   readonly events: ReadonlyArray<WatchEvent>
   readonly writer?: string | undefined
+  readonly request?: string | undefined
 }
 
 export interface Store {
@@ -162,7 +163,7 @@ export const txn = (
   }
   if (events.length > 0) {
     store.revision = revision
-    store.revisions.push({ revision, events, writer: request.writer })
+    store.revisions.push({ revision, events, writer: request.writer, request: request.request })
     if (store.revisions.length >= 2 * store.historyRevisions_max) compact(store, revision - store.historyRevisions_max)
   }
   return { type: "txn", revision: store.revision, succeeded, results }
@@ -194,7 +195,7 @@ const compact = (store: Store, revision: number): void => {
 
 /** The changes of one revision as `StoreChange`s: the ground truth that properties compare everything else with. */
 export const changes = (revision: Revision): ReadonlyArray<StoreChange> =>
-  revision.events.map((event) => ({ key: event.kv.key, writer: revision.writer,
+  revision.events.map((event) => ({ key: event.kv.key, writer: revision.writer, request: revision.request,
     value: event.type === "put" ? event.kv.value as ApiObject : undefined,
     previous: event.previous?.value as ApiObject | undefined }))
 

@@ -91,7 +91,9 @@ export type Request = {
 )
 
 export type ClientFrame =
-  | { readonly type: "request"; readonly id: number; readonly userAgent: string; readonly request: Request }
+  | { readonly type: "request"; readonly id: number; readonly userAgent: string; readonly request: Request
+      /** "<process> <incarnation>". Only the ground truth reads it. */
+      readonly sender?: string }
   /** Cancels a watch or a pending request. */
   | { readonly type: "cancel"; readonly id: number }
 

@@ -27,8 +27,8 @@ export type Request =
       readonly limit?: number; readonly serializable?: boolean }
   | { readonly type: "txn"; readonly compare: ReadonlyArray<Compare>
       readonly success: ReadonlyArray<Operation>; readonly failure: ReadonlyArray<Operation>
-      /** The API client for which the transaction is made. Only the ground truth reads it. */
-      readonly writer?: string | undefined }
+      /** The API client for which the transaction is made, and its request. Only the ground truth reads them. */
+      readonly writer?: string | undefined; readonly request?: string | undefined }
   /** Drops the history that no read or watch at this revision or later needs. */
   | { readonly type: "compact"; readonly revision: number }
 

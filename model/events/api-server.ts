@@ -26,22 +26,24 @@ export const externalWriter = "external/"
 export const ownWriter = "kube-apiserver"
 /** The user agent of the client whose request caused the commit. Absent if the trace does not say. */
 const writer = Schema.optionalKey(Schema.String)
+/** That request, as "<actor> <entity>" of its event `request.sent`. Absent if the trace does not say. */
+const request = Schema.optionalKey(Schema.String)
 
 export const ApiServerEvent = [
   // Ground truth, actor "etcd": one event per object and revision, from the first member that applied it. Entity: the
   // uid. Chart: that of the object's kind, such as "leader-election.lease", or else "api-server.object".
   /** An object was committed for the first time, at `revision`. `key` is "/registry/<resource>/<namespace>/<name>". */
   Schema.Struct({ type: Schema.tag("object.created"), revision: Schema.Number, resource: Schema.String,
-    key: Schema.String, writer, object: StoredObject }),
+    key: Schema.String, writer, request, object: StoredObject }),
   /** The initial observation of an existing object in an external trace. `revision` is where that trace begins. */
   Schema.Struct({ type: Schema.tag("object.seen"), revision: Schema.Number, resource: Schema.String,
     key: Schema.String, object: StoredObject }),
   /** A new version of the object was committed at `revision`. `previous` is the version that it replaced. */
   Schema.Struct({ type: Schema.tag("object.updated"), revision: Schema.Number, resource: Schema.String,
-    key: Schema.String, writer, object: StoredObject, previous: StoredObject }),
+    key: Schema.String, writer, request, object: StoredObject, previous: StoredObject }),
   /** The object was removed at `revision`. `object` is its last state, with the resourceVersion of the deletion. */
   Schema.Struct({ type: Schema.tag("object.deleted"), revision: Schema.Number, resource: Schema.String,
-    key: Schema.String, writer, object: StoredObject }),
+    key: Schema.String, writer, request, object: StoredObject }),
 
   // Actor "api-server/<n>", chart "api-server.instance", entity: the process's name.
   /** The process started, and initializes its watch caches. */

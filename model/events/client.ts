@@ -3,12 +3,22 @@ import { Schema } from "effect"
 
 const optional = Schema.optionalKey
 
+/**
+ * A controller's sync, or a scheduling cycle, as the informers of its process saw it begin. `id` numbers the syncs of
+ * one start of the process. `key` is "<queue>:<key>", and the queue of a cycle is "scheduler". `caches` has the
+ * revision of each informer cache that the sync reads, by resource. `wall_ms` is the wall clock of the process.
+ */
+export const SyncFacts = Schema.Struct({ id: Schema.Number, key: Schema.String,
+  caches: Schema.Record(Schema.String, Schema.Number), wall_ms: Schema.Number })
+export type SyncFacts = typeof SyncFacts.Type
+
 export const ClientEvent = [
   // Chart "client.request", entity "<incarnation>.<request id>". Only writes; for Leases only deletecollection.
-  /** The client sent a write, and waits at most `timeout_ms` for the response. */
+  /** The client sent a write, and waits at most `timeout_ms` for the response. `sync` is the sync that made it. */
   Schema.Struct({ type: Schema.tag("request.sent"),
     verb: Schema.Literals(["create", "update", "patch", "delete", "deletecollection"]),
-    resource: Schema.String, subresource: optional(Schema.String), key: Schema.String, timeout_ms: Schema.Number }),
+    resource: Schema.String, subresource: optional(Schema.String), key: Schema.String, timeout_ms: Schema.Number,
+    sync: optional(SyncFacts) }),
   /** `uid` and `revision` are those of the object in the response, if it has one. */
   Schema.Struct({ type: Schema.tag("request.answered"), code: Schema.Number, reason: optional(Schema.String),
     uid: optional(Schema.String), revision: optional(Schema.Number) }),
@@ -17,8 +27,15 @@ export const ClientEvent = [
   /** The request has no usable response, so the write may have committed. */
   Schema.Struct({ type: Schema.tag("request.outcomeUnknown"),
     reason: Schema.Literals(["timeout", "connection lost", "server timeout"]) }),
-  /** The request was never sent. */
-  Schema.Struct({ type: Schema.tag("request.unreached") }),
+  /** The request was never sent. `sync` is the sync that made it. */
+  Schema.Struct({ type: Schema.tag("request.unreached"), sync: optional(SyncFacts) }),
+
+  // Chart "client.liveRead", entity "<incarnation>.<request id>". Only the reads of single objects in a sync.
+  /** A sync began to read the object with this key from the API server. */
+  Schema.Struct({ type: Schema.tag("liveRead.began"), resource: Schema.String, key: Schema.String, sync: SyncFacts }),
+  /** The read ended. It has the `uid` and the `revision` of the object if it succeeded. */
+  Schema.Struct({ type: Schema.tag("liveRead.ended"), uid: optional(Schema.String),
+    revision: optional(Schema.Number) }),
 
   // Chart "informer.reflector", entity "<resource>" or "<resource>?<selectors>".
   /** `atLeast`: the requested resourceVersion; 0 means a consistent read. */
