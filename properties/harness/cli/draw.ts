@@ -12,6 +12,7 @@ const root = packageFile("./")
 
 interface Module {
   readonly charts?: Readonly<Record<string, AnyStateMachine>>
+  readonly specification?: { readonly chart: AnyStateMachine }
 }
 
 /** These modules define no chart of their own. */
@@ -21,11 +22,12 @@ const collections: ReadonlySet<string> = new Set(["cluster", "controllers", "dra
 const pages = async (): Promise<ReadonlyMap<string, string>> => {
   const { page } = await import("#model/draw.ts")
   const rendered = new Map<string, string>()
-  const files = globSync("model/{,controllers/}*.ts", { cwd: root }).filter((file) => !file.endsWith(".test.ts"))
+  const files = globSync(["model/{,controllers/}*.ts", "model/**/decision.ts"], { cwd: root, ignore: "**/*.test.ts" })
   for (const file of files.toSorted()) {
     const component = file.slice("model/".length, -".ts".length)
     if (collections.has(component)) continue
-    const { charts } = (await import(pathToFileURL(root + file).href)) as Module
+    const module = (await import(pathToFileURL(root + file).href)) as Module
+    const { charts = module.specification && { decision: module.specification.chart } } = module
     if (charts === undefined || Object.keys(charts).length === 0) continue
     rendered.set(`model/charts/${component}.md`, page(component, charts, readFileSync(root + file, "utf8")))
   }

@@ -1,0 +1,84 @@
+/**
+ * When a workload adopts and releases pods.
+ * Source: pkg/controller/controller_ref_manager.go ClaimPods, AdoptPod, ReleasePod, RecheckDeletionTimestamp, v1.36.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { controllerOf, isOwnersChange } from "#model/controller.ts"
+import type { Cached, OwnerView, OwnerWrite, PodChange } from "#model/controller/owner-view.ts"
+import type { Condition, Rule } from "#model/described.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import type { Work } from "#model/specification.ts"
+
+export interface Claiming {
+  /** The pods that the controller adopts and releases. */
+  readonly claims: (pod: Pod) => boolean
+  /** The finalizer that it adds on adoption and removes on release. */
+  readonly finalizer?: string
+}
+
+type View = OwnerView<ApiObject>
+type Claim = PodChange<string>
+
+const includes = (pods: ReadonlyArray<Pod>, pod: Pod): boolean =>
+  pods.some(({ metadata }) => metadata.uid === pod.metadata.uid)
+
+const adoptable = ({ orphans }: Cached<unknown>, { claims }: Claiming): ReadonlyArray<Pod> =>
+  orphans.filter((pod) => claims(pod) && !hasDeletionTimestamp(pod))
+
+export const refersToOwner: Condition<View, { readonly pod: Pod }> = {
+  requires: "the controller reference of event.pod names the owner, and sets blockOwnerDeletion",
+  holds: ({ cached: { owner } }, { pod }) => {
+    const reference = controllerOf(pod)
+    if (reference?.uid !== owner.metadata.uid || reference.blockOwnerDeletion !== true) return false
+    if (reference.kind !== owner.kind || reference.apiVersion !== owner.apiVersion) return false
+    return reference.name === owner.metadata.name && pod.metadata.namespace === owner.metadata.namespace
+  }
+}
+
+const without = (finalizer: string | undefined, pod: Pod): Pod => {
+  const finalizers = (pod.metadata.finalizers ?? []).filter((name) => name !== finalizer)
+  return { ...pod, metadata: { ...pod.metadata, finalizers } }
+}
+
+const changesOneReference = ({ finalizer }: Claiming): Condition<View, Claim> => ({
+  requires: "event.pod differs from event.previous in one owner reference, and at most in the controller's finalizer",
+  holds: (_, { pod, previous }) => isOwnersChange(without(finalizer, previous), without(finalizer, pod))
+})
+
+export const adoption = (claiming: Claiming): Rule<View, Claim> => ({
+  isAdoptable: {
+    requires: "the cache has event.pod as an orphan that the owner selects and claims, and not as terminating",
+    holds: ({ cached }, { pod }) => includes(adoptable(cached, claiming), pod)
+  },
+  hasConfirmedOwner: {
+    requires: "the sync has read the owner from the API server, with the same uid and not terminating",
+    holds: ({ sync }) => sync.hasConfirmedOwner
+  },
+  refersToOwner,
+  changesOneReference: changesOneReference(claiming)
+})
+
+export const release = (claiming: Claiming): Rule<View, Claim> => ({
+  isUnselected: {
+    requires: "the cache has event.pod as one that the owner controls and claims, and does not select",
+    holds: ({ cached }, { pod }) => includes(cached.unselected.filter(claiming.claims), pod)
+  },
+  changesOneReference: changesOneReference(claiming)
+})
+
+/** The adoptions and releases that an owner owes unless it is terminating. */
+export function* dueClaims<Owner>(cached: Cached<Owner>, claiming: Claiming): Generator<Work<OwnerWrite<Owner>>> {
+  const [orphan] = adoptable(cached, claiming)
+  if (orphan !== undefined) {
+    yield {
+      name: "adoption",
+      write: "pod.adopted",
+      detail: `it selects ${orphan.metadata.name}, and has not adopted it`
+    }
+  }
+  const stray = cached.unselected.find(claiming.claims)
+  if (stray !== undefined) {
+    yield { name: "release", write: "pod.released", detail: `it controls ${stray.metadata.name} without selecting it` }
+  }
+}

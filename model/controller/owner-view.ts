@@ -1,0 +1,130 @@
+/** What the controller of a workload knows when it writes, and the writes that it can make. */
+import type { ApiObject } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+
+/** What the informer caches held when the sync began. It is the same object for all writes of one sync. */
+export interface Cached<Owner> {
+  readonly owner: Owner
+  /** The pods that the owner controls and selects, and those that this sync has adopted. */
+  readonly pods: ReadonlyArray<Pod>
+  /** The pods that the owner controls and does not select. */
+  readonly unselected: ReadonlyArray<Pod>
+  /** The pods without a controller that the owner selects. */
+  readonly orphans: ReadonlyArray<Pod>
+}
+
+/** A creation or deletion by the controller's process that has been committed, and that its caches lack. */
+export interface UnobservedWrite {
+  readonly type: "pod.created" | "pod.deleted"
+  readonly pod: Pod
+  /** True if an earlier sync is known to have made it. */
+  readonly isOfEarlierSync: boolean
+  /** The most that the controller's clock can have advanced since that sync began. */
+  readonly age_ms: number
+}
+
+/** Both bounds are equal in a simulated run. The requests of an external process do not name their sync. */
+export interface Bounds<T> {
+  readonly surely: T
+  readonly possibly: T
+}
+
+/** What the current sync has done before this write, according to the responses that it got. */
+export interface SyncSoFar<Owner> {
+  readonly created: Bounds<number>
+  /** The uids of the pods that it has deleted, or found to be gone. */
+  readonly deleted: Bounds<ReadonlySet<string>>
+  /** The uids of the pods that it may have patched, or found to be gone. */
+  readonly patched: ReadonlySet<string>
+  /** Whether a creation or a deletion has failed. */
+  readonly hasFailed: Bounds<boolean>
+  /** The owner as this sync last wrote it. */
+  readonly written: Owner | undefined
+  /** Whether a read from the API server has shown the owner with the same uid, and not terminating. */
+  readonly hasConfirmedOwner: boolean
+}
+
+export interface OwnerView<Owner> {
+  readonly cached: Cached<Owner>
+  /** The Unix time on the controller's clock. */
+  readonly now_ms: number
+  readonly unobserved: ReadonlyArray<UnobservedWrite>
+  /** False if the controller has surely observed each pod that earlier syncs created or deleted. */
+  readonly mayAwaitWrites: boolean
+  /** True if the caches are known to lack a write of an earlier sync whose response had a revision. */
+  readonly isBehindOwnWrites: boolean
+  readonly sync: SyncSoFar<Owner>
+}
+
+export interface PodCreation {
+  readonly type: "pod.created"
+  readonly pod: Pod
+}
+/** `pod` is the committed pod after the write, or its last state. */
+export interface PodChange<Type extends string> {
+  readonly type: Type
+  readonly pod: Pod
+  readonly previous: Pod
+}
+export interface StatusWrite<Owner> {
+  readonly type: "status.written"
+  readonly owner: Owner
+  readonly previous: Owner
+}
+/** No chart allows it. */
+export interface OtherWrite {
+  readonly type: "other.written"
+  readonly object: ApiObject
+}
+
+export type OwnerWrite<Owner> =
+  | PodCreation
+  | PodChange<"pod.deleted">
+  | PodChange<"pod.adopted">
+  | PodChange<"pod.released">
+  | PodChange<"finalizer.removed">
+  | StatusWrite<Owner>
+  | OtherWrite
+
+export const ownerTerms = {
+  "the owner": "context.cached.owner, as the informer cache held it when the sync began.",
+  "its pods": "context.cached.pods: those that the owner controls and selects, and those that the sync has adopted.",
+  active: "The pod is not terminating, and has neither Succeeded nor Failed.",
+  "the pod": "The pod of the informer cache with the name of event.pod.",
+  expected: `A creation or deletion in context.unobserved that is younger than expectationsTimeout_ms. The controller
+    counts it, although its cache lacks it.`
+}
+
+const noUids: ReadonlySet<string> = new Set()
+
+/** The view of a controller that has observed everything, and has written nothing yet. */
+export const idleView = <Owner>(cached: Cached<Owner>, now_ms: number): OwnerView<Owner> => ({
+  cached,
+  now_ms,
+  unobserved: [],
+  mayAwaitWrites: false,
+  isBehindOwnWrites: false,
+  sync: {
+    created: { surely: 0, possibly: 0 },
+    deleted: { surely: noUids, possibly: noUids },
+    patched: noUids,
+    hasFailed: { surely: false, possibly: false },
+    written: undefined,
+    hasConfirmedOwner: false
+  }
+})
+
+/** A patch or a deletion names its pod, and may hit a newer pod of that name. */
+export const cachedPod = (pods: ReadonlyArray<Pod>, { metadata }: Pod): Pod | undefined =>
+  pods.find((pod) => pod.metadata.name === metadata.name)
+
+/** Returns a function that computes its result once for the caches of one sync. */
+export const oncePerSync = <Owner, Result>(
+  compute: (cached: Cached<Owner>) => Result
+): ((view: Pick<OwnerView<Owner>, "cached">) => Result) => {
+  const results = new WeakMap<Cached<Owner>, Result>()
+  return ({ cached }) => {
+    if (!results.has(cached)) results.set(cached, compute(cached))
+    return results.get(cached)!
+  }
+}

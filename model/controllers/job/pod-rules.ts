@@ -1,0 +1,189 @@
+/**
+ * Which pods a Job may create and delete, and when a pod may lose the tracking finalizer.
+ * Source: pkg/controller/job/job_controller.go manageJob, activePodsForRemoval, deleteJobPods, deleteActivePods,
+ * canRemoveFinalizer; indexed_job_utils.go, v1.36.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { isNamedAfter } from "#model/controller.ts"
+import { refersToOwner } from "#model/controller/claims.ts"
+import { expected, hasObservedOwnWrites, meetsExpectations } from "#model/controller/expectations.ts"
+import { cachedPod, type PodChange, type PodCreation } from "#model/controller/owner-view.ts"
+import { contains, followsTemplate } from "#model/controller/template.ts"
+import { censusOf, missingPods, pendingIndexes, surplusOf } from "#model/controllers/job/census.ts"
+import { isIndexed, type Job } from "#model/controllers/job/laws.ts"
+import { recordedOutcome } from "#model/controllers/job/outcome.ts"
+import {
+  actionFor,
+  failuresAfter,
+  failuresAnnotation,
+  hasFailed,
+  hasSucceeded,
+  ignoredAnnotation,
+  indexAnnotation,
+  indexesIn,
+  indexOf,
+  isInRange,
+  isTracked,
+  numberIn,
+  uncountedOf
+} from "#model/controllers/job/pods.ts"
+import { mayCreateFrom_ms, type View } from "#model/controllers/job/view.ts"
+import { alone, betterVictims } from "#model/controllers/replica-set/ranking.ts"
+import type { Condition, Rule } from "#model/described.ts"
+import { burst_max } from "#model/limits/controllers/job.ts"
+import type { Pod } from "#model/objects/pod.ts"
+
+type OfPod = PodChange<string>
+
+const indexVariable = {
+  name: "JOB_COMPLETION_INDEX",
+  valueFrom: { fieldRef: { fieldPath: `metadata.labels['${indexAnnotation}']` } }
+}
+
+/** A variable of that name in the template takes precedence. Admission may add containers without it. */
+const hasIndexVariable = ({ spec: { template } }: Job, { spec }: Pod): boolean =>
+  [...template.spec.containers, ...(template.spec.initContainers ?? [])].every(({ env = [], name }) => {
+    if (env.some((variable) => variable.name === indexVariable.name)) return true
+    return contains([...spec.containers, ...(spec.initContainers ?? [])], [{ name, env: [indexVariable] }])
+  })
+
+const isMadeFor = (job: Job, pod: Pod): boolean => {
+  const { template } = job.spec
+  const index = numberIn(pod, indexAnnotation)
+  if (!isIndexed(job)) return isNamedAfter(job, pod) && followsTemplate(pod, template)
+  const { name } = job.metadata
+  const labels = { ...template.metadata.labels, [indexAnnotation]: `${index}` }
+  const indexed = {
+    metadata: { ...template.metadata, labels },
+    spec: { ...template.spec, hostname: `${name}-${index}` }
+  }
+  const isNamed = pod.metadata.name.startsWith(name.slice(0, 40)) && pod.metadata.name.includes(`-${index}-`)
+  return isNamed && followsTemplate(pod, indexed) && hasIndexVariable(job, pod)
+}
+
+export const creation: Rule<View, PodCreation> = {
+  isMissing: {
+    requires:
+      "its active pods, the terminating ones that it waits for and the expected creations are fewer than it wants",
+    holds: (view) => expected(view, "pod.created").length < missingPods(view)
+  },
+  isWithinBurst: {
+    requires: "the sync has created fewer than burst_max pods",
+    holds: ({ sync }) => sync.created.surely < burst_max
+  },
+  meetsExpectations,
+  hasObservedOwnWrites,
+  isAfterBackOff: {
+    requires: "the back-off of the Job has ended, or with backoffLimitPerIndex that of the index",
+    holds: (view, { pod }) => view.now_ms >= mayCreateFrom_ms(view, indexOf(view.cached.owner, pod))
+  },
+  hasPendingIndex: {
+    requires: "in an Indexed Job, event.pod has a pending index that no expected creation has",
+    holds: (view, { pod }) => {
+      const job = view.cached.owner
+      if (!isIndexed(job)) return true
+      const index = indexOf(job, pod)
+      const isTaken = expected(view, "pod.created").some((other) => indexOf(job, other.pod) === index)
+      return index !== undefined && !isTaken && pendingIndexes(view).includes(index)
+    }
+  },
+  carriesIndexFailures: {
+    requires: "with backoffLimitPerIndex, the annotations of event.pod count the failures of its index",
+    holds: (view, { pod }) => {
+      const job = view.cached.owner
+      if (job.spec.backoffLimitPerIndex === undefined) return true
+      const replaced = censusOf(view).awaitingReplacement.get(indexOf(job, pod) ?? -1)
+      const { counted, ignored } = failuresAfter(job, replaced)
+      return (
+        numberIn(pod, failuresAnnotation) === counted && numberIn(pod, ignoredAnnotation) === (ignored || undefined)
+      )
+    }
+  },
+  refersToOwner,
+  followsTemplate: {
+    requires: "event.pod is tracked, is named after the Job and its index, and has everything that spec.template has",
+    holds: ({ cached }, { pod }) => isTracked(pod) && isMadeFor(cached.owner, pod)
+  }
+}
+
+const isActivePod = (view: View, pod: Pod): boolean => cachedPod(censusOf(view).active, pod) !== undefined
+
+/** Unlike a ReplicaSet, a Job ignores the annotation pod-deletion-cost. */
+const withoutCost = (pod: Pod): Pod => ({ ...pod, metadata: { ...pod.metadata, annotations: {} } })
+
+const ranksFirst: Condition<View, OfPod> = {
+  requires: "the pod has an invalid or shared index, or fewer active pods are less advanced than the Job has too many",
+  holds: (view, { pod }) => {
+    const { active } = censusOf(view)
+    const { count, misplaced } = surplusOf(view)
+    const victim = cachedPod(active, pod)
+    if (victim === undefined || misplaced.has(victim) || count === 0 || count >= active.length) return true
+    const others = active.filter((other) => !misplaced.has(other)).map(withoutCost)
+    return betterVictims(others, withoutCost(victim), view.now_ms, alone).length < count
+  }
+}
+
+const isSurplus: Condition<View, OfPod> = {
+  requires: "the pod is active, and the Job has more active pods than it wants, even after the expected deletions",
+  holds: (view, { pod }) => isActivePod(view, pod) && expected(view, "pod.deleted").length < surplusOf(view).count
+}
+
+export const scaleDown: Rule<View, OfPod> = {
+  isSurplus,
+  ranksFirst,
+  isUntracked: {
+    requires: "event.previous is not tracked, so that its deletion does not count as a failure",
+    holds: (_, { previous }) => !isTracked(previous)
+  },
+  meetsExpectations,
+  hasObservedOwnWrites
+}
+
+/** The first step of a scale-down. */
+export const untracking: Rule<View, OfPod> = {
+  applies: { requires: "the Job has more active pods than it wants", holds: (view) => surplusOf(view).count > 0 },
+  isSurplus,
+  ranksFirst,
+  meetsExpectations,
+  hasObservedOwnWrites
+}
+
+export const termination: Rule<View, OfPod> = {
+  isActive: { requires: "the pod is active", holds: (view, { pod }) => isActivePod(view, pod) },
+  hasObservedOwnWrites
+}
+
+/** True if the pod may lose its finalizer once the status, which is that of `job`, has recorded it. */
+export const isDone = (view: View, job: Job, pod: Pod): boolean => {
+  if (hasDeletionTimestamp(job) || recordedOutcome(job) !== undefined || hasSucceeded(pod)) return true
+  return hasFailed(job, pod) && censusOf(view).awaitingReplacement.get(indexOf(job, pod) ?? -1) !== pod
+}
+
+const isRecorded = (job: Job, pod: Pod): boolean => {
+  const { uid } = pod.metadata
+  if (!isInRange(job, pod) || uncountedOf(job, "failed").includes(uid)) return true
+  if (hasSucceeded(pod) && !isIndexed(job)) return uncountedOf(job, "succeeded").includes(uid)
+  if (hasSucceeded(pod)) {
+    const { completedIndexes, failedIndexes } = job.status
+    return [...indexesIn(job, completedIndexes), ...indexesIn(job, failedIndexes)].includes(indexOf(job, pod)!)
+  }
+  const counts = hasFailed(job, pod) || recordedOutcome(job)?.type === "FailureTarget"
+  return !counts || actionFor(job, pod) === "Ignore"
+}
+
+/** The last step of counting a pod. The Job is the one that the sync has written, if it has. */
+export const release: Rule<View, OfPod> = {
+  isDone: {
+    requires:
+      "the pod has succeeded, or has failed and awaits no replacement of its index, or the Job is terminating or " +
+      "its status has an outcome",
+    holds: (view, { pod }) => {
+      const cached = cachedPod(view.cached.pods, pod)
+      return cached !== undefined && isDone(view, view.sync.written ?? view.cached.owner, cached)
+    }
+  },
+  isRecorded: {
+    requires: "the status lists the pod in uncountedTerminatedPods or has its index, unless the pod does not count",
+    holds: ({ cached, sync }, { pod }) => isRecorded(sync.written ?? cached.owner, cachedPod(cached.pods, pod) ?? pod)
+  }
+}

@@ -1,0 +1,197 @@
+/**
+ * What the controller of a ReplicaSet or a ReplicationController may and must write.
+ * Source: pkg/controller/replicaset/replica_set.go syncReplicaSet, manageReplicas; replica_set_utils.go
+ * calculateStatus, v1.36.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { isNamedAfter } from "#model/controller.ts"
+import { type Claiming, dueClaims, refersToOwner } from "#model/controller/claims.ts"
+import { expected, hasObservedOwnWrites, meetsExpectations } from "#model/controller/expectations.ts"
+import {
+  cachedPod,
+  oncePerSync,
+  ownerTerms,
+  type OwnerView,
+  type OwnerWrite,
+  type PodChange,
+  type PodCreation,
+  type StatusWrite
+} from "#model/controller/owner-view.ts"
+import { contains, followsTemplate } from "#model/controller/template.ts"
+import { betterVictims, type CrowdOf, readySince_ms } from "#model/controllers/replica-set/ranking.ts"
+import type { Rule } from "#model/described.ts"
+import { burstReplicas_max } from "#model/limits/controllers/replica-set.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import type { ReplicaSet } from "#model/objects/replica-set.ts"
+import { isActive, isOver, isReady } from "#model/pod/phase.ts"
+import type { Work } from "#model/specification.ts"
+
+export interface View extends OwnerView<ReplicaSet> {
+  /** Counts the related pods on a node, for the order of deletions. */
+  readonly crowd: () => CrowdOf
+}
+export type Write = OwnerWrite<ReplicaSet>
+
+export const terms = {
+  ...ownerTerms,
+  available: "The pod is active, and has been Ready for spec.minReadySeconds at context.now_ms."
+}
+
+export const claiming: Claiming = { claims: isActive }
+
+type Counts = Required<
+  Pick<ReplicaSet["status"], "replicas" | "readyReplicas" | "fullyLabeledReplicas" | "terminatingReplicas">
+>
+
+interface Census {
+  readonly active: ReadonlyArray<Pod>
+  readonly counts: Counts
+  /** The Unix time at which each ready pod is available, in ascending order. */
+  readonly availableFrom_ms: ReadonlyArray<number>
+}
+
+export const censusOf = oncePerSync<ReplicaSet, Census>(({ owner: { spec }, pods }) => {
+  const active = pods.filter(isActive)
+  const ready = active.filter(isReady)
+  const wait_ms = 1_000 * (spec.minReadySeconds ?? 0)
+  const labels = spec.template.metadata.labels ?? {}
+  const availableFrom_ms = ready.map((pod) => (wait_ms === 0 ? -Infinity : readySince_ms(pod) + wait_ms))
+  return {
+    active,
+    counts: {
+      replicas: active.length,
+      readyReplicas: ready.length,
+      fullyLabeledReplicas: active.filter((pod) => contains(pod.metadata.labels, labels)).length,
+      terminatingReplicas: pods.filter((pod) => hasDeletionTimestamp(pod) && !isOver(pod)).length
+    },
+    availableFrom_ms: wait_ms === 0 ? availableFrom_ms : availableFrom_ms.sort((a, b) => a - b)
+  }
+})
+
+/** Positive if pods are missing, and negative if there are too many. */
+export const missingPods = (view: Pick<View, "cached">): number =>
+  view.cached.owner.spec.replicas - censusOf(view).active.length
+
+const perSync = (count: number): number => Math.min(count, burstReplicas_max)
+
+/** The first count of the status that is wrong. A controller without the feature omits terminatingReplicas. */
+const wrongCount = (view: View, { status }: ReplicaSet): keyof Counts | undefined => {
+  const { counts } = censusOf(view)
+  return (Object.keys(counts) as Array<keyof Counts>).find((field) =>
+    status[field] === undefined ? field !== "terminatingReplicas" && counts[field] > 0 : status[field] !== counts[field]
+  )
+}
+
+const failureOf = ({ status }: ReplicaSet): NonNullable<ReplicaSet["status"]["conditions"]>[number] | undefined =>
+  status.conditions?.find(({ type }) => type === "ReplicaFailure")
+
+export const creation: Rule<View, PodCreation> = {
+  isMissing: {
+    requires: "its active pods and the expected creations are fewer than spec.replicas",
+    holds: (view) => expected(view, "pod.created").length < missingPods(view)
+  },
+  isWithinBurst: {
+    requires: "the sync has created fewer than burstReplicas_max pods",
+    holds: ({ sync }) => sync.created.surely < burstReplicas_max
+  },
+  meetsExpectations,
+  hasObservedOwnWrites,
+  refersToOwner,
+  followsTemplate: {
+    requires: "event.pod is named after the owner, and has everything that spec.template has",
+    holds: ({ cached: { owner } }, { pod }) => isNamedAfter(owner, pod) && followsTemplate(pod, owner.spec.template)
+  }
+}
+
+export const deletion: Rule<View, PodChange<"pod.deleted">> = {
+  isSurplus: {
+    requires: "the pod is active, and its active pods without the expected deletions are more than spec.replicas",
+    holds: (view, { pod }) =>
+      cachedPod(censusOf(view).active, pod) !== undefined && expected(view, "pod.deleted").length < -missingPods(view)
+  },
+  isWithinBurst: {
+    requires: "the sync has deleted fewer than burstReplicas_max pods",
+    holds: ({ sync }) => sync.deleted.surely.size < burstReplicas_max
+  },
+  ranksFirst: {
+    requires: "fewer active pods rank before the pod, in the order of deletion, than the sync has to delete",
+    holds: (view, { pod }) => {
+      const { active } = censusOf(view)
+      const victim = cachedPod(active, pod)
+      const surplus = perSync(-missingPods(view))
+      if (victim === undefined || surplus <= 0 || surplus >= active.length) return true
+      return betterVictims(active, victim, view.now_ms, view.crowd()).length < surplus
+    }
+  },
+  meetsExpectations,
+  hasObservedOwnWrites
+}
+
+export const statusWrite: Rule<View, StatusWrite<ReplicaSet>> = {
+  countsPods: {
+    requires: "replicas, readyReplicas, fullyLabeledReplicas and terminatingReplicas count its pods",
+    holds: (view, { owner }) => wrongCount(view, owner) === undefined
+  },
+  countsAvailablePods: {
+    requires: "availableReplicas counts its available pods",
+    holds: (view, { owner }) =>
+      (owner.status.availableReplicas ?? 0) ===
+      censusOf(view).availableFrom_ms.filter((from_ms) => from_ms <= view.now_ms).length
+  },
+  observesGeneration: {
+    requires: "observedGeneration is the generation of the owner",
+    holds: ({ cached }, { owner }) => owner.status.observedGeneration === cached.owner.metadata.generation
+  },
+  reportsFailure: {
+    requires:
+      "the condition ReplicaFailure is present exactly if a creation or deletion of the sync has failed, with the " +
+      "reason FailedCreate or FailedDelete if it is new, and otherwise unchanged",
+    holds: (view, { owner }) => {
+      const before = failureOf(view.cached.owner)
+      const after = failureOf(owner)
+      if (after === undefined) return !view.sync.hasFailed.surely
+      if (!view.sync.hasFailed.possibly) return false
+      if (before !== undefined) return equal(before, after)
+      return after.status === "True" && after.reason === (missingPods(view) > 0 ? "FailedCreate" : "FailedDelete")
+    }
+  },
+  hasObservedOwnWrites
+}
+
+/** The times at which the rules give other results. */
+export const instantsOf = (view: View): ReadonlyArray<number> => censusOf(view).availableFrom_ms
+
+const wrongStatus = (view: View): string | undefined => {
+  const { owner } = view.cached
+  const { counts } = censusOf(view)
+  const { availableReplicas = 0, observedGeneration } = owner.status
+  if (observedGeneration !== owner.metadata.generation) {
+    return `it has observedGeneration ${observedGeneration ?? "unset"}, expected ${owner.metadata.generation}`
+  }
+  const field = wrongCount(view, owner)
+  if (field !== undefined) return `it has status.${field} ${owner.status[field] ?? 0}, expected ${counts[field]}`
+  if (availableReplicas > counts.readyReplicas)
+    return `it counts ${availableReplicas} available pods that are not ready`
+  if (failureOf(owner) !== undefined && missingPods(view) === 0) return "it has its pods, but reports ReplicaFailure"
+  return undefined
+}
+
+/** A terminating owner leaves its pods to the garbage collector, whose changes do not all trigger a sync. */
+export function* due(view: View): Generator<Work<Write>> {
+  const { owner } = view.cached
+  if (hasDeletionTimestamp(owner)) return
+  yield* dueClaims(view.cached, claiming)
+  const { active, availableFrom_ms } = censusOf(view)
+  const pods = `it has ${active.length} active pods, expected ${owner.spec.replicas}`
+  if (missingPods(view) > 0) yield { name: "creation", write: "pod.created", detail: pods }
+  if (missingPods(view) < 0) yield { name: "deletion", write: "pod.deleted", detail: pods }
+  const status = wrongStatus(view)
+  if (status !== undefined) yield { name: "status", write: "status.written", field: "status", detail: status }
+  const { availableReplicas = 0 } = owner.status
+  const from_ms = availableFrom_ms[availableReplicas]
+  if (from_ms !== undefined) {
+    const detail = `it has status.availableReplicas ${availableReplicas}, although another pod has become available`
+    yield { name: "availability", write: "status.written", field: "status", from_ms, detail }
+  }
+}

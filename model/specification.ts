@@ -1,0 +1,115 @@
+/**
+ * What a component decides, as rules over a view: the objects that it has observed, its clock, and the little that it
+ * remembers. A rule knows nothing of faults, processes or traces.
+ *
+ * The rules are the guards of a decision chart. The event `view.observed` takes that chart from its initial state to
+ * the state that the view calls for. Each further event is a write, which that state allows if a guard does.
+ */
+import type { AnyStateMachine } from "xstate"
+import type { DescribedGuard, Rule } from "#model/described.ts"
+
+export interface Observed<View> {
+  readonly type: "view.observed"
+  readonly view: View
+}
+
+export interface AnyWrite {
+  readonly type: string
+}
+
+/** Something that a component owes. */
+export interface Work<Write extends AnyWrite = AnyWrite> {
+  /** It is due only once for one subject. */
+  readonly name: string
+  /** The type of the write that does it. */
+  readonly write: Write["type"]
+  /** The Unix time on the component's clock from which it is due. Absent if it is due at once. */
+  readonly from_ms?: number
+  /** The field of the subject that is wrong, if the work is only to correct that. */
+  readonly field?: string
+  /** What is found, and what is expected. */
+  readonly detail: string
+}
+
+export interface Specification<View, Write extends AnyWrite> {
+  /** Its context is the view. */
+  readonly chart: AnyStateMachine
+  /** The work that the component owes in this view. It does not read the view's clock. */
+  readonly due: (view: View) => Iterable<Work<Write>>
+}
+
+/** A condition that a write does not meet. */
+export interface Unmet {
+  readonly condition: string
+  /** Completes "It requires that …". */
+  readonly requires: string
+}
+
+/** The name under which `unmetBy` reports a write that the chart's state does not allow at all. */
+export const stateCondition = "isAllowedInState"
+
+interface Transition {
+  readonly guard?: string
+  readonly target?: string
+}
+interface State {
+  readonly description?: string
+  readonly on?: Readonly<Record<string, Transition | ReadonlyArray<Transition>>>
+}
+
+const statesOf = (chart: AnyStateMachine): Readonly<Record<string, State>> =>
+  chart.config.states as Readonly<Record<string, State>>
+
+const transitionsOf = (chart: AnyStateMachine, state: string, type: string): ReadonlyArray<Transition> =>
+  [statesOf(chart)[state]!.on?.[type] ?? []].flat()
+
+const ruleOf = (chart: AnyStateMachine, { guard }: Transition): Rule<unknown, unknown> => {
+  if (guard === undefined) return {}
+  const { rule } = chart.implementations.guards[guard] as unknown as DescribedGuard<unknown, unknown>
+  return rule as Rule<unknown, unknown>
+}
+
+const unmetOf = (rule: Rule<unknown, unknown>, context: unknown, event: unknown): ReadonlyArray<Unmet> => {
+  const unmet: Array<Unmet> = []
+  for (const condition in rule) {
+    const { holds, requires } = rule[condition]!
+    if (!holds(context, event)) unmet.push({ condition, requires })
+  }
+  return unmet
+}
+
+/** The state in which the chart decides on this view. */
+export const stateFor = <View>(chart: AnyStateMachine, view: View): string => {
+  const observed: Observed<View> = { type: "view.observed", view }
+  const transitions = transitionsOf(chart, chart.config.initial as string, observed.type)
+  return transitions.find((transition) => unmetOf(ruleOf(chart, transition), view, observed).length === 0)!.target!
+}
+
+/**
+ * Returns every condition that the write does not meet, or none if the chart allows it in this view. Unlike in other
+ * charts, a condition may therefore not rely on those before it. Of several guards, the one that applies is reported.
+ */
+export const unmetBy = <View>(chart: AnyStateMachine, view: View, write: AnyWrite): ReadonlyArray<Unmet> => {
+  const state = stateFor(chart, view)
+  const results = transitionsOf(chart, state, write.type).map((transition) =>
+    unmetOf(ruleOf(chart, transition), view, write)
+  )
+  if (results.some((unmet) => unmet.length === 0)) return []
+  const applicable = results.find((unmet) => unmet.every(({ condition }) => condition !== "applies"))
+  if (applicable !== undefined) return applicable
+  const { description } = statesOf(chart)[state]!
+  return [{ condition: stateCondition, requires: `the state "${state}" allows ${write.type} (${description})` }]
+}
+
+/** The names of the conditions for each type of write, in any state. */
+export const conditionsOf = (chart: AnyStateMachine): ReadonlyMap<string, ReadonlySet<string>> => {
+  const byWrite = new Map<string, Set<string>>()
+  for (const [state, { on = {} }] of Object.entries(statesOf(chart))) {
+    for (const type of Object.keys(on).filter((name) => !name.startsWith("view."))) {
+      const names = transitionsOf(chart, state, type).flatMap((transition) => Object.keys(ruleOf(chart, transition)))
+      byWrite.set(type, new Set([stateCondition, ...(byWrite.get(type) ?? []), ...names]))
+      byWrite.get(type)!.delete("applies")
+    }
+  }
+  return byWrite
+}
