@@ -1,19 +1,14 @@
 /**
- * Properties common to all controllers. `controllerProperties` instantiates more for each controller's own objects:
- * eventually stable reconciliation, no endless writes, no excess creations from one cache view, valid owners, and a
- * correct status at quiescence.
+ * The properties of the framework in which the simulated controllers run: its work queues, batches and expectations.
+ * `controllerProperties` instantiates more of them for one controller.
  */
 import { kinds, type Resource } from "#model/kinds.ts"
-import { changesStatus } from "#properties/cluster/idle-writes.ts"
 import { adoptsObservedObject } from "#properties/controller/adoptions.ts"
 import { batchIsConcurrent, expectationsComeFirst } from "#properties/controller/batches.ts"
-import { convergence, orphanAdopted } from "#properties/controller/converge.ts"
 import { type Controller, keyIn } from "#properties/controller/description.ts"
 import { expectationsDeleted } from "#properties/controller/expectations-deleted.ts"
 import { expectationsLowered } from "#properties/controller/expectations-lowered.ts"
-import { ownership } from "#properties/controller/owners.ts"
 import { noSpuriousSync, retriesFailedSyncs, syncFailureJustified } from "#properties/controller/syncs.ts"
-import { writesMatchCache } from "#properties/controller/writes-match-cache.ts"
 import { workloadStatus } from "#properties/foreign-writes.ts"
 import { after, keyed } from "#properties/order.ts"
 import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
@@ -67,19 +62,15 @@ export const controllerProperties = <R extends Resource, W extends Resource>(
 ): ReadonlyArray<Property> => {
   // The properties pass each function only objects of the resource that it was written for.
   const controller = described as unknown as Controller
-  const { component, name, of, owns, queue } = controller
+  const { component, owns, queue } = controller
   const write = (claim: string, does: string, each: "sync.wrote" | "sync.failed", verb: string): Property => sometimes({
     id: `${component}.${claim}`, says: `the ${queue} controller ${does} a ${kinds[owns].kind}`, each,
     while: (event, { entity }) => event.verb === verb && keyIn(queue, entity) !== undefined
   })
   const hasReferences = controller.ownerOf === undefined
   return [
-    ...convergence(controller), writesMatchCache(controller), noSpuriousSync(controller),
-    ...controller.status.length === 0 ? [] : [always(`${component}.no-redundant-status-write`,
-      `the controller writes the status of ${name} only to change it`, [],
-      changesStatus("kube-controller-manager", of), ["write.", "request.", "process."])],
-    ...hasReferences ? [...ownership(controller), orphanAdopted(controller), ...expectationsDeleted(controller),
-      expectationsLowered(controller)] : [],
+    noSpuriousSync(controller),
+    ...hasReferences ? [...expectationsDeleted(controller), expectationsLowered(controller)] : [],
     write("dependent-created", "creates", "sync.wrote", "create"),
     write("creation-failed", "fails to create", "sync.failed", "create"),
     ...hasReferences ? [write("dependent-deleted", "deletes", "sync.wrote", "delete"),

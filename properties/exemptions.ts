@@ -1,7 +1,5 @@
 /** The exemptions that the properties of several components share. */
 import { caughtUp_ms } from "#properties/history/bounds.ts"
-import { ControlPlane } from "#properties/history/control-plane.ts"
-import { ServerFaults } from "#properties/history/server-faults.ts"
 import type { Unless } from "#properties/property.ts"
 
 /** One component writes a timestamp and another counts from it, so their clocks must agree. */
@@ -18,13 +16,14 @@ export const recentFault: Unless<unknown> = {
   when: (_, { at_ms, history: { faultFree } }) => !faultFree.isSinceStart && !faultFree.hadLasted(caughtUp_ms, at_ms)
 }
 
-/** Like `recentFault`, for claims about API servers. A client's fault is no exemption. It uses `ServerFaults`. */
+/** Like `recentFault`, for claims about API servers. A client's fault is no exemption. */
 export const recentServerFault: Unless<unknown> = {
   name: recentFault.name,
-  when: (subject, context) => context.history.part(ServerFaults).hasAny && recentFault.when(subject, context)
+  when: (subject, context) =>
+    context.history.able.lastFault_ms("servers") > -Infinity && recentFault.when(subject, context)
 }
 
-/** For claims that hold while only worker nodes have faults. List `ControlPlane` in the property's `uses`. */
+/** For claims that hold while only worker nodes have faults. */
 export const controlPlaneFault: Unless<unknown> = {
-  name: "control-plane-fault", when: (_, { at_ms, history }) => !history.part(ControlPlane).isFaultFree(at_ms)
+  name: "control-plane-fault", when: (_, { history }) => !history.able.hasRecovered("controller-manager")
 }

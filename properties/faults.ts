@@ -21,3 +21,9 @@ export const machineOf = (process: string): string => {
   const instance = process.slice(process.indexOf("/") + 1)
   return /^\d+$/.test(instance) ? `cp-${instance}` : instance
 }
+
+const isControl = (name: unknown): boolean =>
+  typeof name === "string" && /^(cp-\d|etcd\/|api-server|controller-manager\/)/.test(name)
+/** True if the fault names a control-plane machine, a server or a controller manager. */
+export const concernsControl = (fault: Fault): boolean => fault.type === "balancer.pin"
+  || Object.values(fault).some((value) => Array.isArray(value) ? value.some(isControl) : isControl(value))

@@ -19,8 +19,6 @@ import { Changes } from "#properties/history/changes.ts"
 import { ClientViews } from "#properties/history/client-views.ts"
 import { CommittedSets } from "#properties/history/committed-sets.ts"
 import { Containers } from "#properties/history/containers.ts"
-import { ControlPlane } from "#properties/history/control-plane.ts"
-import { Delays } from "#properties/history/delays.ts"
 import { Holders } from "#properties/history/holders.ts"
 import { Informers } from "#properties/history/informers.ts"
 import { limits, type Limits } from "#properties/history/limits.ts"
@@ -112,11 +110,9 @@ export class History {
     const { able, backoffs, faultFree, changes, containers, holders, informers, processes } = this
     this.#add(this.origins)
     this.#add(this.programs)
-    this.requests = new Requests(this.part(ControlPlane))
+    this.requests = new Requests(able)
     this.#add(this.requests)
-    const delays = new Delays()
-    this.#add(delays)
-    this.views = new ClientViews(this.#now, this.#store, this.requests, delays)
+    this.views = new ClientViews(this.#now, this.#store, this.requests, able)
     this.#add(this.views)
     for (const part of [this.#store, containers, processes, faultFree, changes, holders, informers, backoffs, able]) {
       this.#add(part)
@@ -159,6 +155,7 @@ export class History {
   forget(before_ms: number): void {
     this.#store.forget(before_ms)
     this.views.forget(before_ms)
+    this.requests.forget(before_ms)
   }
 
   /** Starts a batch. No monitor will process an earlier event again, so parts may drop what only those needed. */

@@ -110,8 +110,8 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
       trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that "
         + "it reports; that there was an attempt which cannot be checked: each exempts one message" }
     }),
-  always("scheduler.no-redundant-status-write", "the scheduler writes a pod's status only to change it", [],
-    changesStatus("kube-scheduler", "pods"), ["write.", "request.", "process."]),
+  changesStatus("scheduler.no-redundant-status-write", "the scheduler writes a pod's status only to change it", "pods",
+    "kube-scheduler"),
   leadsTo("scheduler.unschedulable-pod-reported",
     "an unschedulable pod eventually has a PodScheduled condition that gives the reason", [], reasonIsReported,
     ["pods.", "scheduling.failed"], {

@@ -2,7 +2,6 @@
 import type { ApiObject } from "#model/kinds.ts"
 import { recentServerFault } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
-import { ServerFaults } from "#properties/history/server-faults.ts"
 import { always, type Property } from "#properties/property.ts"
 
 const namespaceOf = ({ object }: { readonly object: unknown }): string | undefined =>
@@ -12,7 +11,7 @@ export const namespaceProperties: ReadonlyArray<Property> = [
   always({ id: "api-server.no-create-in-terminating-namespace", invariants: [34],
     says: "while no fault is active, no object is created in a terminating or missing namespace",
     each: "object.created", needs: ["faults", "times"], while: (event) => namespaceOf(event) !== undefined,
-    uses: [ServerFaults], unless: [recentServerFault],
+    unless: [recentServerFault],
     check: (event, { at_ms, now: { namespaces } }) => {
       const { deletionTimestamp, name, uid } = namespaces.named(namespaceOf(event)!)?.metadata ?? {}
       if (uid === undefined) return "was created in a namespace that does not exist"

@@ -10,7 +10,7 @@ import type { Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
+import { always, type MonitorResult, type Property, satisfied } from "#properties/property.ts"
 
 interface Write {
   readonly agent: string
@@ -24,7 +24,7 @@ interface Write {
  */
 const retry_ms = requestTimeout_ms
 
-export const changesStatus = (userAgent: string, kind: Resource) => ({ now }: History) => {
+const monitor = (userAgent: string, kind: Resource) => ({ now }: History) => {
   const requests = new ByActor<Write>()
   const sent = new ByActor<string>()
   const failedAt_ms = new Map<string, number>()
@@ -86,3 +86,8 @@ export const changesStatus = (userAgent: string, kind: Resource) => ({ now }: Hi
     }
   }
 }
+
+/** The second half of the check "settled": the component with this user agent repeats no write that changes nothing. */
+export const changesStatus = (
+  id: string, says: string, kind: Resource, userAgent = "kube-controller-manager"
+): Property => always(id, says, [], monitor(userAgent, kind), ["write.", "request.", "process."])

@@ -27,7 +27,7 @@ import { isReady, nodeOf } from "#properties/scheduler/fit.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
-import { createsInvalidPods } from "#properties/controller/invalid-pods.ts"
+import { createsInvalidPods } from "#properties/obstacles/invalid-pods.ts"
 
 /** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED

@@ -7,11 +7,12 @@ import { controllerOf } from "#model/controller.ts"
 import { apiVersionOf } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { type AnyObjects, type KeptResource, kindOf } from "#model/observed.ts"
-import { deploymentsOf, isNamespaceTerminating, setCreationRejected } from "#properties/controller/rejections.ts"
+import { deploymentsOf, setCreationRejected } from "#properties/controller/rejections.ts"
 import { longestPause_ms, unlessStale } from "#properties/controller/staleness.ts"
 import { PendingExpectations, unsatisfiedExpectations } from "#properties/controller/waiting.ts"
 import type { History } from "#properties/history.ts"
 import { retried_ms, sync_ms } from "#properties/history/bounds.ts"
+import { isNamespaceTerminating } from "#properties/obstacles/creation.ts"
 import {
   always, type Always, type Checked, type Each, type EventContext, type Invariants, leadsTo, type LeadsTo, type Unless
 } from "#properties/property.ts"

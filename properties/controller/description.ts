@@ -1,17 +1,9 @@
-/** Describes a controller to the shared properties: what it reconciles, what it owns and which writes are valid. */
-import { controllerOf, type Written } from "#model/controller.ts"
+/** Describes a controller to the shared properties: what it reconciles, and what it owns. */
+import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
-import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
+import { type ApiObject, type Objects, type Resource } from "#model/kinds.ts"
 import { type History, isChange } from "#properties/history.ts"
 import type { View } from "#properties/history/versioned.ts"
-
-/** A numeric status field, and the dependents that it counts. */
-export interface StatusCount<O, W> {
-  readonly field: string
-  readonly counts: (owned: W, object: O) => boolean
-  /** True if the value also depends on elapsed time. It is then checked only at quiescence. */
-  readonly isTimed?: (object: O) => boolean
-}
 
 export interface Controller<R extends Resource = Resource, W extends Resource = Resource> {
   /** The component in the ids of its properties: "replica-set". */
@@ -23,20 +15,8 @@ export interface Controller<R extends Resource = Resource, W extends Resource = 
   readonly owns: W
   /** Returns the key of a dependent's owner. By default the owner is the uid in the controller reference. */
   readonly ownerOf?: (owned: Objects[W]) => string | undefined
-  /** The controller has no expectations, and may sync again before its informers have observed its writes. */
-  readonly isStateless?: true
-  readonly counts: (owned: Objects[W]) => boolean
   /** Whether the owner may adopt and keep the dependent. If absent, it neither adopts nor releases. */
   readonly selects?: (object: Objects[R], owned: Objects[W]) => boolean
-  /** The desired number of active dependents. Never called for a terminating owner. */
-  readonly wants: (object: Objects[R]) => number
-  /** How long a pod must be Ready before the status counts it as available. */
-  readonly minReadySeconds?: (object: Objects[R]) => number | undefined
-  readonly status: ReadonlyArray<StatusCount<Objects[R], Objects[W]>>
-  /** Returns why the latest write is invalid, given the owner and its dependents in the informer caches. */
-  readonly lawful: (
-    object: Objects[R], owned: ReadonlyArray<Objects[W]>, written: Written<Objects[W]>
-  ) => string | undefined
   /** The Unix time at which a dependent requires a sync of its owner even if nothing changes. */
   readonly due_ms?: (object: Objects[R], owned: Objects[W]) => number | undefined
 }
@@ -46,15 +26,11 @@ export const objectsOf = (stored: History["now"], resource: Resource) =>
   stored[resource] as View<ApiObject, "owner" | "namespace">
 
 /** The identity of the dependent's owner: its uid, or its key if dependents do not refer to a uid. */
-export const ownerOf = (controller: Controller, owned: ApiObject): string | undefined =>
+const ownerOf = (controller: Controller, owned: ApiObject): string | undefined =>
   controller.ownerOf === undefined ? controllerOf(owned)?.uid : controller.ownerOf(owned)
 
-/** The value that `ownerOf` returns for this object's dependents. */
-export const identityOf = (controller: Controller, object: ApiObject): string =>
-  controller.ownerOf === undefined ? object.metadata.uid : keyOf(object)
-
 /** The owner with that identity. */
-export const ownerIn = (controller: Controller, owners: View<ApiObject>, identity: string): ApiObject | undefined =>
+const ownerIn = (controller: Controller, owners: View<ApiObject>, identity: string): ApiObject | undefined =>
   controller.ownerOf === undefined ? owners.get(identity) : owners.named(identity)
 
 /** The existing owners that a committed change concerns: the object itself, or its owners before and after. */

@@ -8,6 +8,7 @@
  * v1.36; invariants 74, 75, 81.
  */
 import { isFinished, type Job } from "#model/controllers/job/laws.ts"
+import { isExternallyManaged } from "#model/controllers/job/pods.ts"
 import { selects } from "#model/controllers/replica-set.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import type { ApiObject } from "#model/kinds.ts"
@@ -19,7 +20,6 @@ import { isActive, isReady } from "#model/pod/phase.ts"
 import { mayBePredecessorsStatus, reusedName } from "#properties/controller/reused-names.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
 import { staleSync } from "#properties/controller/staleness.ts"
-import { isExternallyManaged } from "#properties/controllers/job/fields.ts"
 import { workloadStatus } from "#properties/foreign-writes.ts"
 import { committed, type History } from "#properties/history.ts"
 import {

@@ -14,7 +14,6 @@ import { unexpired } from "#properties/controller/expiry.ts"
 import { inFlight_ms, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, elected_ms } from "#properties/history/bounds.ts"
-import { ControlPlane } from "#properties/history/control-plane.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { outside_ms } from "#properties/history/periods.ts"
 import {
@@ -34,7 +33,6 @@ const hasShutdownTaint = (node: Node): boolean => node.spec.taints?.some(({ key 
 
 /** A process that was paused continues with the cloud's earlier response, so pauses do not count. */
 const taintsOnlyIfOff = (history: History) => {
-  const { pauses } = history.part(ControlPlane)
   /** Until when each machine was powered off; Infinity if it still is. */
   const offUntil_ms = new Map<string, number>()
   return (line: Line): MonitorResult => {
@@ -48,7 +46,7 @@ const taintsOnlyIfOff = (history: History) => {
       return undefined
     }
     const { name } = change.object.metadata
-    const on_ms = outside_ms(pauses, offUntil_ms.get(name) ?? 0, at_ms)
+    const on_ms = outside_ms(history.able.controlPlanePauses, offUntil_ms.get(name) ?? 0, at_ms)
     return on_ms <= inFlight_ms ? satisfied
       : `Node ${name} got the shutdown taint after its machine had been on for ${on_ms} ms, expected ${inFlight_ms} ms`
   }

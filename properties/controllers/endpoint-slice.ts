@@ -20,7 +20,6 @@ import type { Service } from "#model/objects/service.ts"
 import { exponentialBackoff_ms } from "#properties/backoff.ts"
 import { dependentHasOwner, namespaceTerminating } from "#properties/controller/dependents.ts"
 import { recentStatesByName, wasRecently } from "#properties/controller/recent.ts"
-import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { staleCaches } from "#properties/controller/staleness.ts"
 import { recentFault } from "#properties/exemptions.ts"
 import { keyIn } from "#properties/controller/description.ts"
@@ -29,6 +28,7 @@ import { syncEvents, queue, slicesMatchCache } from "#properties/controllers/end
 import { isReconciled, checkSlices } from "#properties/controllers/endpoint-slice/expected.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { type History, isChange } from "#properties/history.ts"
+import { isNamespaceTerminating } from "#properties/obstacles/creation.ts"
 import {
   about, always, type CountExemption, eventually, type MonitorResult, needing, type Property, sometimes
 } from "#properties/property.ts"

@@ -1,99 +1,355 @@
 /**
- * When a component was able to work: it was running, not paused, the leader if it needs to be, connected to an API
- * server, and its informers were up to date.
+ * When a component was able to work. A component is a process ("kubelet/worker-1"), or the leader among the
+ * "scheduler", "controller-manager" or "cloud-controller-manager" processes, which follows from the committed Lease.
  *
- * A component is a process ("kubelet/worker-1"), or the leader among the "scheduler", "controller-manager" or
- * "cloud-controller-manager" processes. A new process or a new leader starts its work again, so only the time of the
- * current one counts. No event shows a connection that is silently dead, so every component counts as disconnected from
- * the first fault until `reconnected_ms` after the last machine has recovered.
+ * Only an injected fault that reaches a component stops its running clock (`running_ms`), and for no longer than
+ * `unable_max_ms` after the fault has ended. Within that time, a simulated component's clock stops only while the
+ * component has no leader, is paused, or has an informer that is behind. An external process shows none of that, so
+ * its clock starts again after each fault and the recovery that interruptions.ts allows.
  *
- * A recording shows no processes. There a component counts as able unless its election's Lease has no holder.
+ * The same interruptions bound the views of a client (client-views.ts).
  */
 import type { Line } from "#model/events.ts"
+import { lasting } from "#model/events/faults.ts"
+import type { Lease } from "#model/objects/lease.ts"
 import { requestHeld_ms } from "#properties/faults.ts"
-import { reconnected_ms } from "#properties/history/bounds.ts"
+import {
+  caughtUp_ms,
+  elected_ms,
+  reconnected_ms,
+  relist_ms,
+  reported_ms,
+  request_ms,
+  unable_max_ms,
+  viewLag_ms
+} from "#properties/history/bounds.ts"
+import { type ClientKind, externalProcessOf, kindOfProcess, kindOfWriter } from "#properties/history/clients.ts"
 import type { Election, Holders } from "#properties/history/holders.ts"
 import type { Informers } from "#properties/history/informers.ts"
+import {
+  affects,
+  failsUpdates,
+  type Interruption,
+  isServer,
+  type Reach,
+  reachOf,
+  recovery_ms
+} from "#properties/history/interruptions.ts"
+import { begin, end, outside_ms, type Period, within } from "#properties/history/periods.ts"
+import type { Leader, Processes } from "#properties/history/processes.ts"
 import type { Now } from "#properties/history/versioned.ts"
-import { outside_ms, type Period } from "#properties/history/periods.ts"
-import type { Processes } from "#properties/history/processes.ts"
 
-const elections: ReadonlyMap<string, string> = new Map([["scheduler", "kube-scheduler"],
-  ["controller-manager", "kube-controller-manager"], ["cloud-controller-manager", "cloud-controller-manager"]])
+const elections: ReadonlyMap<string, Election> = new Map([
+  ["scheduler", "kube-scheduler"],
+  ["controller-manager", "kube-controller-manager"],
+  ["cloud-controller-manager", "cloud-controller-manager"]
+])
 
 /** Renewing a watch takes a round trip, which interrupts no work. */
 const brief_ms = 1_000 // ASSUMED
+/** The first elections and lists of a run. */
+const boot: Period = { from_ms: 0, to_ms: 2 * elected_ms }
+/** An informer's reports show a delay only if it exceeds `reported_ms`. A sync may first wait for its last write. */
+const unreported_ms = 2 * reported_ms
 
 interface Sources {
   readonly holders: Holders
   readonly informers: Informers
   readonly processes: Processes
 }
+
 /** The time of the current process or leader. */
 interface Term {
   readonly since_ms: number
-  readonly interruptions: ReadonlyArray<Period>
+  readonly stops: ReadonlyArray<Period>
 }
 
 export class Able {
-  readonly hears = ["run.started", "fault.injected", "phase.began", "machine.powerLost", "machine.poweredOff",
-    "machine.unitsStarted"] as const
+  readonly hears = [
+    "run.started",
+    "phase.began",
+    "fault.injected",
+    "fault.ended",
+    "process.started",
+    "process.crashed",
+    "process.stopped",
+    "process.paused",
+    "process.resumed",
+    "machine.powerLost",
+    "machine.poweredOff",
+    "machine.unitsStarted",
+    "object.updated",
+    "object.deleted",
+    "operator.faulted",
+    "operator.interrupted",
+    "operator.continued"
+  ] as const
   readonly #moment: Now
   readonly #sources: Sources
-  readonly #disconnected: Array<Period> = []
+  /** In the order in which they began. They may extend past the current event. */
+  readonly #all: Array<Interruption> = []
+  /** Those that still last, by fault, by process that is down, or by the cause of an interruption. */
+  readonly #open = new Map<string, Interruption>()
+  /** From each phase's first fault until the connections have recovered in the healed phase. */
+  readonly #faulty: Array<Period> = []
   /** The machines that have lost power and not booted since. */
   readonly #down = new Set<string>()
-  /** A stalled request delays a write as a pause of its process does. */
+  /** By process: its pauses and its stalled requests, in all incarnations. */
+  readonly #pauses = new Map<string, Array<Period>>()
   readonly #stalls: Array<Period & { readonly process: string }> = []
   #hasProcesses = false
+  #isReplaced = false
+  /** False for an older trace, which does not show all that a component waits for. */
+  #hasFacts = false
 
   constructor(moment: Now, sources: Sources) {
     this.#moment = moment
     this.#sources = sources
   }
 
-  onEvent({ at_ms, entity, event }: Line): void {
-    const last = this.#disconnected.at(-1)
-    const isFaulty = last?.to_ms === Infinity
-    if (event.type === "run.started") this.#hasProcesses = true
-    else if (event.type === "fault.injected") {
-      if (!isFaulty) this.#disconnected.push({ from_ms: at_ms, to_ms: Infinity })
-      const { fault } = event
-      if ("process" in fault && requestHeld_ms(fault) > 0) {
-        this.#stalls.push({ process: fault.process, from_ms: at_ms, to_ms: at_ms + requestHeld_ms(fault) })
-      }
-    } else if (event.type === "phase.began") {
-      if (isFaulty && event.phase === "healed") last.to_ms = at_ms + reconnected_ms
-    } else if (event.type !== "machine.unitsStarted") this.#down.add(entity)
-    else if (this.#down.delete(entity) && last !== undefined && !isFaulty) {
-      this.#disconnected.push({ from_ms: at_ms, to_ms: at_ms + reconnected_ms })
+  onEvent(line: Line): void {
+    const { event } = line
+    switch (event.type) {
+      case "run.started":
+        this.#hasProcesses = true
+        this.#isReplaced = event.replaced !== undefined
+        return
+      case "object.updated":
+      case "object.deleted":
+        this.#hasFacts ||= event.request !== undefined
+        return event.resource === "leases" ? this.#noteLease(line, event.object, event.writer) : undefined
+      case "fault.injected":
+      case "fault.ended":
+        return this.#noteFault(line, event)
+      case "operator.faulted":
+        // The faults of a replacement are kills and pauses. Those of a user's controller also hold its watches.
+        return this.#isReplaced ? undefined : this.#begin("operator", line, { client: "external" })
+      case "operator.interrupted":
+        return this.#begin(`operator ${event.cause}`, line, { client: "external" })
+      case "operator.continued":
+        // An exponential back-off is at most about twice as long as the failures before it.
+        return this.#end(`operator ${event.cause}`, line, (lasted_ms) =>
+          Math.min(relist_ms, request_ms + 2 * lasted_ms)
+        )
+      default:
+        return "process" in event ? this.#noteProcess(line, event.process as string) : this.#notePhase(line)
     }
+  }
+
+  #noteFault(line: Line, { fault, type }: Extract<Line["event"], { readonly type: `fault.${string}` }>): void {
+    const key = `fault ${fault.id}`
+    if (type === "fault.injected") {
+      begin(this.#faulty, line.at_ms)
+      if ("process" in fault && requestHeld_ms(fault) > 0) {
+        this.#stalls.push({ process: fault.process, from_ms: line.at_ms, to_ms: line.at_ms + requestHeld_ms(fault) })
+      }
+      // Such a fault stands for an interruption of an external process, which has events of its own.
+      if (fault.id < 0) return
+      this.#begin(key, line, reachOf(fault))
+      if (lasting.has(fault.type)) return
+    }
+    this.#end(key, line, (lasted_ms) => recovery_ms(fault, lasted_ms))
+  }
+
+  #noteProcess(line: Line, process: string): void {
+    const { at_ms, event } = line
+    if (event.type === "process.paused" && !this.#pauses.has(process)) this.#pauses.set(process, [])
+    if (event.type === "process.paused") return begin(this.#pauses.get(process)!, at_ms)
+    end(this.#pauses.get(process) ?? [], at_ms)
+    if (event.type === "process.started") return this.#end(process, line, () => caughtUp_ms)
+    if (event.type === "process.resumed") return
+    if (isServer(process)) return this.#begin(process, line, { fails: {} })
+    const client = kindOfProcess(process)
+    if (client === "other" || client === "external") return
+    if (at_ms < this.lastFault_ms(client) + unable_max_ms) this.#begin(process, line, { client, onlyStops: true })
+  }
+
+  /** A client that overwrites the Lease of an election deposes the leader as a fault does. */
+  #noteLease(line: Line, { metadata }: Lease, writer: string | undefined): void {
+    if (metadata.namespace !== "kube-system" || writer === undefined) return
+    if (metadata.name !== "kube-scheduler" && metadata.name !== "kube-controller-manager") return
+    if (writer.endsWith(metadata.name)) return
+    this.#begin(metadata.name, line, { client: kindOfWriter(metadata.name), onlyStops: true })
+    this.#end(metadata.name, line, () => elected_ms)
+  }
+
+  #notePhase({ at_ms, entity, event }: Line): void {
+    const last = this.#faulty.at(-1)
+    if (event.type === "phase.began") {
+      if (event.phase === "healed") end(this.#faulty, at_ms + reconnected_ms)
+    } else if (event.type !== "machine.unitsStarted") this.#down.add(entity)
+    else if (this.#down.delete(entity) && last !== undefined && last.to_ms !== Infinity) {
+      this.#faulty.push({ from_ms: at_ms, to_ms: at_ms + reconnected_ms })
+    }
+  }
+
+  #begin(key: string, { at_ms, seq }: Line, reach: Reach): void {
+    if (this.#open.has(key)) return
+    const interruption: Interruption = { seq, from_ms: at_ms, to_ms: Infinity, ...reach }
+    this.#open.set(key, interruption)
+    this.#all.push(interruption)
+  }
+
+  #end(key: string, { at_ms, seq }: Line, recoveryAfter: (lasted_ms: number) => number): void {
+    const interruption = this.#open.get(key)
+    if (interruption === undefined) return
+    this.#open.delete(key)
+    interruption.ended = { seq, at_ms }
+    interruption.to_ms = at_ms + recoveryAfter(at_ms - interruption.from_ms)
   }
 
   /** The process that does the component's work now; undefined while an election has no leader. */
   actor(component: string): string | undefined {
-    const election = elections.get(component)
-    return election === undefined ? component : this.#sources.processes.leaderOf(election)?.actor
+    return elections.has(component) ? this.#leaderOf(component)?.actor : component
   }
 
-  /** For how long the component has been able to work since `from_ms`. `reads` lists the informers that it needs. */
-  time_ms(component: string, reads: ReadonlyArray<string>, from_ms: number, now_ms = this.#moment.at_ms): number {
-    const term = this.#term(component, reads, now_ms)
-    return term === undefined ? 0 : outside_ms(term.interruptions, Math.max(from_ms, term.since_ms), now_ms)
-  }
-
-  /** Since when the component has been able to work without interruption; undefined if it is unable now. */
-  since_ms(component: string, reads: ReadonlyArray<string> = []): number | undefined {
-    const { at_ms } = this.#moment
-    const term = this.#term(component, reads, at_ms)
-    if (term === undefined) return undefined
-    let { since_ms } = term
-    for (const { from_ms, to_ms } of term.interruptions) {
-      if (from_ms > at_ms) continue
-      if (to_ms > at_ms) return undefined
-      if (to_ms - from_ms > brief_ms) since_ms = Math.max(since_ms, to_ms)
+  #leaderOf(component: string): Leader | undefined {
+    const { holders, processes } = this.#sources
+    const election = elections.get(component)!
+    const leader = processes.leaderOf(election)
+    // Neither an external process nor one with --leader-elect=false need use the Lease.
+    if (
+      leader !== undefined &&
+      (leader.actor === externalProcessOf(component) || processes.isUnelected(leader.actor))
+    ) {
+      return leader
     }
-    return since_ms
+    const holder = holders.of(election, -Infinity)
+    if (holder === undefined) return undefined
+    const actor = holder.identity.slice(0, holder.identity.lastIndexOf("_"))
+    const process = processes.get(actor)
+    if (process === undefined || process.state === "over" || process.started_ms > holder.since_ms) return undefined
+    return { actor, since_ms: holder.since_ms }
+  }
+
+  #termOf(component: string, reads: ReadonlyArray<string>): Term | undefined {
+    const { informers, processes } = this.#sources
+    const leader = elections.has(component) ? this.#leaderOf(component) : { actor: component, since_ms: -Infinity }
+    const process = leader && processes.get(leader.actor)
+    if (leader === undefined || process === undefined || process.state === "over") return undefined
+    const outages = reads.flatMap((resource) => informers.outages(leader.actor, resource))
+    return { since_ms: Math.max(process.started_ms, leader.since_ms), stops: [...process.pauses, ...outages] }
+  }
+
+  /**
+   * When the last fault that reached the client had ended, with what `after_ms` adds to it. Infinity while one lasts,
+   * and -Infinity without any. `after_ms` may return undefined to ignore a fault.
+   */
+  lastFault_ms(client: ClientKind | "servers", after_ms: (reach: Reach) => number | undefined = () => 0): number {
+    const { seq } = this.#moment
+    const kind = this.#sources.processes.get(externalProcessOf(client)) === undefined ? client : "external"
+    let last_ms = -Infinity
+    for (const interruption of this.#all) {
+      if (interruption.seq > seq) break
+      const added_ms = affects(interruption, kind) ? after_ms(interruption) : undefined
+      if (added_ms === undefined) continue
+      const { ended } = interruption
+      last_ms = Math.max(last_ms, ended === undefined || ended.seq > seq ? Infinity : ended.at_ms + added_ms)
+    }
+    return last_ms
+  }
+
+  /** True if no fault reaches the client now, a leader has been elected since the last, and its caches are current. */
+  hasRecovered(client: ClientKind): boolean {
+    return this.#moment.at_ms - this.lastFault_ms(client) > elected_ms + caughtUp_ms
+  }
+
+  /**
+   * For how long the component's clock has run between the two times. `reads` lists the informers that it needs, and
+   * `busy` the periods in which it did other work.
+   */
+  running_ms(
+    component: string,
+    reads: ReadonlyArray<string>,
+    { from_ms, to_ms }: Period,
+    busy: ReadonlyArray<Period> = []
+  ): number {
+    const { holders, informers, processes } = this.#sources
+    const isExternal = processes.get(externalProcessOf(component)) !== undefined
+    const client = isExternal ? "external" : kindOfProcess(component)
+    const reached = this.#all.filter((interruption) => interruption.from_ms < to_ms && affects(interruption, client))
+    const term = this.#termOf(component, reads)
+    if (isExternal || !this.#hasFacts) {
+      const elected = holders.of(elections.get(component)!, to_ms)
+      const ends_ms = [
+        ...reached.filter(({ resource }) => reads.includes(resource ?? reads[0]!)),
+        ...(term?.stops ?? [])
+      ]
+        .filter((period) => period.from_ms < to_ms)
+        .map((period) => period.to_ms)
+      const started_ms = term?.since_ms ?? Infinity
+      const led_ms =
+        elected === undefined ? started_ms + elected_ms : Math.min(elected.since_ms, started_ms + elected_ms)
+      const since_ms = holders.knows(elections.get(component)!) ? Math.max(started_ms, led_ms) : started_ms
+      return outside_ms(busy, Math.max(from_ms, since_ms, ...ends_ms), to_ms)
+    }
+    const recovering = reached.map((interruption) => ({
+      from_ms: interruption.from_ms,
+      to_ms: (interruption.ended?.at_ms ?? Infinity) + unable_max_ms
+    }))
+    const windows = [boot, ...recovering].filter((window) => window.to_ms > from_ms)
+    const ready_ms =
+      term === undefined ? Infinity : Math.max(term.since_ms, informers.listed_ms(this.actor(component)!))
+    // A new leader starts its work again.
+    const restarts_ms = windows.filter((window) => window.from_ms <= ready_ms).map(({ to_ms: end_ms }) => end_ms)
+    const since_ms = Math.max(from_ms, Math.min(ready_ms, Math.max(...restarts_ms)))
+    return outside_ms([...within(term?.stops ?? [], windows), ...busy], since_ms, to_ms)
+  }
+
+  /** What a deadline allows for delays of the component's informers that a fault may have caused and no event shows. */
+  unreported_ms(component: string, { from_ms, to_ms }: Period): number {
+    return this.wasDelayed(kindOfProcess(component), from_ms, to_ms) ? unreported_ms : 0
+  }
+
+  #delays(client: ClientKind): ReadonlyArray<Interruption> {
+    return this.#all.filter((interruption) => affects(interruption, client) && interruption.onlyStops === undefined)
+  }
+
+  /** True if a fault may have delayed the client at some point between the two times. */
+  wasDelayed(client: ClientKind, from_ms: number, to_ms: number): boolean {
+    return this.#delays(client).some((delay) => delay.to_ms >= from_ms && delay.from_ms < to_ms)
+  }
+
+  /** True if a fault may have failed the client's reading or updating of an object after its commit at that time. */
+  mayFailReaction(client: ClientKind, resource: string, committed_ms: number): boolean {
+    return this.#delays(client)
+      .filter((delay) => failsUpdates(delay, resource) && delay.to_ms >= committed_ms)
+      .some(({ from_ms }) => this.observedUntil_ms(client, resource, from_ms) <= committed_ms)
+  }
+
+  /** The time by which the client has acted on a response that it was sent at `at_ms`. Infinity during a delay. */
+  actedBy_ms(client: ClientKind, at_ms: number): number {
+    let by_ms = at_ms + viewLag_ms
+    for (const delay of this.#delays(client)) {
+      if (delay.from_ms > by_ms) break
+      if (delay.resource === undefined) by_ms = Math.max(by_ms, delay.to_ms + viewLag_ms)
+    }
+    return by_ms
+  }
+
+  /** The time up to which a client that writes at `at_ms` must have observed every commit of the resource. */
+  observedUntil_ms(client: ClientKind, resource: string, at_ms: number): number {
+    let until_ms = at_ms - viewLag_ms
+    for (const delay of this.#delays(client).toReversed()) {
+      if (delay.to_ms < until_ms || delay.from_ms >= until_ms + viewLag_ms) continue
+      if ((delay.resource ?? resource) === resource) until_ms = delay.from_ms - viewLag_ms
+    }
+    return until_ms
+  }
+
+  /** The pauses and the stalled requests of the servers and the controller managers, each of which can hold a write. */
+  get controlPlanePauses(): ReadonlyArray<Period> {
+    const holdsWrites = (process: string): boolean => isServer(process) || process.includes("controller-manager/")
+    const pauses = [...this.#pauses].flatMap(([process, periods]) => (holdsWrites(process) ? periods : []))
+    return [...pauses, ...this.#stalls.filter(({ process }) => holdsWrites(process))]
+  }
+
+  /** The longest pause or stalled request of a running process of these components between the two times. */
+  longestPause_ms(components: ReadonlyArray<string>, from_ms: number, to_ms: number): number {
+    const processes = components.flatMap((component) => [...this.#sources.processes.of(component)])
+    const stalls = this.#stalls.filter(({ process }) => components.some((name) => process.startsWith(`${name}/`)))
+    const pauses = [...processes.flatMap(([, process]) => process.pauses), ...stalls]
+    return Math.max(0, ...pauses.map((pause) => Math.min(pause.to_ms, to_ms) - Math.max(pause.from_ms, from_ms)))
   }
 
   /**
@@ -109,28 +365,38 @@ export class Able {
     }
   }
 
-  /** The longest pause or stalled request of a process of these components between the two times. */
-  longestPause_ms(components: ReadonlyArray<string>, from_ms: number, to_ms: number): number {
-    const pauses = components.flatMap((one) => [...this.#sources.processes.of(one)]).flatMap(([, one]) => one.pauses)
-      .concat(this.#stalls.filter(({ process }) => components.some((one) => process.startsWith(`${one}/`))))
-    return Math.max(0, ...pauses.map((pause) => Math.min(pause.to_ms, to_ms) - Math.max(pause.from_ms, from_ms)))
+  /**
+   * The term for deadlines that count from the end of the faults. It includes no time between the first fault and the
+   * recovery in the healed phase. In a recording a component counts as able unless its Lease has no holder.
+   */
+  #healedTermOf(component: string, reads: ReadonlyArray<string>, now_ms: number): Term | undefined {
+    const term = this.#termOf(component, reads)
+    if (term !== undefined) return { since_ms: term.since_ms, stops: [...this.#faulty, ...term.stops] }
+    if (this.#hasProcesses) return undefined
+    const { holders } = this.#sources
+    const election = elections.get(component)
+    if (election === undefined || !holders.knows(election)) return { since_ms: -Infinity, stops: [] }
+    const holder = holders.of(election, now_ms)
+    return holder && { since_ms: holder.since_ms, stops: [] }
   }
 
-  #term(component: string, reads: ReadonlyArray<string>, now_ms: number): Term | undefined {
-    const { holders, informers, processes } = this.#sources
-    const election = elections.get(component)
-    const actor = this.actor(component)
-    const process = actor === undefined ? undefined : processes.get(actor)
-    if (actor !== undefined && process !== undefined) {
-      if (process.state === "over") return undefined
-      const leadsSince_ms = election === undefined ? -Infinity : processes.leaderOf(election)!.since_ms
-      const outages = reads.flatMap((resource) => informers.outages(actor, resource))
-      return { since_ms: Math.max(process.started_ms, leadsSince_ms),
-        interruptions: [...this.#disconnected, ...process.pauses, ...outages] }
+  /** For how long the component has been able to work since `from_ms` and since the end of the faults. */
+  time_ms(component: string, reads: ReadonlyArray<string>, from_ms: number, now_ms = this.#moment.at_ms): number {
+    const term = this.#healedTermOf(component, reads, now_ms)
+    return term === undefined ? 0 : outside_ms(term.stops, Math.max(from_ms, term.since_ms), now_ms)
+  }
+
+  /** Since when `time_ms` has counted without interruption; undefined if it does not count now. */
+  since_ms(component: string, reads: ReadonlyArray<string> = []): number | undefined {
+    const { at_ms } = this.#moment
+    const term = this.#healedTermOf(component, reads, at_ms)
+    if (term === undefined) return undefined
+    let { since_ms } = term
+    for (const { from_ms, to_ms } of term.stops) {
+      if (from_ms > at_ms) continue
+      if (to_ms > at_ms) return undefined
+      if (to_ms - from_ms > brief_ms) since_ms = Math.max(since_ms, to_ms)
     }
-    if (this.#hasProcesses) return undefined
-    const since_ms = election !== undefined && holders.knows(election)
-      ? holders.of(election as Election, now_ms)?.since_ms : -Infinity
-    return since_ms === undefined ? undefined : { since_ms, interruptions: [] }
+    return since_ms
   }
 }

@@ -4,7 +4,7 @@
  * A cache of one resource is the store at some revision. Each resource's cache lags on its own. When a client writes,
  * that revision is no newer than the request, and no older than either of two bounds, which both only move forward:
  * - the oldest list that the client was sent since its process started;
- * - `viewLag_ms` before the request, or before the faults that may still be delaying the client (delays.ts).
+ * - `viewLag_ms` before the request, or before the faults that may still be delaying the client (able.ts).
  * A client that has been sending requests without a break may still act on what it read before the first of them.
  *
  * Recordings show no requests and no faults. There a cache is at most `sync_ms` old.
@@ -14,6 +14,7 @@ import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import { bothReplaced, componentsIn, partsOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
+import type { Able } from "#properties/history/able.ts"
 import { sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import {
   type ClientKind,
@@ -24,10 +25,10 @@ import {
   noWatch,
   writerOf
 } from "#properties/history/clients.ts"
-import type { Delays } from "#properties/history/delays.ts"
 import { type Commit, type OldestView, PossibleViews } from "#properties/history/possible-views.ts"
 import type { Request, Requests } from "#properties/history/requests.ts"
-import type { Store } from "#properties/history/store.ts"
+import type { Store, Stored } from "#properties/history/store.ts"
+import type { Sync } from "#properties/history/syncs.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 
 export interface ViewOptions {
@@ -71,7 +72,7 @@ export class ClientViews {
   readonly #moment: Moment
   readonly #store: Store
   readonly #requests: Requests
-  readonly #delays: Delays
+  readonly #able: Able
   /** By resource, oldest first. Omits Leases and Events. */
   readonly #commits = new Map<string, Array<Commit>>()
   /** The same by "<resource> <uid of the controller>". The views of a busy client span very many commits. */
@@ -89,11 +90,11 @@ export class ClientViews {
   #isSimulated = false
   #replaced: Replaced | undefined
 
-  constructor(moment: Moment, store: Store, requests: Requests, delays: Delays) {
+  constructor(moment: Moment, store: Store, requests: Requests, able: Able) {
     this.#moment = moment
     this.#store = store
     this.#requests = requests
-    this.#delays = delays
+    this.#able = able
   }
 
   onEvent(line: Line): void {
@@ -206,7 +207,7 @@ export class ClientViews {
   /** True if a fault delayed the running external process at both commits, and it has listed the resource since. */
   #mayHaveSkipped(resource: string, first: Commit, last: Commit, listedSince_ms: number): boolean {
     const started = this.#starts.get(externalActor)?.findLast((seq) => seq <= this.#moment.seq) ?? 0
-    const isDelayed = ({ at_ms }: Commit): boolean => this.#delays.overlap("external", at_ms, at_ms + viewLag_ms)
+    const isDelayed = ({ at_ms }: Commit): boolean => this.#able.wasDelayed("external", at_ms, at_ms + viewLag_ms)
     if (started > first.seq || !isDelayed(first) || !isDelayed(last)) return false
     const lists = [...this.#externalAgents].flatMap((agent) => this.#lists.get(`${agent} ${resource}`) ?? [])
     return lists.some(({ at_ms, revision }) => revision >= last.revision && at_ms >= listedSince_ms)
@@ -220,17 +221,17 @@ export class ClientViews {
 
   /** The time up to which an external process must have observed the resource's commits at `at_ms`. */
   externallyObservedUntil_ms(resource: string, at_ms: number): number {
-    return this.#delays.observedUntil_ms("external", resource, at_ms)
+    return this.#able.observedUntil_ms("external", resource, at_ms)
   }
 
   /** True if a fault may have failed an external client's update of an object after its commit at that time. */
   mayHaveFailedToReact(resource: string, committed_ms: number): boolean {
-    return this.#delays.mayFailReaction("external", resource, committed_ms)
+    return this.#able.mayFailReaction("external", resource, committed_ms)
   }
 
-  /** See `Delays.actedBy_ms`. */
+  /** See `Able.actedBy_ms`. */
   actedBy_ms(client: ClientKind, at_ms: number): number {
-    return this.#delays.actedBy_ms(client, at_ms)
+    return this.#able.actedBy_ms(client, at_ms)
   }
 
   /** The views that a client of Plimsoll's API server can have had between two times, before the current event. */
@@ -243,14 +244,19 @@ export class ClientViews {
       store: this.#store,
       now: this.#moment,
       process: undefined,
-      wasDelayed: (until_ms) => this.#delays.overlap(client, from_ms - viewLag_ms, until_ms),
+      wasDelayed: (until_ms) => this.#able.wasDelayed(client, from_ms - viewLag_ms, until_ms),
       written: end,
       firstSent: end,
       lastSent: end,
       commits: (resource, owner) => this.#commitsOf(resource, owner),
-      oldest: (resource) => ({ at_ms: this.#delays.observedUntil_ms(client, resource, from_ms), revision: 0 }),
+      oldest: (resource) => ({ at_ms: this.#able.observedUntil_ms(client, resource, from_ms), revision: 0 }),
       ownRequests: () => none
     })
+  }
+
+  /** The informer caches with which a simulated sync began. A resource that it does not read is empty. */
+  cachesOf({ caches, seq }: Sync<Request>): Stored {
+    return this.#store.with((resource) => ({ seq, revision: caches[resource] ?? 0 }))
   }
 
   /** The views in which the writer can have decided on this commit, which must be the current event. */
@@ -270,13 +276,13 @@ export class ClientViews {
       store: this.#store,
       now: this.#moment,
       process,
-      wasDelayed: (until_ms) => this.#delays.overlap(kind, decided_ms - viewLag_ms, until_ms),
+      wasDelayed: (until_ms) => this.#able.wasDelayed(kind, decided_ms - viewLag_ms, until_ms),
       written: line.seq,
       firstSent,
       lastSent: isUntilCommit || requests.length === 0 ? line.seq : Math.max(...requests.map(({ seq }) => seq)),
       commits: (resource, owner) => this.#commitsOf(resource, owner),
       oldest: (resource): OldestView => ({
-        at_ms: this.#isSimulated ? this.#delays.observedUntil_ms(kind, resource, decided_ms) : decided_ms - sync_ms,
+        at_ms: this.#isSimulated ? this.#able.observedUntil_ms(kind, resource, decided_ms) : decided_ms - sync_ms,
         revision: this.#oldestList(`${writer.replace(externalWriter, "")} ${resource}`, requests, firstSent)
       }),
       ownRequests: (commit) => (commit.writer === writer ? this.#ownRequests(commit, kind, process) : none)

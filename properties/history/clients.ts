@@ -11,6 +11,9 @@ export type Component = "scheduler" | "controller-manager"
 /** "other" is a user, a kubelet, or any other simulated client. */
 export type ClientKind = Component | "external" | "other"
 
+/** The name under which the properties of a replaced component know the external process. */
+export const externalProcessOf = (component: string): string => `${component}/external`
+
 /** The user agent of the client whose request caused the commit. Undefined in a recording. */
 export const writerOf = ({ event }: Line): string | undefined => ("writer" in event ? event.writer : undefined)
 

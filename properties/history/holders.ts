@@ -24,8 +24,9 @@ export interface Holder {
 }
 
 /** Node and API server Leases are left out: they are renewed constantly and never change holder. */
-export type Election = "kube-controller-manager" | "kube-scheduler"
-const elections: ReadonlySet<string> = new Set<Election>(["kube-controller-manager", "kube-scheduler"])
+export type Election = "kube-controller-manager" | "kube-scheduler" | "cloud-controller-manager"
+const elections: ReadonlySet<string> =
+  new Set<Election>(["kube-controller-manager", "kube-scheduler", "cloud-controller-manager"])
 
 interface Held {
   readonly seq: number

@@ -152,6 +152,14 @@ export class Informers {
     return [...informer.withoutWatch, ...informer.stale, ...from_ms === undefined ? [] : [{ from_ms, to_ms: Infinity }]]
   }
 
+  /** When the last of the process's informers first listed; Infinity until they all have. */
+  listed_ms(actor: string): number {
+    const { seq } = this.#moment
+    const firsts = [...this.#byProcess.get(actor)?.at(this.#moment).values() ?? []].map(({ reports }) => reports[0])
+    const times_ms = firsts.map((first) => first === undefined || first.seq > seq ? Infinity : first.at_ms)
+    return times_ms.length === 0 ? Infinity : Math.max(...times_ms)
+  }
+
   /** The entities of the process's informers that have listed. */
   of(actor: string): ReadonlyArray<string> {
     const all = new Set(this.#byProcess.get(actor)?.at(this.#moment).values())

@@ -27,3 +27,10 @@ export const outside_ms = (periods: ReadonlyArray<Period>, from_ms: number, to_m
   }
   return sum_ms + Math.max(0, to_ms - next_ms)
 }
+
+/** The parts of the periods that lie in one of the windows. */
+export const within = (periods: ReadonlyArray<Period>, windows: ReadonlyArray<Period>): ReadonlyArray<Period> =>
+  windows.flatMap((window) => periods
+    .filter(({ from_ms, to_ms }) => to_ms > window.from_ms && from_ms < window.to_ms)
+    .map(({ from_ms, to_ms }) =>
+      ({ from_ms: Math.max(from_ms, window.from_ms), to_ms: Math.min(to_ms, window.to_ms) })))

@@ -1,15 +1,18 @@
 /**
  * Relates each committed change to the client requests that can have caused it. A request can commit from when it is
  * sent until its response; one without a definite response can commit at any later time. Recordings have no requests.
+ * From trace format 4 on, a commit names its request, and a simulated component's request names its sync.
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { externalActor } from "#properties/history/clients.ts"
-import type { ControlPlane } from "#properties/history/control-plane.ts"
+import type { Able } from "#properties/history/able.ts"
+import { externalActor, kindOfWriter } from "#properties/history/clients.ts"
+import { type Sync, Syncs } from "#properties/history/syncs.ts"
 
 type Sent = Extract<Line["event"], { readonly type: "request.sent" }>
 export interface Request extends Pick<Line, "actor" | "at_ms" | "entity" | "seq"> {
   readonly event: Sent
+  readonly sync: Sync<Request> | undefined
   /** Since when the process has sent requests without a break, as it does while its rate limiter holds some back. */
   readonly busySince_ms: number
   /** True if no fault can have delayed the reads and writes of a controller manager at that time. */
@@ -33,11 +36,19 @@ export const isByControllerManager = ({ actor }: Request): boolean => actor.star
 
 export class Requests {
   readonly hears = ["request.sent", "request.answered", "request.unreached", "object.created", "object.updated",
-    "object.deleted", "run.started"] as const
+    "object.deleted", "run.started", "request.outcomeUnknown", "liveRead.began", "liveRead.ended"] as const
   /** True for a simulated run, whose components have none of the defects that only Kubernetes has. */
   isSimulated = false
+  /** False for a recording, which does not show its faults. */
+  hasFaults = false
+  /** True if the input has the facts: commits that name their requests, and requests that name their syncs. */
+  namesSyncs = false
   #break_ms = break_ms
-  readonly #controlPlane: ControlPlane
+  readonly #able: Able
+  readonly #syncs = new Syncs<Request>()
+  /** By the seq of an event in the current batch: the sync that it names, and the request that it commits or ends. */
+  readonly #syncAt = new Map<number, Sync<Request>>()
+  readonly #requestAt = new Map<number, Request>()
   readonly #clients = new Map<string, Client>()
   /** By target. The lists are never changed in place. */
   readonly #open = new Map<string, ReadonlyArray<Request>>()
@@ -48,26 +59,32 @@ export class Requests {
   /** By target: when an external client's creation was last rejected because the name was taken. */
   readonly #taken = new Map<string, number>()
 
-  constructor(controlPlane: ControlPlane) {
-    this.#controlPlane = controlPlane
+  constructor(able: Able) {
+    this.#able = able
   }
 
   onEvent(line: Line): void {
     const { actor, at_ms, entity, event, seq } = line
     if (event.type === "run.started") {
       this.isSimulated = event.replaced === undefined
+      this.hasFaults = true
       this.#break_ms = Math.max(break_ms, 2_000 / (event.controllerRequests_per_s ?? Infinity))
-    } else if (event.type === "request.sent") this.#sent(line, event)
-    else if ("object" in event) {
+    } else if ("object" in event) {
       if (event.resource === "leases" || this.#open.size === 0) return
+      if ("request" in event && event.request !== undefined) this.#committed(seq, event.request)
       const { generateName, name } = (event.object as ApiObject).metadata
       const named = this.#open.get(event.key) ?? none
       const verb = event.type !== "object.created" ? "deletecollection" : generateName === undefined ? "" : "create"
       const unnamed = this.#open.get(event.key.slice(0, -name.length))?.filter((one) => one.event.verb === verb)
       this.#causes.set(seq, unnamed === undefined ? named : [...named, ...unnamed])
     } else {
+      const sync = this.#syncs.onEvent(line)
+      if (sync !== undefined) this.#syncAt.set(seq, sync)
+      if (event.type === "request.sent") return this.#sent(line, event, sync)
       const { open } = this.#clients.get(actor) ?? {}
       const request = open?.get(entity)
+      if (request !== undefined) this.#requestAt.set(seq, request)
+      if (event.type === "request.outcomeUnknown") return
       const code = event.type === "request.answered" ? event.code : 0
       if (request === undefined || code >= 500) return
       open!.delete(entity)
@@ -81,14 +98,22 @@ export class Requests {
     }
   }
 
-  #sent({ actor, at_ms, entity, seq }: Line, event: Sent): void {
+  #committed(seq: number, name: string): void {
+    const space = name.indexOf(" ")
+    const request = this.#clients.get(name.slice(0, space))?.open.get(name.slice(space + 1))
+    this.namesSyncs = true
+    if (request !== undefined) this.#requestAt.set(seq, request)
+  }
+
+  #sent({ actor, at_ms, entity, seq }: Line, event: Sent, sync: Sync<Request> | undefined): void {
     const client = this.#clients.get(actor) ?? { busySince_ms: at_ms, last_ms: at_ms, open: new Map<string, Request>() }
     this.#clients.set(actor, client)
     if (at_ms - client.last_ms > this.#break_ms) client.busySince_ms = at_ms
     client.last_ms = at_ms
     if (client.open.has(entity)) return
-    const isFaultFree = this.#controlPlane.isFaultFree(at_ms)
-    const request = { actor, at_ms, entity, seq, event, busySince_ms: client.busySince_ms, isFaultFree }
+    const isFaultFree = this.#able.hasRecovered("controller-manager")
+    const request = { actor, at_ms, entity, seq, event, sync, busySince_ms: client.busySince_ms, isFaultFree }
+    sync?.requests.push(request)
     client.open.set(entity, request)
     const target = targetOf(event)
     this.#open.set(target, [...this.#open.get(target) ?? none, request])
@@ -96,6 +121,27 @@ export class Requests {
 
   settle(): void {
     this.#causes.clear()
+    this.#syncAt.clear()
+    this.#requestAt.clear()
+  }
+
+  forget(before_ms: number): void {
+    this.#syncs.forget(before_ms)
+  }
+
+  /** The request that this event of the current batch commits or ends, if the input says which. */
+  at({ seq }: Line): Request | undefined {
+    return this.#requestAt.get(seq)
+  }
+
+  /** The sync that this event of a client names. */
+  syncAt({ seq }: Line): Sync<Request> | undefined {
+    return this.#syncAt.get(seq)
+  }
+
+  /** True if this commit's request would name its sync, had a sync made it. */
+  wouldNameSync({ event }: Line): boolean {
+    return "request" in event && "writer" in event && kindOfWriter(event.writer ?? "") !== "external"
   }
 
   /** The requests that can have caused this change of the current batch. An API server's own write needs none. */

@@ -6,8 +6,11 @@ import { isStoredResource, type StoredResource } from "#model/kinds/stored.ts"
 import { type KeptResource, keptResources, type ObservedObjects } from "#model/observed.ts"
 import { Versioned, type Moment, type Remembered, View } from "#properties/history/versioned.ts"
 
-/** The indexes: by the uid of the controlling owner, by the node that a pod is bound to, and by namespace name. */
-type By = "owner" | "node" | "namespace"
+/**
+ * The indexes: by the uid of the controlling owner, by the node that a pod is bound to, and by namespace name. "orphan"
+ * has the pods without a controller, by namespace name.
+ */
+type By = "owner" | "node" | "namespace" | "orphan"
 /** The store as of some moment, for the kinds that the simulated API server serves. */
 export type Served = { readonly [R in Resource]: View<Objects[R], By> }
 /** Adds the kinds that only a real cluster has, those that are only stored, and custom resources. */
@@ -22,6 +25,8 @@ const nodeOf = (object: Objects[Resource]): string | undefined => {
   return node === "" ? undefined : node
 }
 const namespaceOf = ({ metadata }: Objects[Resource]): string | undefined => metadata.namespace
+const orphanOf = (object: Objects[Resource]): string | undefined =>
+  isKind(object, "Pod") && ownerOf(object) === undefined ? object.metadata.namespace : undefined
 const renewals_max = 1_000 // ASSUMED: half an hour of a leader's.
 const renewals_min = 8 // ASSUMED: more than a node's grace period. Properties read a node's last two.
 const nodeRenewals = 20_000 // ASSUMED
@@ -29,7 +34,7 @@ const nodeRenewals = 20_000 // ASSUMED
 const rememberedRenewals: Remembered = (key, leases) => !key.startsWith("kube-node-lease/") ? renewals_max
   : Math.min(renewals_max, Math.max(renewals_min, Math.floor(nodeRenewals / leases)))
 
-const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf }
+const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf, orphan: orphanOf }
 const registry = "/registry/"
 
 const listed = Symbol("resources")
@@ -72,6 +77,12 @@ export class Store {
 
   of<R extends KeptResource>(resource: R, moment: Moment): Stored[R] {
     return new View(this.#kept[resource] as Versioned<unknown, By>, moment) as Stored[R]
+  }
+  /** A store in which each resource has its own moment. */
+  with(momentOf: (resource: string) => Moment): Stored {
+    return new Proxy({} as Record<string, unknown>, {
+      get: (views, name: KeptResource) => views[name] ??= this.of(name, momentOf(name))
+    }) as unknown as Stored
   }
   as(moment: Moment): Stored {
     const views = ofEach((resource) => this.of(resource, moment)) as Stored

@@ -18,6 +18,6 @@ export const completionBeforeStart: KnownDefect = {
   scenario: "examples/known-defects/completion-before-start.scenario.yaml",
   shownBy: { binaries: "Yes" },
   isSimulated: true,
-  breaks: ["job.converges"],
+  breaks: ["job.converges", "job.outcome-reported"],
   cause
 }

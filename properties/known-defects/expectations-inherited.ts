@@ -33,7 +33,7 @@ const mayInheritExpectations = (history: History, job: Job): boolean => {
 
 const cause = (finding: Finding, history: History): boolean => {
   const job = objectOf(finding, history, "jobs")
-  if (job === undefined || isFinished(job) || hasOutcomeCondition(job)) return false
+  if (job === undefined || finding.field === "status" || isFinished(job) || hasOutcomeCondition(job)) return false
   return mayInheritExpectations(history, job)
 }
 
@@ -45,6 +45,12 @@ export const expectationsInherited: KnownDefect = {
   scenario: "examples/known-defects/expectations-inherited.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
-  breaks: ["job.converges", "job.missing-pods-created", "job.outcome-reported"],
+  breaks: [
+    "job.converges",
+    "job.missing-pods-created",
+    "job.outcome-reported",
+    "job.pods-managed-promptly",
+    "job.status-updated-promptly"
+  ],
   cause
 }

@@ -2,17 +2,12 @@
  * A controller waits until it has observed the pods that it created. A new list lacks one that is already gone, and the
  * expiry of the expectations triggers no sync.
  */
-import { isTrue } from "#model/api-server/status-laws.ts"
 import { controllerOf } from "#model/controller.ts"
-import { isFinished } from "#model/controllers/job/laws.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
-import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { isActive, isOver } from "#model/pod/phase.ts"
 import { objectWithUid } from "#properties/event-objects.ts"
 import type { History } from "#properties/history.ts"
-import { hasOutcomeCondition, isRunningJob, mostActive } from "#properties/known-defects/causes/jobs.ts"
 import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 
 const controllers: Readonly<Record<string, Replaceable>> = {
@@ -36,23 +31,12 @@ const awaitsMissedPod = ({ now, views }: History, { metadata }: ApiObject): bool
   })
 }
 
-/** The controller still writes the status while it waits, so only the number of pods can be wrong at quiescence. */
-const hasWrongPodCount = ({ now }: History, owner: ApiObject): boolean => {
-  const pods = now.pods.by("owner", owner.metadata.uid)
-  const active = pods.filter(isActive).length
-  if (owner.kind === "DaemonSet") return true
-  if (owner.kind !== "Job") return active !== (owner as ReplicaSet).spec.replicas
-  if (isFinished(owner) || (hasOutcomeCondition(owner) && pods.every(isOver))) return false
-  if (owner.spec.suspend === true) return active > 0 || !isTrue(owner.status.conditions, "Suspended")
-  return isRunningJob(owner) && (owner.status.active ?? 0) === active && active !== mostActive(owner)
-}
-
-const cause = ({ field, objects: [subject], obligation }: Finding, history: History): boolean => {
+/** The controller still writes the counts of the status while it waits. */
+const cause = ({ field, objects: [subject] }: Finding, history: History): boolean => {
   if (subject?.uid === undefined || field?.startsWith("status") === true) return false
   const controller = controllers[subject.kind]
   if (controller === undefined || !history.views.isExternal(controller)) return false
-  const owner = objectWithUid(history.now, subject.uid)!
-  return awaitsMissedPod(history, owner) && (obligation !== undefined || hasWrongPodCount(history, owner))
+  return awaitsMissedPod(history, objectWithUid(history.now, subject.uid)!)
 }
 
 export const expectationsNotRetried: KnownDefect = {
@@ -66,10 +50,14 @@ export const expectationsNotRetried: KnownDefect = {
   breaks: [
     "replica-set.desired-count-reached",
     "replica-set.converges",
+    "replica-set.converges-promptly",
     "replication-controller.desired-count-reached",
     "replication-controller.converges",
+    "replication-controller.converges-promptly",
     "job.missing-pods-created",
     "job.outcome-reported",
+    "job.pods-managed-promptly",
+    "job.status-updated-promptly",
     "job.converges",
     "daemon-set.generation-observed",
     "daemon-set.converges",

@@ -8,8 +8,7 @@ import type { Job } from "#model/objects/job.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
-import { podChangedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
-import { hasOutcomeCondition, isRunningJob, mostActive } from "#properties/known-defects/causes/jobs.ts"
+import { isRunningJob, mostActive } from "#properties/known-defects/causes/jobs.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
 
 const hasFailures = ({ status }: Job): boolean =>
@@ -18,8 +17,8 @@ const hasFailures = ({ status }: Job): boolean =>
 /** True if one of the Job's pods failed or was deleted so recently that its backoff may delay a missing pod. */
 const isInBackOff = ({ at_ms, now: { pods }, origins }: History, job: Job): boolean => {
   const hasPolicy = job.spec.podFailurePolicy !== undefined || job.spec.backoffLimitPerIndex !== undefined
-  if (!hasFailures(job) && !hasPolicy) return false
   const { uid } = job.metadata
+  if (!hasFailures(job) && !hasPolicy && pods.by("owner", uid).every(isActive)) return false
   const since_ms = at_ms - podBackOff_ms_max - sync_ms
   // Such a pod may have been removed before the recording began.
   if ((origins.seen_ms(uid) ?? -Infinity) >= since_ms) return true
@@ -45,23 +44,17 @@ const wasShort = (history: History, job: Job, revision: number): boolean => {
   })
 }
 
-const endsInBackOff = (history: History, job: Job): boolean => {
-  const { uid } = job.metadata
-  if (!isRunningJob(job) || !podChangedBeforeEnd(history, "owner", uid, podBackOff_ms_max + reaction_ms)) return false
-  const pods = history.now.pods.by("owner", uid)
-  if (hasOutcomeCondition(job) && pods.every(isOver)) return false
-  const active = pods.filter(isActive)
-  const isCounted =
-    (job.status.active ?? 0) === active.length && (job.status.ready ?? 0) === active.filter(isReady).length
-  if (isCounted || active.length >= mostActive(job)) return false
-  return hasFailures(job) || pods.some((pod) => pod.status.phase === "Failed")
+/** True if a backoff may delay a missing pod now, while the Job has others that its status must count. */
+const delaysMissingPod = (history: History, job: Job): boolean => {
+  const active = history.now.pods.by("owner", job.metadata.uid).filter(isActive).length
+  return isRunningJob(job) && active > 0 && active < mostActive(job) && isInBackOff(history, job)
 }
 
 const cause = (finding: Finding, history: History): boolean => {
   const job = objectOf(finding, history, "jobs")
   if (job === undefined) return false
   const write = finding.line && committed(finding.line, "jobs")
-  if (write === undefined) return endsInBackOff(history, job)
+  if (write === undefined) return delaysMissingPod(history, job)
   return (job.status.active ?? 0) === 0 && wasShort(history, job, write.revision) && isInBackOff(history, job)
 }
 
@@ -73,6 +66,11 @@ export const noActivePodsInBackOff: KnownDefect = {
   scenario: "examples/known-defects/no-active-pods-in-backoff.scenario.yaml",
   shownBy: { binaries: "Yes" },
   isSimulated: false,
-  breaks: ["job.status-matches-recent-pods", "job.converges"],
+  breaks: [
+    "job.status-matches-recent-pods",
+    "job.status-updated-promptly",
+    "job.terminal-pod-counted",
+    "job.converges"
+  ],
   cause
 }

@@ -20,6 +20,6 @@ export const suspendedJobCannotFinish: KnownDefect = {
   scenario: "examples/known-defects/suspended-job-cannot-finish.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.36.3" },
   isSimulated: true,
-  breaks: ["job.converges"],
+  breaks: ["job.converges", "job.outcome-reported"],
   cause
 }

@@ -1,37 +1,26 @@
 /** What a kubelet on a healthy node eventually does. */
 import { terminationGracePeriod_s } from "#model/limits.ts"
 import { attachWait_ms } from "#model/limits/storage.ts"
-import type { Pod } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { slow } from "#properties/history/bounds.ts"
-import { isEphemeral, isNodeReady, isRunning, machineOf, stops_ms } from "#properties/kubelet/facts.ts"
+import { isEphemeral, isRunning, machineOf, stops_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { about, eventually, leadsTo, needing, type Property, sometimes, type Unless } from "#properties/property.ts"
+import { withoutKubelet } from "#properties/obstacles/pods.ts"
+import { about, eventually, leadsTo, needing, type Property, sometimes } from "#properties/property.ts"
+import { guaranteeAfterFaults, unlessAny } from "#properties/specification/guarantee.ts"
 
-/**
- * No kubelet is left to act; pod GC removes the pod once its Node is gone. A run heals every machine that is not
- * destroyed, but a recording may end with a node that is still down.
- */
-const nodeIsGone: ReadonlyArray<Unless<Pod>> = [
-  { name: "machine-gone",
-    when: ({ spec }, { history }) => history.part(CloudMachines).goneSince_ms(spec.nodeName!) !== undefined },
-  { name: "node-down-at-end", when: ({ spec }, { history, now }) => history.end_ms !== undefined
-    && now.nodes.named(spec.nodeName!) !== undefined && !isNodeReady(history, spec.nodeName) }
-]
+const nodeIsGone = unlessAny(withoutKubelet)
 
-const terminatingPodIsRemoved = leadsTo({
-  id: "kubelet.terminating-pod-removed", uses: [CloudMachines], needs: ["nodes"],
+const terminatingPodIsRemoved = guaranteeAfterFaults({
+  id: "kubelet.terminating-pod-removed", needs: ["nodes"],
   says: "a terminating pod without finalizers on a live node is eventually removed",
-  each: "pods",
-  // A finalizer keeps the object for as long as its owner wants.
-  while: ({ metadata: { deletionTimestamp, finalizers = [] }, spec }) =>
-    deletionTimestamp !== undefined && finalizers.length === 0 && spec.nodeName !== undefined,
+  while: ({ metadata, spec }) => metadata.deletionTimestamp !== undefined && spec.nodeName !== undefined,
   restarts: ({ metadata }, previous) =>
     metadata.deletionGracePeriodSeconds !== previous.metadata.deletionGracePeriodSeconds,
-  unless: nodeIsGone,
+  step: "removal",
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
   within_ms: ({ metadata }) =>
     slow((metadata.deletionGracePeriodSeconds ?? terminationGracePeriod_s) * 1000) + stops_ms,

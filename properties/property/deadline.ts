@@ -5,6 +5,8 @@ import type { Exemption, Obligation } from "#properties/property/kinds.ts"
 
 const retryBackoff: Exemption = { name: "retry-backoff" }
 const unable: Exemption = { name: "unable-to-work", atMost_ms: unable_max_ms }
+/** The component was unable to work, or busy with other requests. */
+const stopped: Exemption = { name: "clock-stopped" }
 
 export interface Deadline {
   /** "exempt": an exemption without a time bound applies, so nothing is waited for. */
@@ -19,8 +21,8 @@ const pending: Deadline = { state: "pending", exemptions: [] }
 export const deadlineOf = (
   { able, backoffs }: History, obligation: Obligation, healed_ms: number, now_ms: number
 ): Deadline => {
-  const { by, exempt, reads, retry, within_ms } = obligation
-  const plain_ms = Math.max(obligation.since_ms, healed_ms)
+  const { by, exempt, reads, retry, running_ms, within_ms } = obligation
+  const plain_ms = running_ms === undefined ? Math.max(obligation.since_ms, healed_ms) : obligation.since_ms
   if (exempt === undefined && now_ms - plain_ms < within_ms) return pending
   const exemptions: Array<Exemption> = []
   let from_ms = plain_ms
@@ -32,6 +34,10 @@ export const deadlineOf = (
   if (from_ms === Infinity) return { state: "exempt", exemptions }
   const elapsed_ms = now_ms - from_ms
   if (elapsed_ms < within_ms) return { state: "pending", exemptions }
+  if (running_ms !== undefined) {
+    const isOverdue = running_ms(from_ms, now_ms) >= within_ms
+    return isOverdue ? { state: "overdue", exemptions } : { state: "pending", exemptions: [...exemptions, stopped] }
+  }
   const allowed_ms = within_ms + (retry === undefined ? 0 : backoffs.of(retry.queue, retry.key))
   if (elapsed_ms < allowed_ms) return { state: "pending", exemptions: [...exemptions, retryBackoff] }
   const wasUnable = by !== undefined && reads !== undefined && elapsed_ms < allowed_ms + unable_max_ms

@@ -40,6 +40,9 @@ export interface Named extends Traits {
   readonly source?: { readonly file: string; readonly line: number }
   /** Says why no case was checked, with the nearest existing name. */
   readonly whyUnexercised?: (history: History) => string
+  /** For a check that follows from a specification: the conditions, by the type of the write, or the work. */
+  readonly conditions?: Readonly<Record<string, ReadonlyArray<string> | "all" | undefined>>
+  readonly work?: ReadonlyArray<string>
 }
 
 /** A reason for which a case is not checked, although the premise is true. Reports count the cases by this name. */
@@ -88,13 +91,40 @@ export interface Obligation {
   readonly retry?: { readonly queue: string; readonly key: string }
   /** The bound is not counted before these exemptions end. `until_ms` is Infinity for one that still applies. */
   readonly exempt?: ReadonlyArray<{ readonly exemption: Exemption; readonly until_ms: number }>
+  /** The path of the field concerned in the first object. */
+  readonly field?: string
+  /** If present, the bound counts in every phase, on a clock that has run for this long between the two times. */
+  readonly running_ms?: (from_ms: number, to_ms: number) => number
+  /** True if the API server refuses the attempts to meet it, so that a run does not wait for it. */
+  readonly isRefused?: boolean
+  /** When it ceased to be open after its deadline, and whether the responsible component met it then. */
+  readonly ended?: { readonly at_ms: number; readonly isRepaired: boolean }
 }
+
+/** An obligation on a running clock that was overdue or exempt at this event. */
+export interface Missed {
+  readonly line: Line
+  readonly obligation: Obligation
+}
+
+/** How long the faulty phases lasted, and for how much of that time a component's clock ran. */
+export interface ClockShare {
+  readonly faulty_ms: number
+  readonly running_ms: number
+}
+
 /** `line` may return the number of obligations that it opened. Omit it if the history is enough. */
 export type LeadsTo = Named & {
   readonly kind: "leadsTo"
   /** Also checked in the core phase, while part of the cluster is still faulty; counted from the core's recovery. */
   readonly inCore?: true
-  readonly make: Make<{ readonly line?: (line: Line) => number | void; readonly open: () => Iterable<Obligation> }>
+  readonly make: Make<{
+    readonly line?: (line: Line) => number | void
+    readonly open: () => Iterable<Obligation>
+    /** For obligations on a running clock. It is called after each batch of events. */
+    readonly missed?: () => Iterable<Missed>
+    readonly share?: () => ClockShare
+  }>
 }
 /** `holds` is called at quiescence. It returns a violation, or the number of objects that satisfy the claim. */
 export type Eventually = Named & {

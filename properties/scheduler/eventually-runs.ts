@@ -9,20 +9,18 @@ import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { keyOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
-import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
-import { sidecarsOf } from "#model/objects/pod/roles.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import { caughtUp_ms, elected_ms, slack_ms, sync_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { missingReference } from "#properties/kubelet/references.ts"
-import { leadsTo, type LeadsTo, needing } from "#properties/property.ts"
+import { type LeadsTo, needing } from "#properties/property.ts"
 import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
-import { hasDefaultScheduler, isReady, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
+import { hasDefaultScheduler, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
-import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
+import { guaranteeAfterFaults } from "#properties/specification/guarantee.ts"
 
 /** A new leader, its informers, then the pod's backoff. Less than the flush. */
 const schedule_ms = elected_ms + caughtUp_ms + limits.podMaxBackoff_ms
@@ -208,41 +206,13 @@ export const fittingPodIsBound: LeadsTo["make"] = (history) => {
   }
 }
 
-/** Waiting reasons that are the pod's own fault. The kubelet retries with its own backoff. */
-const exemptReasons = new Set(["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "CrashLoopBackOff",
-  "CreateContainerError", "RunContainerError", "PostStartHookError"])
-
-const isFailing = ({ lastState, state }: ContainerStatus): boolean => lastState.terminated !== undefined ||
-  state.waiting !== undefined && exemptReasons.has(state.waiting.reason ?? "")
-/** True for a running init container, which may take any time, or a sidecar that has not started. */
-const isInitializing = ({ name, started, state }: ContainerStatus, { spec }: Pod): boolean =>
-  state.running !== undefined && (started !== true || sidecarsOf(spec).every((one) => one.name !== name))
-export const isHeldUpByContainer = (pod: Pod): boolean => hasRefusedContainer(pod.spec) ||
-  pod.status.containerStatuses?.some((one) => isFailing(one) || one.state.terminated !== undefined) === true ||
-  pod.status.initContainerStatuses?.some((one) => isFailing(one) || isInitializing(one, pod) ||
-    (one.state.terminated?.exitCode ?? 0) !== 0) === true
-
-/** A kubelet that rejects the pod marks it Failed. In the core phase a node may be ready although it stays broken. */
-export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, ...leadsTo({
+/** A kubelet that rejects the pod marks it Failed. */
+export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, ...guaranteeAfterFaults({
   id: "scheduler.scheduled-pod-runs",
   says: "every pod without claims that is bound to a ready node eventually leaves the Pending phase",
-  each: "pods", recalls: ["phase.began"], optional: ["configmaps", "secrets"],
-  while: (pod, { now }) => {
-    if (pod.status.phase !== "Pending" || pod.metadata.deletionTimestamp !== undefined || hasClaims(pod)) return false
-    const node = now.nodes.named(nodeOf(pod))
-    return node !== undefined && isReady(node)
-  },
-  related: {
-    nodes: ({ metadata }, { now }) => now.pods.by("node", metadata.name),
-    configmaps: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace),
-    secrets: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace)
-  },
-  unless: [
-    { name: "held-up-by-container", when: isHeldUpByContainer },
-    { name: "missing-reference", when: (pod, { now }) => missingReference(now, pod) !== undefined },
-    { name: "node-stays-faulty",
-      when: (pod, { last }) => last("phase.began", "run", "world")?.event.frozen.includes(nodeOf(pod)) === true }
-  ],
+  optional: ["configmaps", "secrets"],
+  while: (pod) => nodeOf(pod) !== "" && pod.status.phase === "Pending" && pod.metadata.deletionTimestamp === undefined,
+  step: "start",
   within_ms: start_ms,
   detail: (pod) => `it is still Pending on the ready node ${nodeOf(pod)}`
 }) })

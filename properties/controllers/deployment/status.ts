@@ -11,7 +11,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { checkStatusCounts } from "#properties/controller/dependents.ts"
 import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
-import { areSetsOverQuota, isNamespaceTerminating } from "#properties/controller/rejections.ts"
+import { areSetsOverQuota } from "#properties/controller/rejections.ts"
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { prunable } from "#properties/controllers/deployment/set-writes.ts"
 import {
@@ -19,6 +19,7 @@ import {
 } from "#properties/controllers/deployment/sets.ts"
 import { awaitsTermination } from "#properties/history/deadlines.ts"
 import type { History } from "#properties/history.ts"
+import { isNamespaceTerminating } from "#properties/obstacles/creation.ts"
 import { always, type Checked, eventually, type Property } from "#properties/property.ts"
 
 /**

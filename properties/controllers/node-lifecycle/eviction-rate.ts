@@ -13,7 +13,6 @@ import {
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
-import { ControlPlane } from "#properties/history/control-plane.ts"
 import { always, needing, satisfied, type Property, type MonitorResult, sometimes } from "#properties/property.ts"
 
 /** The Node that gets its first NoExecute taint from the controller in this event, if any. */
@@ -29,7 +28,6 @@ const taintedBy = (line: Line): Node | undefined => {
  */
 const isRateLimited = (history: History) => {
   const { now } = history
-  const controlPlane = history.part(ControlPlane)
   const buckets = new Map<string, { tokens: number; at_ms: number }>()
   /** By uid: when the Node last changed its zone. */
   const moved_ms = new Map<string, number>()
@@ -57,7 +55,7 @@ const isRateLimited = (history: History) => {
     if (change?.type === "object.deleted") return undefined
     // The token may be one of the Node's former zone.
     if (at_ms - (moved_ms.get(entity) ?? -Infinity) < inFlight_ms) return writeInFlight
-    const isFaultFree = controlPlane.isFaultFree(at_ms)
+    const isFaultFree = history.able.hasRecovered("controller-manager")
     const burst = 1.05 + (isFaultFree ? 0 : nodeEvictionRate_per_s * inFlight_ms / 1000)
     const before = buckets.get(zone) ?? { tokens: burst, at_ms }
     const gained = (at_ms - before.at_ms) * fastestClock * nodeEvictionRate_per_s / 1000
@@ -75,7 +73,7 @@ const knownSince_ms = (history: History, { disrupted }: Zones): number | undefin
   const leader = processes.leaderOf("kube-controller-manager")
   const report = leader && disrupted && informers.observed(leader.actor, "nodes", disrupted.revision)
   if (report === undefined) return undefined
-  const pauses = history.part(ControlPlane).pauses.filter(({ from_ms }) => from_ms <= at_ms)
+  const pauses = history.able.controlPlanePauses.filter(({ from_ms }) => from_ms <= at_ms)
   const since_ms = Math.max(report.at_ms, leader!.since_ms, ...pauses.map(({ to_ms }) => to_ms))
   return at_ms - since_ms >= inFlight_ms ? since_ms : undefined
 }
@@ -95,7 +93,6 @@ const spareDisruptedZones = (line: Line, history: History, { disrupted }: Zones)
 
 /** Calls `check` for each event with the zones before it, so that a node that becomes ready is still covered. */
 const withZones = <T>(check: (line: Line, history: History, zones: Zones) => T) => (history: History) => {
-  history.part(ControlPlane)
   const zones = new Zones(history)
   return (line: Line): T => {
     const result = check(line, history, zones)

@@ -16,7 +16,7 @@ import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { controlPlaneFault } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { Disturbances } from "#properties/controllers/node-lifecycle/disturbances.ts"
+import { disturbedUntil_ms, lastFault_ms } from "#properties/controllers/node-lifecycle/disturbances.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { alsoKnownAs, always, satisfied, type Property, type MonitorResult } from "#properties/property.ts"
 
@@ -26,14 +26,12 @@ export const latency_ms = 3 * request_ms
 /** Bounds how long a node has been silent from its controller's point of view. */
 class Silence {
   readonly #history: History
-  readonly #disturbances: Disturbances
   readonly #zones: Zones
   /** The end of the last full disruption, if the controller must have noticed that and restarted the grace periods. */
   #restarted_ms = -Infinity
 
   constructor(history: History) {
     this.#history = history
-    this.#disturbances = history.part(Disturbances)
     this.#zones = new Zones(history)
   }
 
@@ -47,7 +45,8 @@ class Silence {
     }
     // A newly added zone was never disrupted, and in that case no grace period restarts.
     const noticed_ms = at_ms - 2 * limits.nodeMonitorPeriod_ms - latency_ms
-    const wasNoticed = Math.max(before.at_ms, this.#leadsSince_ms ?? Infinity, this.#disturbances.ended_ms) < noticed_ms
+    const disturbed_ms = disturbedUntil_ms(this.#history)
+    const wasNoticed = Math.max(before.at_ms, this.#leadsSince_ms ?? Infinity, disturbed_ms) < noticed_ms
       && now.nodes.all().every((node) => inZoneSince_ms(now, node) < noticed_ms)
     if (wasNoticed && now.nodes.all().some((node) => readyOf(node) === "True")) this.#restarted_ms = at_ms
   }
@@ -64,7 +63,7 @@ class Silence {
   of(node: Node, store: Stored): { readonly least_ms: number; readonly most_ms: number } | undefined {
     const { at_ms, limits } = this.#history
     const leadsSince_ms = this.#leadsSince_ms
-    const { ended_ms, lastFault_ms } = this.#disturbances
+    const ended_ms = disturbedUntil_ms(this.#history)
     if (leadsSince_ms === undefined || at_ms - ended_ms < limits.nodeMonitorPeriod_ms + latency_ms) return undefined
     // A fast clock may have shortened the part of the silence that fell into the disturbance.
     if (ended_ms > -Infinity && !this.#history.faultFree.doClocksAgree) return undefined
@@ -72,7 +71,7 @@ class Silence {
     const throttled_ms = queued_ms(store)
     // The controller may not have observed a very recent heartbeat.
     const observed_ms = at_ms - last_ms < latency_ms + throttled_ms ? before_ms : last_ms
-    const since_ms = Math.max(last_ms, leadsSince_ms, ended_ms, lastFault_ms, this.#zones.recovered_ms)
+    const since_ms = Math.max(last_ms, leadsSince_ms, ended_ms, lastFault_ms(this.#history), this.#zones.recovered_ms)
     const hasRestarted = this.#hasRestarted && this.#restarted_ms > ended_ms
     return { most_ms: at_ms - Math.max(observed_ms, hasRestarted ? this.#restarted_ms : -Infinity),
       least_ms: at_ms - since_ms - limits.nodeMonitorPeriod_ms - throttled_ms }

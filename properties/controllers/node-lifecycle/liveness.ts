@@ -12,7 +12,7 @@ import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { controlPlaneFault } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { expiredRelist_ms, retried_ms, slow, sync_ms } from "#properties/history/bounds.ts"
-import { Disturbances } from "#properties/controllers/node-lifecycle/disturbances.ts"
+import { disturbedUntil_ms } from "#properties/controllers/node-lifecycle/disturbances.ts"
 import {
   about, always, type Invariants, leadsTo, needing, type Property, satisfied, type Violation
 } from "#properties/property.ts"
@@ -93,7 +93,6 @@ const afterFaults = ({ duties: all, id, inCore, invariants = [], reads, says }: 
 /** Checked once per monitor period. Lease renewals serve as clock ticks. A disturbance restarts the deadline. */
 const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =>
   always(id, says, invariants, (history) => {
-    const disturbances = history.part(Disturbances)
     const [zones, healthy] = [new Zones(history), new HealthyNodes(history)]
     let checked_ms = 0
     const overdue = (): Violation | undefined => {
@@ -102,7 +101,7 @@ const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =
       let throttled_ms: number | undefined
       const late: Array<Violation> = []
       for (const { detail, entity, objects, since_ms, timers_ms } of dueNow(all, history, zones, healthy)) {
-        const late_ms = at_ms - Math.max(since_ms, disturbances.ended_ms) - timers_ms - sync_ms
+        const late_ms = at_ms - Math.max(since_ms, disturbedUntil_ms(history)) - timers_ms - sync_ms
         if (late_ms > 0 && late_ms > (throttled_ms ??= queued_ms(now))) {
           late.push(about(objects, `${entity} ${detail}; due since ${since_ms} ms, and ${late_ms} ms late`))
         }
@@ -115,7 +114,7 @@ const promptly = ({ duties: all, id, invariants = [], says }: Claim): Property =
       const late = isDue ? history.justBefore(overdue) : undefined
       zones.onEvent(line)
       if (late !== undefined || begun(all, line) === 0) return late
-      return disturbances.ended_ms > line.at_ms ? controlPlaneFault : satisfied
+      return disturbedUntil_ms(history) > line.at_ms ? controlPlaneFault : satisfied
     }
   }, ["nodes.", "pods.", "leases.updated", "fault.injected"])
 

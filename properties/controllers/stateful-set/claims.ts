@@ -13,9 +13,9 @@ import {
   beginsDeletion, deletionBy, isManagersWrite, type OwnersWrite, writersAndFaults
 } from "#properties/controller/decisions.ts"
 import { recentVersions } from "#properties/controller/recent.ts"
-import { isNamespaceTerminating } from "#properties/controller/rejections.ts"
 import { desires, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/history.ts"
+import { isNamespaceTerminating } from "#properties/obstacles/creation.ts"
 import {
   about, always, eventually, needing, type Property, type Violation
 } from "#properties/property.ts"

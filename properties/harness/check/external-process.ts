@@ -7,12 +7,12 @@
  * interruption also counts as a fault, which exempts the properties with tight deadlines.
  */
 import type { Line } from "#model/events.ts"
-import type { Fault } from "#model/events/faults.ts"
+import { type Fault, lasting } from "#model/events/faults.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import { bothReplaced, type Relay, relayOf, type Replaceable } from "#model/events/replaceable.ts"
+import { concernsControl } from "#properties/faults.ts"
 import { relist_ms, request_ms, sync_ms } from "#properties/history/bounds.ts"
-import { externalActor, noWatch } from "#properties/history/clients.ts"
-import { concernsControl, momentary } from "#properties/history/control-plane.ts"
+import { externalActor, externalProcessOf, noWatch } from "#properties/history/clients.ts"
 
 export { noWatch }
 
@@ -48,7 +48,7 @@ export class ExternalProcess {
 
   constructor(component: Replaceable) {
     const kind = component === "scheduler" ? component : "controller-manager"
-    this.#name = `${kind}/external`
+    this.#name = externalProcessOf(kind)
     this.#election = `kube-${kind}`
     this.#relay = relayOf(component)
     this.#component = component
@@ -82,6 +82,9 @@ export class ExternalProcess {
     if ("writer" in event && event.writer === this.#otherWriter) {
       return { ...line, event: { ...event, writer: event.writer.slice(externalWriter.length) } }
     }
+    if ("request" in event && "writer" in event && event.request?.startsWith(`${this.#relay} `) === true) {
+      return { ...line, event: { ...event, request: externalActor + event.request.slice(this.#relay.length) } }
+    }
     if (event.type !== "fault.injected" && event.type !== "fault.ended") return line
     if (!("process" in event.fault) || event.fault.process !== this.#relay) return line
     return { ...line, event: { ...event, fault: { ...event.fault, process: this.#name } } }
@@ -107,7 +110,7 @@ export class ExternalProcess {
       const isOwn = "process" in event.fault && event.fault.process === this.#relay
       if (isOwn ? event.fault.type.startsWith("process.") : !concernsControl(event.fault)) return
       if (event.type === "fault.ended") this.#controlFaults.delete(event.fault.id)
-      else if (!momentary.has(event.fault.type)) this.#controlFaults.add(event.fault.id)
+      else if (lasting.has(event.fault.type)) this.#controlFaults.add(event.fault.id)
       recoverBy(at_ms + relist_ms)
     }
   }

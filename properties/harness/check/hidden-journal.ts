@@ -37,7 +37,8 @@ export class HiddenJournal {
     const { actor, entity, event } = line
     if (event.type === "run.started") return [{ ...line, event: this.#started(event) }]
     if (actor.startsWith(this.#prefix) && event.type.startsWith("request.")) {
-      return [{ ...line, actor: externalActor, entity: `${actor}:${entity}` }]
+      const { sync: _, ...request } = event as Extract<Line["event"], { readonly type: "request.sent" }>
+      return [{ ...line, actor: externalActor, entity: `${actor}:${entity}`, event: request }]
     }
     if (event.type.startsWith("process.") && "process" in event && event.process.startsWith(this.#prefix)) {
       return observed(line, this.#ofProcess(event.process, event))
@@ -49,7 +50,9 @@ export class HiddenJournal {
       return [{ ...line, event: { ...event, fault } as Line["event"] }]
     }
     if ("writer" in event && event.writer === this.#agent) {
-      const commit = { ...line, event: { ...event, writer: externalWriter + this.#agent } }
+      const request =
+        event.request === undefined ? {} : { request: `${externalActor} ${event.request.replace(" ", ":")}` }
+      const commit = { ...line, event: { ...event, ...request, writer: externalWriter + this.#agent } }
       return [commit, ...observed(line, this.#ofLease(line))]
     }
     // Without an election, the first watch shows that a new process has reached the API server.

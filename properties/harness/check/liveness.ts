@@ -136,7 +136,7 @@ export class Liveness {
         return false
       }
       this.isQuiescent = this.#unmet === undefined && now_ms >= Math.max(this.#started_ms, this.#input.until_ms ?? 0)
-      if (this.isQuiescent) return this.#endQuiescent()
+      if (this.isQuiescent && !this.#hasOverdueWork(now_ms)) return this.#endQuiescent()
     }
     if (isLast && now_ms >= this.extendedTo_ms) this.#endUnsettled(now_ms, awaited)
     return false
@@ -152,6 +152,14 @@ export class Liveness {
     this.extendedTo_ms = Math.min(now_ms + Math.floor(healed_ms / 2), this.#began_ms + healedLengths_max * healed_ms)
   }
 
+  /** Before a run ends, work that has missed a running deadline is reported without waiting for its repair. */
+  #hasOverdueWork(now_ms: number): boolean {
+    const [overdue] = this.#monitors.flatMap((monitors) => monitors.overdueWork(now_ms, this.healed_ms) ?? [])
+    if (overdue !== undefined) this.#checks.add(overdue)
+    this.isQuiescent &&= overdue === undefined
+    return overdue !== undefined
+  }
+
   #endQuiescent(): true {
     for (const replacement of this.#checks.replacements) replacement.wasQuiescent = replacement.hasStarted
     this.#requireReplacements()
@@ -165,6 +173,7 @@ export class Liveness {
 
   /** An obligation may be open at this very moment. A property that failed before that, and still fails, counts. */
   #endUnsettled(now_ms: number, awaited: string | undefined): void {
+    if (this.#hasOverdueWork(now_ms)) return
     const last = this.#unmet && this.#firstUnmet(now_ms)
     const isUnmet = last !== undefined && last.id === this.#unmet?.id
     if (isUnmet && !this.#checks.isOnlyAwaited(last.id)) return this.#checks.add(last)

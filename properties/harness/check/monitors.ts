@@ -9,13 +9,16 @@ import type { Line } from "#model/events.ts"
 import { isBuiltIn } from "#properties/harness/check/built-in.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { actorAt, objectsAt } from "#properties/event-objects.ts"
-import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { leftOutBy } from "#properties/harness/check/left-out.ts"
+import {
+  brokenOf, closedOf, countExemption, countOnce, exceptionFailure, firstObligation, keyOfObligation, type Monitor
+} from "#properties/harness/check/monitor.ts"
 import { Openings } from "#properties/harness/check/openings.ts"
+import { never_ms, overdueMessage } from "#properties/harness/check/overdue.ts"
 import { foreignWrite, ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { subjectInText } from "#properties/harness/check/message-subject.ts"
 import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
-import { type Broken, type BrokenAt, textOf } from "#properties/harness/check/violation.ts"
+import type { Broken, BrokenAt } from "#properties/harness/check/violation.ts"
 import { scheduledWork } from "#properties/history/scheduled-work.ts"
 import { History } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
@@ -24,87 +27,12 @@ import { type ObjectRef, refsOf, refText } from "#properties/object-ref.ts"
 import type { Exemption, Obligation, Property, MonitorResult } from "#properties/property.ts"
 import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
 import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
-import { isViolation, messageOf, type Violation } from "#properties/property/violation.ts"
-
-interface Monitor {
-  readonly property: Property
-  /** Its index in the list of properties. */
-  readonly index: number
-  /** True means that a `sometimes` property was reached. */
-  onEvent: (line: Line) => MonitorResult | boolean | void
-  open: () => Iterable<Obligation>
-  holds: () => MonitorResult
-  isDone: boolean
-  /** For a user's `leadsTo`: when its deadlines were last checked before an event. */
-  checked_ms?: number
-  /** The cases that held; for `leadsTo`, the obligations that were opened. */
-  cases: number
-  readonly exempted: Map<string, number>
-  /** By obligation: the name of the exemption under which it has been counted. */
-  readonly counted: Map<string, string>
-  /** For a built-in `leadsTo`: when its obligations were open. */
-  readonly openings?: Openings
-  readonly defects: ReadonlyArray<KnownDefect>
-  /** By obligation: the defect that has excused it, and when its cause was last shown. */
-  readonly excused: Map<string, { readonly exemption: KnownDefect; readonly until_ms: number }>
-}
+import { isViolation, type Violation } from "#properties/property/violation.ts"
 
 type Phase = "core" | "healed"
 
 /** A user's deadline may be shorter than the time between two polls. Events check it too, at most this often. */
 const deadlineResolution_ms = 100 // ASSUMED
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
-
-const countExemption = ({ exempted }: Monitor, { name }: Exemption): void =>
-  void exempted.set(name, (exempted.get(name) ?? 0) + 1)
-
-const keyOfObligation = ({ entity, seq, since_ms }: Obligation): string => `${entity} ${seq ?? since_ms}`
-
-/** An obligation counts once: under a known defect if one excuses it, or else under its first exemption. */
-const countOnce = (monitor: Monitor, obligation: Obligation, exemption: Exemption): void => {
-  const { counted, defects, exempted } = monitor
-  const key = keyOfObligation(obligation)
-  const before = counted.get(key)
-  if (before !== undefined) {
-    if (before === exemption.name || !defects.some((defect) => defect === exemption)) return
-    const left = (exempted.get(before) ?? 0) - 1
-    if (left > 0) exempted.set(before, left)
-    else exempted.delete(before)
-  }
-  counted.set(key, exemption.name)
-  countExemption(monitor, exemption)
-}
-
-/** A user's monitor need not count the obligations that it opens. The first that is seen shows that it had a case. */
-const firstObligation = ({ cases, open }: Monitor): number => {
-  if (cases > 0) return 0
-  try {
-    const [first] = open()
-    return first === undefined ? 0 : 1
-  } catch {
-    // It may rely on a cluster that has started. `overdue` reports an exception that persists.
-    return 0
-  }
-}
-
-/** Those of the overdue obligations that are no longer open, so that no poll would find them. */
-const closedOf = ({ open }: Monitor, overdue: ReadonlyArray<Broken>): ReadonlyArray<Broken> => {
-  const stillOpen = new Set(Array.from(open(), ({ entity, since_ms }) => `${since_ms} ${entity}`))
-  return overdue.filter(({ obligation }) => !stillOpen.has(`${obligation!.since_ms} ${obligation!.entity}`))
-}
-
-const brokenOf = (kind: Broken["kind"], property: Property, violation: Violation, at_ms: number): Broken => {
-  const { id, invariants, name, says } = property
-  const { actor, expected = says, field, found, objects = [] } = violation
-  return { kind, id, says, property: name, invariants, objects, ...(actor === undefined ? {} : { actor }),
-    ...(field === undefined ? {} : { field }), expected, found, message: messageOf(violation), at_ms }
-}
-
-const exceptionFailure = ({ property: { id } }: Monitor, error: unknown, at_ms: number): Broken => ({
-  ...internalFailure("plimsoll.monitor-threw", `${id}: ${textOf(error)}`, at_ms), found: textOf(error), thrownBy: id,
-  ...(error instanceof Error ? { exception: { name: error.name, message: error.message } } : {})
-})
 
 export class Monitors {
   /** The ids of the `sometimes` properties that this run reached. */
@@ -156,6 +84,7 @@ export class Monitors {
       this.#subscriptions.add(monitor, property.hears, property.renewals)
     }
     if ("open" in instance) monitor.open = () => instance.open()
+    if ("missed" in instance) Object.assign(monitor, { missed: instance.missed, share: instance.share })
     if ("holds" in instance) monitor.holds = () => instance.holds()
     return monitor
   }
@@ -178,8 +107,26 @@ export class Monitors {
       for (const monitor of group.members) if (!monitor.isDone) this.#feed(monitor, group, lines, found)
       group.count = 0
     }
+    for (const monitor of this.#leadsTo) if (monitor.missed !== undefined) this.#reportMissed(monitor, found)
     if (lines.length > 0) this.#history.asOf(lines[lines.length - 1]!)
     return found.sort((a, b) => a[1].line.seq - b[1].line.seq || a[0] - b[0]).map(([, broken]) => broken)
+  }
+
+  /** Reports the work on a running clock that has ended after its deadline, or that counts as never done. */
+  #reportMissed(monitor: Monitor, into: Array<readonly [number, BrokenAt]>): void {
+    for (const { line, obligation } of monitor.isDone ? [] : monitor.missed!()) {
+      const { at_ms } = line
+      try {
+        this.#history.asOf(line)
+        if (this.#history.justBefore(() => this.#stateOf(monitor, obligation, at_ms, at_ms)) !== "overdue") continue
+        if (obligation.ended === undefined && at_ms - obligation.since_ms < never_ms) continue
+        into.push([monitor.index, { ...this.#brokenBy(monitor, obligation, at_ms, at_ms), line }])
+      } catch (error) {
+        into.push([monitor.index, { ...exceptionFailure(monitor, error, at_ms), line }])
+      }
+      monitor.isDone = !this.#keepsGoing
+      if (monitor.isDone) return
+    }
   }
 
   #leaveOut(ids: ReadonlySet<string>): void {
@@ -289,11 +236,11 @@ export class Monitors {
   /** A known defect suspends the deadline while its cause is shown, and the deadline then starts again. */
   #deadlineOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
     const { defects, excused, property } = monitor
-    const { exempt = [], objects = [] } = obligation
+    const { exempt = [], field, objects = [] } = obligation
     if (this.released.covers(property, objects, this.store)) return { state: "exempt", exemptions: [foreignWrite] }
     const deadline = deadlineOf(this.#history, obligation, healed_ms, now_ms)
     if (deadline.state === "exempt" || defects.length === 0) return deadline
-    const defect = this.#defectOf(monitor, { id: property.id, objects: refsOf(objects), obligation })
+    const defect = this.#defectOf(monitor, { id: property.id, objects: refsOf(objects), field, obligation })
     if (defect !== undefined) {
       excused.set(keyOfObligation(obligation), { exemption: defect, until_ms: now_ms })
       return { state: "exempt", exemptions: [defect] }
@@ -309,31 +256,47 @@ export class Monitors {
     return state
   }
 
-  /** The first obligation that is overdue at `now_ms`, when the faults ended at `healed_ms`. */
+  /**
+   * The first obligation that is overdue at `now_ms`, when the faults ended at `healed_ms`. Overdue work on a running
+   * clock is reported when it ends. It is reported here only in place of another violation, which it may have caused.
+   */
   overdue(now_ms: number, healed_ms: number, phase: Phase): Broken | undefined {
     for (const monitor of this.#leadsToMonitorsOf(phase)) {
-      const [broken] = this.#overdue(monitor, now_ms, healed_ms)
+      const [broken] = monitor.missed === undefined ? this.#overdue(monitor, now_ms, healed_ms) : []
+      if (broken !== undefined) return this.overdueWork(now_ms, healed_ms) ?? broken
+    }
+    return this.#history.requests.hasFaults ? undefined : this.overdueWork(now_ms, healed_ms)
+  }
+
+  /** The first overdue obligation of a property with a running clock. */
+  overdueWork(now_ms: number, healed_ms: number): Broken | undefined {
+    for (const monitor of this.#leadsTo) {
+      const [broken] = monitor.missed === undefined ? [] : this.#overdue(monitor, now_ms, healed_ms)
       if (broken !== undefined) return broken
     }
     return undefined
   }
 
+  #brokenBy({ property }: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Broken {
+    const { by, ended, entity, field, seq, since_ms } = obligation
+    const actor = by === undefined ? undefined : this.#history.able.actor(by) ?? by
+    const objects = refsOf(obligation.objects ?? [subjectInText(this.store, property, entity)])
+    const found = overdueMessage(obligation, now_ms, healed_ms)
+    return { ...brokenOf("liveness", property, { found, actor, field, objects }, now_ms), obligation: {
+      entity, since_ms, ...(actor === undefined ? {} : { actor }), ...(seq === undefined ? {} : { seq }),
+      ...(ended?.isRepaired === true ? { repaired_ms: ended.at_ms } : {}) } }
+  }
+
   *#overdue(monitor: Monitor, now_ms: number, healed_ms: number): Generator<Broken> {
     try {
       const obligations = [...monitor.open()]
-      monitor.openings?.record(obligations, now_ms)
+      const openings = monitor.missed === undefined ? monitor.openings : undefined
+      openings?.record(obligations, now_ms)
       for (const obligation of obligations) {
-        const closed_ms = monitor.openings?.lastClosed_ms(obligation) ?? -Infinity
+        const closed_ms = openings?.lastClosed_ms(obligation) ?? -Infinity
         if (this.#stateOf(monitor, obligation, now_ms, Math.max(healed_ms, closed_ms)) !== "overdue") continue
-        const { by, detail, entity, seq, within_ms } = obligation
         const since_ms = Math.max(obligation.since_ms, closed_ms)
-        const from = since_ms >= healed_ms ? "later" : `after the faults were healed at ${seconds(healed_ms)}`
-        const message = `${entity}: ${detail ? `${detail}; ` : ""}pending since ${seconds(since_ms)}; ` +
-          `the deadline was ${seconds(within_ms)} ${from}`
-        const actor = by === undefined ? undefined : this.#history.able.actor(by) ?? by
-        const objects = refsOf(obligation.objects ?? [subjectInText(this.store, monitor.property, entity)])
-        yield { ...brokenOf("liveness", monitor.property, { found: message, actor, objects }, now_ms), obligation: {
-          entity, since_ms, ...(actor === undefined ? {} : { actor }), ...(seq === undefined ? {} : { seq }) } }
+        yield this.#brokenBy(monitor, { ...obligation, since_ms }, now_ms, healed_ms)
         if (!this.#keepsGoing) return
       }
     } catch (error) {
@@ -347,7 +310,8 @@ export class Monitors {
       try {
         for (const obligation of monitor.open()) {
           const state = this.#stateOf(monitor, obligation, now_ms, healed_ms)
-          if (state !== "exempt") yield [monitor.property.id, obligation]
+          const isAwaited = state === "overdue" || (state === "pending" && obligation.isRefused !== true)
+          if (isAwaited) yield [monitor.property.id, obligation]
         }
       } catch { /* `overdue` reports the exception. */ }
     }
@@ -410,6 +374,7 @@ export class Monitors {
       if (ignored.has(monitor.property.id)) return false
       try {
         for (const obligation of monitor.open()) {
+          if (obligation.isRefused === true) continue
           if (this.#deadlineOf(monitor, obligation, now_ms, now_ms).state !== "exempt") return true
         }
         return isViolation(this.#holdsUnlessExempt({ ...monitor, exempted: new Map() }))
@@ -460,11 +425,13 @@ export class Monitors {
 
   /** Omits `sometimes` properties, and those of components that the run did not start. */
   get cases(): CaseCounts {
-    return Object.fromEntries(this.#all.flatMap(({ cases, exempted, property: { id, kind, whyUnexercised } }) => {
+    return Object.fromEntries(this.#all.flatMap(({ cases, exempted, property, share }) => {
+      const { id, kind, whyUnexercised } = property
       if (kind === "sometimes" || this.#leftOut.has(id)) return []
       const unchecked = [...exempted.values()].reduce((a, b) => a + b, 0)
       const premises = kind === "leadsTo" ? Math.max(cases, unchecked) : cases + unchecked
-      const count = { premises, exempted: Object.fromEntries(exempted) }
+      const clock = share?.()
+      const count = { premises, exempted: Object.fromEntries(exempted), ...clock && clock.faulty_ms > 0 && { clock } }
       const why = premises > unchecked ? undefined : whyUnexercised?.(this.#history)
       return [[id, why === undefined ? count : { ...count, whyUnexercised: why }]]
     }))

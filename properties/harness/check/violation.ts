@@ -11,6 +11,8 @@ export interface Owed {
   /** The responsible process, and the event that opened the obligation, where the chart or property names them. */
   readonly actor?: string
   readonly seq?: number
+  /** When the responsible component met it after all. Absent if it never did, or if the check did not wait for that. */
+  readonly repaired_ms?: number
 }
 
 export interface Broken {

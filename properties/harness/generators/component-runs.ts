@@ -9,7 +9,7 @@ import { generateWholeRun } from "#properties/harness/generators.ts"
 import { withAbstractStore } from "#properties/harness/generators/abstract-store.ts"
 import { type FocusArea, focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
-import { concernsControl } from "#properties/history/control-plane.ts"
+import { concernsControl } from "#properties/faults.ts"
 
 /** The cluster has booted after 10 s. The process gets 4 s to start before the first operation. */
 const start_ms = 14_000 // ASSUMED

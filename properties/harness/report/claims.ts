@@ -46,6 +46,7 @@ export const claimsOf = (
       isRequested: requested.has(id) && isOptional !== true,
       premises: counted?.premises ?? 0,
       exempted: { ...declared, ...counted?.exempted },
+      clock: counted?.clock,
       reason: counted?.whyUnexercised
     }
   })

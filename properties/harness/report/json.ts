@@ -81,7 +81,7 @@ const commonReportOf = ({ command, conclusion, mode, report }: Concluded): typeo
     verdict,
     exitCode,
     sentence,
-    claims: claims.map(({ testCase: _, ...claim }) => {
+    claims: claims.map(({ clock: __, testCase: _, ...claim }) => {
       const status = statusOf(claim, findings)
       return { ...claim, status, reason: status === "not exercised" ? reasonOf(claim) : undefined }
     }),

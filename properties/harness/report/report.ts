@@ -3,6 +3,7 @@ import type { Broken } from "#properties/harness/check/violation.ts"
 import type { Verdict } from "#properties/harness/report/outcome.ts"
 import type { ObjectRef } from "#properties/object-ref.ts"
 import type { Property } from "#properties/property.ts"
+import type { ClockShare } from "#properties/property/kinds.ts"
 import type { Counts, CoveredChart, Fact, Resilience } from "#traces/page-data/campaign.ts"
 import type { Case } from "#properties/harness/report/junit-xml.ts"
 
@@ -20,6 +21,8 @@ export interface Claim {
   readonly isRequested: boolean
   /** The cases in which the premise was true, with the exempted ones. Undefined for results that lack the count. */
   readonly premises: number | undefined
+  /** For a deadline that runs in every phase: for how much of the faulty phases its clock ran. */
+  readonly clock?: ClockShare | undefined
   /** The exempted cases, by the name of the exemption. */
   readonly exempted: Counts
   /** Why the claim was not exercised. It is ignored for a claim that was. */

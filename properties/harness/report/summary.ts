@@ -33,13 +33,15 @@ const amountOf = (claims: ReadonlyArray<Claim>): string => {
   return charts === claims.length ? plural(charts, "chart") : `${properties} and ${plural(charts, "chart")}`
 }
 
-const casesText = ({ exempted, id, premises = 0 }: Claim): string => {
+const casesText = ({ clock, exempted, id, premises = 0 }: Claim): string => {
   const used = Object.entries(exempted)
     .filter(([, cases]) => cases > 0)
     .toSorted((a, b) => b[1] - a[1])
   const names = used.map(([name, cases]) => `${name} ${count(cases)}`).join(", ")
   const exemptions = used.length === 0 ? "" : `, ${count(total(exempted))} exempted (${names})`
-  return `  ${id}: ${plural(premises, "case")}${exemptions}`
+  const percent = clock && Math.round((100 * clock.running_ms) / clock.faulty_ms)
+  const share = percent === undefined ? "" : `; its clock ran in ${percent}% of the faulty phases`
+  return `  ${id}: ${plural(premises, "case")}${exemptions}${share}`
 }
 
 const checkedLines = ({ claims, findings, statistics }: Report, isVerbose: boolean): ReadonlyArray<string> => {

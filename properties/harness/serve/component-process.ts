@@ -11,7 +11,7 @@ import { noWatch } from "#properties/harness/check/external-process.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { beginsPanic } from "#properties/harness/serve/log-excerpt.ts"
 import { Supervisor, type SupervisorOptions } from "#properties/harness/serve/supervisor.ts"
-import { concernsControl } from "#properties/history/control-plane.ts"
+import { concernsControl } from "#properties/faults.ts"
 import type { Backend } from "#impl/http/backend.ts"
 
 const restartDelay_ms = 1_000 // ASSUMED

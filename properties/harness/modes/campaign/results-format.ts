@@ -8,7 +8,7 @@ import { storedId } from "#properties/harness/check/stored-id.ts"
 import type { Ran } from "#properties/harness/campaign/tally.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 
-export const resultsFormat = 5
+export const resultsFormat = 6
 
 const Strings = Schema.Array(Schema.String)
 const Counts = Schema.Record(Schema.String, Schema.Number)
@@ -16,7 +16,7 @@ const atLeast = (minimum: number) => Schema.Int.check(Schema.isGreaterThanOrEqua
 
 const Header = Schema.Struct({
   plimsoll: Schema.Literal("results"),
-  format: Schema.Literals([2, 3, 4, resultsFormat]),
+  format: Schema.Literals([2, 3, 4, 5, resultsFormat]),
   version: Schema.String,
   /** Absent in format 2. */
   simulator: Schema.optionalKey(Schema.Number),
@@ -44,7 +44,7 @@ export type ResultLine =
   | { readonly ran: Omit<Ran, "reached"> & { readonly reached: ReadonlyArray<number> } }
   | { readonly epoch: { readonly run: number; readonly weights: ReadonlyArray<number> } }
   | { readonly coverage: CoverageCounts }
-  /** The worker's totals so far. Since format 4. */
+  /** The worker's totals so far. Since format 4, and with `clock` since format 6. */
   | { readonly cases: CaseCounts }
   | { readonly end: { readonly unfinished: ReadonlyArray<string>; readonly isAborted: boolean } }
 

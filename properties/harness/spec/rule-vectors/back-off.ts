@@ -1,5 +1,6 @@
 /** Vectors for the back-offs. Where a chart computes the delay, the case's history is run through that chart. */
 import { type AnyMachineSnapshot, type AnyStateMachine, type ContextFrom, initialTransition, transition } from "xstate"
+import { backOffAfter, endOfBackOff_ms, noBackOff } from "#model/controllers/job/back-off.ts"
 import { charts as informerCharts } from "#model/informer.ts"
 import { container, nextPullBackOff_ms, restartDelay_ms } from "#model/kubelet/container.ts"
 import * as client from "#model/limits/client.ts"
@@ -7,7 +8,6 @@ import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { chart as queuedPod } from "#model/scheduler/queue-pod.ts"
 import { backoff_ms } from "#model/work-queue.ts"
-import { backOffAfter_ms, failuresAfter } from "#properties/controllers/job/back-off-record.ts"
 import { ago, now, pod } from "#properties/harness/spec/rule-vectors/objects.ts"
 import { exactly, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
 
@@ -163,9 +163,8 @@ const job = (): RuleFile => ruleFile({
     finished(random.list(1, 6, () => random.between(0, 40)), random.list(0, 1, () => random.between(10, 60)))],
   allowed: ({ pods }) => {
     const inPhase = (phase: string): ReadonlyArray<Pod> => pods.filter(({ status }) => status.phase === phase)
-    const { count, last_ms } = failuresAfter({ count: 0, last_ms: 0 },
-      { failed: inPhase("Failed"), succeeded: inPhase("Succeeded"), areReported: true })!
-    return exactly(Math.max(0, last_ms + backOffAfter_ms(count) - millisOf(now)))
+    const backOff = backOffAfter(noBackOff, inPhase("Succeeded"), inPhase("Failed"))
+    return exactly(Math.max(0, endOfBackOff_ms(backOff) - millisOf(now)))
   }
 })
 

@@ -1,0 +1,27 @@
+/**
+ * What can keep an object from its goal although every component works. An obstacle follows from the committed state,
+ * and its cause is outside the component that it excuses: one that follows from what the component itself has sent,
+ * such as a malformed pod, is none. Each use is counted under the obstacle's name.
+ */
+import type { ApiObject } from "#model/kinds.ts"
+import type { History } from "#properties/history.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { toCreation } from "#properties/obstacles/creation.ts"
+import type { Obstacle } from "#properties/obstacles/obstacle.ts"
+import { toRemoval, toStart } from "#properties/obstacles/pods.ts"
+import type { Change } from "#properties/specification/component.ts"
+
+/** By the step that they prevent. The subject is a workload for the creation of its pods, and otherwise a pod. */
+const byStep = { creation: toCreation, start: toStart, removal: toRemoval }
+
+export type Step = keyof typeof byStep
+export const obstacles: Readonly<Record<Step, ReadonlyArray<Obstacle<never>>>> = byStep
+
+export const obstacleTo = (
+  step: Step,
+  subject: Pick<ApiObject, "metadata">,
+  history: History,
+  now: Stored = history.now,
+  changes?: ReadonlyArray<Change>
+): Obstacle<never> | undefined =>
+  obstacles[step].find(({ applies }) => applies(subject as never, { history, now, changes }))

@@ -1,0 +1,101 @@
+/** Why the API server may refuse every pod that a workload's template gives. Invariant 79 exempts these cases. */
+import { type Condition, isTrue } from "#model/api-server/status-laws.ts"
+import { defaultAccount } from "#model/limits/controllers/service-account.ts"
+import type { LimitRange } from "#model/objects/limit-range.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { quantity } from "#model/objects/quantity.ts"
+import type { ResourceQuota } from "#model/objects/resource-quota.ts"
+import type { History } from "#properties/history.ts"
+import { namespaceMayBeTerminating } from "#properties/history/deadlines.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { createsInvalidPods } from "#properties/obstacles/invalid-pods.ts"
+import type { Obstacle } from "#properties/obstacles/obstacle.ts"
+
+interface Workload {
+  readonly kind?: string
+  readonly metadata: { readonly namespace: string }
+  readonly spec?: { readonly template?: Partial<Pick<Pod, "metadata" | "spec">> }
+  readonly status?: { readonly conditions?: ReadonlyArray<Condition> }
+}
+
+/** True if the namespace is terminating or gone. A write that a paused etcd member commits late may outlive it. */
+export const isNamespaceTerminating = (history: History, namespace = "", now: Stored = history.now): boolean => {
+  const [last] = now.namespaces.history(namespace)
+  if (last === undefined) return namespaceMayBeTerminating(history, namespace)
+  return last.object === undefined || last.object.metadata.deletionTimestamp !== undefined
+}
+
+/** The pod's requests are not examined, so any quota on a pod's resources is assumed to be able to reject it. */
+const mayReject = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
+  Object.entries(hard).some(([name, bound]) => {
+    if (name === "pods" || name === "count/pods") return quantity(used[name] ?? bound) >= quantity(bound)
+    return !name.startsWith("count/") && !name.startsWith("services")
+  })
+
+/** Defaults cannot make a valid pod invalid, except for a default limit below the pod's request. */
+const mayForbid = ({ spec: { limits } }: LimitRange): boolean =>
+  limits.some((item) => (["max", "min", "default", "maxLimitRequestRatio"] as const).some((bound) => bound in item))
+
+const admissionKinds = [
+  "validatingwebhookconfigurations",
+  "mutatingwebhookconfigurations",
+  "validatingadmissionpolicybindings"
+] as const
+
+export const namespaceTerminating: Obstacle<Workload> = {
+  name: "namespace-terminating",
+  reads: { namespaces: "namespace" },
+  applies: ({ metadata }, { history, now }) => isNamespaceTerminating(history, metadata.namespace, now)
+}
+
+export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
+  namespaceTerminating,
+  {
+    name: "resource-quota",
+    reads: { resourcequotas: "namespace" },
+    applies: ({ metadata }, { now }) => now.resourcequotas.by("namespace", metadata.namespace).some(mayReject)
+  },
+  {
+    name: "limit-range",
+    reads: { limitranges: "namespace" },
+    applies: ({ metadata }, { now }) => now.limitranges.by("namespace", metadata.namespace).some(mayForbid)
+  },
+  {
+    name: "missing-service-account",
+    reads: { serviceaccounts: "namespace" },
+    applies: ({ metadata, spec }, { history, now }) => {
+      const name = spec?.template?.spec?.serviceAccountName || defaultAccount
+      return history.changes.includes("serviceaccounts") && !now.serviceaccounts.named(`${metadata.namespace}/${name}`)
+    }
+  },
+  {
+    // Source: plugin/pkg/admission/priority, v1.36. A recording may lack the classes.
+    name: "missing-priority-class",
+    reads: { priorityclasses: "cluster" },
+    applies: ({ spec }, { history, now }) => {
+      const name = spec?.template?.spec?.priorityClassName ?? ""
+      if (name === "" || name.startsWith("system-") || !history.requests.hasFaults) return false
+      return now.priorityclasses.named(name) === undefined
+    }
+  },
+  {
+    // Kubernetes' controller sends no pod without labels. Source: pkg/controller/controller_utils.go createPods, v1.36.
+    name: "invalid-template",
+    applies: (workload, { history }) => {
+      const hasLabels = Object.keys(workload.spec?.template?.metadata?.labels ?? {}).length > 0
+      const isUnsent = workload.kind === "ReplicaSet" && !hasLabels && history.views.isExternal("replicaset-controller")
+      return isUnsent || createsInvalidPods(workload)
+    }
+  },
+  {
+    // A recording shows neither the admission plugins nor their refusals, except in a ReplicaSet's condition.
+    name: "admission",
+    reads: { namespaces: "namespace", ...Object.fromEntries(admissionKinds.map((kind) => [kind, "cluster"])) },
+    applies: ({ metadata, status }, { history, now }) => {
+      if (history.end_ms !== undefined && isTrue(status?.conditions, "ReplicaFailure")) return true
+      const level = now.namespaces.named(metadata.namespace)?.metadata.labels?.["pod-security.kubernetes.io/enforce"]
+      if (level !== undefined && level !== "privileged") return true
+      return admissionKinds.some((kind) => history.changes.includes(kind) && now[kind].all().length > 0)
+    }
+  }
+]

@@ -1,0 +1,101 @@
+/** Why a bound pod may not start, and why a terminating pod may stay. */
+import { hasClaims } from "#model/controllers/volume-protection.ts"
+import type { Line } from "#model/events.ts"
+import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import { sidecarsOf } from "#model/objects/pod/roles.ts"
+import { CloudMachines } from "#properties/cloud-provider/machines.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { ValueHistory } from "#properties/history/value-history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
+import { missingReference } from "#properties/kubelet/references.ts"
+import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
+import type { Obstacle } from "#properties/obstacles/obstacle.ts"
+
+/** Waiting reasons that are the pod's own fault. The kubelet retries with its own backoff. */
+const ownFaults: ReadonlySet<string> = new Set([
+  "ErrImagePull",
+  "ImagePullBackOff",
+  "ErrImageNeverPull",
+  "CrashLoopBackOff",
+  "CreateContainerError",
+  "RunContainerError",
+  "PostStartHookError"
+])
+
+const isFailing = ({ lastState, state }: ContainerStatus): boolean =>
+  lastState.terminated !== undefined || ownFaults.has(state.waiting?.reason ?? "")
+
+/** True for a running init container, which may take any time, or a sidecar that has not started. */
+const isInitializing = ({ name, started, state }: ContainerStatus, { spec }: Pod): boolean =>
+  state.running !== undefined && (started !== true || sidecarsOf(spec).every((sidecar) => sidecar.name !== name))
+
+export const isHeldUpByContainer = (pod: Pod): boolean => {
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status
+  const blocksStart = (status: ContainerStatus): boolean =>
+    isFailing(status) || isInitializing(status, pod) || (status.state.terminated?.exitCode ?? 0) !== 0
+  return (
+    hasRefusedContainer(pod.spec) ||
+    containerStatuses.some((status) => isFailing(status) || status.state.terminated !== undefined) ||
+    initContainerStatuses.some(blocksStart)
+  )
+}
+
+/** The machines that stay faulty in the current phase. */
+class FaultyMachines {
+  readonly hears = ["phase.began"] as const
+  readonly #moment: Moment
+  readonly #names = new ValueHistory<ReadonlyArray<string>>([])
+
+  constructor(moment: Moment) {
+    this.#moment = moment
+  }
+
+  onEvent({ event, seq }: Line): void {
+    if (event.type === "phase.began") this.#names.set(seq, event.frozen)
+  }
+
+  has(machine = ""): boolean {
+    return this.#names.at(this.#moment).includes(machine)
+  }
+}
+
+/** Undefined if the pod's Node does not exist. */
+const isNodeReady = ({ spec }: Pod, now: Stored): boolean | undefined => {
+  const node = now.nodes.named(spec.nodeName ?? "")
+  return node && node.status.conditions?.find(({ type }) => type === "Ready")?.status === "True"
+}
+
+export const toStart: ReadonlyArray<Obstacle<Pod>> = [
+  // storage/liveness.ts has the guarantee for these.
+  { name: "waits-for-storage", applies: hasClaims },
+  { name: "node-not-ready", reads: { nodes: "node" }, applies: (pod, { now }) => isNodeReady(pod, now) !== true },
+  { name: "held-up-by-container", applies: isHeldUpByContainer },
+  {
+    name: "missing-reference",
+    reads: { configmaps: "namespace", secrets: "namespace" },
+    applies: (pod, { now }) => missingReference(now, pod) !== undefined
+  },
+  {
+    name: "node-stays-faulty",
+    uses: [FaultyMachines],
+    applies: ({ spec }, { history }) => history.part(FaultyMachines).has(spec.nodeName)
+  }
+]
+
+/** No kubelet is left to act. A run heals every machine that it has not destroyed, but a recording may end earlier. */
+export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
+  {
+    name: "machine-gone",
+    uses: [CloudMachines],
+    applies: ({ spec }, { history }) => history.part(CloudMachines).goneSince_ms(spec.nodeName!) !== undefined
+  },
+  {
+    name: "node-down-at-end",
+    applies: (pod, { history, now }) => history.end_ms !== undefined && isNodeReady(pod, now) === false
+  }
+]
+
+export const toRemoval: ReadonlyArray<Obstacle<Pod>> = [
+  { name: "finalizer", applies: ({ metadata }) => (metadata.finalizers ?? []).length > 0 },
+  ...withoutKubelet
+]

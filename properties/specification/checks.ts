@@ -1,0 +1,188 @@
+/**
+ * The three checks that follow from a component's specification, for simulated and external components alike.
+ * A property is one check for some of the conditions or some of the work, so that it can be selected by itself.
+ */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { type AnyWrite, conditionsOf } from "#model/specification.ts"
+import type { History } from "#properties/history.ts"
+import { viewLag_ms } from "#properties/history/bounds.ts"
+import { reaction_ms } from "#properties/history/deadlines.ts"
+import { obstacleTo } from "#properties/obstacles.ts"
+import {
+  always,
+  type Always,
+  eventually,
+  type Eventually,
+  type Exemption,
+  type Invariants,
+  leadsTo,
+  type LeadsTo,
+  type MonitorResult,
+  satisfied,
+  violation
+} from "#properties/property.ts"
+import { nameOf } from "#properties/property/declaration.ts"
+import type { Need } from "#properties/required-events.ts"
+import type { AnyComponent, Component } from "#properties/specification/component.ts"
+import type { Deadlines, Item } from "#properties/specification/deadlines.ts"
+import { type Verdict, type Watch, watchOf } from "#properties/specification/watch.ts"
+
+export interface Claim {
+  readonly id: string
+  readonly says: string
+  readonly invariants?: Invariants
+  /** What an input needs beside the component's resources and the times of its events. */
+  readonly needs?: ReadonlyArray<Need>
+}
+
+export const erased = <View, Write extends AnyWrite>(component: Component<View, Write>): AnyComponent =>
+  component as unknown as AnyComponent
+
+const changesOf = ({ reads }: AnyComponent): ReadonlyArray<string> => reads.map((resource) => `${resource}.`)
+export const needsOf = ({ reads }: AnyComponent, { needs = [] }: Claim): ReadonlyArray<Need> => [
+  ...reads,
+  "times",
+  ...needs
+]
+
+/** By the type of a write: the names of some of its conditions, or all of them. */
+export type Conditions<Write extends AnyWrite> = { readonly [Type in Write["type"]]?: ReadonlyArray<string> | "all" }
+
+const describe = ({ isExact, subject, unmet, write }: Verdict, name: string, line: Line): string => {
+  const object = (line.event as { readonly object: ApiObject }).object
+  const target = object.metadata.uid === subject.metadata.uid ? "" : ` (${nameOf(object)})`
+  const view = isExact ? "In its view" : "No view that it could have had allows that. In the closest one"
+  const requirements = unmet.map(({ requires }) => requires).join("; nor this: ")
+  const made = `${nameOf(subject)}: ${name} made the write ${write.type}${target}`
+  return `${made}. ${view}, the write does not meet this: ${requirements}`
+}
+
+/** Allowed: each write follows the rules in the writer's view. */
+export const allowed = <View, Write extends AnyWrite>(
+  typed: Component<View, Write>,
+  claim: Claim & { readonly conditions: Conditions<Write> }
+): Always => {
+  const component = erased(typed)
+  const conditions = claim.conditions as Conditions<AnyWrite>
+  const known = conditionsOf(component.specification.chart)
+  for (const [type, names = []] of Object.entries(conditions)) {
+    const unknown = names === "all" ? undefined : names.find((name) => known.get(type)?.has(name) !== true)
+    if (unknown !== undefined && unknown !== "hasSubject") throw new TypeError(`${type} has no condition ${unknown}`)
+  }
+  const make = (history: History): ((line: Line) => MonitorResult) => {
+    const watch = watchOf(history, component)
+    return (line) => {
+      watch.rethrow()
+      const verdict = watch.verdictAt(line)
+      if (verdict === undefined || !("write" in verdict)) return verdict
+      const names = conditions[verdict.write.type]
+      if (names === undefined) return undefined
+      const unmet = verdict.unmet.filter(({ condition }) => names === "all" || names.includes(condition))
+      if (unmet.length === 0) return satisfied
+      const object = (line.event as { readonly object: ApiObject }).object
+      const found = describe({ ...verdict, unmet }, component.name, line)
+      return violation({ found, objects: [object, verdict.subject] })
+    }
+  }
+  const property = always(claim.id, claim.says, claim.invariants ?? [], make, changesOf(component))
+  return { ...property, needs: needsOf(component, claim), conditions }
+}
+
+/** A `leadsTo` property over the work that `deadlinesOf` follows. Each of the `writes` counts as a case. */
+export const overDeadlines = (
+  component: AnyComponent,
+  claim: Claim,
+  writes: ReadonlyArray<string>,
+  deadlinesOf: (watch: Watch, history: History) => Deadlines,
+  includes: (name: string) => boolean
+): LeadsTo => {
+  const make: LeadsTo["make"] = (history) => {
+    const watch = watchOf(history, component)
+    const deadlines = deadlinesOf(watch, history)
+    return {
+      line: (line) => {
+        const verdict = watch.verdictAt(line)
+        return verdict !== undefined && "write" in verdict && writes.includes(verdict.write.type) ? 1 : 0
+      },
+      missed: () => deadlines.missed.filter(({ work }) => includes(work.name)),
+      share: () => ({ ...watch.share }),
+      open: function* () {
+        watch.rethrow()
+        for (const { item, obligation } of deadlines.open()) if (includes(item.work.name)) yield obligation
+      }
+    }
+  }
+  const property = leadsTo(claim.id, claim.says, claim.invariants ?? [], make, changesOf(component))
+  return { ...property, needs: needsOf(component, claim) }
+}
+
+/** Prompt: work that is due in the committed state is attempted within its deadline, in every phase. */
+export const prompt = <View, Write extends AnyWrite>(
+  component: Component<View, Write>,
+  claim: Claim & { readonly work: Readonly<Record<string, Write["type"]>> }
+): LeadsTo => {
+  const includes = (name: string): boolean => Object.hasOwn(claim.work, name)
+  const property = overDeadlines(
+    erased(component),
+    claim,
+    Object.values(claim.work),
+    ({ prompt: due }) => due,
+    includes
+  )
+  return { ...property, work: Object.keys(claim.work) }
+}
+
+/** A refusal excuses a component only if an obstacle may have caused it, and `item` began when the last one ended. */
+export const obligationDespiteRefusals = (
+  watch: Watch,
+  subject: ApiObject,
+  item: Item,
+  more_ms = 0
+): ReturnType<Watch["obligationOf"]> =>
+  watch.obligationOf(
+    subject,
+    item,
+    ({ at_ms, isRefusal }) => !isRefusal || at_ms <= item.since.line.at_ms + viewLag_ms,
+    more_ms
+  )
+
+const recordingEnded: Exemption = { name: "recording-ended" }
+
+/** Settled: at quiescence nothing is due. cluster/idle-writes.ts checks that no write without a change repeats. */
+export const settled = <View, Write extends AnyWrite>(typed: Component<View, Write>, claim: Claim): Eventually => {
+  const component = erased(typed)
+  const make: Eventually["make"] = (history, _, exempted) => {
+    const watch = watchOf(history, component)
+    const exemptionOf = (subject: ApiObject, item: Item): Exemption | undefined => {
+      const { exempt = [], since_ms } = watch.obligationOf(subject, item, ({ isRefusal }) => !isRefusal)
+      if (since_ms + reaction_ms > (history.end_ms ?? Infinity)) return recordingEnded
+      const waiting = exempt.find(({ until_ms }) => until_ms > history.at_ms)
+      if (waiting !== undefined || item.work.write !== "pod.created") return waiting?.exemption
+      return obstacleTo("creation", subject, history) ?? afterObstacle(watch, subject, item)
+    }
+    return {
+      holds: () => {
+        watch.rethrow()
+        const listed = new Set<ApiObject>(history.now[component.of].all())
+        for (const { item, subject } of watch.prompt.open()) {
+          if (!listed.has(subject) || watch.timer_ms(item.work) > history.at_ms) continue
+          const exemption = exemptionOf(subject, item)
+          const { detail, field } = item.work
+          if (exemption === undefined)
+            return violation({ found: `${nameOf(subject)}: ${detail}`, objects: [subject], field })
+          exempted?.(exemption)
+        }
+        return listed.size
+      }
+    }
+  }
+  const property = eventually(claim.id, claim.says, claim.invariants ?? [], make, changesOf(component))
+  return { ...property, needs: needsOf(component, claim) }
+}
+
+/** The workload's guarantee decides whether an obstacle caused the refusal of a creation. */
+const afterObstacle = (watch: Watch, subject: ApiObject, item: Item): Exemption | undefined => {
+  const { exempt = [], isRefused } = watch.obligationOf(subject, item, () => true)
+  return isRefused === true ? exempt.at(-1)?.exemption : undefined
+}

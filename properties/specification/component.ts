@@ -1,0 +1,65 @@
+/** What the three checks need to know about a component beside its specification. */
+import type { Line } from "#model/events.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
+import type { AnyWrite, Specification, Work } from "#model/specification.ts"
+import type { History } from "#properties/history.ts"
+import type { Component as Process } from "#properties/history/clients.ts"
+import type { Request } from "#properties/history/requests.ts"
+import type { Stored } from "#properties/history/store.ts"
+import type { Exemption, Obligation } from "#properties/property/kinds.ts"
+
+export type Postponement = NonNullable<Obligation["exempt"]>[number]
+
+/** A committed write of the component. */
+export interface Decision<View, Write extends AnyWrite> {
+  readonly write: Write
+  /** The object whose sync or scheduling cycle made it. */
+  readonly subject: ApiObject
+  /** True if the facts give its one view. Otherwise it is checked in the views that its writer could have had. */
+  readonly isExact: boolean
+  /** Returns true as soon as `allows` does for a view, the newest first. An exemption means too many views. */
+  readonly someView: (allows: (view: View) => boolean) => boolean | Exemption
+}
+
+/** The commits since the subject's work was last computed. */
+export interface Change {
+  readonly line: Line
+  readonly revision: number
+}
+
+/** A component in one run. It is called for each commit in order, with the history as of that commit. */
+export interface Observer<View, Write extends AnyWrite> {
+  /** Undefined unless the commit is the component's. An exemption counts a write that cannot be checked. */
+  readonly decisionAt: (line: Line) => Decision<View, Write> | Exemption | undefined
+  /** The uids of the subjects whose work the commit may change. "all" stands for those that `isWaiting` accepts. */
+  readonly subjectsAt: (line: Line) => Iterable<string> | "all"
+  readonly isWaiting?: (subject: ApiObject) => boolean
+  /** The view of a component that has observed this state. `changes` lead to it from one in which nothing was due. */
+  readonly viewOf: (store: Stored, subject: ApiObject, changes?: ReadonlyArray<Change>) => View
+  /** The keys of the subjects for which a request that names no sync may have been made. */
+  readonly keysOf: (request: Request) => ReadonlyArray<string>
+  /** What the rules let the component wait for. `cause` is the commit that made the work due, if that is known. */
+  readonly waits?: (subject: ApiObject, work: Work, cause: Change | undefined) => ReadonlyArray<Postponement>
+}
+
+export interface Component<View, Write extends AnyWrite> {
+  /** How sentences refer to it: "the Job controller". */
+  readonly name: string
+  readonly part: Replaceable
+  readonly process: Process
+  /** The work queues whose syncs are its own. The first has its subjects. */
+  readonly queues: readonly [string, ...Array<string>]
+  /** The resource of its subjects. */
+  readonly of: Resource
+  /** The resources whose informers it needs. It writes no others. */
+  readonly reads: ReadonlyArray<Resource>
+  readonly specification: Specification<View, Write>
+  /** The time from a change until the component acts on it, if it has nothing else to do. */
+  readonly reaction_ms: number
+  /** The delay before it tries again after that many failed attempts in a row. */
+  readonly backoff_ms: (failures: number) => number
+  readonly observer: (history: History) => Observer<View, Write>
+}
+
+export type AnyComponent = Component<never, AnyWrite>

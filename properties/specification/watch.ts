@@ -1,0 +1,241 @@
+/**
+ * Watches one component in one run, for all properties that follow from its specification: it checks each write against
+ * the rules, and follows the work that is due. It is a part of the history, so it does that once for each event.
+ */
+import type { Line } from "#model/events.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
+import { type AnyWrite, type Unmet, unmetBy, type Work } from "#model/specification.ts"
+import { type History, isChange, type Part } from "#properties/history.ts"
+import { caughtUp_ms, slow, viewLag_ms } from "#properties/history/bounds.ts"
+import { externalProcessOf } from "#properties/history/clients.ts"
+import { Clocks } from "#properties/history/clocks.ts"
+import type { Moment } from "#properties/history/versioned.ts"
+import { nameOf } from "#properties/property/declaration.ts"
+import type { ClockShare, Exemption, Obligation } from "#properties/property/kinds.ts"
+import { Attempts, type Failure } from "#properties/specification/attempts.ts"
+import type { AnyComponent, Decision, Observer, Postponement } from "#properties/specification/component.ts"
+import { Deadlines, type Duty, type Item } from "#properties/specification/deadlines.ts"
+
+/** The result of checking one write. */
+export interface Verdict {
+  readonly write: AnyWrite
+  readonly subject: ApiObject
+  readonly isExact: boolean
+  /** Empty if a view allows it. Otherwise the conditions that it does not meet in the view that comes closest. */
+  readonly unmet: ReadonlyArray<Unmet>
+}
+
+export const retryBackoff: Exemption = { name: "retry-backoff" }
+const noView: ReadonlyArray<Unmet> = [
+  { condition: "hasSubject", requires: "the object for which it writes is in its informer cache" }
+]
+/** For the watch event, the request, and the time that a sample may lag. */
+const margin_ms = viewLag_ms + 2_000
+const shareSample_ms = 5_000
+
+export class Watch implements Part {
+  readonly hears = [
+    "run.started",
+    "phase.began",
+    "fault.injected",
+    "object.seen",
+    "object.created",
+    "object.updated",
+    "object.deleted",
+    "request.sent",
+    "request.answered",
+    "request.outcomeUnknown",
+    "request.unreached",
+    "liveRead.began",
+    "liveRead.ended",
+    "sync.stale",
+    "process.crashed",
+    "process.stopped"
+  ] as const
+  readonly attempts: Attempts
+  readonly observer: Observer<never, AnyWrite>
+  readonly prompt: Deadlines
+  readonly share = { faulty_ms: 0, running_ms: 0 } satisfies ClockShare
+  readonly #history: History
+  readonly #component: AnyComponent
+  readonly #clocks: Clocks
+  readonly #deadlines: Array<Deadlines> = []
+  readonly #verdicts = new Map<Line, Verdict | Exemption>()
+  /** By "<uid of the subject> <type of the write>": when the component last made such a write. */
+  readonly #written_ms = new Map<string, number>()
+  /** When `share` was last updated; undefined outside the faulty phases. */
+  #shareSampled_ms: number | undefined
+  #isAbsent = false
+  #error: { readonly thrown: unknown } | undefined
+
+  constructor(history: History, component: AnyComponent) {
+    this.#history = history
+    this.#component = component
+    this.#clocks = history.part(Clocks)
+    this.observer = component.observer(history)
+    this.attempts = new Attempts(history, component, this.observer.keysOf)
+    this.prompt = this.follow({
+      ...this.observer,
+      of: component.of,
+      owed: (store, subject, changes) => component.specification.due(this.observer.viewOf(store, subject, changes)),
+      obligationOf: (subject, item) => this.obligationOf(subject, item, () => true),
+      done_ms: (subject, { write }) => this.written_ms(subject, write)
+    })
+  }
+
+  /** Follows further work of the component. Call it before the first event. */
+  follow(duty: Duty): Deadlines {
+    this.#deadlines.push(new Deadlines(this.#history, duty))
+    return this.#deadlines.at(-1)!
+  }
+
+  onEvent(line: Line): void {
+    if (this.#isAbsent || this.#error !== undefined) return
+    try {
+      this.#process(line)
+    } catch (thrown) {
+      this.#error = { thrown }
+    }
+  }
+
+  /** The monitors report an exception of this part as their own. */
+  rethrow(): void {
+    if (this.#error !== undefined) throw this.#error.thrown
+  }
+
+  #process(line: Line): void {
+    const { event } = line
+    let isSampled = false
+    for (const deadlines of this.#deadlines) isSampled = deadlines.before(line) || isSampled
+    if (isSampled) this.#afterSample(line)
+    if (isChange(event)) {
+      if (event.resource !== "leases") this.#checkWrite(line)
+    } else if (event.type === "fault.injected") this.#shareSampled_ms ??= line.at_ms
+    else if (event.type === "phase.began") this.#notePhase(line, event.phase)
+    else this.attempts.onEvent(line)
+    for (const deadlines of this.#deadlines) deadlines.after(line)
+  }
+
+  #afterSample({ at_ms }: Line): void {
+    const { able, processes, views } = this.#history
+    const { part, process, reads } = this.#component
+    // The properties of a replaced component have a history of their own, in which that process runs.
+    this.#isAbsent = views.isExternal(part) && at_ms > 0 && processes.get(externalProcessOf(process)) === undefined
+    let keys: ReadonlySet<string> | undefined
+    this.attempts.noteWork((key) => (keys ??= this.prompt.keys).has(key))
+    const from_ms = this.#shareSampled_ms
+    if (from_ms === undefined || at_ms - from_ms < shareSample_ms) return
+    this.share.faulty_ms += Math.round(at_ms - from_ms)
+    const running_ms = this.#history.justBefore(() => able.running_ms(process, reads, { from_ms, to_ms: at_ms }))
+    this.share.running_ms += Math.round(running_ms)
+    this.#shareSampled_ms = at_ms
+  }
+
+  #notePhase(line: Line, phase: string): void {
+    if (phase !== "healed") return
+    this.#afterSample(line)
+    this.#shareSampled_ms = undefined
+  }
+
+  #checkWrite(line: Line): void {
+    const decision = this.observer.decisionAt(line)
+    if (decision === undefined) return
+    if (!("write" in decision)) return void this.#verdicts.set(line, decision)
+    const { isExact, subject, write } = decision
+    this.#written_ms.set(`${subject.metadata.uid} ${write.type}`, line.at_ms)
+    // Each write that an external process has yet to observe can make it postpone a sync.
+    if (!isExact && this.#history.requests.of(line).length > 0) this.attempts.notePossibleFailure(keyOf(subject))
+    const unmet = this.#unmetBy(decision)
+    this.#verdicts.set(line, "name" in unmet ? unmet : { write, subject, isExact, unmet })
+  }
+
+  #unmetBy({ someView, write }: Decision<never, AnyWrite>): ReadonlyArray<Unmet> | Exemption {
+    let closest: ReadonlyArray<Unmet> | undefined
+    const isAllowed = someView((view) => {
+      const unmet = unmetBy(this.#component.specification.chart, view, write)
+      if (closest === undefined || unmet.length < closest.length) closest = unmet
+      return unmet.length === 0
+    })
+    return typeof isAllowed === "object" ? isAllowed : (closest ?? noView)
+  }
+
+  settle(): void {
+    if (this.#verdicts.size > 0) this.#verdicts.clear()
+    for (const { missed } of this.#deadlines) missed.length = 0
+    if (this.#written_ms.size < 100_000) return
+    const { at_ms } = this.#history
+    for (const [name, written_ms] of this.#written_ms) if (at_ms - written_ms > 3_600_000) this.#written_ms.delete(name)
+  }
+
+  /** Undefined unless this event of the current batch is a write of the component. */
+  verdictAt(line: Line): Verdict | Exemption | undefined {
+    return this.#verdicts.get(line)
+  }
+
+  written_ms({ metadata }: ApiObject, type: string): number {
+    return this.#written_ms.get(`${metadata.uid} ${type}`) ?? -Infinity
+  }
+
+  /** The simulated time by which the component's clock has surely reached the time of the work's timer. */
+  timer_ms({ from_ms = -Infinity }: Work): number {
+    return from_ms - this.#history.epoch_ms + this.#clocks.skew().behind_ms
+  }
+
+  /**
+   * The deadline is the component's reaction time and a margin. It starts again at each write that does the work, and
+   * after the back-off of each failed attempt that `excuses` accepts. A recording shows no faults, so there it counts
+   * from the end of the faults that the user declares, and allows for the recovery from them.
+   */
+  obligationOf(subject: ApiObject, item: Item, excuses: (failure: Failure) => boolean, more_ms = 0): Obligation {
+    const { able, requests } = this.#history
+    const { process, reaction_ms, reads } = this.#component
+    const { since, verified, work } = item
+    const since_ms = Math.max(since.line.at_ms, this.written_ms(subject, work.write), this.timer_ms(work))
+    const within_ms = slow(reaction_ms) + margin_ms + more_ms
+    const failures = this.attempts.failuresOf(keyOf(subject))
+    const exempt: Array<Postponement> = []
+    if (work.obstacle !== undefined) exempt.push({ exemption: work.obstacle, until_ms: Infinity })
+    if (this.#history.at_ms - since_ms >= within_ms || work.obstacle !== undefined || failures.length > 0) {
+      exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since) ?? []))
+      const retry_ms = failures.findLast(excuses)?.retry_ms
+      if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })
+    }
+    const common = {
+      entity: `${nameOf(subject)} (${work.name})`,
+      objects: [subject],
+      detail: work.detail,
+      seq: since.line.seq,
+      by: process,
+      since_ms,
+      exempt,
+      ...(work.field === undefined ? {} : { field: work.field })
+    }
+    if (!requests.hasFaults) return { ...common, reads, within_ms: within_ms + caughtUp_ms }
+    const last = failures.at(-1)
+    return {
+      ...common,
+      within_ms,
+      isRefused: last !== undefined && last.isRefusal && last.at_ms >= since.line.at_ms - 1_000,
+      running_ms: (from_ms, to_ms) =>
+        able.running_ms(process, reads, { from_ms, to_ms }, this.attempts.busy) -
+        able.unreported_ms(process, { from_ms, to_ms })
+    }
+  }
+}
+
+const parts = new Map<AnyComponent, new (moment: Moment, history: History) => Watch>()
+
+/** Call it when a monitor is made. */
+export const watchOf = (history: History, component: AnyComponent): Watch => {
+  if (!parts.has(component)) {
+    parts.set(
+      component,
+      class extends Watch {
+        constructor(_: Moment, own: History) {
+          super(own, component)
+        }
+      }
+    )
+  }
+  return history.part(parts.get(component)!)
+}
