@@ -3,7 +3,8 @@
  * remembers. A rule knows nothing of faults, processes or traces.
  *
  * The rules are the guards of a decision chart. The event `view.observed` takes that chart from its initial state to
- * the state that the view calls for. Each further event is a write, which that state allows if a guard does.
+ * the state that the view calls for. Each further event is a write, which that state allows if a guard does. Such a
+ * transition names its own state as the target, because XState takes one without a target for a forbidden one.
  */
 import type { AnyStateMachine } from "xstate"
 import type { DescribedGuard, Rule } from "#model/described.ts"
@@ -98,7 +99,12 @@ export const unmetBy = <View>(chart: AnyStateMachine, view: View, write: AnyWrit
   const applicable = results.find((unmet) => unmet.every(({ condition }) => condition !== "applies"))
   if (applicable !== undefined) return applicable
   const { description } = statesOf(chart)[state]!
-  return [{ condition: stateCondition, requires: `the state "${state}" allows ${write.type} (${description})` }]
+  return [
+    {
+      condition: stateCondition,
+      requires: `the state "${state}" of its chart allows such a write. That state means: ${description}`
+    }
+  ]
 }
 
 /** The names of the conditions for each type of write, in any state. */

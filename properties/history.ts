@@ -102,6 +102,9 @@ export class History {
   epoch_ms = epoch_ms
   nodeLimits: NodeLimits = lowNodeLimits
 
+  /** The ids of the properties that are not checked, because their component does not run. */
+  leftOut: ReadonlySet<string> = new Set()
+
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
   end_ms: number | undefined = undefined
 

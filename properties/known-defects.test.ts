@@ -90,13 +90,16 @@ describe("a Job with an interim condition that does not finish", () => {
 })
 
 it("a Job that reports no active pods is known only in a recording, soon after a pod has failed", () => {
-  const job = (active: number) => objectOf("Job", "batch", { spec: { parallelism: 2 }, status: { active, failed: 1 } })
-  const pod = (phase: string) => objectOf("Pod", phase, { status: { phase } }, ownedBy("Job", "batch"))
+  const startTime = "2026-01-01T00:00:00Z"
+  const labels = { job: "batch" }
+  const spec = { parallelism: 2, backoffLimit: 6, selector: { matchLabels: labels }, template: { spec: {} } }
+  const job = (active: number) => objectOf("Job", "batch", { spec, status: { active, failed: 1, startTime } })
+  const pod = (phase: string) => objectOf("Pod", phase, { status: { phase } }, { labels, ...ownedBy("Job", "batch") })
   const reported = (at_ms: number, isRecording: boolean) => new Outcomes({ isRecording }).put(0, "jobs", job(1))
     .put(0, "pods", pod("Running"), pod("Failed")).put(at_ms, "jobs", job(0)).check("job.status-matches-recent-pods")
   expect(reported(20_000, true)).toBe("no-active-pods-in-backoff")
-  expect(reported(2_000_000, true)).toContain("reports 0 active")
-  expect(reported(20_000, false)).toContain("reports 0 active")
+  expect(reported(2_000_000, true)).toContain("active, ready and terminating")
+  expect(reported(20_000, false)).toContain("active, ready and terminating")
 })
 
 it("a DaemonSet's stale count is known only in a recording, if a NoSchedule taint is the last change", () => {

@@ -77,23 +77,27 @@ const untested: Readonly<Record<string, string>> = {
   "node-lifecycle.stable-leader-clears-taints": ownTest,
   "node-lifecycle.stable-leader-marks-pods-not-ready": ownTest,
   "node-lifecycle.stable-leader-syncs-taints": ownTest,
-  "replication-controller.converges-promptly": "it has the monitor of replica-set.converges-promptly",
   "kubelet.node-labels-registered": "it checks the content of one write, and has no deadline"
 }
 
-const delay_ms = 600_000
+/** On a running clock, work that waits for much longer counts as never done. */
+const delayFor_ms = ({ kind }: Property): number => (kind === "leadsTo" ? 100_000 : 600_000)
 const typeOf = ({ event }: Line): string =>
   isChange(event) ? event.type.replace("object", event.resource) : event.type
 
-const delayed = (line: Line): Line => ({ ...line, at_ms: line.at_ms + delay_ms, clock_ms: line.clock_ms + delay_ms })
+const delayed = (line: Line, delay_ms: number): Line => ({
+  ...line,
+  at_ms: line.at_ms + delay_ms,
+  clock_ms: line.clock_ms + delay_ms
+})
 
 /** Delays the event alone, or else together with the request that led to it. */
 const failsIfDelayed = (property: Property, lines: ReadonlyArray<Line>, index: number): boolean => {
   const request = lines.slice(0, index).findLastIndex(({ event }) => event.type === "request.sent")
   return (isChange(lines[index]!.event) ? [index, request] : [index]).some((first) => {
-    const late = lines.slice(first, index + 1).map(delayed)
+    const late = lines.slice(first, index + 1).map((line) => delayed(line, delayFor_ms(property)))
     const [broken] = new Monitors([property]).onEvent([...lines.slice(0, first), ...late])
-    return broken?.kind === "safety" && broken.line === late.at(-1)
+    return (broken?.kind === "safety" || broken?.obligation?.repaired_ms !== undefined) && broken.line === late.at(-1)
   })
 }
 

@@ -4,7 +4,6 @@
  * objects. Campaigns omit them, because a simulated run has more events and is checked by properties that use those.
  */
 import { identityProperties } from "#properties/api-server/identity.ts"
-import { claimProperties } from "#properties/controller/selectors.ts"
 import { watchProperties as endpointSlice } from "#properties/controllers/endpoint-slice.ts"
 import type { Property } from "#properties/property.ts"
 import { boundProperties } from "#properties/scheduler/bound.ts"
@@ -14,7 +13,7 @@ export const recordedOnlyControllers: Readonly<Record<string, ReadonlyArray<Prop
 }
 
 /** Properties that a watch of any cluster can check. Simulated runs have equivalents that use more events. */
-const watchProperties: ReadonlyArray<Property> = [...identityProperties, ...claimProperties, ...boundProperties]
+const watchProperties: ReadonlyArray<Property> = [...identityProperties, ...boundProperties]
 
 export const recordedOnly: ReadonlyArray<Property> =
   [...Object.values(recordedOnlyControllers).flat(), ...watchProperties]

@@ -35,7 +35,7 @@ const twice = <O>(informer: Informer<O>): Informer<O> => ({
 })
 type Shared = typeof defaultParts.informers
 const repeatedly = (informers: Shared): Shared => Effect.map(informers, (shared) =>
-  Informers.of({ of: (resource, selectors) => twice(shared.of(resource, selectors)) }))
+  Informers.of({ ...shared, of: (resource, selectors) => twice(shared.of(resource, selectors)) }))
 const late = makeInformers({ lag_ms: (resource) => resource === "leases" ? 0 : 1_500 })
 
 const toleration = (key: string) =>

@@ -118,7 +118,7 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "replica-set.converges": [
     [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })),
       /status.readyReplicas 1, expected 2/],
-    [without(ofPod), /has 1 active dependents, expected 2/]],
+    [without(ofPod), /has 1 active pods, expected 2/]],
   "node-lifecycle.node-view-converges": [
     [without(of("nodeHealth.", "worker-2")), /worker-2 is Ready=True, but .* has recorded no such node/],
     [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })),
@@ -135,7 +135,7 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "kubelet.removed-pods-cleaned-up": [
     [without(ofPod), /remains on worker-/]],
   "service-account.converges": [
-    [withoutLast(change("serviceaccounts")), /has 0/]],
+    [withoutLast(change("serviceaccounts")), /has no ServiceAccount/]],
   "kubelet.no-orphaned-containers": [
     [without(ofPod), /does not exist in the API/],
     [altered(ofPod, (one) => ({ ...one, spec: { ...one.spec, nodeName: "worker-9" } })), /bound to worker-9/]],
@@ -293,9 +293,9 @@ const liesOfOthers: typeof lies = {
     [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected 2 for/],
     [without(of("metrics.served")), /has not read the metrics/]],
   "job.converges": [
-    [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /reports 5 active/],
+    [altered(change("jobs"), (one) => ({ ...one, status: { ...one.status, active: 5 } })), /status.active 5/],
     [altered(change("jobs"), (one) => ({ ...one, spec: { ...one.spec, suspend: true } })),
-      /is suspended but has the active pod/]],
+      /active pods, and wants 0/]],
   "job.finite-job-finishes": [
     [altered(ofBatch, (one) => ({ ...one, spec: { ...one.spec, containers: [{ name: "main", image: "job" }] } })),
       /still runs container main of batch-0-/]],

@@ -1,30 +1,21 @@
 /**
  * Checks pod ownership from committed objects alone. A controller adopts the orphans that its
- * selector matches and releases the pods that no longer match. A ReplicaSet's status matches a recent state of its
- * pods.
+ * selector matches and releases the pods that no longer match.
  *
  * Exemptions: a terminating or finished pod is not adopted, and two controllers that select one pod compete for it.
- * Source: pkg/controller/controller_ref_manager.go (ClaimObject), replicaset/replica_set_utils.go (calculateStatus),
- * v1.36; invariants 74, 75, 81.
+ * Source: pkg/controller/controller_ref_manager.go (ClaimObject), v1.36; invariants 74, 75, 81.
  */
 import { isFinished, type Job } from "#model/controllers/job/laws.ts"
 import { isExternallyManaged } from "#model/controllers/job/pods.ts"
-import { selects } from "#model/controllers/replica-set.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import type { Line } from "#model/events.ts"
-import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { isActive, isReady } from "#model/pod/phase.ts"
-import { mayBePredecessorsStatus, reusedName } from "#properties/controller/reused-names.ts"
-import { lag_ms, recentRevisions } from "#properties/controller/recent.ts"
-import { staleSync } from "#properties/controller/staleness.ts"
+import { isActive } from "#model/pod/phase.ts"
 import { workloadStatus } from "#properties/foreign-writes.ts"
-import { committed, type History } from "#properties/history.ts"
+import type { History } from "#properties/history.ts"
 import {
-  about, alsoReading, always, eventually, isViolation, type MonitorResult, needing, type Property, satisfied,
-  type Violation
+  about, alsoReading, eventually, isViolation, type MonitorResult, needing, type Property, type Violation
 } from "#properties/property.ts"
 
 interface Selecting {
@@ -81,57 +72,6 @@ const ownershipMatches = (history: History) => {
   }
 }
 
-const isOwnedAfter = ({ now }: History, pod: string, owner: string, after: number): boolean =>
-  now.pods.versions(pod).some(({ object, revision }) =>
-    revision > after && object !== undefined && controllerOf(object)?.uid === owner)
-
-const isReported = (set: ReplicaSet, pods: ReadonlyArray<Pod>): boolean => {
-  const active = pods.filter((pod) => isActive(pod))
-  const labelled = active.filter((pod) => Object.entries(set.spec.template.metadata.labels ?? {})
-    .every(([key, value]) => pod.metadata.labels?.[key] === value))
-  const { availableReplicas = 0, fullyLabeledReplicas = 0, readyReplicas = 0, replicas } = set.status
-  const ready = active.filter((pod) => isReady(pod)).length
-  return replicas === active.length && readyReplicas === ready && fullyLabeledReplicas === labelled.length
-    && ((set.spec.minReadySeconds ?? 0) > 0 ? availableReplicas <= ready : availableReplicas === ready)
-}
-/**
- * One worker at a time syncs a ReplicaSet, and its informer cache never goes back, so each status reflects a revision
- * no older than the previous one did. The check assumes the earliest revision that explains the status.
- * Source: util/workqueue Get; reflector's relistResourceVersion, v1.36.
- */
-const statusMatchesRecentPods = (history: History) => {
-  /** By ReplicaSet: the earliest revision that its last status can reflect. */
-  const views = new Map<string, number>()
-  return (line: Line): MonitorResult => {
-    const change = committed(line, "replicasets")
-    if (change?.type === "object.deleted") views.delete(line.entity)
-    if (change?.type !== "object.updated") return undefined
-    const { object, previous } = change
-    const { conditions: _, ...counts } = object.status
-    const exemption = staleSync(history, line, line.entity)
-      ?? (mayBePredecessorsStatus(history, line) ? reusedName : undefined)
-    if (exemption !== undefined) views.delete(line.entity)
-    if (equal({ ...counts, conditions: [] }, { ...previous.status, conditions: [] })) return undefined
-    if (exemption !== undefined) return exemption
-    const last = views.get(line.entity) ?? 0
-    const claimed = [...history.now.pods.changedBy("owner", line.entity, line.at_ms - lag_ms)]
-    let view = Infinity
-    for (const revision of [last, ...recentRevisions(history, "pods", line)]) {
-      if (revision < last || revision >= view) continue
-      const pods = history.at(revision).pods.by("owner", line.entity).filter((pod) => selects(object, pod))
-      // After an adoption Kubernetes goes on with the orphan in its cache (ClaimPods).
-      const adopted = claimed.filter((uid) => isOwnedAfter(history, uid, line.entity, revision))
-        .flatMap((uid) => history.at(revision).pods.get(uid) ?? [])
-        .filter((pod) => controllerOf(pod) === undefined && selects(object, pod))
-      if (isReported(object, pods) || isReported(object, [...pods, ...adopted])) view = revision
-    }
-    if (view < Infinity) views.set(line.entity, view)
-    const since = last > 0 ? ` since revision ${last}, which its previous status reflected` : ""
-    return view < Infinity ? satisfied
-      : `${object.metadata.name} has status ${JSON.stringify(counts)}, matching no recent state of its pods${since}`
-  }
-}
-
 export const ownershipMatchesSelector: Property =
   needing(["pods", "replicasets"], alsoReading(["deployments", ...adopters], eventually(
     "controller.ownership-matches-selector",
@@ -140,12 +80,3 @@ export const ownershipMatchesSelector: Property =
       releasedBy: workloadStatus,
       alsoAbout: ["replicaset-controller"]
     })))
-
-/** In simulated runs `replica-set.writes-match-cache` covers it. */
-export const claimProperties: ReadonlyArray<Property> = [
-  needing(["pods", "replicasets", "leases", "times"], always("replica-set.status-matches-recent-pods",
-    "a ReplicaSet's status matches its pods at some recent revision",
-    [], statusMatchesRecentPods, ["replicasets.updated", "replicasets.deleted"], {
-      releasedBy: ["replicasets/status"]
-    }))
-]

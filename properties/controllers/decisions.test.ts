@@ -77,7 +77,7 @@ type Case = [id: string, message: string, trace: (isCorrect: boolean) => Outcome
 const replicaCases = replicated.flatMap(([component, kind, resource, setOf]): Array<Case> => [
   [
     `${component}.creates-only-missing-pods`,
-    "its 1 other active pods are fewer than its 1 replicas",
+    "expected creations are fewer than spec.replicas",
     (isCorrect) =>
       cluster()
         .put(0, resource, setOf(isCorrect ? 2 : 1))
@@ -86,7 +86,7 @@ const replicaCases = replicated.flatMap(([component, kind, resource, setOf]): Ar
   ],
   [
     `${component}.creates-only-missing-pods`,
-    "fewer than its 0 replicas",
+    "fewer than spec.replicas",
     // A cache may lack a change that has only just been committed.
     (isCorrect) =>
       cluster()
@@ -96,7 +96,7 @@ const replicaCases = replicated.flatMap(([component, kind, resource, setOf]): Ar
   ],
   [
     `${component}.deletes-only-surplus-pods`,
-    "the surplus of 1 is taken from",
+    "in the order of deletion",
     (isCorrect) =>
       cluster()
         .put(0, resource, setOf(1))
@@ -161,20 +161,24 @@ const cases: Array<Case> = [
   ],
   [
     "job.deletes-only-surplus-pods",
-    "the Job has more active pods than it wants",
+    "than it wants",
     (isCorrect) =>
       cluster()
-        .put(0, "jobs", objectOf("Job", "web", { spec: { selector, parallelism: isCorrect ? 0 : 1 } }))
+        .put(0, "jobs", objectOf("Job", "web", { spec: { selector, template, parallelism: isCorrect ? 0 : 1 } }))
         .put(0, "pods", podOf("Job", "a", running, tracked))
         .write(late_ms, "patch", "pods", podOf("Job", "a"))
         .write(late_ms + 1, "delete", "pods", podOf("Job", "a"))
   ],
   [
     "job.managed-by-respected",
-    "example.com/queue manages web",
+    "Another controller manages the Job",
     (isCorrect) =>
       cluster()
-        .put(0, "jobs", objectOf("Job", "web", { spec: isCorrect ? {} : { managedBy: "example.com/queue" } }))
+        .put(
+          0,
+          "jobs",
+          objectOf("Job", "web", { spec: { template, ...(isCorrect ? {} : { managedBy: "example.com/queue" }) } })
+        )
         .write(late_ms, "create", "pods", podOf("Job", "a"))
   ],
   [

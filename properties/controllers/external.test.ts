@@ -28,17 +28,18 @@ it("a cluster is quiescent although Events are written", () => {
   expect(afterWriting("configmaps", "ConfigMap")).toContain("late was created")
 })
 
-it("a ReplicaSet may create a pod too many only after a creation with an unknown outcome", () => {
+it("a ReplicaSet may create a pod too many only after a fault has left a creation without a response", () => {
   const after = (response: object): string =>
-    external()
+    held(external(), 0, "pods")
       .put(0, "replicasets", objectOf("ReplicaSet", "web", { spec: { replicas: 1, selector, template } }))
       .event(10, externalActor, { type: "request.sent", verb: "create", resource: "pods", key: "default/" }, "1.0")
       .put(10, "pods", podOf("ReplicaSet", "web-a"))
+      .writtenBy("external/manager")
       .event(20, externalActor, response, "1.0")
       .write(30, "create", "pods", podOf("ReplicaSet", "web-b"), externalActor)
       .check("replica-set.no-excess-creations")
-  expect(after({ type: "request.outcomeUnknown" })).toBe("unknown-outcome")
-  expect(after({ type: "request.answered", code: 201 })).toContain("expected at most 1")
+  expect(after({ type: "request.outcomeUnknown" })).toBe("held")
+  expect(after({ type: "request.answered", code: 201 })).toContain("fewer than spec.replicas")
 })
 
 it("a StatefulSet may use a partial revision only if that leaves its template unchanged", () => {
@@ -93,8 +94,8 @@ it("a Job without pods is known only if it has replaced one whose pod may have b
       .put(at_ms, "jobs", job("new"))
       .check("job.converges")
   expect(replacedAt(1_001, external())).toBe("expectations-inherited")
-  expect(replacedAt(20_000, external())).toContain("0 active pods, expected 1")
-  expect(replacedAt(1_001, new Outcomes())).toContain("0 active pods, expected 1")
+  expect(replacedAt(20_000, external())).toContain("0 active pods, and wants 1")
+  expect(replacedAt(1_001, new Outcomes())).toContain("0 active pods, and wants 1")
 })
 
 it("a relabelled slice also blocks the next Service of that name", () => {
@@ -260,7 +261,7 @@ it("a ReplicaSet may lack pods that would have no labels", () => {
         })
       )
       .check("replica-set.converges")
-  expect(withTemplate({ ...template, metadata: {} })).toBe("creation-rejected")
+  expect(withTemplate({ ...template, metadata: {} })).toBe("invalid-template")
   expect(withTemplate(template)).toContain("expected 1")
 })
 
@@ -408,10 +409,11 @@ it("a ReplicaSet may count an orphan as it was in the cache only if it has adopt
     external()
       .put(60_000, "replicasets", set({}))
       .put(60_000, "pods", objectOf("Pod", "stray", {}, { labels }), objectOf("Pod", "stray", {}, meta))
-      .put(60_000, "replicasets", set({ replicas: 1, fullyLabeledReplicas: 1 }))
+      .put(60_000, "replicasets", set({ replicas: 1, fullyLabeledReplicas: 1, observedGeneration: 1 }))
+      .writtenBy("external/manager")
       .check("replica-set.status-matches-recent-pods")
   expect(after(ownedBy("ReplicaSet", "web"))).toBe("held")
-  expect(after({})).toContain("matching no recent state")
+  expect(after({})).toContain("count its pods")
 })
 
 it("a ReplicaSet must not count an orphan that it adopts only later", () => {
@@ -419,13 +421,14 @@ it("a ReplicaSet must not count an orphan that it adopts only later", () => {
   const outcomes = external()
     .put(60_000, "replicasets", set({}))
     .put(60_000, "pods", objectOf("Pod", "stray", {}, { labels }))
-    .put(60_000, "replicasets", set({ replicas: 1, fullyLabeledReplicas: 1 }))
+    .put(60_000, "replicasets", set({ replicas: 1, fullyLabeledReplicas: 1, observedGeneration: 1 }))
+    .writtenBy("external/manager")
     .put(61_000, "pods", podOf("ReplicaSet", "stray"))
-  expect(outcomes.check("replica-set.status-matches-recent-pods")).toContain("matching no recent state")
+  expect(outcomes.check("replica-set.status-matches-recent-pods")).toContain("count its pods")
 })
 
 it.each([
-  ["job", "Job", "jobs", { startTime: creationTimestamp, active: 5 }, "reports 5 active"],
+  ["job", "Job", "jobs", { startTime: creationTimestamp, active: 5 }, "status.active 5"],
   ["daemon-set", "DaemonSet", "daemonsets", { desiredNumberScheduled: 5 }, "desiredNumberScheduled 5"]
 ])("%s: a missed pod does not excuse a wrong status", (component, kind, resource, status, found) => {
   const pod = podOf(kind, "web-a")

@@ -23,7 +23,13 @@ import {
   unable_max_ms,
   viewLag_ms
 } from "#properties/history/bounds.ts"
-import { type ClientKind, externalProcessOf, kindOfProcess, kindOfWriter } from "#properties/history/clients.ts"
+import {
+  type ClientKind,
+  externalProcessOf,
+  kindOfProcess,
+  kindOfWriter,
+  noWatch
+} from "#properties/history/clients.ts"
 import type { Election, Holders } from "#properties/history/holders.ts"
 import type { Informers } from "#properties/history/informers.ts"
 import {
@@ -47,6 +53,8 @@ const elections: ReadonlyMap<string, Election> = new Map([
 
 /** Renewing a watch takes a round trip, which interrupts no work. */
 const brief_ms = 1_000 // ASSUMED
+/** A new leader that is an external process starts its controllers, which then list. */
+const startUp_ms = 10_000 // ASSUMED
 /** The first elections and lists of a run. */
 const boot: Period = { from_ms: 0, to_ms: 2 * elected_ms }
 /** An informer's reports show a delay only if it exceeds `reported_ms`. A sync may first wait for its last write. */
@@ -99,6 +107,8 @@ export class Able {
   readonly #stalls: Array<Period & { readonly process: string }> = []
   #hasProcesses = false
   #isReplaced = false
+  /** When the external process opened its first watch. */
+  #watching_ms = Infinity
   /** False for an older trace, which does not show all that a component waits for. */
   #hasFacts = false
 
@@ -127,6 +137,7 @@ export class Able {
       case "operator.interrupted":
         return this.#begin(`operator ${event.cause}`, line, { client: "external" })
       case "operator.continued":
+        if (event.cause === noWatch) this.#watching_ms = Math.min(this.#watching_ms, line.at_ms)
         // An exponential back-off is at most about twice as long as the failures before it.
         return this.#end(`operator ${event.cause}`, line, (lasted_ms) =>
           Math.min(relist_ms, request_ms + 2 * lasted_ms)
@@ -214,6 +225,7 @@ export class Able {
     ) {
       return leader
     }
+    if (!holders.knows(election)) return leader
     const holder = holders.of(election, -Infinity)
     if (holder === undefined) return undefined
     const actor = holder.identity.slice(0, holder.identity.lastIndexOf("_"))
@@ -277,11 +289,11 @@ export class Able {
       ]
         .filter((period) => period.from_ms < to_ms)
         .map((period) => period.to_ms)
-      const started_ms = term?.since_ms ?? Infinity
+      const started_ms = Math.max(term?.since_ms ?? Infinity, isExternal ? this.#watching_ms : 0)
       const led_ms =
         elected === undefined ? started_ms + elected_ms : Math.min(elected.since_ms, started_ms + elected_ms)
       const since_ms = holders.knows(elections.get(component)!) ? Math.max(started_ms, led_ms) : started_ms
-      return outside_ms(busy, Math.max(from_ms, since_ms, ...ends_ms), to_ms)
+      return outside_ms(busy, Math.max(from_ms, since_ms + startUp_ms, ...ends_ms), to_ms)
     }
     const recovering = reached.map((interruption) => ({
       from_ms: interruption.from_ms,

@@ -71,7 +71,7 @@ export const allowed = <View, Write extends AnyWrite>(
     if (unknown !== undefined && unknown !== "hasSubject") throw new TypeError(`${type} has no condition ${unknown}`)
   }
   const make = (history: History): ((line: Line) => MonitorResult) => {
-    const watch = watchOf(history, component)
+    const watch = watchOf(history, component, claim.id)
     return (line) => {
       watch.rethrow()
       const verdict = watch.verdictAt(line)
@@ -98,7 +98,7 @@ export const overDeadlines = (
   includes: (name: string) => boolean
 ): LeadsTo => {
   const make: LeadsTo["make"] = (history) => {
-    const watch = watchOf(history, component)
+    const watch = watchOf(history, component, claim.id)
     const deadlines = deadlinesOf(watch, history)
     return {
       line: (line) => {
@@ -147,13 +147,15 @@ export const obligationDespiteRefusals = (
     more_ms
   )
 
+const hasField = ({ item }: { readonly item: Item }): boolean => item.work.field !== undefined
+
 const recordingEnded: Exemption = { name: "recording-ended" }
 
 /** Settled: at quiescence nothing is due. cluster/idle-writes.ts checks that no write without a change repeats. */
 export const settled = <View, Write extends AnyWrite>(typed: Component<View, Write>, claim: Claim): Eventually => {
   const component = erased(typed)
   const make: Eventually["make"] = (history, _, exempted) => {
-    const watch = watchOf(history, component)
+    const watch = watchOf(history, component, claim.id)
     const exemptionOf = (subject: ApiObject, item: Item): Exemption | undefined => {
       const { exempt = [], since_ms } = watch.obligationOf(subject, item, ({ isRefusal }) => !isRefusal)
       if (since_ms + reaction_ms > (history.end_ms ?? Infinity)) return recordingEnded
@@ -165,8 +167,10 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
       holds: () => {
         watch.rethrow()
         const listed = new Set<ApiObject>(history.now[component.of].all())
-        for (const { item, subject } of watch.prompt.open()) {
-          if (!listed.has(subject) || watch.timer_ms(item.work) > history.at_ms) continue
+        // A known defect that excuses a subject's other work hides the subject, so its wrong fields come first.
+        const open = [...watch.prompt.open()]
+        for (const { item, subject } of [...open.filter(hasField), ...open.filter((due) => !hasField(due))]) {
+          if (!listed.has(subject) || watch.timer_ms(item.work) > (history.end_ms ?? history.at_ms)) continue
           const exemption = exemptionOf(subject, item)
           const { detail, field } = item.work
           if (exemption === undefined)

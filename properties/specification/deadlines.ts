@@ -200,6 +200,8 @@ export class Deadlines {
   }
 
   #end(line: Line, object: ApiObject, work: Work, missed: Obligation): void {
+    const last = this.missed.findLastIndex((other) => other.obligation === missed && other.line === line)
+    if (last >= 0) this.missed.splice(last, 1)
     const isRepaired = this.#duty.done_ms(object, work) >= missed.since_ms + missed.within_ms
     this.missed.push({ line, work, obligation: { ...missed, ended: { at_ms: line.at_ms, isRepaired } } })
   }
@@ -225,11 +227,12 @@ export class Deadlines {
 
   /** Yields the work that is due now, or will be once a timer has run out. */
   *open(): Generator<{ readonly subject: ApiObject; readonly item: Item; readonly obligation: Obligation }> {
+    const now_ms = this.#history.end_ms ?? this.#history.at_ms
     for (const [uid, subject] of this.#subjects) {
       const { items, object } = this.#current(uid, subject)
       for (const stored of items) {
         const item = { ...stored }
-        yield { subject: object!, item, obligation: this.#obligationOf(subject, object!, item, this.#history.at_ms) }
+        yield { subject: object!, item, obligation: this.#obligationOf(subject, object!, item, now_ms) }
       }
     }
   }

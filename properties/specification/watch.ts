@@ -7,7 +7,6 @@ import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { type AnyWrite, type Unmet, unmetBy, type Work } from "#model/specification.ts"
 import { type History, isChange, type Part } from "#properties/history.ts"
 import { caughtUp_ms, slow, viewLag_ms } from "#properties/history/bounds.ts"
-import { externalProcessOf } from "#properties/history/clients.ts"
 import { Clocks } from "#properties/history/clocks.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import { nameOf } from "#properties/property/declaration.ts"
@@ -52,6 +51,8 @@ export class Watch implements Part {
     "process.crashed",
     "process.stopped"
   ] as const
+  /** The properties that ask it. */
+  readonly ids: Array<string> = []
   readonly attempts: Attempts
   readonly observer: Observer<never, AnyWrite>
   readonly prompt: Deadlines
@@ -105,6 +106,7 @@ export class Watch implements Part {
 
   #process(line: Line): void {
     const { event } = line
+    if (event.type === "run.started") this.#isAbsent = this.ids.every((id) => this.#history.leftOut.has(id))
     let isSampled = false
     for (const deadlines of this.#deadlines) isSampled = deadlines.before(line) || isSampled
     if (isSampled) this.#afterSample(line)
@@ -117,10 +119,8 @@ export class Watch implements Part {
   }
 
   #afterSample({ at_ms }: Line): void {
-    const { able, processes, views } = this.#history
-    const { part, process, reads } = this.#component
-    // The properties of a replaced component have a history of their own, in which that process runs.
-    this.#isAbsent = views.isExternal(part) && at_ms > 0 && processes.get(externalProcessOf(process)) === undefined
+    const { able } = this.#history
+    const { process, reads } = this.#component
     let keys: ReadonlySet<string> | undefined
     this.attempts.noteWork((key) => (keys ??= this.prompt.keys).has(key))
     const from_ms = this.#shareSampled_ms
@@ -195,7 +195,8 @@ export class Watch implements Part {
     const failures = this.attempts.failuresOf(keyOf(subject))
     const exempt: Array<Postponement> = []
     if (work.obstacle !== undefined) exempt.push({ exemption: work.obstacle, until_ms: Infinity })
-    if (this.#history.at_ms - since_ms >= within_ms || work.obstacle !== undefined || failures.length > 0) {
+    const now_ms = this.#history.end_ms ?? this.#history.at_ms
+    if (now_ms - since_ms >= within_ms || work.obstacle !== undefined || failures.length > 0) {
       exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since) ?? []))
       const retry_ms = failures.findLast(excuses)?.retry_ms
       if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })
@@ -225,8 +226,8 @@ export class Watch implements Part {
 
 const parts = new Map<AnyComponent, new (moment: Moment, history: History) => Watch>()
 
-/** Call it when a monitor is made. */
-export const watchOf = (history: History, component: AnyComponent): Watch => {
+/** Call it when the monitor of the property with this id is made. */
+export const watchOf = (history: History, component: AnyComponent, id: string): Watch => {
   if (!parts.has(component)) {
     parts.set(
       component,
@@ -237,5 +238,7 @@ export const watchOf = (history: History, component: AnyComponent): Watch => {
       }
     )
   }
-  return history.part(parts.get(component)!)
+  const watch = history.part(parts.get(component)!)
+  watch.ids.push(id)
+  return watch
 }

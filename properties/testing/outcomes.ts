@@ -19,8 +19,8 @@ export const objectOf = (kind: string, name: string, fields: object = {}, meta: 
   ({ kind, spec: {}, status: {}, ...fields, metadata: { name, uid: name, generation: 1,
     ...["Node", "Namespace", "PersistentVolume"].includes(kind) ? {} : { namespace: "default" }, ...meta } })
 export const ownedBy = (kind: string, name: string): object => ({ ownerReferences: [
-  { apiVersion: kind === "Pod" ? "v1" : kind.endsWith("Job") ? "batch/v1" : "apps/v1", kind, name, uid: name,
-    controller: true }] })
+  { apiVersion: ["Pod", "ReplicationController"].includes(kind) ? "v1" : kind.endsWith("Job") ? "batch/v1" : "apps/v1",
+    kind, name, uid: name, controller: true }] })
 export const manager = "controller-manager/0"
 
 /** A trace of requests and committed changes. It has no event in which a controller reports what it does. */
@@ -85,7 +85,7 @@ export class Outcomes {
     const lines = lined(this.#given)
     const end_ms = lines.at(-1)!.at_ms + after_ms
     const broken = monitors.onEvent(lines)[0] ?? monitors.firstViolationAtQuiescence(end_ms)
-      ?? monitors.overdue(end_ms, 0, "healed")
+      ?? monitors.overdue(end_ms, 0, "healed") ?? monitors.overdueWork(end_ms, 0)
     return verdict(broken?.message, monitors.cases[id]!)
   }
 }

@@ -74,36 +74,39 @@ const chart = setup({
     },
     finished: {
       description: "The Job counts no more pods, so they only lose their finalizers.",
-      on: { "finalizer.removed": {}, "view.dropped": { target: "idle" } }
+      on: { "finalizer.removed": { target: "finished" }, "view.dropped": { target: "idle" } }
     },
     finishing: {
       description: "The outcome is decided. The sync deletes the active pods, and counts all pods.",
       on: {
-        "pod.adopted": { guard: "adoptsOrphan" },
-        "pod.released": { guard: "releasesPod" },
-        "pod.deleted": { guard: "deletesActivePod" },
-        "finalizer.removed": { guard: "untracksRecordedPod" },
-        "status.written": { guard: "reportsPods" },
+        "pod.adopted": { guard: "adoptsOrphan", target: "finishing" },
+        "pod.released": { guard: "releasesPod", target: "finishing" },
+        "pod.deleted": { guard: "deletesActivePod", target: "finishing" },
+        "finalizer.removed": { guard: "untracksRecordedPod", target: "finishing" },
+        "status.written": { guard: "reportsPods", target: "finishing" },
         "view.dropped": { target: "idle" }
       }
     },
     terminating: {
       description: "The Job is being deleted. The sync counts its pods, and leaves them to the garbage collector.",
       on: {
-        "finalizer.removed": { guard: "untracksRecordedPod" },
-        "status.written": { guard: "reportsPods" },
+        "finalizer.removed": { guard: "untracksRecordedPod", target: "terminating" },
+        "status.written": { guard: "reportsPods", target: "terminating" },
         "view.dropped": { target: "idle" }
       }
     },
     running: {
       description: "The sync gives the Job the pods that it wants, which are none while it is suspended.",
       on: {
-        "pod.adopted": { guard: "adoptsOrphan" },
-        "pod.released": { guard: "releasesPod" },
-        "pod.created": { guard: "createsMissingPod" },
-        "pod.deleted": { guard: "deletesSurplusPod" },
-        "finalizer.removed": [{ guard: "untracksSurplusPod" }, { guard: "untracksRecordedPod" }],
-        "status.written": { guard: "reportsPods" },
+        "pod.adopted": { guard: "adoptsOrphan", target: "running" },
+        "pod.released": { guard: "releasesPod", target: "running" },
+        "pod.created": { guard: "createsMissingPod", target: "running" },
+        "pod.deleted": { guard: "deletesSurplusPod", target: "running" },
+        "finalizer.removed": [
+          { guard: "untracksSurplusPod", target: "running" },
+          { guard: "untracksRecordedPod", target: "running" }
+        ],
+        "status.written": { guard: "reportsPods", target: "running" },
         "view.dropped": { target: "idle" }
       }
     }

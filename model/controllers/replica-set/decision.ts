@@ -62,17 +62,17 @@ const chart = setup({
     managing: {
       description: "The sync brings the number of active pods to spec.replicas, and reports them.",
       on: {
-        "pod.adopted": { guard: "adoptsOrphan" },
-        "pod.released": { guard: "releasesPod" },
-        "pod.created": { guard: "createsMissingPod" },
-        "pod.deleted": { guard: "deletesSurplusPod" },
-        "status.written": { guard: "reportsPods" },
+        "pod.adopted": { guard: "adoptsOrphan", target: "managing" },
+        "pod.released": { guard: "releasesPod", target: "managing" },
+        "pod.created": { guard: "createsMissingPod", target: "managing" },
+        "pod.deleted": { guard: "deletesSurplusPod", target: "managing" },
+        "status.written": { guard: "reportsPods", target: "managing" },
         "view.dropped": { target: "idle" }
       }
     },
     terminating: {
       description: "The owner is being deleted. The sync only reports its pods.",
-      on: { "status.written": { guard: "reportsPods" }, "view.dropped": { target: "idle" } }
+      on: { "status.written": { guard: "reportsPods", target: "terminating" }, "view.dropped": { target: "idle" } }
     }
   }
 })

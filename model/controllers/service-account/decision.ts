@@ -78,7 +78,10 @@ const chart = setup({
     },
     active: {
       description: "The sync creates the default ServiceAccount if it is missing.",
-      on: { "account.created": { guard: "createsMissingAccount" }, "view.dropped": { target: "idle" } }
+      on: {
+        "account.created": { guard: "createsMissingAccount", target: "active" },
+        "view.dropped": { target: "idle" }
+      }
     },
     inactive: {
       description: "The namespace is terminating. The sync writes nothing.",

@@ -51,7 +51,7 @@ const writesAreAllowed = (prefix: string, controller: Controller, set: string): 
     rule("ownership-changed-by-controller", `${set} releases only an active Pod that it no longer selects`, [81], {
       "pod.released": ["hasSubject", "isAllowedInState", "isUnselected"]
     }),
-    rule("status-matches-pods", `the status of ${set} counts its pods, and reports its failures`, [79], {
+    rule("status-matches-recent-pods", `the status of ${set} counts its pods, and reports its failures`, [79], {
       "status.written": "all"
     }),
     allowed(controller, {

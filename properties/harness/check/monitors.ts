@@ -44,7 +44,6 @@ export class Monitors {
   readonly #all: ReadonlyArray<Monitor>
   #leadsTo: ReadonlyArray<Monitor>
   #eventually: ReadonlyArray<Monitor>
-  #leftOut: ReadonlySet<string> = new Set()
   readonly #subscriptions = new Subscriptions<Monitor>()
   /** The period without faults in which events check users' deadlines. */
   #faultFree = { from_ms: Infinity, to_ms: Infinity }
@@ -130,7 +129,7 @@ export class Monitors {
   }
 
   #leaveOut(ids: ReadonlySet<string>): void {
-    this.#leftOut = ids
+    this.#history.leftOut = ids
     const isKept = ({ property }: Monitor): boolean => !ids.has(property.id)
     for (const monitor of this.#all) monitor.isDone ||= !isKept(monitor)
     this.#leadsTo = this.#leadsTo.filter(isKept)
@@ -270,6 +269,7 @@ export class Monitors {
 
   /** The first overdue obligation of a property with a running clock. */
   overdueWork(now_ms: number, healed_ms: number): Broken | undefined {
+    this.#history.advanceTo(now_ms)
     for (const monitor of this.#leadsTo) {
       const [broken] = monitor.missed === undefined ? [] : this.#overdue(monitor, now_ms, healed_ms)
       if (broken !== undefined) return broken
@@ -427,7 +427,7 @@ export class Monitors {
   get cases(): CaseCounts {
     return Object.fromEntries(this.#all.flatMap(({ cases, exempted, property, share }) => {
       const { id, kind, whyUnexercised } = property
-      if (kind === "sometimes" || this.#leftOut.has(id)) return []
+      if (kind === "sometimes" || this.#history.leftOut.has(id)) return []
       const unchecked = [...exempted.values()].reduce((a, b) => a + b, 0)
       const premises = kind === "leadsTo" ? Math.max(cases, unchecked) : cases + unchecked
       const clock = share?.()

@@ -6,9 +6,19 @@ import { type Case, document } from "#properties/harness/report/junit-xml.ts"
 import type { Claim, Concluded, Finding } from "#properties/harness/report/report.ts"
 import { plainFindingText } from "#properties/harness/report/text.ts"
 
+/** A test keeps its class name when its property becomes one of another kind. */
+const releasedKinds: ReadonlyMap<string, Claim["kind"]> = new Map([
+  ["replica-set.converges-promptly", "always"],
+  ["replica-set.ready-pod-becomes-available", "always"],
+  ["replica-set.ownership-changed-by-controller", "leadsTo"],
+  ["replication-controller.converges-promptly", "always"],
+  ["replication-controller.ownership-changed-by-controller", "leadsTo"],
+  ["service-account.converges-promptly", "always"]
+])
+
 const passedCase = ({ id, kind, says, testCase }: Claim): Case => ({
   name: id,
-  group: kind,
+  group: releasedKinds.get(id) ?? kind,
   properties: { says },
   ...testCase
 })

@@ -18,7 +18,8 @@ const digests = new Map([
   [7, "3af44767546f8dcb"],
   [8, "afd253429dba0a4a"],
   [9, "40adbbf64ee11b8f"],
-  [10, "13378e3b494c9d63"]
+  [10, "13378e3b494c9d63"],
+  [11, "fbc9701a79732852"]
 ])
 
 it("the simulator writes the bytes of its version", () => {

@@ -62,7 +62,8 @@ const byProperties = (lines: ReadonlyArray<Line>, { properties }: Options): stri
   const healed = lines.findLast(({ event }) => event.type === "phase.began" && event.phase === "healed")
   if (healed === undefined) return undefined
   const end_ms = lines.at(-1)!.at_ms
-  return (monitors.overdue(end_ms, healed.at_ms, "healed") ?? monitors.firstViolationAtQuiescence(end_ms))?.message
+  const overdue = monitors.overdue(end_ms, healed.at_ms, "healed") ?? monitors.overdueWork(end_ms, healed.at_ms)
+  return (overdue ?? monitors.firstViolationAtQuiescence(end_ms))?.message
 }
 
 export const caught = (lines: ReadonlyArray<Line>, options: Options): Caught | undefined => {

@@ -71,7 +71,8 @@ describe("at the end of a recording", () => {
 
   it("a ReplicaSet has minReadySeconds to count a pod as available", async () => {
     const set = edited(replicaSet, { spec: { minReadySeconds: 300 }, status: { readyReplicas: 1 } })
-    const lists = { nodes: [node], pods: [pod("p", "ReplicaSet", "web")], replicasets: [set] }
+    const lists = { nodes: [node], pods: [edited(pod("p", "ReplicaSet", "web"), { status: ready("True", 0) })],
+      replicasets: [set] }
     const changes = [[1, "MODIFIED", "replicasets", touched(set)], [200, "MODIFIED", "nodes", touched(node)]]
     expect(await violated(lists, changes, 250)).toEqual([])
     expect(await violated(lists, changes, 400)).toEqual(["replica-set.converges"])
@@ -171,7 +172,7 @@ describe("a status that is ahead of its object's generation", () => {
   const fresh = { ...replicaSet, spec: old.spec, status: { replicas: 0 } }
   const written = [
     [21, "ADDED", "replicasets", fresh],
-    [21, "MODIFIED", "replicasets", edited(fresh, { status: { ...counts(2), observedGeneration: 4 } })],
+    [21, "MODIFIED", "replicasets", edited(fresh, { status: { ...counts(0), observedGeneration: 4 } })],
     [22, "MODIFIED", "replicasets", edited(fresh, { status: counts(0) })]
   ]
   it("is valid as the first status of a recreated ReplicaSet", async () => {

@@ -33,7 +33,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#28486, pull 99963",
   mechanism: "the Job controller leaves excess pods running after completions are reached or parallelism is lowered",
   violates: ["S-BOUND", "S-JOB1"],
-  names: ["job.converges"],
+  names: ["job.pods-managed-promptly", "job.converges"],
   about: "jobs",
   parts: {
     job: {
