@@ -6,6 +6,7 @@ import { Schema } from "effect"
 import { PlacedExpectation, Selection } from "#model/events/expectation.ts"
 import { Fault } from "#model/events/faults.ts"
 import { json } from "#model/events/json.ts"
+import { HelmCommand, HelmRelease } from "#model/events/helm.ts"
 
 const optional = Schema.optionalKey
 
@@ -33,10 +34,10 @@ const blocking = { blocks: optional(Schema.Boolean), timeout_ms: optional(Schema
 const operatorSteps = [
   /**
    * `kubectl apply`. Without `objects`, it applies the script's own objects again. `prune` deletes the objects that
-   * earlier steps applied and this one lacks.
+   * earlier steps applied and this one lacks. `helm` is the upgrade to `objects`, if they come from a chart.
    */
   Schema.Struct({ type: Schema.tag("apply"), objects: optional(Schema.Array(json<ScriptObject>())),
-    prune: optional(Schema.Boolean) }),
+    prune: optional(Schema.Boolean), helm: optional(HelmCommand) }),
   Schema.Struct({ type: Schema.tag("patch"), ...target, patch: json<object>(),
     patchType: optional(Schema.Literals(["strategic", "merge", "json"])) }),
   /** `force` sets the grace period to 0. */
@@ -115,6 +116,8 @@ export type Accepted = typeof Accepted.Type
 export const Script = Schema.Struct({
   /** Step 0 applies these in order, and waits as `settle` does. A namespaced object names its namespace. */
   objects: Schema.Array(json<ScriptObject>()),
+  /** Present if Helm deploys some of the objects. */
+  helm: optional(HelmRelease),
   /** Numbered from 1. */
   steps: Schema.Array(Step),
   /** How long the application may take to settle. */

@@ -6,7 +6,8 @@ import { isDynamicPattern } from "tinyglobby"
 import type { Script, Step } from "#model/events/steps.ts"
 import { isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { applyCommand } from "#properties/harness/application/apply-command.ts"
-import { checkAnnotations, placed, prepare, type Prepared } from "#properties/harness/application/prepare.ts"
+import { checkAnnotations, placed, prepare, type Prepared, type PrepareOptions } from
+  "#properties/harness/application/prepare.ts"
 import type { Filter } from "#properties/harness/check/selection.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
 import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
@@ -14,7 +15,7 @@ import { isExpectationsFile, placedExpectations, readExpectationItems } from "#p
 import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { decodeAt, readDocuments } from "#properties/harness/read/files/decode.ts"
 import { badInputAt, childOf, type Located } from "#properties/harness/read/files/documents.ts"
-import { readManifestsSync } from "#properties/harness/read/manifests.ts"
+import { readManifestsSync, type ReadOptions } from "#properties/harness/read/manifests.ts"
 import type { ChartOptions } from "#properties/harness/read/manifests/helm.ts"
 import { forApply, type Manifest, objectsIn } from "#properties/harness/read/manifests/manifest.ts"
 import { type ControllerFault, stepProblemOf } from "#properties/harness/scenario/controller-faults.ts"
@@ -39,6 +40,12 @@ export interface Scenario extends Prepared {
   readonly cluster: ClusterDescription | undefined
   readonly namespace: string
   readonly controllerFaults: ReadonlyArray<ControllerFault> | undefined
+  /** Present if Helm is to deploy the chart: its time limit, and the manifests with their preparation. */
+  readonly forHelm?: {
+    readonly timeout_ms: number
+    readonly manifests: ReadonlyArray<Manifest>
+    readonly options: PrepareOptions
+  }
 }
 
 export interface Additions {
@@ -47,6 +54,8 @@ export interface Additions {
   readonly allProperties?: boolean | undefined
   /** The command of a controller, which may define kinds of its own. */
   readonly command?: ReadonlyArray<string>
+  /** Renders the charts of a scenario with `helm: true`. */
+  readonly renderer?: (chart: ChartOptions) => ReadOptions["render"]
 }
 
 const File = Schema.Struct({ ...Settings.fields, steps: Schema.optionalKey(Schema.Array(Schema.Unknown)) })
@@ -62,7 +71,7 @@ const pathAt = (at: Located, directory: string): string => {
 
 /** Neighbouring paths are read together, as `check -f` reads its files. */
 const manifestsAt = (
-  at: Located, directory: string, onNote: (note: string) => void, chart: ChartOptions
+  at: Located, directory: string, onNote: (note: string) => void, chart: ReadOptions
 ): ReadonlyArray<Manifest> => {
   const items = itemsOf(at)
   let paths: Array<string> = []
@@ -100,13 +109,14 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
     throw badInputAt(at, [], `this is a manifest, not a scenario; use plimsoll check -f ${at.file}`)
   }
   const { accepted, allProperties, cluster: described, controllerFaults, namespace = "default", only, properties,
-    release, requirements = [], seed = 1, set, skip } = decodeAt(File, at)
+    helm, helmTimeout = 300, release, requirements = [], seed = 1, set, skip } = decodeAt(File, at)
   const values = itemsOf(childOf(at, "values")).map((item) => pathAt(item, directory))
   const chart = { namespace, release, set, values }
   const written = itemsOf(childOf(at, "steps")).map(decodeStep)
   const notes: Array<string> = []
   const [first = [], ...given] = [at, ...written.map((one) => one.at)].map((one) =>
-    manifestsAt(childOf(one, "manifests"), directory, (note) => notes.push(note), chart))
+    manifestsAt(childOf(one, "manifests"), directory, (note) => notes.push(note),
+      { ...chart, render: helm === true && one === at ? additions.renderer?.(chart) : undefined }))
   const later = given.map((all) => all.map((one) => placedLater(one, [...first, ...given.flat()], namespace)))
   const laterObjects = later.map((all) => all.map(({ object }) => object))
   if (first.length + later.flat().length === 0) throw badInputAt(at, [], "the scenario has no manifests")
@@ -114,7 +124,8 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
     typeof described === "string" ? readClusterDescription(pathAt(childOf(at, "cluster"), directory)) : described
   const laterImages = imagesIn(written.map(({ body }) => body))
   const hasControllers = (additions.command ?? []).length > 0
-  const prepared = prepare(first, { namespace, laterImages, later: laterObjects.flat(), cluster, hasControllers })
+  const options = { namespace, laterImages, later: laterObjects.flat(), cluster, hasControllers }
+  const prepared = prepare(first, options)
   for (const [i, fault] of controllerFaults?.entries() ?? []) {
     const problem = stepProblemOf(fault, written.length + 1)
     if (problem !== undefined) throw badInputAt(at, ["controllerFaults", i, "step"], problem)
@@ -136,6 +147,8 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   return {
     ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
     chart, cluster, namespace, controllerFaults, steps,
+    ...helm === true && { forHelm: { timeout_ms: helmTimeout * 1000, manifests: first, options } },
+    ...typeof helm === "object" && { application: { ...prepared.application, helm } },
     origins: [{ line: at.lineAt(["manifests"]), manifests: [] },
       ...later.map((manifests, i) => ({ line: at.lineAt(["steps", i]), manifests }))],
     apply: applyCommand(itemsOf(childOf(at, "manifests")).map((item) =>

@@ -8,10 +8,17 @@ import { shellWord } from "#properties/harness/shell-word.ts"
 /** `named` gives the name under which a path is shown. */
 export const applyCommand = (
   given: ReadonlyArray<string>,
-  { namespace = "default", release = defaultRelease, set = [], values = [] }: ChartOptions,
+  {
+    namespace = "default",
+    release = defaultRelease,
+    set = [],
+    values = [],
+    hasReleases
+  }: ChartOptions & { readonly hasReleases?: boolean },
   named: (path: string) => string = (path) => path
 ): string => {
   const paths = [...new Set(given.map(inputPath))]
+  if (hasReleases === true) return `deploy the releases of ${paths.map(named).map(shellWord).join(" ")}`
   const charts = paths.filter(isChart)
   const kustomizations = paths.filter((path) => !charts.includes(path) && kustomizationIn(path) !== undefined)
   const files = paths.filter((path) => !charts.includes(path) && !kustomizations.includes(path))

@@ -4,7 +4,7 @@ import type { Warning } from "#model/events/steps.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { templateOf } from "#properties/harness/application/objects.ts"
 import { nameOf } from "#properties/harness/read/files/bad-input.ts"
-import { hookOf, isHook, preexistingKey } from "#properties/harness/read/manifests/hooks.ts"
+import { hookOf, isHook, preexistingKey, releaseOf } from "#properties/harness/read/manifests/hooks.ts"
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 
@@ -14,6 +14,7 @@ const isOfRelease = ({ chart, file }: Manifest): boolean => chart !== undefined 
 
 /** The files beside a Helm release hold what it expects to find, so its hooks can use those objects. */
 export const withPreexisting = (manifests: Manifests): Manifests => {
+  if (manifests.some(({ object }) => releaseOf(object) !== undefined)) return manifests
   if (!manifests.some((manifest) => isOfRelease(manifest) && hookOf(manifest.object)?.tool === "Helm")) return manifests
   return manifests.map((manifest) => {
     const { object } = manifest

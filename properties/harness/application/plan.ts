@@ -3,6 +3,7 @@ import type { Accepted, RequirementName, ScriptObject, Step } from "#model/event
 import type { Condition, FaultBudget, Requirements } from "#properties/harness/application/flags.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { Outcome, Violation } from "#properties/harness/application/trial.ts"
+import type { HelmCommand } from "#model/events/helm.ts"
 
 /** One run. */
 export interface Task {
@@ -36,6 +37,8 @@ export interface Upgrade {
   readonly from: Application
   /** The objects of the new version. */
   readonly to: ReadonlyArray<ScriptObject>
+  /** Present if Helm performed the upgrade. */
+  readonly helm?: HelmCommand | undefined
   /** If true, the violations that the old version has too do not fail the check. */
   readonly allowsExisting: boolean
 }

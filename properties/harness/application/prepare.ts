@@ -24,9 +24,18 @@ import { withSimulatedDriver } from "#properties/harness/read/cluster-descriptio
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
-import { isDeployed } from "#properties/harness/read/manifests/hooks.ts"
+import { isDeployed, releaseKey } from "#properties/harness/read/manifests/hooks.ts"
 import { checkPods } from "#properties/harness/read/pod-limit.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import type { HelmRelease } from "#model/events/helm.ts"
+import { formatWarnings } from "#properties/harness/application/format-errors.ts"
+import {
+  isUnrenderedMarker,
+  type MaySupply,
+  scalesSupplied,
+  suppliedWebhookServices,
+  unrenderedSupply
+} from "#properties/harness/application/unrendered.ts"
 
 type Objects = ReadonlyArray<ManifestObject>
 
@@ -35,6 +44,8 @@ export interface Application {
   readonly topology: Topology
   readonly objects: ReadonlyArray<ScriptObject>
   readonly uncheckedServices: ReadonlyArray<string>
+  /** Present if the user's Helm deployed some of the objects. */
+  readonly helm?: HelmRelease | undefined
 }
 export interface Prepared {
   readonly application: Application
@@ -49,6 +60,8 @@ export interface Prepared {
   /** The kinds of the objects that are skipped, because the manifests lack their CustomResourceDefinition. */
   readonly kindsWithoutDefinition: ReadonlyArray<string>
   readonly waivers: ReadonlyArray<Waiver>
+  /** The custom object in whose place an object was added, by their subjects. */
+  readonly providers: ReadonlyMap<string, string>
 }
 
 const configuresAdmission = /^(\w+admissionpolic(ies|ybindings)|ingressclasses|runtimeclasses)$/
@@ -84,7 +97,7 @@ export const placed = (object: ManifestObject, isNamespaced: boolean, fallback =
 export const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
   const found = templateOf(object)
   if (found === undefined) return
-  const isOfObject = (key: string): boolean => found.path === "" && key.startsWith(waiverPrefix)
+  const isOfObject = (key: string): boolean => found.path === "" && (key.startsWith(waiverPrefix) || key === releaseKey)
   const problem = unlessMalformed(() => validateProgramAnnotations(found.template), []).find(
     ({ key }) => !isOfObject(key)
   )
@@ -94,19 +107,18 @@ export const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
 }
 
 /** True for a Service that selects none of the manifests' pods, and may select those from outside the simulation. */
-const hasOutsidePods = (service: ManifestObject, all: ReadonlyArray<ManifestObject>): boolean => {
+const hasOutsidePods = (service: ManifestObject, all: ReadonlyArray<ManifestObject>, maySupply: MaySupply): boolean => {
   const matchLabels = (fieldOf(service, "spec.selector") ?? {}) as Labels
   if (service.kind !== "Service" || service.apiVersion !== "v1" || Object.keys(matchLabels).length === 0) return false
-  return (
-    selectedBy(service, { matchLabels }, all).length === 0 && outsideSourceOf(service, matchLabels, all) !== undefined
-  )
+  if (selectedBy(service, { matchLabels }, all).length > 0) return false
+  return maySupply(service.metadata) || outsideSourceOf(service, matchLabels, all) !== undefined
 }
 
-const outsideServices = (kept: Objects, all: Objects): ReadonlyArray<string> =>
+const outsideServices = (kept: Objects, all: Objects, maySupply: MaySupply): ReadonlyArray<string> =>
   kept
-    .filter((object) => unlessMalformed(() => hasOutsidePods(object, all), false))
+    .filter((object) => unlessMalformed(() => hasOutsidePods(object, all, maySupply), false))
     .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
-    .concat(foreignBackends(all))
+    .concat(foreignBackends(all, maySupply), suppliedWebhookServices(all, maySupply))
 
 const hasEffect = ({ resource }: Located, hasControllers: boolean): boolean =>
   isSimulated(resource) || configuresAdmission.test(resource) || (!hasControllers && actsOnRequests.test(resource))
@@ -131,8 +143,26 @@ const missingNamespaces = (first: Objects, later: Objects): ReadonlyArray<string
 
 const objectsOf = (manifests: ReadonlyArray<Manifest>): Objects => manifests.map(({ object }) => object)
 
+/** A custom object that runs pods becomes a Deployment of its name. */
+const standInOf = (custom: ManifestObject): readonly [deployment: string, custom: string] => [
+  subjectOf({ ...custom, kind: "Deployment" }),
+  subjectOf(custom)
+]
+
 /** No line if the list is empty. */
 const listLine = (lead: string, list: string): ReadonlyArray<string> => (list === "" ? [] : [`${lead}: ${list}`])
+
+const skippedLines = (
+  unserved: Objects,
+  given: Objects,
+  applied: Objects,
+  uncheckedServices: ReadonlyArray<string>
+): ReadonlyArray<string> => [
+  ...listLine("skipped, because the manifests lack their CustomResourceDefinition", kindCounts(unserved)),
+  ...listLine("hooks that no installation or upgrade runs", kindCounts(given.filter((object) => !isDeployed(object)))),
+  ...unlessMalformed(() => notSimulated(applied), []),
+  ...listLine("Services whose pods a controller or the platform may supply", uncheckedServices.join(", "))
+]
 
 /** Throws BadInput. */
 export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions = {}): Prepared => {
@@ -145,11 +175,13 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
   const notes: Array<string> = []
   const warnings: Array<Warning> = []
 
+  const maySupply = unrenderedSupply(objectsOf(given))
   const deployed = given
-    .filter(({ object }) => isDeployed(object))
+    .filter(({ object }) => isDeployed(object) && !isUnrenderedMarker(object))
+    .filter(({ object }) => !scalesSupplied(object, objectsOf(given), maySupply))
     .map((manifest) => {
       const location = locationOf(manifest.object)
-      if (location === undefined) checkUnknownKind(manifest, definitions)
+      if (location === undefined) checkUnknownKind(manifest, maySupply({ name: "" }) ? [] : definitions)
       return { ...manifest, object: placed(manifest.object, location?.namespaced ?? true, namespace) }
     })
   let manifests = withoutDuplicates(deployed, (warning) => warnings.push(warning))
@@ -162,15 +194,14 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
   const served = manifests.filter(({ object }) => locationOf(object) !== undefined)
   const unserved = manifests.filter(({ object }) => locationOf(object) === undefined)
   const all = [...objectsOf(manifests), ...later]
-  const supplied = suppliedFor(objectsOf(manifests), later, cluster, hasControllers)
+  const supplied = suppliedFor(objectsOf(manifests), later, cluster, hasControllers, maySupply)
   const kept = [...standIns, ...supplied.objects, ...objectsOf(served)]
   const { grownFor, topology, ...included } = clusterFor([...kept, ...later], cluster)
   checkPods(manifests, topology.workers.length)
   const missing = missingNamespaces(kept, later)
   const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
   const objects = [...namespaces, ...included.objects, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b))
-  const uncheckedServices = outsideServices(kept, all)
-  const leftOut = objectsOf(given).filter((object) => !isDeployed(object))
+  const uncheckedServices = outsideServices(kept, all, maySupply)
   const moved = objectsOf(given).filter((object) => inServiceRange(object) !== object)
   return {
     application: { topology, uncheckedServices, objects },
@@ -179,11 +210,13 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
     warnings: [
       ...warnings,
       ...supplied.warnings,
-      ...referenceWarnings([...objectsOf(replaced), ...all]),
+      ...manifests.flatMap(formatWarnings),
+      ...referenceWarnings([...objectsOf(replaced), ...all], maySupply),
       ...programWarnings(topology.programs ?? [], all, laterImages),
       ...all.flatMap((object) => requestWarnings(object, cluster)),
       ...grownFor.map((workload) => nodeCountWarning(workload, topology.workers.length))
     ],
+    providers: new Map([...supplied.providers, ...replaced.map(({ object }) => standInOf(object))]),
     kindsWithoutDefinition: [...new Set(unserved.map(({ object }) => object.kind))],
     notes: [
       ...listLine(`created ${plural(missing.length, "namespace")}`, missing.join(", ")),
@@ -194,13 +227,7 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
     ],
     notSimulated: [
       ...listLine("validated and stored only", kindCounts(kept.filter(isStoredOnly))),
-      ...listLine(
-        "skipped, because the manifests lack their CustomResourceDefinition",
-        kindCounts(objectsOf(unserved))
-      ),
-      ...listLine("hooks that no installation or upgrade runs", kindCounts(leftOut)),
-      ...unlessMalformed(() => notSimulated([...kept, ...later]), []),
-      ...listLine("Services whose pods a controller or the platform may supply", uncheckedServices.join(", "))
+      ...skippedLines(objectsOf(unserved), objectsOf(given), [...kept, ...later], uncheckedServices)
     ]
   }
 }

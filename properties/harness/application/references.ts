@@ -15,6 +15,7 @@ import {
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { nearestHint } from "#properties/nearest-name.ts"
+import type { MaySupply } from "#properties/harness/application/unrendered.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 type Check = (object: ScriptObject, all: Objects) => ReadonlyArray<Omit<Warning, "subject">>
@@ -88,6 +89,7 @@ const probePorts: Check = (workload) => {
       .flatMap(({ ports }) => ports ?? [])
       .map((port) => port.containerPort)
   )
+  const reported = new Set<number>()
   const containers = valuesAt(workload, `${templateOf(workload)!.path}.spec.containers`)
   return containers
     .filter(({ value }) => valuesAt(value, "ports").length > 0)
@@ -95,6 +97,8 @@ const probePorts: Check = (workload) => {
     .flatMap(({ field, value }) => {
       const { host, port } = value as { host?: string; port?: unknown }
       if (host || typeof port !== "number" || declared.has(port)) return []
+      if (reported.has(port)) return []
+      reported.add(port)
       const message = `a probe calls port ${port}, but its pod declares only ${[...declared].join(", ")}`
       return [{ id: "manifest.probe-port", field: `${field}.port`, message }]
     })
@@ -134,8 +138,11 @@ const checkFor = (object: ScriptObject): Check | undefined => {
   return checks.get(isCustomObject(object) ? `${object.apiVersion.split("/")[0]}/${object.kind}` : object.kind)
 }
 
-export const referenceWarnings = (all: Objects): ReadonlyArray<Warning> => {
-  const latest = new Map(all.filter(checkFor).map((object) => [subjectOf(object), object]))
+export const referenceWarnings = (all: Objects, maySupply: MaySupply): ReadonlyArray<Warning> => {
+  const checked = all.filter(
+    (object) => checkFor(object) === probePorts || (checkFor(object) && !maySupply(object.metadata))
+  )
+  const latest = new Map(checked.map((object) => [subjectOf(object), object]))
   return [...latest].flatMap(([subject, object]) =>
     unlessMalformed(() => checkFor(object)!(object, all), []).map((found) => ({ ...found, subject }))
   )

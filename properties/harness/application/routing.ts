@@ -6,6 +6,7 @@ import { operatedIn } from "#properties/harness/application/selectors.ts"
 import { standInDefinition } from "#properties/harness/application/stand-in-definitions.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
+import type { MaySupply } from "#properties/harness/application/unrendered.ts"
 
 const routingKinds = ["Gateway", "HTTPRoute", "ReferenceGrant"]
 
@@ -20,7 +21,7 @@ export const gatewayDefinitions = (objects: ReadonlyArray<ManifestObject>): Read
 }
 
 /** The backends of routes that the manifests lack, and that an operator or another namespace's owner may supply. */
-export const foreignBackends = (all: ReadonlyArray<ManifestObject>): ReadonlyArray<string> => {
+export const foreignBackends = (all: ReadonlyArray<ManifestObject>, maySupply: MaySupply): ReadonlyArray<string> => {
   const own = new Set(
     all
       .filter(({ apiVersion, kind }) => builtInResourceOf(apiVersion, kind) === "services")
@@ -35,7 +36,7 @@ export const foreignBackends = (all: ReadonlyArray<ManifestObject>): ReadonlyArr
       const isOperated = operatedIn(namespace, all)
         .filter(({ kind }) => !routingKinds.includes(kind))
         .some(({ kind, metadata }) => name.includes(metadata.name) || name.includes(kind.toLowerCase()))
-      return isOperated || namespace !== route.metadata.namespace
+      return isOperated || maySupply({ name, namespace }) || namespace !== route.metadata.namespace
     })
   return [...new Set(foreign.map(({ service }) => service))]
 }

@@ -43,14 +43,15 @@ export const runInputFor = (
   application: Application, steps: ReadonlyArray<Step>, seed: number,
   checks: Pick<Script, "accepted" | "requires" | "expectations" | "checksCluster"> = {}
 ): RunInput => {
-  const { objects, topology, uncheckedServices } = application
+  const { helm, objects, topology, uncheckedServices } = application
   const deadline_ms = deadlineOf(application, steps)
   // The safety phase ends with the script; this is only a bound.
   const safety_ms = steps.reduce((sum, step) => sum + deadline_ms
     + ("by_ms" in step ? step.by_ms : "timeout_ms" in step ? step.timeout_ms ?? 0 : durationOf(step) ?? 0),
   2 * deadline_ms)
   return { seed, topology, swarm: [], operations: [], faults: [], choices: [], safety_ms, core_ms: 0,
-    healed_ms: deadline_ms, script: { objects, steps, deadline_ms, uncheckedServices, ...checks } }
+    healed_ms: deadline_ms, script: { objects, steps, deadline_ms, uncheckedServices, ...helm && { helm },
+      ...checks } }
 }
 
 /**

@@ -9,6 +9,7 @@ import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { StandIns } from "#properties/harness/secrets/stand-ins.ts"
 import { isSecretObject, valuesWrittenId } from "#properties/harness/secrets/values.ts"
+import type { HelmCommand, HelmRelease, HelmRequest } from "#model/events/helm.ts"
 
 interface Given extends Pick<Prepared, "application" | "warnings"> {
   readonly steps?: ReadonlyArray<Step>
@@ -87,14 +88,32 @@ export const withStandIns = <T extends Given>(
     knownSecrets.addNamesOf(object)
     return isSecretObject(object) ? replaced(object, object.metadata) : object
   }
+  const inRequest = (request: HelmRequest): HelmRequest => {
+    const { name, write } = request
+    const key = write.verb === "patch" ? "patch" : "object"
+    if (write.resource !== "secrets" || write.verb === "delete") return request
+    return { ...request, write: { ...write, [key]: replaced(write[key], { name, namespace: write.namespace }) } }
+  }
+  const inCommand = (command: HelmCommand): HelmCommand => ({ ...command, requests: command.requests.map(inRequest) })
+  const inRelease = ({ install, reapply, rollback }: HelmRelease): HelmRelease => ({
+    install: inCommand(install),
+    ...(reapply && { reapply: inCommand(reapply) }),
+    ...(rollback && { rollback: inCommand(rollback) })
+  })
   const inStep = (step: Step): Step => {
-    if (step.type === "apply" && step.objects !== undefined) return { ...step, objects: step.objects.map(inObject) }
+    if (step.type === "apply" && step.objects !== undefined) {
+      return { ...step, objects: step.objects.map(inObject), ...(step.helm && { helm: inCommand(step.helm) }) }
+    }
     if (step.type !== "patch" || step.target.resource !== "secrets") return step
     return { ...step, patch: replaced(step.patch, step.target) }
   }
 
   const changed = {
-    application: { ...application, objects: application.objects.map(inObject) },
+    application: {
+      ...application,
+      objects: application.objects.map(inObject),
+      ...(application.helm && { helm: inRelease(application.helm) })
+    },
     ...(steps && { steps: steps.map(inStep) }),
     ...(manifests && { manifests: manifests.map((manifest) => ({ ...manifest, object: inObject(manifest.object) })) })
   }

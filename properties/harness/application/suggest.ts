@@ -69,6 +69,8 @@ const candidatesFor = (found: Counterexample, objects: ReadonlyArray<ScriptObjec
 /** An edit may add an object of a kind that the cluster did not serve. */
 const serving = ({ topology, ...application }: Application, objects: ReadonlyArray<ScriptObject>): Application => ({
   ...application,
+  // Helm has not deployed the edited objects, so they are applied as rendered manifests are.
+  helm: undefined,
   topology: { ...topology, resources: [...new Set([...(topology.resources ?? []), ...resourcesFor(objects)])] }
 })
 
@@ -77,6 +79,7 @@ const planWith = (edit: Edit, plan: Plan): Plan => {
   const upgrade = plan.upgrade && {
     ...plan.upgrade,
     from: serving(plan.upgrade.from, objects),
+    helm: undefined,
     to: edited(plan.upgrade.to, edit)
   }
   return { ...planFor(serving({ ...plan.application, objects }, objects), plan), upgrade, failFast: true }

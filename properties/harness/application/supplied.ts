@@ -15,6 +15,7 @@ import { orderAnnotationsOf, preexistingKey } from "#properties/harness/read/man
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { nearestHint } from "#properties/nearest-name.ts"
 import { declaredKeys, whyNotCreated } from "#properties/harness/application/declared-secrets.ts"
+import type { MaySupply } from "#properties/harness/application/unrendered.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 type Annotations = Readonly<Record<string, string>>
@@ -61,7 +62,10 @@ const placeholder = (
 }
 
 /** The custom objects, by the subject of each Secret and ConfigMap that they declare. */
-const declaredIn = (all: Objects, { customResources }: ClusterDescription): ReadonlyMap<string, ScriptObject> => {
+export const declaredIn = (
+  all: Objects,
+  { customResources }: ClusterDescription
+): ReadonlyMap<string, ScriptObject> => {
   const declared = new Map<string, ScriptObject>()
   for (const custom of all) {
     const { configMap = [], secret = [] } = entryFor(custom, customResources) ?? {}
@@ -97,7 +101,8 @@ export const suppliedFor = (
   first: Objects,
   later: Objects,
   cluster: ClusterDescription,
-  hasControllers: boolean
+  hasControllers: boolean,
+  maySupply: MaySupply
 ): Supplied => {
   const all = [...first, ...later]
   const definedFirst = new Set(first.map(subjectOf))
@@ -122,6 +127,11 @@ export const suppliedFor = (
       objects.push(placeholder(needs, orderAnnotationsOf(custom), declaredKeys(custom, metadata.name)))
       providers.set(missing, subjectOf(custom))
       notes.push(`${subjectOf(custom)} provides the ${kind} ${metadata.name}`)
+      continue
+    }
+    if (maySupply(metadata) && !defined.has(missing)) {
+      objects.push(placeholder(needs))
+      notes.push(`${missing} is assumed to come from a release that was not rendered`)
       continue
     }
     const similar = [...defined, ...declared.keys()].filter((other) => other !== missing && isTypoOf(missing, other))

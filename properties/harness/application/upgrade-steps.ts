@@ -10,7 +10,12 @@ import { logUniform } from "#properties/harness/generators/numbers.ts"
 
 const settle: Step = { type: "settle" }
 const rollback: Step = { type: "apply", prune: true }
-export const upgradeStep = ({ to }: Upgrade): Step => ({ type: "apply", objects: to, prune: true })
+export const upgradeStep = ({ helm, to }: Pick<Upgrade, "helm" | "to">): Step => ({
+  type: "apply",
+  objects: to,
+  prune: true,
+  ...(helm && { helm })
+})
 
 export const isUpgrade = (step: Step): boolean =>
   step.type === "apply" && step.prune === true && step.objects !== undefined

@@ -12,6 +12,7 @@ import { OutputDirectory } from "#properties/harness/report/output-directory.ts"
 import { plainFindingText } from "#properties/harness/report/text.ts"
 import { withStandIns } from "#properties/harness/application/secrets.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
+import { withHelm } from "#properties/harness/modes/scenario/with-helm.ts"
 
 export interface ScenarioOptions {
   /** The seed of the first run (default: the scenario's, or 1). */
@@ -48,9 +49,9 @@ export const testScenario = async (
   const { allProperties = false, out = "plimsoll-out", properties: own, seed, seeds = 1 } = options
   if (!Number.isInteger(seeds) || seeds < 1) throw new RangeError(`seeds must be a whole number from 1, found ${seeds}`)
   if (!Number.isInteger(seed ?? 0)) throw new RangeError(`seed must be a whole number, found ${seed}`)
-  const written = typeof given === "string" || given instanceof URL
-    ? readScenario(given instanceof URL ? fileURLToPath(given) : given, { allProperties })
-    : fromObject(given, { allProperties })
+  const written = await withHelm((additions) => typeof given === "string" || given instanceof URL
+    ? readScenario(given instanceof URL ? fileURLToPath(given) : given, { ...additions, allProperties })
+    : fromObject(given, { ...additions, allProperties }))
   // Nothing says what the code of a property reads.
   const keepsValues = options.secretValues ?? (own ?? []).length > 0
   const scenario = withStandIns(written, { keepsValues, files: written.modules })

@@ -15,7 +15,8 @@ export interface ChildOptions {
   readonly kubeconfig?: string
   /** The working directory. Default: Plimsoll's own. */
   readonly directory?: string
-  readonly variables?: Readonly<Record<string, string>>
+  /** An undefined value removes an inherited variable. */
+  readonly variables?: NodeJS.ProcessEnv
   /** Gives it a process group of its own. Its descendants then end with it, and the terminal's signals miss it. */
   readonly isGroup: boolean
   /** The whole seconds that it gets to end by itself after Plimsoll was killed. Default: 0. */

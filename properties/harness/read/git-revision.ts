@@ -6,6 +6,9 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
 export interface Checkout {
+  readonly root: string
+  /** The paths of the submodules whose commit of that revision the repository lacks. They are empty. */
+  readonly absentSubmodules: ReadonlyArray<string>
   /** Where the checkout has this path of the work tree. A path outside the repository, or an ignored one, stays. */
   readonly pathOf: (path: string) => string
   /** Replaces the checkout's paths in a text by "REVISION:PATH". */
@@ -16,10 +19,34 @@ export interface Checkout {
 const git = (directory: string, args: ReadonlyArray<string>, env: NodeJS.ProcessEnv = {}): string | undefined => {
   const { status, stdout } = spawnSync("git", ["-C", directory, ...args], {
     encoding: "utf8",
+    maxBuffer: Infinity,
     env: { ...process.env, ...env }
   })
   return status === 0 ? stdout.trimEnd() : undefined
 }
+
+const checkOut = (repository: string, tree: string, prefix: string, index: string): boolean =>
+  [
+    ["read-tree", tree],
+    ["checkout-index", "--all", `--prefix=${prefix}`]
+  ].every((args) => git(repository, args, { GIT_INDEX_FILE: index }) !== undefined)
+
+/** Checks out each submodule at the tree's commit of it. Returns the paths of those that the work tree lacks. */
+const addSubmodules = (repository: string, tree: string, prefix: string, index: string): ReadonlyArray<string> => {
+  if (!existsSync(join(prefix, ".gitmodules"))) return []
+  const entries = git(repository, ["ls-tree", "-r", "-z", tree])?.split("\0") ?? []
+  return entries.flatMap((entry) => {
+    const [, commit, path] = /^160000 commit (\w+)\t(.+)$/s.exec(entry) ?? []
+    if (commit === undefined || path === undefined) return []
+    const submodule = join(repository, path)
+    const inner = join(prefix, path) + sep
+    const isThere = existsSync(join(submodule, ".git")) && checkOut(submodule, commit, inner, index)
+    return isThere ? addSubmodules(submodule, commit, inner, index) : [join(prefix, path)]
+  })
+}
+
+export const repositoryOf = (path: string): string | undefined =>
+  git(directoryOf(resolve(path)), ["rev-parse", "--show-toplevel"])
 
 const directoryOf = (path: string): string =>
   existsSync(path) && statSync(path).isDirectory() ? path : directoryOf(dirname(path))
@@ -36,7 +63,7 @@ export const withCheckout = async <A>(
   const refusal = (cause: string): BadInput =>
     new BadInput({ message: `--from ${revision}: there is no such file, and ${cause}` })
   if (git(".", ["--version"]) === undefined) throw refusal("git, which a revision needs, is not on the PATH")
-  const root = git(directoryOf(resolve(within)), ["rev-parse", "--show-toplevel"])
+  const root = repositoryOf(within)
   if (root === undefined) throw refusal(`${within} is not in a git repository`)
   const tree = git(root, ["rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{tree}`])
   if (tree === undefined) throw refusal("git has no such revision; a shallow clone must fetch it first")
@@ -51,14 +78,9 @@ export const withCheckout = async <A>(
     return isOutside || isIgnored ? path : join(prefix, inRepository)
   }
   try {
-    for (const args of [
-      ["read-tree", tree],
-      ["checkout-index", "--all", `--prefix=${prefix}`]
-    ]) {
-      if (git(root, args, { GIT_INDEX_FILE: join(scratch, "index") }) === undefined)
-        throw refusal(`git ${args[0]} failed for the revision`)
-    }
-    return await read({ pathOf, named })
+    if (!checkOut(root, tree, prefix, join(scratch, "index"))) throw refusal("git cannot check the revision out")
+    const absentSubmodules = addSubmodules(root, tree, prefix, join(scratch, "index"))
+    return await read({ root: prefix.slice(0, -1), pathOf, named, absentSubmodules })
   } catch (error) {
     throw error instanceof BadInput ? new BadInput({ message: named(error.message) }) : error
   } finally {

@@ -5,14 +5,21 @@ import { BadInput, nameOf } from "#properties/harness/read/files/bad-input.ts"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { findFiles, identityOf } from "#properties/harness/read/files/paths.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
-import { contentsOf, manifestsIfAny, refuseAlternatives } from "#properties/harness/read/manifests/directory.ts"
+import {
+  contentsOf,
+  manifestsIfAny,
+  type Part,
+  refuseAlternatives
+} from "#properties/harness/read/manifests/directory.ts"
 import { type ChartOptions, isChart, renderChart } from "#properties/harness/read/manifests/helm.ts"
 import {
   buildKustomization,
+  type BuildOptions,
   kustomizationIn,
   kustomizationNames
 } from "#properties/harness/read/manifests/kustomize.ts"
 import { forApply, type Manifest, objectsIn } from "#properties/harness/read/manifests/manifest.ts"
+import { groupBy } from "#properties/group-by.ts"
 
 const skippedNames_max = 5
 
@@ -36,35 +43,74 @@ const skippedNotes = (files: ReadonlyArray<string>): ReadonlyArray<string> => {
 export const inputPath = (path: string): string =>
   ["Chart.yaml", ...kustomizationNames].includes(basename(path)) && existsSync(path) ? dirname(path) : path
 
+export interface ReadOptions extends ChartOptions, Pick<BuildOptions, "allowed"> {
+  /** Replaces the rendering of charts. A chart may then yield no object. */
+  readonly render?: ((chart: string) => ReadonlyArray<Manifest>) | undefined
+}
+
+/** A file, a chart or a kustomization, with its manifests or the reason for which it has none. */
+export interface ReadPart extends Part {
+  /** The directory that the user gave, if the part was found in one. */
+  readonly directory: string | undefined
+  readonly isSkipped?: boolean
+  readonly problem?: BadInput
+}
+
+const manifestsAt = (
+  path: string,
+  isInDirectory: boolean,
+  options: ReadOptions
+): ReadonlyArray<Manifest> | undefined => {
+  if (isChart(path)) return options.render?.(path) ?? renderChart(path, options)
+  if (kustomizationIn(path) !== undefined) return buildKustomization(path, { allowed: options.allowed })
+  if (isInDirectory) return manifestsIfAny(path)
+  return parseDocuments(readText(path), nameOf(path), "kubectl").flatMap(objectsIn)
+}
+
+/** The parts of the paths, in order and each once. Throws BadInput. */
+export const readParts = (paths: ReadonlyArray<string>, options: ReadOptions): ReadonlyArray<ReadPart> => {
+  const seen = new Set<string>()
+  const read = (path: string, directory: string | undefined): ReadonlyArray<ReadPart> => {
+    if (seen.has(identityOf(path))) return []
+    seen.add(identityOf(path))
+    try {
+      const manifests = manifestsAt(path, directory !== undefined, options)
+      return [{ path, directory, manifests: manifests ?? [], isSkipped: manifests === undefined }]
+    } catch (problem) {
+      if (problem instanceof BadInput) return [{ path, directory, manifests: [], problem }]
+      throw problem
+    }
+  }
+  return paths.flatMap((argument) => {
+    const isDirectory = argument !== "-" && existsSync(argument) && statSync(argument).isDirectory()
+    if (isDirectory) return contentsOf(argument).flatMap((path) => read(path, argument))
+    return findFiles([argument]).flatMap(({ path }) => read(inputPath(path), undefined))
+  })
+}
+
+/** If `paths` names any, the parts must have an object. Throws BadInput. */
+export const manifestsOfParts = (
+  parts: ReadonlyArray<ReadPart>,
+  paths: ReadonlyArray<string>,
+  onNote: (note: string) => void,
+  options: ReadOptions
+): ReadonlyArray<Manifest> => {
+  const problem = parts.find((part) => part.problem !== undefined)?.problem
+  if (problem !== undefined) throw problem
+  for (const [directory, own] of groupBy(parts, (part) => part.directory)) {
+    if (directory !== undefined) refuseAlternatives(own, options.namespace ?? "default")
+  }
+  const manifests = forApply(parts.flatMap((part) => part.manifests))
+  const notes = skippedNotes(parts.filter(({ isSkipped }) => isSkipped).map(({ path }) => path))
+  const mayBeEmpty = paths.length === 0 || (options.render !== undefined && parts.some(({ path }) => isChart(path)))
+  if (manifests.length === 0 && !mayBeEmpty) throw nothingIn(paths.map(nameOf), notes)
+  for (const note of notes) onNote(note)
+  return manifests
+}
+
 /** The manifests of the paths, in order. `onNote` is told of skipped files. Throws BadInput. */
 export const readManifestsSync = (
   paths: ReadonlyArray<string>,
   onNote: (note: string) => void = () => {},
-  options: ChartOptions = {}
-): ReadonlyArray<Manifest> => {
-  const seen = new Set<string>()
-  const skipped: Array<string> = []
-  const read = (path: string, isInDirectory: boolean): ReadonlyArray<Manifest> => {
-    if (seen.has(identityOf(path))) return []
-    seen.add(identityOf(path))
-    if (isChart(path)) return renderChart(path, options)
-    if (kustomizationIn(path) !== undefined) return buildKustomization(path)
-    if (!isInDirectory) return parseDocuments(readText(path), nameOf(path), "kubectl").flatMap(objectsIn)
-    const found = manifestsIfAny(path)
-    if (found === undefined) skipped.push(path)
-    return found ?? []
-  }
-  const readArgument = (argument: string): ReadonlyArray<Manifest> => {
-    if (argument === "-" || !existsSync(argument) || !statSync(argument).isDirectory()) {
-      return findFiles([argument]).flatMap(({ path }) => read(inputPath(path), false))
-    }
-    const parts = contentsOf(argument).map((path) => ({ path, manifests: read(path, true) }))
-    refuseAlternatives(parts, options.namespace ?? "default")
-    return parts.flatMap(({ manifests }) => manifests)
-  }
-  const manifests = forApply(paths.flatMap(readArgument))
-  const notes = skippedNotes(skipped)
-  if (manifests.length === 0) throw nothingIn(paths.map(nameOf), notes)
-  for (const note of notes) onNote(note)
-  return manifests
-}
+  options: ReadOptions = {}
+): ReadonlyArray<Manifest> => manifestsOfParts(readParts(paths, options), paths, onNote, options)

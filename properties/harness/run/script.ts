@@ -22,7 +22,9 @@ import { avoid, cordon, drain, upgrade } from "#properties/harness/run/script/ma
 import { setReadinessGates } from "#properties/harness/run/script/readiness-gates.ts"
 import { rejectionOf } from "#properties/harness/run/script/rejection.ts"
 import { restartAll } from "#properties/harness/run/script/restart-all.ts"
-import { type Action, type Ending, type Stage, until } from "#properties/harness/run/script/stage.ts"
+import { type Action, type Applied, type Ending, type Stage, until } from "#properties/harness/run/script/stage.ts"
+import { applyWithHelm } from "#properties/harness/run/script/helm.ts"
+import type { HelmCommand } from "#model/events/helm.ts"
 
 /** What a step returns: how it ended, or the rest of its work, which goes on beside the next steps. */
 type Result = Ending | { readonly rest: Action } | void
@@ -133,8 +135,12 @@ export class ScriptPlayer {
     })
   }
 
+  #applied(objects: Script["objects"], helm: HelmCommand | undefined, stage: Stage): Action<Applied> {
+    return helm === undefined ? this.#applier.apply(objects, stage) : applyWithHelm(helm, objects, this.#applier, stage)
+  }
+
   #deploy(stage: Stage): Action<Result> {
-    const applied = this.#applier.apply(stage.script.objects, stage)
+    const applied = this.#applied(stage.script.objects, stage.script.helm?.install, stage)
     return Effect.flatMap(applied, ({ isAccepted, stopped, warnings }): Action<Result> => {
       this.isRejected = !isAccepted
       if (!isAccepted) return Effect.succeed(failed("the API server refused an object"))
@@ -146,8 +152,11 @@ export class ScriptPlayer {
 
   #apply(step: StepOf<"apply">, stage: Stage): Action<Result> {
     const { objects = stage.script.objects, prune = false } = step
+    const { install, reapply = install, rollback = reapply } = stage.script.helm ?? {}
+    const again = prune ? rollback : reapply
     return Effect.gen({ self: this }, function*() {
-      const { isAccepted, stopped, warnings } = yield* this.#applier.apply(objects, stage)
+      const { isAccepted, stopped, warnings } =
+        yield* this.#applied(objects, step.objects ? step.helm : again, stage)
       if (!isAccepted) return failed("the API server refused an object")
       if (prune && stopped === undefined) yield* this.#applier.prune(objects)
       return stopped ?? warned(warnings)

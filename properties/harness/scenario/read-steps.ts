@@ -156,7 +156,8 @@ export const stepOf = (written: Written, scope: Scope, objects: ReadonlyArray<Sc
   const nodes = workers.map(({ name }) => name)
   const node = (name: string): string => oneOf(childOf(at, "node"), "node", name, nodes)
   switch (type) {
-    case "apply": return { type, ...objects && { objects }, ...body.prune === true && { prune: true } }
+    case "apply": return { type, ...objects && { objects }, ...body.prune === true && { prune: true },
+      ...body.helm && { helm: body.helm } }
     case "drain": return { type, node: node(body.node), ...body.keepCordoned === true && { keepCordoned: true },
       ...blocking(at, body) }
     case "upgrade": return { type, ...blocking(at, body),

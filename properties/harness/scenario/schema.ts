@@ -5,6 +5,7 @@ import { Fault } from "#model/events/faults.ts"
 import { Accepted, requirementNames, type Step } from "#model/events/steps.ts"
 import { ClusterDescription, Quantity } from "#properties/harness/read/cluster-description/schema.ts"
 import { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
+import { HelmCommand, HelmRelease } from "#model/events/helm.ts"
 
 const optional = Schema.optionalKey
 const described = <S extends Schema.Top>(description: string, schema: S) => schema.annotate({ description })
@@ -38,7 +39,7 @@ const form = <const Fields extends Schema.Struct.Fields>(description: string, fi
 
 export const forms = {
   apply: form("kubectl apply. Without a value, the scenario's manifests are applied again",
-    { manifests: optional(Sources), prune: Flag }, "manifests"),
+    { manifests: optional(Sources), prune: Flag, helm: optional(HelmCommand) }, "manifests"),
   patch: form("kubectl patch", { ...target, patch: Schema.Union([Mapping, Schema.Array(Mapping)]),
     type: optional(Schema.Literals(["strategic", "merge", "json"])) }),
   delete: form("kubectl delete, without waiting",
@@ -83,6 +84,9 @@ export const Settings = Schema.Struct({
   values: optional(described("Files of values for the Helm charts among the manifests", Texts)),
   set: optional(described("KEY=VALUE for those charts, as in helm --set", Texts)),
   release: optional(described("The name of their release (default: release-name)", Text)),
+  helm: optional(described("true: Helm deploys the chart among the manifests. Or its requests, from check -f",
+    Schema.Union([Schema.Boolean, HelmRelease]))),
+  helmTimeout: optional(described("Simulated seconds that Helm waits for a hook (default: 300)", Schema.Finite)),
   requirements: optional(described("Harm that must not occur, even for a moment",
     Schema.Array(Schema.Literals(requirementNames)))),
   expectations: optional(described("CEL expressions that are checked throughout", Schema.Array(Expectation))),

@@ -79,12 +79,16 @@ export interface Origin {
     readonly namespace: string | undefined
     readonly properties: string | undefined
     readonly allProperties: boolean
+    /** True if the paths declare releases of a GitOps tool, which a scenario does not follow. */
+    readonly hasReleases?: boolean
+    readonly helmTimeout?: number
+    readonly allow?: string | undefined
     readonly only: ReadonlyArray<string>
     readonly skip: ReadonlyArray<string>
   }
   readonly manifests: ReadonlyArray<Manifest>
   readonly cluster: ClusterDescription | undefined
-  readonly application: Objects
+  readonly application: Pick<Application, "helm" | "objects">
 }
 export interface Counterexample {
   readonly broken: { readonly id: string; readonly says: string }
@@ -126,7 +130,8 @@ const documentText = (
 }
 
 /** True if --set has the value of a Secret, or if the files beside a piped release must come before its hooks. */
-const needsObjects = ({ flags: { filename, set = [] }, manifests }: Origin): boolean =>
+const needsObjects = ({ flags: { filename, hasReleases = false, set = [] }, manifests }: Origin): boolean =>
+  hasReleases ||
   set.some((pair) => knownSecrets.mask(pair) !== pair) ||
   (filename.includes("-") && withPreexisting(manifests) !== manifests)
 
@@ -150,6 +155,9 @@ export const scenarioText = (
     ...(values.length > 0 && { values: values.map(fromHere) }),
     ...(set.length > 0 && { set }),
     release,
+    // Without the chart, the scenario holds what Helm sent.
+    helm: application.helm && (manifests.some(({ file }) => file !== nameOf("-")) || application.helm),
+    helmTimeout: application.helm && flags.helmTimeout !== 300 ? flags.helmTimeout : undefined,
     ...(requires.length > 0 && { requirements: requires }),
     properties: properties && fromHere(properties),
     ...(allProperties && { allProperties }),

@@ -4,7 +4,7 @@ import { followsFrom } from "#properties/application/accepted.ts"
 import type { Problem } from "#properties/application/problems.ts"
 import type { Counterexample } from "#properties/harness/application/counterexample.ts"
 import { stepText, timeText } from "#properties/harness/application/narration.ts"
-import { isUpgrade } from "#properties/harness/application/upgrade-steps.ts"
+import { isRollback, isUpgrade } from "#properties/harness/application/upgrade-steps.ts"
 import { plural } from "#properties/harness/counts.ts"
 import { sourceOf, type Sources } from "#properties/harness/modes/manifests/sources.ts"
 import { existingText } from "#properties/harness/modes/manifests/waivers.ts"
@@ -34,6 +34,10 @@ export const stepLines = (steps: ReadonlyArray<Step>, apply: string, oldApply?: 
   stepText({ type: "apply" }, oldApply ?? apply),
   ...steps.map((step, index) => {
     if (oldApply !== undefined && isUpgrade(step)) return stepText({ type: "apply", prune: true }, apply)
+    const release = /\bhelm upgrade --install (\S+) .*$/.exec(oldApply ?? "")
+    if (release !== null && isRollback(step)) {
+      return `${oldApply!.slice(0, release.index)}helm rollback ${release[1]} 1${/ -n \S+/.exec(release[0])?.[0] ?? ""}`
+    }
     return stepText(step, oldApply ?? apply, index + 1)
   })
 ]

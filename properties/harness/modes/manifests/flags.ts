@@ -25,6 +25,13 @@ export const manifestsFlags = {
   filename: filename("The manifests, a Helm chart or a kustomization"),
   config: text("A file with these flags, and waivers (default: plimsoll.yaml, if it exists)"),
   ...renderingFlags,
+  helmTimeout: defaulted(number("Simulated time for which Helm waits for a hook, in seconds", 1), 300),
+  source: list("URL=PATH or NAME=PATH: the local copy of a release's remote chart or repository (may be repeated)"),
+  environment: text("The environment of a helmfile (default: default)"),
+  allow: text(
+    "A list of downloads (of charts and bases) and commands (the repository's own, and its plugins), or none " +
+      "(default: only the bases of a kustomization that -f or -k names)"
+  ),
   from: list("The old version, from which to upgrade: as for -f, or a git revision of the same paths"),
   failOn: defaulted(choice("With --from: fail on all findings, or only on those that are new", ["all", "new"]), "all"),
   strict,

@@ -1,16 +1,17 @@
-/** Reads the version that --from names. */
-import { cpSync, existsSync, readdirSync } from "node:fs"
+/** Finds the files of the version that --from names. */
+import { existsSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { isDynamicPattern } from "tinyglobby"
-import { applyCommand } from "#properties/harness/application/apply-command.ts"
-import { prepare, type Prepared } from "#properties/harness/application/prepare.ts"
-import { readApplication } from "#properties/harness/modes/manifests/read-application.ts"
+import type { Prepared } from "#properties/harness/application/prepare.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type Checkout, withCheckout } from "#properties/harness/read/git-revision.ts"
-import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
-import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
-import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { inputPath } from "#properties/harness/read/manifests.ts"
+import { supplyDependencies } from "#properties/harness/read/manifests/dependencies.ts"
+import { type Allowed, allowedBy } from "#properties/harness/read/manifests/allowed.ts"
+import { contentsOf } from "#properties/harness/read/manifests/directory.ts"
 import { isStream, type Origin } from "#properties/harness/scenario/write.ts"
+
+type Flags = Origin["flags"]
 
 type Version = Prepared & Origin
 
@@ -19,66 +20,71 @@ export interface OldVersion extends Version {
   readonly apply: string
 }
 
+export interface OldPaths {
+  /** Replace those of the new version. Undefined if there is no old version to upgrade from. */
+  readonly flags: Partial<Flags> | undefined
+  /** Gives the name under which a path is shown. */
+  readonly named: Checkout["named"]
+  readonly notes: ReadonlyArray<string>
+  readonly undecided: ReadonlyArray<string>
+  /** Present for a git revision. */
+  readonly checkout?: Checkout
+}
+
 const isPresent = (path: string): boolean => existsSync(path) || isDynamicPattern(path)
 
-/** The cluster also has the capacity and the kinds that the new version needs. */
-const readBefore = async (current: Version, flags: Partial<Origin["flags"]>): Promise<Version> => {
-  const old = await readApplication({ ...current.flags, ...flags })
-  const later = current.application.objects as ReadonlyArray<ManifestObject>
-  // `prepare` adds no object that a later step applies, but the old version needs its platform from the start.
-  const supplied = old.application.objects.flatMap((object): ReadonlyArray<Manifest> => {
-    const subject = subjectOf(object)
-    if (old.sources.has(subject)) return []
-    const next = later.find((candidate) => subjectOf(candidate) === subject)
-    // The parameters of a class cannot change.
-    const first = object.kind === "StorageClass" && next ? next : (object as ManifestObject)
-    return [{ object: first, file: "the platform", line: 1, lineOf: () => 1 }]
-  })
-  const manifests = [...supplied, ...old.manifests]
-  const { application } = prepare(manifests, { namespace: old.flags.namespace, cluster: old.cluster, later })
-  return { ...old, manifests, application }
-}
+const chartsIn = (path: string): ReadonlyArray<string> =>
+  statSync(path, { throwIfNoEntry: false })?.isDirectory()
+    ? contentsOf(path).filter((part) => existsSync(join(part, "Chart.yaml")))
+    : []
 
-/** Few repositories hold the archives of a chart's dependencies. Returns a note if it uses the present ones. */
-const supplyDependencies = (chart: string, { pathOf }: Checkout): ReadonlyArray<string> => {
-  const [present, old] = [join(chart, "charts"), join(pathOf(chart), "charts")]
-  if (!existsSync(join(pathOf(chart), "Chart.yaml")) || !existsSync(present) || existsSync(old)) return []
-  if (readdirSync(present).length === 0) return []
-  cpSync(present, old, { recursive: true })
-  return [`the old version has no charts/, so it was rendered with the dependencies in ${present}`]
-}
-
-const readRevision = (revision: string, current: Version): Promise<OldVersion> => {
-  const { filename, values = [] } = current.flags
-  if (filename.some(isStream)) {
-    throw new BadInput({
-      message: `--from ${revision}: there is no such file, and a git revision needs -f with paths, not a pipe`
-    })
+const pathsAt = (
+  revision: string,
+  checkout: Checkout,
+  { filename, values = [] }: Flags,
+  allowed: Allowed
+): OldPaths => {
+  const { named, pathOf } = checkout
+  const absent = { flags: undefined, named, notes: [], undecided: [] }
+  const paths = filename.map(pathOf).filter(isPresent)
+  if (filename.every((path) => pathOf(path) === path)) {
+    throw new BadInput({ message: `--from ${revision}: git does not track ${filename.join(", ")}` })
   }
-  return withCheckout(revision, filename[0]!, async (checkout) => {
-    const { named, pathOf } = checkout
-    const paths = filename.map(pathOf).filter(isPresent)
-    if (paths.every((path) => filename.includes(path))) {
-      throw new BadInput({ message: `--from ${revision}: that revision does not have ${filename.join(", ")}` })
+  if (paths.every((path) => filename.includes(path))) {
+    return { ...absent, notes: [`${revision} does not have ${filename.join(", ")}, so there is no upgrade to check`] }
+  }
+  const undecided = filename
+    .map(inputPath)
+    .flatMap(chartsIn)
+    .flatMap((chart) => supplyDependencies(pathOf(chart), allowed, chart))
+  if (undecided.length > 0) {
+    return {
+      ...absent,
+      undecided: undecided.map((why) => named(`the upgrade from ${revision} was not checked: ${why}`))
     }
-    const notes = filename.flatMap((path) => supplyDependencies(path, checkout))
-    const old = await readBefore(current, { filename: paths, values: values.map(pathOf).filter(isPresent) })
-    const sources = new Map(
-      [...old.sources].map(([subject, manifest]) => [subject, { ...manifest, file: named(manifest.file) }])
-    )
-    return { ...old, sources, notes, apply: applyCommand(paths, old.flags, named) }
-  })
+  }
+  return { ...absent, checkout, flags: { filename: paths, values: values.map(pathOf).filter(isPresent) } }
 }
 
 /** One value that is no path is a git revision of the current version's paths. Rejects with BadInput. */
-export const readOldVersion = async (from: ReadonlyArray<string>, current: Version): Promise<OldVersion> => {
+export const withOldPaths = async <A>(
+  from: ReadonlyArray<string>,
+  flags: Flags,
+  read: (paths: OldPaths) => Promise<A>
+): Promise<A> => {
   const [first = "-", second] = from
   const isRevision = second === undefined && first !== "-" && !existsSync(first) && !/[*?]/.test(first)
-  if (isRevision) return readRevision(first, current)
-  const hasChart = from.some((path) => existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz"))
-  const old = await readBefore(current, {
-    filename: from,
-    ...(!hasChart && { values: [], set: [], release: undefined })
-  })
-  return { ...old, notes: [], apply: applyCommand(from, old.flags) }
+  if (!isRevision) {
+    const hasChart = from.some((path) => existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz"))
+    const own = { filename: from, ...(!hasChart && { values: [], set: [], release: undefined }) }
+    return read({ flags: own, named: (path) => path, notes: [], undecided: [] })
+  }
+  if (flags.filename.some(isStream)) {
+    throw new BadInput({
+      message: `--from ${first}: there is no such file, and a git revision needs -f with paths, not a pipe`
+    })
+  }
+  return withCheckout(first, flags.filename[0]!, (checkout) =>
+    read(pathsAt(first, checkout, flags, allowedBy(flags.allow)))
+  )
 }

@@ -5,18 +5,44 @@ import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { readManifestsSync } from "#properties/harness/read/manifests.ts"
 import { kustomizationIn } from "#properties/harness/read/manifests/kustomize.ts"
 import type { Origin } from "#properties/harness/scenario/write.ts"
+import type { ChartOptions } from "#properties/harness/read/manifests/helm.ts"
 
 export type InputFlags = Origin["flags"] & { readonly kustomize?: ReadonlyArray<string> }
 
-/** In the result, `flags.filename` also has the directories of -k. Rejects with BadInput. */
-export const readApplication = async ({ kustomize = [], ...given }: InputFlags): Promise<Prepared & Origin> => {
+export interface Input extends Omit<Origin, "application"> {
+  readonly notes: ReadonlyArray<string>
+}
+
+type Reader = (
+  paths: ReadonlyArray<string>,
+  onNote: (note: string) => void,
+  options: ChartOptions
+) => Origin["manifests"]
+
+/** In the result, `flags.filename` also has the directories of -k. Throws BadInput. */
+export const readInput = ({ kustomize = [], ...given }: InputFlags, read: Reader = readManifestsSync): Input => {
   const plain = kustomize.find((path) => kustomizationIn(path) === undefined)
   if (plain !== undefined)
     throw new BadInput({ message: `-k ${plain}: expected a directory with a kustomization.yaml` })
   const flags = { ...given, filename: [...given.filename, ...kustomize] }
   const notes: Array<string> = []
-  const manifests = readManifestsSync(flags.filename, (note) => notes.push(note), flags)
+  const manifests = read(flags.filename, (note) => notes.push(note), flags)
   const cluster = flags.cluster === undefined ? undefined : readClusterDescription(flags.cluster)
-  const prepared = prepare(manifests, { namespace: flags.namespace, cluster, hasControllers: "command" in flags })
-  return { ...prepared, flags, manifests, cluster, notes: [...notes, ...prepared.notes] }
+  return { flags, manifests, cluster, notes }
+}
+
+export const withInput = (prepared: Prepared, input: Input): Prepared & Origin => ({
+  ...prepared,
+  ...input,
+  notes: [...input.notes, ...prepared.notes]
+})
+
+/** Charts are rendered. Rejects with BadInput. */
+export const readApplication = async (given: InputFlags): Promise<Prepared & Origin> => {
+  const input = readInput(given)
+  const { cluster, flags, manifests } = input
+  return withInput(
+    prepare(manifests, { namespace: flags.namespace, cluster, hasControllers: "command" in flags }),
+    input
+  )
 }

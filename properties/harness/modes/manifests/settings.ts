@@ -56,6 +56,7 @@ export const settingsSchema = (): object => ({
 
 const flagValue = (key: string, value: FlagValue, directory: string): FlagValue => {
   const resolved = (text: string): string => {
+    if (key === "source") return text.replace(/(?<==)[^/].*$/, (path) => join(directory, path))
     // --from takes a path or a git revision.
     const isPath = pathFlags.includes(key) || (key === "from" && existsSync(join(directory, text)))
     return isPath && text !== "-" && !isAbsolute(text) ? join(directory, text) : text

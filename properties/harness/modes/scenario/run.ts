@@ -7,10 +7,11 @@ import type { Report } from "#properties/harness/report/report.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { readScenario } from "#properties/harness/scenario.ts"
 import { withStandIns } from "#properties/harness/application/secrets.ts"
+import { withHelm } from "#properties/harness/modes/scenario/with-helm.ts"
 
 export const runScenario = async (flags: ScenarioFlags, context: ModeContext): Promise<Report> => {
   const { isVerbose, out, progress } = context
-  const written = readScenario(flags.file!, flags)
+  const written = await withHelm((additions) => readScenario(flags.file!, { ...flags, ...additions }))
   const scenario = withStandIns(written, { keepsValues: flags.secretValues, files: written.modules })
   const played = await playScenario(scenario, {
     seed: flags.seed,

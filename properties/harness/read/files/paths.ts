@@ -1,6 +1,6 @@
 /** Expands the file arguments of a command: files, `-` for standard input, directories and glob patterns. */
 import { existsSync, realpathSync, statSync } from "node:fs"
-import { isAbsolute, join } from "node:path"
+import { isAbsolute, join, sep } from "node:path"
 import { globSync, isDynamicPattern } from "tinyglobby"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
@@ -52,3 +52,5 @@ export const findFiles = (args: ReadonlyArray<string>, inDirectory = "**"): Read
   }
   return [...files.values()]
 }
+
+export const isBelow = (path: string, directory: string): boolean => path.startsWith(join(directory, sep))

@@ -4,13 +4,11 @@ import { isDeepStrictEqual } from "node:util"
 import { locate } from "#model/kinds/catalogue.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { isMapping, type Located, parseDocuments } from "#properties/harness/read/files/documents.ts"
-import { findFiles } from "#properties/harness/read/files/paths.ts"
+import { findFiles, isBelow } from "#properties/harness/read/files/paths.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { isChart } from "#properties/harness/read/manifests/helm.ts"
 import { kustomizationIn, pathsUsedBy } from "#properties/harness/read/manifests/kustomize.ts"
 import { type Manifest, objectsIn } from "#properties/harness/read/manifests/manifest.ts"
-
-const isBelow = (path: string, directory: string): boolean => path.startsWith(directory + sep)
 
 /** The charts, the kustomizations that no other one includes, and the files that belong to neither. */
 export const contentsOf = (directory: string): ReadonlyArray<string> => {
@@ -36,6 +34,8 @@ export const contentsOf = (directory: string): ReadonlyArray<string> => {
 const isMeantAsManifest = ({ value }: Located): boolean => {
   if (!isMapping(value)) return false
   const { apiVersion, kind } = value
+  // SOPS may have encrypted the whole file, with its kind.
+  if (String(kind).startsWith("ENC[")) return false
   if (/^skaffold\/|^kustomize\.config\.k8s\.io\//.test(String(apiVersion))) return false
   if (locate(String(apiVersion), String(kind)) !== undefined) return true
   return (apiVersion ?? kind) !== undefined && ("metadata" in value || "items" in value)
@@ -50,7 +50,7 @@ export const manifestsIfAny = (path: string): ReadonlyArray<Manifest> | undefine
 }
 
 /** A file, a chart or a kustomization. */
-interface Part {
+export interface Part {
   readonly path: string
   readonly manifests: ReadonlyArray<Manifest>
 }

@@ -8,14 +8,23 @@ import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { type Manifest, objectsIn } from "#properties/harness/read/manifests/manifest.ts"
 import { outputOf } from "#properties/harness/read/manifests/renderer.ts"
 import { locatedIn } from "#properties/harness/read/manifests/template-lines.ts"
-import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
+import { KnownSecrets, knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { isSecretObject } from "#properties/harness/secrets/values.ts"
+import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
+import { RandomValues } from "#properties/harness/read/manifests/random-values.ts"
 
 export interface ChartOptions {
   readonly values?: ReadonlyArray<string> | undefined
   readonly set?: ReadonlyArray<string> | undefined
   readonly release?: string | undefined
   readonly namespace?: string | undefined
+}
+
+export interface RenderOptions extends ChartOptions {
+  /** Further flags of `helm template` (default: --include-crds). */
+  readonly flags?: ReadonlyArray<string>
+  /** A copy of the chart, which is rendered in its place. */
+  readonly copy?: string
 }
 
 /** That of `helm template`. */
@@ -29,28 +38,18 @@ const capabilities = (): ReadonlyArray<string> => {
   return ["--kube-version=1.36.3", `--api-versions=${kinds.map((kind) => `${apiVersionOf(kind)}/${kind.kind}`).join()}`]
 }
 
-const checksum = /(?<=: ["']?)[\da-f]{64}\b/g
-
-/**
- * Charts annotate pods with the checksums of random passwords. Those would change the pods' names and with them the run
- * of a seed, so each checksum that a second rendering lacks is replaced.
- */
-const withStableChecksums = (text: string, render: () => string | undefined): string => {
-  if (text.search(checksum) < 0) return text
-  const stable = new Set(render()?.match(checksum))
-  return text.replace(checksum, (found) => (stable.has(found) ? found : "f".repeat(found.length)))
-}
+const valuesOfSettings = (set: ReadonlyArray<string>): ReadonlyArray<string> =>
+  set.flatMap((pairs) => pairs.split(/(?<!\\),/)).map((pair) => pair.slice(pair.indexOf("=") + 1))
 
 /** Reports repeat the command line, so they must mask the values of --set that the chart puts into a Secret. */
-const maskSecretSettings = (set: ReadonlyArray<string>, manifests: ReadonlyArray<Manifest>): void => {
+export const maskSecretSettings = (set: ReadonlyArray<string>, manifests: ReadonlyArray<Manifest>): void => {
   const texts = manifests
     .filter(({ object }) => isSecretObject(object))
     .flatMap(({ object }) => [
       ...Object.values(object["stringData"] ?? {}).map(String),
       ...Object.values(object["data"] ?? {}).map((value) => Buffer.from(String(value), "base64").toString())
     ])
-  for (const pair of set.flatMap((pairs) => pairs.split(/(?<!\\),/))) {
-    const value = pair.slice(pair.indexOf("=") + 1)
+  for (const value of valuesOfSettings(set)) {
     if (
       !texts.some(
         (text) => text.includes(value.replace(/\\(.)/g, "$1")) || text === Buffer.from(value, "base64").toString()
@@ -61,28 +60,76 @@ const maskSecretSettings = (set: ReadonlyArray<string>, manifests: ReadonlyArray
   }
 }
 
-/** Each manifest names its template. Throws BadInput. */
-export const renderChart = (chart: string, options: ChartOptions): ReadonlyArray<Manifest> => {
-  const { namespace = "default", release = defaultRelease, set = [], values = [] } = options
-  const settings = [...values.map((file) => `--values=${file}`), ...set.map((pair) => `--set=${pair}`)]
-  const flags = ["--include-crds", `--namespace=${namespace}`, ...capabilities(), ...settings]
-  const render = (): string | undefined =>
-    outputOf("helm", ["template", ...flags, "--", release, resolve(chart)], chart)
-  const text = render()
-  if (text === undefined) {
-    throw new BadInput({
-      message: `${chart} is a Helm chart, and helm is not on the PATH; install it, or give -f the rendered manifests`
-    })
+/** The arguments with which every Helm command gets the release's namespace and values. */
+export const settingArguments = ({
+  namespace = "default",
+  set = [],
+  values = []
+}: ChartOptions): ReadonlyArray<string> => [
+  `--namespace=${namespace}`,
+  ...values.map((file) => `--values=${file}`),
+  ...set.map((pair) => `--set=${pair}`)
+]
+
+/** Helm's errors quote values. Nothing tells which of those from --set are secret, so all that could be are hidden. */
+export const withoutSettings = (message: string, { set = [] }: ChartOptions): string => {
+  const settings = new KnownSecrets()
+  for (const value of valuesOfSettings(set)) {
+    settings.add({ resource: "secrets", object: { stringData: { value: value.replace(/\\(.)/g, "$1") } } })
   }
-  const manifests = withStableChecksums(text, render)
-    .split(/^(?=---\r?\n# Source: )/m)
-    .flatMap((part) => {
-      // The path begins with the chart's name, which need not be that of its directory.
-      const template = join(chart, /^# Source: [^/\n]+\/(.+)/m.exec(part)?.[1] ?? "Chart.yaml")
-      return parseDocuments(part, `the output of ${template}`, "kubectl")
-        .flatMap((document) => objectsIn(locatedIn(template, document)))
-        .map((manifest) => ({ ...manifest, chart }))
-    })
-  maskSecretSettings(set, manifests)
-  return manifests
+  return settings.mask(message)
+}
+
+/** The manifests in Helm's output. Each names its template. Throws BadInput. */
+export const manifestsOfChart = (chart: string, text: string): ReadonlyArray<Manifest> =>
+  text.split(/^(?=---\r?\n# Source: )/m).flatMap((part) => {
+    // The path begins with the chart's name, which need not be that of its directory.
+    const template = join(chart, /^# Source: [^/\n]+\/(.+)/m.exec(part)?.[1] ?? "Chart.yaml")
+    return parseDocuments(part, `the output of ${template}`, "kubectl")
+      .flatMap((document) => objectsIn(locatedIn(template, document)))
+      .map((manifest) => ({ ...manifest, chart }))
+  })
+
+/** The output of `helm template`. Throws BadInput. */
+export const templateOutput = (chart: string, options: RenderOptions): string => {
+  const { flags = ["--include-crds"], release = defaultRelease } = options
+  const args = [
+    "template",
+    ...flags,
+    ...capabilities(),
+    ...settingArguments(options),
+    "--",
+    release,
+    resolve(options.copy ?? chart)
+  ]
+  let text: string | undefined
+  try {
+    text = outputOf("helm", args, chart)
+  } catch (error) {
+    throw error instanceof BadInput ? new BadInput({ message: withoutSettings(error.message, options) }) : error
+  }
+  if (text !== undefined) return text
+  throw new BadInput({
+    message: `${chart} is a Helm chart, and helm is not on the PATH; install it, or give -f the rendered manifests`
+  })
+}
+
+export const withoutRandomValues = (
+  manifests: ReadonlyArray<Manifest>,
+  random: RandomValues
+): ReadonlyArray<Manifest> => manifests.map((manifest) => ({ ...manifest, object: random.replaced(manifest.object) }))
+
+/** `random` learns which values are random. Throws BadInput. */
+export const renderChart = (
+  chart: string,
+  options: RenderOptions,
+  random = new RandomValues()
+): ReadonlyArray<Manifest> => {
+  const first = templateOutput(chart, options)
+  const second = templateOutput(chart, options)
+  const manifests = manifestsOfChart(chart, first)
+  const objectsOf = (all: ReadonlyArray<Manifest>): ReadonlyArray<ManifestObject> => all.map(({ object }) => object)
+  if (first !== second) random.learn(objectsOf(manifests), objectsOf(manifestsOfChart(chart, second)))
+  maskSecretSettings(options.set ?? [], manifests)
+  return withoutRandomValues(manifests, random)
 }

@@ -59,7 +59,7 @@ export const isPreexisting = (object: Annotated): boolean => annotationsOf(objec
 /** The annotations that give another object the same place in the order. */
 export const orderAnnotationsOf = (object: Annotated): Readonly<Record<string, string>> => {
   const isOrder = (key: string): boolean =>
-    [helmHook, argoHook, argoWave, preexistingKey].some((start) => key.startsWith(start))
+    [helmHook, argoHook, argoWave, preexistingKey, releaseKey].some((start) => key.startsWith(start))
   return Object.fromEntries(
     Object.entries(annotationsOf(object)).flatMap(([key, value]) => (isOrder(key) ? [[key, String(value)]] : []))
   )
@@ -80,3 +80,31 @@ export const isAlwaysRecreated = (object: Annotated): boolean =>
 /** True if the tool deletes and creates the object when a change of it is refused. */
 export const isForced = (object: Annotated): boolean =>
   hasSyncOption(object, "Force=true") || /^enabled$/i.test(String(annotationsOf(object)[fluxForceKey]))
+
+/** The annotation that gives an object of a GitOps repository its place in the order. */
+export const releaseKey = "plimsoll/release"
+
+export interface ReleaseOrder {
+  /** "HelmRelease shop/web". */
+  readonly name: string
+  /** The releases that must be deployed before. */
+  readonly after: ReadonlyArray<string>
+  /** True if its deployment ends only when its workloads are ready. */
+  readonly waits: boolean
+}
+
+export const releaseAnnotation = ({ after, name, waits }: ReleaseOrder): Readonly<Record<string, string>> => ({
+  [releaseKey]: [name, waits ? "waits" : "", ...after].join(",")
+})
+
+export const releaseOf = (object: Annotated): ReleaseOrder | undefined => {
+  const text = annotationsOf(object)[releaseKey]
+  if (typeof text !== "string") return undefined
+  const [name = "", waits, ...after] = text.split(",")
+  return { name, after, waits: waits === "waits" }
+}
+
+/** The annotation of the object that stands for a release that was not rendered: its namespaces, or "*". */
+export const unrenderedKey = "plimsoll/unrendered"
+
+export const unrenderedNamespaces = (object: Annotated): ReadonlyArray<string> => wordsOf(object, unrenderedKey)

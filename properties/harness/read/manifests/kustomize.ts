@@ -1,21 +1,33 @@
 /** Builds a kustomization with the user's kubectl or kustomize. */
-import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join, relative, resolve } from "node:path"
+import { existsSync, realpathSync, writeFileSync } from "node:fs"
+import { join, relative, resolve, sep } from "node:path"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { readDocuments } from "#properties/harness/read/files/decode.ts"
 import { childOf, type Located, parseDocuments } from "#properties/harness/read/files/documents.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
 import { type Manifest, objectsIn } from "#properties/harness/read/manifests/manifest.ts"
-import { outputOf } from "#properties/harness/read/manifests/renderer.ts"
+import { outputOf, withScratch } from "#properties/harness/read/manifests/renderer.ts"
 import { locatedIn } from "#properties/harness/read/manifests/template-lines.ts"
+import type { Allowed } from "#properties/harness/read/manifests/allowed.ts"
+import { isBelow } from "#properties/harness/read/files/paths.ts"
+import {
+  kustomizationIn,
+  kustomizationNames,
+  kustomizeNeeds
+} from "#properties/harness/read/manifests/kustomize-needs.ts"
 
-export const kustomizationNames: ReadonlyArray<string> = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
+export { kustomizationIn, kustomizationNames }
+
 const originKey = "config.kubernetes.io/origin"
 
-/** The path of the directory's kustomization file. */
-export const kustomizationIn = (directory: string): string | undefined =>
-  kustomizationNames.map((name) => join(directory, name)).find(existsSync)
+export interface BuildOptions {
+  /** Without it, bases may be fetched and charts may not. */
+  readonly allowed?: Allowed | undefined
+  /** The fields of a kustomization around the directory. Their paths are absolute. */
+  readonly overlay?: Readonly<Record<string, unknown>>
+  /** The repository, any of whose files the kustomization may read. Without it, only those below its directory. */
+  readonly root?: string
+}
 
 /** The absolute paths that the kustomization includes. A Component cannot be built alone, so it lists itself. */
 export const pathsUsedBy = (directory: string): ReadonlyArray<string> =>
@@ -25,13 +37,33 @@ export const pathsUsedBy = (directory: string): ReadonlyArray<string> =>
     return paths.map((path) => resolve(directory, String(path)))
   })
 
-const build = (directory: string): ReadonlyArray<Located> => {
-  const path = resolve(directory)
-  const text = outputOf("kubectl", ["kustomize", path], directory) ?? outputOf("kustomize", ["build", path], directory)
-  if (text !== undefined) return parseDocuments(text, `the output of ${directory}`, "kubectl")
+/** kustomize before 5.8.1 asks for Helm's version with a flag that Helm 4 lacks, and then accepts only Helm 3. */
+const helmScript = '#!/bin/sh\nif [ "$1" = version ]; then echo v3.0.0; else exec helm "$@"; fi\n'
+
+const build = (directory: string, flags: ReadonlyArray<string>, name = directory): ReadonlyArray<Located> => {
+  const args = [resolve(directory), ...flags]
+  const text = outputOf("kubectl", ["kustomize", ...args], name) ?? outputOf("kustomize", ["build", ...args], name)
+  if (text !== undefined) return parseDocuments(text, `the output of ${name}`, "kubectl")
   throw new BadInput({
-    message: `${directory} is a kustomization, and neither kubectl nor kustomize is on the PATH; install one`
+    message: `${name} is a kustomization, and neither kubectl nor kustomize is on the PATH; install one`
   })
+}
+
+/** The flags that the kustomization in `wrapper` needs. Throws BadInput if it needs more than is allowed. */
+const flagsFor = (wrapper: string, name: string, { allowed, root }: BuildOptions): ReadonlyArray<string> => {
+  const { commands, downloads, paths, usesHelm } = kustomizeNeeds(wrapper)
+  const refusal = (need: string, word: string): BadInput =>
+    new BadInput({ message: `${name} needs ${need}; --allow ${word} permits that` })
+  if (downloads.length > 0 && !(allowed?.downloads ?? !usesHelm)) throw refusal(downloads[0]!, "downloads")
+  const outside = root && [...paths].find((path) => !isBelow(realpathSync(path) + sep, realpathSync(root)))
+  const command = commands[0] ?? (outside && `${outside}, which is outside its repository`)
+  if (command && allowed?.commands !== true) throw refusal(command, "commands")
+  if (usesHelm) writeFileSync(join(wrapper, "helm"), helmScript, { mode: 0o700 })
+  return [
+    ...(root === undefined ? [] : ["--load-restrictor=LoadRestrictionsNone"]),
+    ...(usesHelm ? ["--enable-helm", `--helm-command=${join(wrapper, "helm")}`] : []),
+    ...(allowed?.commands === true ? ["--enable-alpha-plugins"] : [])
+  ]
 }
 
 /** Removes the annotation that names the object's file, relative to `wrapper`, and returns that file if it is local. */
@@ -48,31 +80,34 @@ const withoutOrigin = (document: Located, wrapper: string): { readonly value: un
   return isLocal ? { value, file: resolve(wrapper, path) } : { value }
 }
 
-/** Only a kustomization can ask for the origins of objects, so a temporary one includes the user's. */
-const buildWithOrigins = (directory: string): ReadonlyArray<Located> => {
-  const root = realpathSync(directory)
-  const wrapper = realpathSync(mkdtempSync(join(tmpdir(), "plimsoll-kustomize-")))
-  try {
-    const kustomization = { resources: [relative(wrapper, root)], buildMetadata: ["originAnnotations"] }
-    writeFileSync(join(wrapper, "kustomization.yaml"), JSON.stringify(kustomization))
-    return build(wrapper).map((document) => {
-      const { file, value } = withoutOrigin(document, wrapper)
-      const source = file === undefined ? kustomizationIn(directory)! : join(directory, relative(root, file))
-      return locatedIn(source, { ...document, value })
-    })
-  } finally {
-    rmSync(wrapper, { recursive: true, force: true })
-  }
+/** The fields of the kustomization in `wrapper`. kustomize takes only relative paths. */
+const wrapping = (wrapper: string, directory: string, { overlay = {} }: BuildOptions): object => {
+  const { components = [], resources = [directory] } = overlay as Partial<Record<string, ReadonlyArray<string>>>
+  const fromWrapper = (path: string): string => relative(wrapper, existsSync(path) ? realpathSync(path) : path)
+  return { ...overlay, resources: resources.map(fromWrapper), components: components.map(fromWrapper) }
 }
 
 /** Each manifest names the file that defines it before any patch. Throws BadInput. */
-export const buildKustomization = (directory: string): ReadonlyArray<Manifest> => {
-  let documents: ReadonlyArray<Located>
-  try {
-    documents = buildWithOrigins(directory)
-  } catch {
-    // An old kustomize has no origins. For any other cause, this build reports it without the temporary paths.
-    documents = build(directory).map((document) => locatedIn(kustomizationIn(directory)!, document))
-  }
-  return documents.flatMap(objectsIn).map((manifest) => ({ ...manifest, kustomization: directory }))
-}
+export const buildKustomization = (directory: string, options: BuildOptions = {}): ReadonlyArray<Manifest> =>
+  withScratch((scratch) => {
+    const wrapper = realpathSync(scratch)
+    const fields = wrapping(wrapper, directory, options)
+    const write = (more: object): void =>
+      writeFileSync(join(wrapper, "kustomization.yaml"), JSON.stringify({ ...fields, ...more }))
+    // Only a kustomization can ask for the origins of objects, so a temporary one includes the user's.
+    write({ buildMetadata: ["originAnnotations"] })
+    const flags = flagsFor(wrapper, directory, options)
+    const own = kustomizationIn(directory) ?? join(directory, "kustomization.yaml")
+    let documents: ReadonlyArray<Located>
+    try {
+      documents = build(wrapper, flags).map((document) => {
+        const { file, value } = withoutOrigin(document, wrapper)
+        return locatedIn(file ? join(directory, relative(realpathSync(directory), file)) : own, { ...document, value })
+      })
+    } catch {
+      // An old kustomize has no origins. For any other cause, this build reports it with few temporary paths.
+      write({})
+      documents = build(options.overlay ? wrapper : directory, flags, directory).map((one) => locatedIn(own, one))
+    }
+    return documents.flatMap(objectsIn).map((manifest) => ({ ...manifest, kustomization: directory }))
+  })

@@ -2,6 +2,7 @@
 import { badInputAt, childOf, isMapping, type Located, type Path } from "#properties/harness/read/files/documents.ts"
 import { asApplied, isRecreatedFrom, type ManifestObject } from "#properties/harness/read/manifests/exported.ts"
 import { isHook } from "#properties/harness/read/manifests/hooks.ts"
+import { withoutSops } from "#properties/harness/read/manifests/sops.ts"
 
 /** MaxGeneratedNameLength. */
 const generatedPrefix_max = 58
@@ -106,5 +107,5 @@ export const forApply = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<Mani
   const isRecreated = isRecreatedFrom(manifests.map(({ object }) => object))
   return manifests
     .filter(({ object }) => !isRecreated(object))
-    .map((one) => ({ ...one, object: asApplied(one.object) }))
+    .map((one) => ({ ...one, object: withoutSops(asApplied(one.object)) }))
 }

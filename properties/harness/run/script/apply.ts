@@ -11,31 +11,34 @@ import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import type { GivenObject, Resource } from "#model/kinds.ts"
 import { builtInKind, isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { isAccepted as isKnown } from "#properties/application/accepted.ts"
-import { hookOf, isAlwaysRecreated, isForced, isHook } from "#properties/harness/read/manifests/hooks.ts"
+import { hasSyncOption, hookOf, isAlwaysRecreated, isForced, isHook } from "#properties/harness/read/manifests/hooks.ts"
 import { prunedObjects } from "#properties/harness/run/script/prune.ts"
 import { decodedField, type Rejection, rejectionOf } from "#properties/harness/run/script/rejection.ts"
-import { type Action, type Ending, poll_ms, retried, type Stage, until } from "#properties/harness/run/script/stage.ts"
+import {
+  type Action,
+  type Applied,
+  type Ending,
+  poll_ms,
+  retried,
+  type Stage
+} from "#properties/harness/run/script/stage.ts"
 import { threeWayPatch } from "#properties/harness/run/script/three-way-patch.ts"
-import { comesFirst, healthOf, wavesOf } from "#properties/harness/run/script/waves.ts"
+import { comesFirst, type Wave, wavesOf } from "#properties/harness/run/script/waves.ts"
+import { awaitDeletion, awaitHealth, subjectOf } from "#properties/harness/run/script/awaiting.ts"
+import { inReleases } from "#properties/harness/run/script/releases.ts"
 
-export { isHook }
-
-export const subjectOf = ({
-  kind,
-  metadata: { name, namespace = "" }
-}: Pick<ScriptObject, "kind" | "metadata">): string => `${kind} ${namespace === "" ? "" : `${namespace}/`}${name}`
+export { isHook, subjectOf }
 
 /** A new definition, quota or ServiceAccount takes a moment to be effective. */
-const attempts_max = 5
-const mayPass = (error: ApiError): boolean => "status" in error && [403, 404].includes(error.status.code)
+export const attempts_max = 5
+export const mayPass = (error: ApiError): boolean => "status" in error && [403, 404].includes(error.status.code)
 
-export interface Applied {
-  /** False if the API server refused an object. */
-  readonly isAccepted: boolean
-  readonly warnings: ReadonlyArray<Warning>
-  /** How the step ends, if a hook or a wave kept the later objects from being applied. */
-  readonly stopped?: Ending
-}
+export const stopWarning = (subject: string): Warning => ({
+  id: "step.apply-stopped",
+  subject,
+  message: "the deployment stopped at its hook or wave, so the objects of later ones were not applied"
+})
+
 type OnWarning = (text: string) => void
 
 /** TotalAnnotationSizeLimitB. */
@@ -43,6 +46,7 @@ const annotations_max_bytes = 256 * 1024
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
 export const sizeWarnings = (object: ScriptObject): ReadonlyArray<Warning> => {
+  if (hasSyncOption(object, "ServerSideApply=true") || hasSyncOption(object, "Replace=true")) return []
   const { annotations } = object.metadata as { readonly annotations?: object }
   // Go escapes these characters.
   const copy = `${JSON.stringify(object).replace(/[<>&]/g, String.raw`\u0000`)}\n`
@@ -57,15 +61,8 @@ export const sizeWarnings = (object: ScriptObject): ReadonlyArray<Warning> => {
 }
 
 /** These act on later objects only once they are counted, or in the cache of every API server. */
-const takesEffectLater = /^(ResourceQuota|LimitRange|IngressClass|(Mutating|Validating)AdmissionPolicy(Binding)?)$/
-
-/** A fault or a drain can make a hook fail, and an operator then runs it again. */
-const hookRuns_max = 3
-
-const stoppedBy = (object: ScriptObject, cause: string): { readonly subject: string; readonly message: string } => ({
-  subject: subjectOf(object),
-  message: `${subjectOf(object)}: ${cause}, so ${hookOf(object)?.tool ?? "Argo CD"} does not go on with the deployment`
-})
+export const takesEffectLater =
+  /^(ResourceQuota|LimitRange|IngressClass|(Mutating|Validating)AdmissionPolicy(Binding)?)$/
 
 export class Applier {
   readonly #applied = new Map<string, ScriptObject>()
@@ -74,11 +71,15 @@ export class Applier {
 
   /** Applies the objects, and journals those that are refused. The first call installs, and later ones upgrade. */
   apply(objects: ReadonlyArray<ScriptObject>, stage: Stage): Action<Applied> {
-    this.#definitions.unshift(...objects.filter(isDefinition))
+    this.define(objects)
     // A step of a real controller's trial must not wait.
     if (stage.script.isLive === true) return this.#all(objects, stage)
-    const waves = wavesOf(objects, this.#isInstalled ? "upgrade" : "install")
+    const operation = this.#isInstalled ? "upgrade" : "install"
     this.#isInstalled ||= !objects.every(comesFirst)
+    return inReleases(objects, (own) => this.#inWaves(wavesOf(own, operation), stage))
+  }
+
+  #inWaves(waves: ReadonlyArray<Wave>, stage: Stage): Action<Applied> {
     return Effect.gen({ self: this }, function* () {
       const warnings: Array<Warning> = []
       for (const { applied, awaited, deleted } of waves) {
@@ -91,11 +92,10 @@ export class Applier {
         warnings.push(...result.warnings)
         if (!result.isAccepted) return { isAccepted: false, warnings }
         for (const object of awaited) {
-          const stopped = yield* this.#await(object, stage)
+          const rerun = Effect.andThen(this.#delete([object], stage), this.#all([object], stage))
+          const stopped = yield* awaitHealth(object, stage, rerun)
           if (stopped === undefined) continue
-          const message = "the deployment stopped at its hook or wave, so the objects of later ones were not applied"
-          warnings.push({ id: "step.apply-stopped", subject: subjectOf(object), message })
-          return { isAccepted: true, warnings, stopped }
+          return { isAccepted: true, warnings: [...warnings, stopWarning(subjectOf(object))], stopped }
         }
       }
       return { isAccepted: true, warnings }
@@ -116,45 +116,20 @@ export class Applier {
     })
   }
 
-  /** Returns an ending unless the object becomes healthy. The application's properties explain one that is stuck. */
-  #await(object: ScriptObject, stage: Stage): Action<Ending | undefined> {
-    const { script, state, world } = stage
-    const isUndisturbed = (): boolean => world.faultsInForce.length === 0 && state.steps.size === 1
-    return Effect.gen({ self: this }, function* () {
-      for (let run = 1; ; run++) {
-        if (!(yield* until(() => healthOf(object, stage) !== "progressing", script.deadline_ms))) {
-          const stopped = stoppedBy(object, isHook(object) ? "the hook has not ended" : "its wave is not healthy")
-          return { outcome: "unsettled", ...stopped, unexercised: stopped.message } as const
-        }
-        if (healthOf(object, stage) === "healthy") return undefined
-        if (run === hookRuns_max || state.steps.has("0"))
-          return { outcome: "failed", ...stoppedBy(object, "it failed") } as const
-        yield* until(isUndisturbed, script.deadline_ms)
-        yield* this.#delete([object], stage)
-        yield* this.#all([object], stage)
-      }
-    })
+  /** Lets later calls apply objects of the kinds that these objects define. */
+  define(objects: ReadonlyArray<ScriptObject>): void {
+    this.#definitions.unshift(...objects.filter(isDefinition))
   }
 
   /** Deletes those of the hooks that were applied. Returns an ending if one does not go away. */
-  #delete(hooks: ReadonlyArray<ScriptObject>, { script, world }: Stage): Action<Ending | undefined> {
+  #delete(hooks: ReadonlyArray<ScriptObject>, stage: Stage): Action<Ending | undefined> {
     return Effect.gen({ self: this }, function* () {
       for (const hook of hooks) {
         const { name, namespace = "" } = hook.metadata
         const resource = locate(hook.apiVersion, hook.kind, this.#definitions)?.resource as Resource
         if (!this.#applied.delete(`${resource}/${namespace}/${name}`)) continue
-        const client = yield* Client
-        const remains = retried(client.delete(resource, namespace, name, { propagationPolicy: "Background" })).pipe(
-          Effect.andThen(retried(client.get(resource, namespace, name))),
-          Effect.as(true),
-          Effect.catchTag("NotFound", () => Effect.succeed(false))
-        )
-        const deadline_ms = world.now_ms + script.deadline_ms
-        while (yield* remains) {
-          if (world.now_ms > deadline_ms)
-            return { outcome: "failed", ...stoppedBy(hook, "the hook's deletion does not finish") } as const
-          yield* Effect.sleep(poll_ms)
-        }
+        const stopped = yield* awaitDeletion(resource, hook, stage)
+        if (stopped !== undefined) return stopped
       }
       return undefined
     })

@@ -10,7 +10,9 @@ export interface Rejection {
 /** Kubernetes gives the field of a decoding error or warning only in its text. */
 export const decodedField = (text: string): { readonly field?: string } => {
   const match = /unknown field "([^"]+)"|Go struct field (?:[A-Z]\w*)?\.?(\S+)|^((?:spec|metadata)\.\S+): /.exec(text)
-  return match === null ? {} : { field: match[1] ?? match[2] ?? match[3]! }
+  if (match !== null) return { field: match[1] ?? match[2] ?? match[3]! }
+  const [, applied] = /typed patch object \([^)]*\): (?:errors:\s+)?\.(\S+): /.exec(text) ?? []
+  return applied === undefined ? {} : { field: applied }
 }
 
 /** The rejection of a patch quotes the whole patched object, or a part of the patch. */

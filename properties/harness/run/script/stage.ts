@@ -4,13 +4,30 @@ import type { Client } from "#impl/client.ts"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"
 import type { World } from "#impl/sim/world.ts"
 import type { EventOf } from "#model/events.ts"
-import type { Script } from "#model/events/steps.ts"
+import type { Script, Warning } from "#model/events/steps.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import type { Topology } from "#properties/harness/generators/run-input.ts"
 
 export type Action<A = void> = Effect.Effect<A, ApiError, Client>
 
 export type Ending = Omit<Extract<EventOf<"step">, { readonly type: "step.ended" }>, "type">
+
+export interface Applied {
+  /** False if the API server refused an object. */
+  readonly isAccepted: boolean
+  readonly warnings: ReadonlyArray<Warning>
+  /** How the step ends, if a hook or a wave kept the later objects from being applied. */
+  readonly stopped?: Ending
+}
+
+export const isComplete = ({ isAccepted, stopped }: Applied): boolean => isAccepted && stopped === undefined
+
+/** The result of several parts of one deployment. */
+export const combined = (parts: ReadonlyArray<Applied>): Applied => {
+  const stopped = parts.find((part) => part.stopped !== undefined)?.stopped
+  const warnings = parts.flatMap((part) => part.warnings)
+  return { isAccepted: parts.every((part) => part.isAccepted), warnings, ...stopped && { stopped } }
+}
 
 export interface Stage {
   readonly world: World

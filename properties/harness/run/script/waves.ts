@@ -9,7 +9,7 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
 import { missingReplicas, unfinishedRollouts } from "#properties/application/problems.ts"
 import { groupBy } from "#properties/group-by.ts"
-import { hookOf, isHook, isPreexisting, waveOf } from "#properties/harness/read/manifests/hooks.ts"
+import { hookOf, isHook, isPreexisting, releaseOf, waveOf } from "#properties/harness/read/manifests/hooks.ts"
 import type { Stage } from "#properties/harness/run/script/stage.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
@@ -52,16 +52,19 @@ const argoWaves = (objects: Objects, isFollowed: boolean): ReadonlyArray<Wave> =
       awaited: isFollowed || index < all.length - 1 ? applied : applied.filter(isHook)
     }))
 
-/** Without hooks and waves, the objects keep their order. Helm runs without --wait. */
+/** Without hooks and waves, the objects keep their order. Only a release that others depend on is awaited. */
 export const wavesOf = (objects: Objects, operation: "install" | "upgrade"): ReadonlyArray<Wave> => {
-  if (!objects.some((object) => isHook(object) || waveOf(object) !== 0)) return [{ ...emptyWave, applied: objects }]
+  const waits = objects.some((object) => !comesFirst(object) && releaseOf(object)?.waits)
+  if (!waits && !objects.some((object) => isHook(object) || waveOf(object) !== 0)) {
+    return [{ ...emptyWave, applied: objects }]
+  }
   const rest = objects.filter((object) => !comesFirst(object))
   const at = (event: string): Objects => rest.filter((object) => (hookOf(object)?.events ?? ["Sync"]).includes(event))
   return [
     { ...emptyWave, applied: objects.filter(comesFirst) },
     ...helmWaves(at(`pre-${operation}`)),
     ...argoWaves(at("PreSync"), true),
-    ...argoWaves(at("Sync"), at("PostSync").length > 0),
+    ...argoWaves(at("Sync"), waits || at("PostSync").length > 0),
     ...helmWaves(at(`post-${operation}`)),
     ...argoWaves(at("PostSync"), true),
     cleanupOf(rest.filter((object) => hookOf(object)?.tool === "Argo CD"))

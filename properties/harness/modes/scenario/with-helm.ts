@@ -1,0 +1,24 @@
+/** Lets the user's Helm deploy the chart of a scenario that asks for it. */
+import { prepare } from "#properties/harness/application/prepare.ts"
+import { ChartRenderer, chartVersion, installed } from "#properties/harness/modes/manifests/helm/chart-input.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { RandomValues } from "#properties/harness/read/manifests/random-values.ts"
+import type { Additions, Scenario } from "#properties/harness/scenario.ts"
+
+/** `read` must pass its argument on to the scenario's reader. Rejects with BadInput. */
+export const withHelm = async (read: (additions: Pick<Additions, "renderer">) => Scenario): Promise<Scenario> => {
+  const random = new RandomValues()
+  let renderer: ChartRenderer | undefined
+  const scenario = read({ renderer: (options) => (renderer = new ChartRenderer(options, random)).render })
+  if (scenario.forHelm === undefined || renderer === undefined) return scenario
+  const [chart, second] = renderer.charts
+  if (chart === undefined || second !== undefined) {
+    throw new BadInput({ message: `${scenario.file}: helm: true needs exactly one chart among the manifests` })
+  }
+  const { manifests, options, timeout_ms } = scenario.forHelm
+  const version = chartVersion(chart, scenario.chart, manifests, (given, { later = [] }) =>
+    prepare(given, { ...options, later: [...later, ...(options.later ?? [])] })
+  )
+  const { prepared } = await installed(version, undefined, renderer, { random, timeout_ms })
+  return { ...scenario, ...prepared, notes: scenario.notes }
+}

@@ -1,0 +1,21 @@
+/** Parses --allow, which lets the reading of a repository do more than read its files. */
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+
+export interface Allowed {
+  /** Charts and kustomize bases may be fetched. */
+  readonly downloads: boolean
+  /** The repository's own commands, plugins and post-renderers may run, and may read its secrets. */
+  readonly commands: boolean
+}
+
+const words = ["downloads", "commands", "none"]
+
+/** Throws BadInput. */
+export const allowedBy = (list = "none"): Allowed => {
+  const given = list.split(",").map((word) => word.trim())
+  const unknown = given.find((word) => !words.includes(word))
+  if (unknown !== undefined) {
+    throw new BadInput({ message: `--allow: unknown value "${unknown}"; expected ${words.join(", ")}` })
+  }
+  return { downloads: given.includes("downloads"), commands: given.includes("commands") }
+}
