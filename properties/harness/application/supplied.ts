@@ -61,6 +61,25 @@ const placeholder = (
   return { apiVersion: "v1", kind, metadata: { ...metadata, annotations }, ...bodyOf(kind, keys) }
 }
 
+/** The volumes that claims name and the manifests lack, as far as something else supplies them. */
+const namedVolumes = (all: Objects, isSupplied: (name: string) => boolean): ReadonlyArray<ManifestObject> =>
+  all.flatMap((claim) => {
+    const { accessModes, resources, storageClassName, volumeMode, volumeName: name } = Object(claim["spec"])
+    if (claim.kind !== "PersistentVolumeClaim" || typeof name !== "string" || name === "" || !isSupplied(name))
+      return []
+    if (all.some((object) => subjectOf(object) === `PersistentVolume ${name}`)) return []
+    const capacity = resources?.requests
+    const spec = {
+      accessModes,
+      capacity,
+      storageClassName: storageClassName ?? "standard",
+      volumeMode,
+      hostPath: { path: "/data" }
+    }
+    const metadata = { name, annotations: { [preexistingKey]: "true" } }
+    return { apiVersion: "v1", kind: "PersistentVolume", metadata, spec: JSON.parse(JSON.stringify(spec)) }
+  })
+
 /** The custom objects, by the subject of each Secret and ConfigMap that they declare. */
 export const declaredIn = (
   all: Objects,
@@ -108,7 +127,8 @@ export const suppliedFor = (
   const definedFirst = new Set(first.map(subjectOf))
   const defined = new Set(all.map(subjectOf))
   const declared = declaredIn(all, cluster)
-  const objects: Array<ManifestObject> = []
+  const isProvided = (name: string): boolean => cluster.provides?.includes(`PersistentVolume/${name}`) === true
+  const objects = [...namedVolumes(all, (name) => isProvided(name) || maySupply({ name }))]
   const providers = new Map<string, string>()
   const notes: Array<string> = []
   const warnings: Array<Warning> = []
