@@ -62,7 +62,9 @@ export const manifests: Mode = mode({
   flags: manifestsFlags,
   ignores: ["examples"],
   run: async (flags, context) =>
-    (await import("#properties/harness/modes/manifests/run.ts")).checkManifests(flags, context)
+    flags.varyValues
+      ? (await import("#properties/harness/modes/manifests/values/run.ts")).checkValues(flags, context)
+      : (await import("#properties/harness/modes/manifests/run.ts")).checkManifests(flags, context)
 })
 
 export const controller: Mode = mode({

@@ -34,6 +34,7 @@ export const manifestsFlags = {
   ),
   from: list("The old version, from which to upgrade: as for -f, or a git revision of the same paths"),
   failOn: defaulted(choice("With --from: fail on all findings, or only on those that are new", ["all", "new"]), "all"),
+  varyValues: toggle("Check the chart under generated values instead; --runs counts them (default: 300)"),
   strict,
   suggest: toggle("Search for the smallest edit that fixes each finding; no file is changed"),
   suggestSeconds: defaulted(number("Total time for --suggest, in seconds", 0), 120),

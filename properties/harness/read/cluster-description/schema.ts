@@ -37,7 +37,8 @@ export const NodeGroup = Schema.Struct({
 export type NodeGroup = typeof NodeGroup.Type
 
 const providedKinds =
-  ["Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim", "PersistentVolume", "PriorityClass", "RuntimeClass"]
+  ["Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim", "PersistentVolume",
+    "PriorityClass", "RuntimeClass"]
 const Provided = Schema.String.check(Schema.isPattern(new RegExp(`^(?:${providedKinds.join("|")})/[^/]+$`, "u"),
   { expected: `KIND/NAME with one of the kinds ${providedKinds.join(", ")}` }))
 

@@ -90,10 +90,9 @@ export const manifestsOfChart = (chart: string, text: string): ReadonlyArray<Man
       .map((manifest) => ({ ...manifest, chart }))
   })
 
-/** The output of `helm template`. Throws BadInput. */
-export const templateOutput = (chart: string, options: RenderOptions): string => {
+export const templateArguments = (chart: string, options: RenderOptions): ReadonlyArray<string> => {
   const { flags = ["--include-crds"], release = defaultRelease } = options
-  const args = [
+  return [
     "template",
     ...flags,
     ...capabilities(),
@@ -102,9 +101,13 @@ export const templateOutput = (chart: string, options: RenderOptions): string =>
     release,
     resolve(options.copy ?? chart)
   ]
+}
+
+/** The output of `helm template`. Throws BadInput. */
+const templateOutput = (chart: string, options: RenderOptions): string => {
   let text: string | undefined
   try {
-    text = outputOf("helm", args, chart)
+    text = outputOf("helm", templateArguments(chart, options), chart)
   } catch (error) {
     throw error instanceof BadInput ? new BadInput({ message: withoutSettings(error.message, options) }) : error
   }

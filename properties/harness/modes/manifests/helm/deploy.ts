@@ -2,7 +2,7 @@
  * Lets Helm install, upgrade and roll back a chart, and gives the versions what it sent. `helm template` comes first,
  * because the cluster must have room for the release and the objects that it expects.
  */
-import { join, resolve } from "node:path"
+import { relative, resolve, sep } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { Effect } from "effect"
 import type { HelmCommand } from "#model/events/helm.ts"
@@ -94,10 +94,8 @@ const learned = (
     return withoutRandomValues(rendered, random)
   }
   if (first?.release === undefined) return known
-  const kept = manifests.filter(
-    (manifest) =>
-      manifest.chart === undefined || !/[\\/]templates[\\/]/.test(manifest.file.slice(join(chart, ".").length - 1))
-  )
+  const isTemplate = ({ file }: Manifest): boolean => relative(chart, file).split(sep).includes("templates")
+  const kept = manifests.filter((manifest) => manifest.chart === undefined || !isTemplate(manifest))
   const own = renderedIn(first)
   const identityOf = ({ object }: Manifest): string => `${object.kind} ${object.metadata.name}`
   const identities = new Set(own.map(identityOf))

@@ -129,11 +129,15 @@ export class Recorder {
   }
 
   #watch(userAgent: string, request: Request, onMail: OnMail): ReturnType<Backend["send"]> {
-    const sent = this.#cluster.send(userAgent, request, onMail)
+    const hook = this.#running
+    const isOfHook = hook?.write.resource === request.resource
+    // Minutes pass at once, so Helm could miss the end of a hook that its time to live then deletes.
+    const sent = this.#cluster.send(userAgent, request, (mail) => {
+      if (!isOfHook || mail === "closed" || mail.type !== "DELETED") onMail(mail)
+    })
     // The initial events follow the answer.
     this.#cluster.pass(effective_ms)
-    const hook = this.#running
-    if (hook?.write.resource !== request.resource) return sent
+    if (!isOfHook) return sent
     this.#running = undefined
     if (!this.#waitFor(hook, hasEnded)) {
       const object = asFailed(this.#live(hook)!)

@@ -1,0 +1,152 @@
+/** Turns the search of --vary-values into its report. */
+import { applicationProperties } from "#properties/application.ts"
+import { count, plural } from "#properties/harness/counts.ts"
+import type { ManifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
+import { readSettings } from "#properties/harness/modes/manifests/settings.ts"
+import type { ChartKeys } from "#properties/harness/modes/manifests/values/chart-keys.ts"
+import { valueClaims } from "#properties/harness/modes/manifests/values/problems.ts"
+import type { Found, Search } from "#properties/harness/modes/manifests/values/search.ts"
+import { flagsText, keyText } from "#properties/harness/modes/manifests/values/setting.ts"
+import type { Template } from "#properties/harness/modes/manifests/values/templates.ts"
+import { existingText } from "#properties/harness/modes/manifests/waivers.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { defaultRelease } from "#properties/harness/read/manifests/helm.ts"
+import { addedCases, claimsOf } from "#properties/harness/report/claims.ts"
+import {
+  campaignCase,
+  type Claim,
+  type Finding,
+  findingOf,
+  listed,
+  type Report,
+  type Warning
+} from "#properties/harness/report/report.ts"
+import { limited } from "#properties/harness/report/summary.ts"
+import { duration } from "#properties/harness/report/terminal.ts"
+import { shellWord } from "#properties/harness/shell-word.ts"
+import { refOfText } from "#properties/object-ref.ts"
+
+export interface Searched {
+  readonly chart: string
+  readonly keys: ChartKeys
+  readonly search: Search
+  readonly changed: ReadonlyArray<Template>
+  /** With an old version: the problems that it has too. */
+  readonly existing: ReadonlySet<Found> | undefined
+  readonly flags: ManifestsFlags
+  readonly wall_ms: number
+}
+
+const idleKeys_max = 12
+
+/** The user's own --set may hold secrets, so it is left out. */
+const commandOf = ({ smallest }: Found, { chart, flags }: Searched): string => {
+  const { namespace, release = defaultRelease, set, values } = flags
+  const words = [
+    "helm",
+    "template",
+    release,
+    chart,
+    ...(namespace ? ["-n", namespace] : []),
+    ...values.flatMap((file) => ["--values", file])
+  ]
+  return [...words.map(shellWord), flagsText(smallest), set.length > 0 ? "# and your --set" : ""]
+    .filter(Boolean)
+    .join(" ")
+}
+
+const valuesText = ({ smallest }: Found): string => (smallest.length === 0 ? "the defaults" : flagsText(smallest))
+
+const findingFor = (found: Found, searched: Searched): Finding => {
+  const { field, id, message, simulated, source, subject } = found.problem
+  const { config, failOn } = searched.flags
+  const says = simulated ?? valueClaims[id as keyof typeof valueClaims] ?? "the rendered objects cause no such warning"
+  const objects = subject === undefined ? [] : [refOfText(subject)]
+  const kind = simulated === undefined ? "safety" : "liveness"
+  const isExisting = searched.existing?.has(found)
+  const waivers = config === undefined ? [] : readSettings(config).waivers
+  const waiver = waivers.find(({ object, property }) => property === id && object === subject)?.reason
+  const command = commandOf(found, searched)
+  return {
+    ...findingOf({ id, kind, says, invariants: [], objects, expected: says, found: message, message }),
+    field,
+    source,
+    isExisting,
+    waiver: waiver ?? (isExisting === true && failOn === "new" ? existingText : undefined),
+    details: [
+      ["Values", valuesText(found)],
+      ...listed("New", isExisting === undefined ? [] : [isExisting ? `no, ${existingText}` : "yes"])
+    ],
+    steps: [id === "values.renders" ? command : command.replace(/(?= # |$)/, " | npx plimsoll check -f -")]
+  }
+}
+
+const warningFor = (found: Found): Warning => ({
+  id: found.problem.id,
+  source: found.problem.source,
+  message: `with ${valuesText(found)}: ${found.problem.message}`
+})
+
+const claimsIn = ({ search }: Searched): ReadonlyArray<Claim> => {
+  const { discarded, rendered, tried } = search.counts
+  const premises = {
+    "values.renders": tried - discarded,
+    "values.accepted": search.validation.objects,
+    "values.complete": rendered
+  }
+  const own = Object.entries(valueClaims).map(([id, says]): Claim => ({
+    id,
+    says,
+    kind: "always",
+    isRequested: false,
+    premises: premises[id as keyof typeof premises],
+    exempted: {}
+  }))
+  return [
+    ...own,
+    ...claimsOf(applicationProperties({}), addedCases(search.outcomes.map(({ cases }) => cases)), new Set())
+  ]
+}
+
+export const valuesReport = (searched: Searched, { isVerbose, signal }: ModeContext): Report => {
+  const { changed, chart, flags, keys, search, wall_ms } = searched
+  const { counts, effects, outcomes } = search
+  const all = [...search.found.values()]
+  const fails = (found: Found): boolean => found.isViolation || flags.strict
+  const idle = [...effects.idle]
+    .filter(({ isDeclared, path }) => isDeclared && !keys.templates.notes.includes(`.Values.${path.join(".")}`))
+    .map(({ path }) => keyText(path))
+    .toSorted()
+  const tried = `${count(counts.tried)} (seed ${flags.seed}) in ${duration(wall_ms)}`
+  const results = `${count(counts.rendered)} rendered, ${count(counts.discarded)} refused by the chart`
+  const varied = `${count(keys.keys.length)} with values to try, ${count(effects.compared)} tried alone`
+  return {
+    claims: claimsIn(searched),
+    findings: all.filter(fails).map((found) => findingFor(found, searched)),
+    warnings: all.filter((found) => !fails(found)).map(warningFor),
+    undecided: signal.aborted ? ["the search was interrupted"] : [],
+    notChecked: ["disruptions, faults and upgrades, which check -f runs without --vary-values"],
+    facts: [
+      ["Keys", `${varied}; ${plural(keys.tests.length, "file")} of test values`],
+      ...listed("Changed", changed.length === 0 ? [] : [changed.map(({ file }) => file).join(", ")]),
+      ["Combinations", `${tried}: ${results}, ${plural(outcomes.length, "deployment")} simulated`],
+      ...listed("No effect", limited(idle, idleKeys_max, isVerbose))
+    ],
+    statistics: { runs: counts.tried },
+    seed: flags.seed,
+    input: `${chart}/Chart.yaml`,
+    junit: { suite: `plimsoll check -f --vary-values --seed ${flags.seed}`, conclusive: campaignCase },
+    json: () => ({
+      seed: flags.seed,
+      combinations: counts,
+      simulated: outcomes.length,
+      withoutEffect: idle,
+      findings: all.map(({ isViolation, problem: { id, message }, smallest }) => ({
+        id,
+        message,
+        isViolation,
+        values: flagsText(smallest)
+      }))
+    })
+  }
+}
