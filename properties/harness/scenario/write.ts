@@ -82,7 +82,6 @@ export interface Origin {
     /** True if the paths declare releases of a GitOps tool, which a scenario does not follow. */
     readonly hasReleases?: boolean
     readonly helmTimeout?: number
-    readonly allow?: string | undefined
     readonly only: ReadonlyArray<string>
     readonly skip: ReadonlyArray<string>
   }

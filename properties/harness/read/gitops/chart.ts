@@ -11,6 +11,7 @@ import { isChart, renderChart } from "#properties/harness/read/manifests/helm.ts
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
 import { withScratch } from "#properties/harness/read/manifests/renderer.ts"
 import { buildKustomization } from "#properties/harness/read/manifests/kustomize.ts"
+import { offlineFlags } from "#properties/harness/read/manifests/remote-schema.ts"
 
 export interface ChartRelease {
   readonly release: string
@@ -67,6 +68,7 @@ export const renderLocalChart = (chart: string, given: ChartRelease, context: Co
       const [problem] = supplyDependencies(copy, context.allowed ?? allowedBy(), undefined, chart)
       if (problem !== undefined) throw new BadInput({ message: problem })
     }
+    if (context.allowed?.downloads !== true) flags.push(...offlineFlags(copy))
     return inNamespace(renderChart(chart, { release, namespace, values, flags, copy }), namespace)
   })
 

@@ -12,12 +12,16 @@ import { KnownSecrets, knownSecrets } from "#properties/harness/secrets/known-se
 import { isSecretObject } from "#properties/harness/secrets/values.ts"
 import type { ManifestObject } from "#properties/harness/read/manifests/exported.ts"
 import { RandomValues } from "#properties/harness/read/manifests/random-values.ts"
+import { offlineFlags } from "#properties/harness/read/manifests/remote-schema.ts"
+import { allowedBy } from "#properties/harness/read/manifests/allowed.ts"
 
 export interface ChartOptions {
   readonly values?: ReadonlyArray<string> | undefined
   readonly set?: ReadonlyArray<string> | undefined
   readonly release?: string | undefined
   readonly namespace?: string | undefined
+  /** The value of --allow. Without it, Helm may fetch the schema of a chart that the user names. */
+  readonly allow?: string | undefined
 }
 
 export interface RenderOptions extends ChartOptions {
@@ -61,15 +65,15 @@ export const maskSecretSettings = (set: ReadonlyArray<string>, manifests: Readon
 }
 
 /** The arguments with which every Helm command gets the release's namespace and values. */
-export const settingArguments = ({
-  namespace = "default",
-  set = [],
-  values = []
-}: ChartOptions): ReadonlyArray<string> => [
-  `--namespace=${namespace}`,
-  ...values.map((file) => `--values=${file}`),
-  ...set.map((pair) => `--set=${pair}`)
-]
+export const settingArguments = (chart: string, options: ChartOptions): ReadonlyArray<string> => {
+  const { allow = "downloads", namespace = "default", set = [], values = [] } = options
+  return [
+    `--namespace=${namespace}`,
+    ...values.map((file) => `--values=${file}`),
+    ...set.map((pair) => `--set=${pair}`),
+    ...(allowedBy(allow).downloads ? [] : offlineFlags(chart))
+  ]
+}
 
 /** Helm's errors quote values. Nothing tells which of those from --set are secret, so all that could be are hidden. */
 export const withoutSettings = (message: string, { set = [] }: ChartOptions): string => {
@@ -96,7 +100,7 @@ export const templateArguments = (chart: string, options: RenderOptions): Readon
     "template",
     ...flags,
     ...capabilities(),
-    ...settingArguments(options),
+    ...settingArguments(chart, options),
     "--",
     release,
     resolve(options.copy ?? chart)

@@ -30,6 +30,10 @@ export const withScratch = <A>(work: (directory: string) => A): A => {
   }
 }
 
+/** Helm and helmfile log what they do before they say what failed. */
+const withoutLog = (stderr: string): string =>
+  stderr.replace(/^(?:level=(?:INFO|WARN)|walk\.go:|WARNING: Kubernetes).*\n/gm, "").trim()
+
 /** Returns the program's output, or undefined if it is not on the PATH. `path` is what it renders. Throws BadInput. */
 export const outputOf = (
   program: string,
@@ -49,7 +53,7 @@ export const outputOf = (
   )
   if (error === undefined && status === 0) return stdout
   const failure = (cause: string): BadInput => new BadInput({ message: `${program} cannot render ${path}: ${cause}` })
-  if (error === undefined) throw failure(stderr.trim() || `it ended with ${signal ?? `exit code ${status}`}`)
+  if (error === undefined) throw failure(withoutLog(stderr) || `it ended with ${signal ?? `exit code ${status}`}`)
   if (errorCode(error) === "ENOENT") return undefined
   if (errorCode(error) === "ENOBUFS") throw overLimit("wholeFile", `the output of ${program}`)
   throw failure(errorCode(error) === "ETIMEDOUT" ? `it took over ${timeout_minutes} minutes` : describeFileError(error))

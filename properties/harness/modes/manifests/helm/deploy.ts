@@ -110,7 +110,10 @@ const deployment = (
 ): ReturnType<RunHelm> => {
   const { namespace = "default", release = defaultRelease } = version.options
   const createsNamespace = verb === "install" && adaptations.subjects.includes(`Namespace ${namespace}`)
-  const flags = [...settingArguments(version.options), ...(createsNamespace ? ["--create-namespace"] : [])]
+  const flags = [
+    ...settingArguments(version.chart, version.options),
+    ...(createsNamespace ? ["--create-namespace"] : [])
+  ]
   return helm([verb, ...flags, "--", release, resolve(version.chart)], adaptations)
 }
 

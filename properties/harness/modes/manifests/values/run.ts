@@ -19,6 +19,8 @@ import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { inputPath } from "#properties/harness/read/manifests.ts"
 import type { RenderOptions } from "#properties/harness/read/manifests/helm.ts"
 import type { Report } from "#properties/harness/report/report.ts"
+import { offlineFlags } from "#properties/harness/read/manifests/remote-schema.ts"
+import { allowedBy } from "#properties/harness/read/manifests/allowed.ts"
 
 const defaultCombinations = 300
 const defaultJobs_max = 8
@@ -30,12 +32,13 @@ const changedTemplates = ({ templates }: ChartKeys, old: string | undefined): Re
 }
 
 /** The cluster is taken to have the kinds of other projects for which the chart asks. */
-const renderOptions = (flags: ManifestsFlags, { templates }: ChartKeys): RenderOptions => {
+const renderOptions = (chart: string, flags: ManifestsFlags, { templates }: ChartKeys): RenderOptions => {
   const builtIn = new Set(builtInResources.map((resource) => builtInKind(resource)!.group))
   const custom = templates.askedVersions.filter(
     (version) => version.includes(".") && !builtIn.has(version.split("/")[0]!) && !version.includes("openshift")
   )
-  return { ...flags, flags: custom.map((version) => `--api-versions=${version}`) }
+  const offline = allowedBy(flags.allow).downloads ? [] : offlineFlags(chart)
+  return { ...flags, allow: undefined, flags: [...custom.map((version) => `--api-versions=${version}`), ...offline] }
 }
 
 const isInOld = async (
@@ -63,7 +66,7 @@ const check = async (
 ): Promise<Report> => {
   const { minutes, namespace = "default", seed } = flags
   const keys = chartKeys(chart, flags.values)
-  const options = renderOptions(flags, keys)
+  const options = renderOptions(chart, flags, keys)
   const runs = keys.keys.length === 0 ? 1 : (flags.runs ?? (minutes === undefined ? defaultCombinations : Infinity))
   const limit_ms = (minutes ?? Infinity) * 60_000
   const elapsed_ms = (): number => performance.now() - context.began_ms
