@@ -259,11 +259,17 @@ export const predict = (command: ReadonlyArray<string>, variables: Variables = n
   const options = command.slice(1, start)
   const source = command[start]
   if (source === undefined || !options.some((option) => /^-[a-z]*c[a-z]*$/.test(option))) return unpredictable
-  const script = parse(source)
-  if ((script.errors?.length ?? 0) > 0) return unpredictable
-  const interpreter = new Interpreter(source, variables)
-  interpreter.run(["set", ...options])
-  return interpreter.predictionAfter(interpreter.list(script, false))
+  try {
+    const script = parse(source)
+    if ((script.errors?.length ?? 0) > 0) return unpredictable
+    const interpreter = new Interpreter(source, variables)
+    interpreter.run(["set", ...options])
+    return interpreter.predictionAfter(interpreter.list(script, false))
+  } catch (error) {
+    // The parser recurses, so thousands of nested commands overflow the stack.
+    if (error instanceof RangeError) return unpredictable
+    throw error
+  }
 }
 
 interface Invocation {

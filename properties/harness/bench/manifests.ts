@@ -1,5 +1,5 @@
 /** The CPU time of `check -f`: how it grows with the workloads, and beside a checkout of another release. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { launcherOf } from "#properties/harness/bench/campaign.ts"
@@ -76,10 +76,31 @@ const comparison = (file: string, base: string, directory: string): ReadonlyArra
   ]
 }
 
+/** Helm deploys the chart in this version, and its time counts. */
+const singleDisruptions = (base: string, directory: string): ReadonlyArray<Measured> => {
+  const chart = join(directory, "chart")
+  mkdirSync(join(chart, "templates"), { recursive: true })
+  writeFileSync(join(chart, "Chart.yaml"), "{apiVersion: v2, name: shop, version: 1.0.0}")
+  for (let index = 0; index < 40; index++) {
+    writeFileSync(join(chart, `templates/app-${index}.yaml`), workloadText(`app-${index}`))
+  }
+  const theirs = costOf(base, chart, 0, directory)
+  const ours = costOf(packageFile("."), chart, 0, directory)
+  return [
+    costRow("a chart of 40 workloads, base", theirs),
+    costRow("a chart of 40 workloads, this version", ours),
+    { name: "its single disruptions / those of the base", value: ours.cpu_s / theirs.cpu_s, unit: "times", most: 0.5 }
+  ]
+}
+
 export const manifestsBench = (file: string | undefined, base: string | undefined): ReadonlyArray<Measured> => {
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-bench-"))
   try {
-    return [...(file && base ? comparison(file, base, directory) : []), ...growth(directory)]
+    return [
+      ...(base ? singleDisruptions(base, directory) : []),
+      ...(file && base ? comparison(file, base, directory) : []),
+      ...growth(directory)
+    ]
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }

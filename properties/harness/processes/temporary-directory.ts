@@ -36,3 +36,11 @@ export const temporaryFile = (name: string, text: string): Effect.Effect<string,
     yield* Effect.try({ try: () => writeFileSync(file, text, { mode: 0o600 }), catch: writeFailure })
     return file
   })
+
+/** Calls `work` with such a directory, and removes it when the promise has settled. */
+export const withTemporaryDirectory = <A>(purpose: string, work: (directory: string) => Promise<A>): Promise<A> =>
+  temporaryDirectory(purpose).pipe(
+    Effect.flatMap((directory) => Effect.promise(() => work(directory))),
+    Effect.scoped,
+    Effect.runPromise
+  )

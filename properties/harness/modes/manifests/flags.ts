@@ -29,8 +29,8 @@ export const manifestsFlags = {
   source: list("URL=PATH or NAME=PATH: the local copy of a release's remote chart or repository (may be repeated)"),
   environment: text("The environment of a helmfile (default: default)"),
   allow: text(
-    "A list of downloads (of charts and bases) and commands (the repository's own, and its plugins), or none " +
-      "(default: only the bases of a kustomization that -f or -k names)"
+    "A list of dependencies (of charts), downloads (of anything) and commands (the repository's own), or none " +
+      "(default: only the bases and schemas of what -f or -k names)"
   ),
   from: list("The old version, from which to upgrade: as for -f, or a git revision of the same paths"),
   failOn: defaulted(choice("With --from: fail on all findings, or only on those that are new", ["all", "new"]), "all"),

@@ -31,6 +31,7 @@ import { orderedManifests } from "#properties/harness/read/gitops/order.ts"
 import type { GitOpsOptions, Release } from "#properties/harness/read/gitops/release.ts"
 import { parseSources } from "#properties/harness/read/gitops/sources.ts"
 import { allowedBy } from "#properties/harness/read/manifests/allowed.ts"
+import { withTemporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 
 type Manifests = ReadonlyArray<Manifest>
 type Preparing = (manifests: Manifests, options: Pick<PrepareOptions, "later">) => Prepared
@@ -56,7 +57,7 @@ interface Settings extends HelmSettings, GitOpsOptions {}
 
 /** Helm deploys a chart only if it is the one chart, and no release of a GitOps tool is declared. */
 const read = (flags: InputFlags, settings: Settings): Read => {
-  const renderer = new ChartRenderer(flags, settings.random)
+  const renderer = new ChartRenderer(flags, settings)
   let repository!: Repository
   const input = readInput(flags, (paths, onNote, options) => {
     repository = readRepository(paths, onNote, { ...options, ...settings, render: renderer.render })
@@ -100,7 +101,9 @@ const preparingBefore =
   }
 
 const versionOf = (input: Read, how = preparing(input)): ChartVersion | undefined =>
-  input.chart === undefined ? undefined : chartVersion(input.chart, input.flags, input.manifests, how)
+  input.chart === undefined
+    ? undefined
+    : chartVersion(input.chart, { ...input.flags, copy: input.renderer.copy }, input.manifests, how)
 
 const deployed = async (input: Read, settings: HelmSettings): Promise<Prepared & Origin> => {
   const version = versionOf(input)
@@ -218,9 +221,10 @@ const withOld = async (input: Read, old: Read, paths: OldPaths, settings: Settin
   return { prepared, ...about, undecided, ...(await upgraded(before, input, prepared, paths, settings)) }
 }
 
-const readBoth = async (flags: ManifestsFlags): Promise<Both> => {
+const readBoth = async (flags: ManifestsFlags, scratch: string): Promise<Both> => {
   const settings: Settings = {
     random: new RandomValues(),
+    scratch,
     timeout_ms: flags.helmTimeout * 1000,
     allowed: flags.allow === undefined ? undefined : allowedBy(flags.allow),
     sources: parseSources(flags.source),
@@ -247,7 +251,7 @@ export const readVersions = async (flags: ManifestsFlags): Promise<Versions> => 
   const allowsExisting = flags.failOn === "new"
   if (allowsExisting && flags.from.length === 0) throw new BadInput({ message: "--fail-on new needs --from" })
   const secrets = { keepsValues: flags.secretValues, files: [flags.properties], standIns: new StandIns() }
-  const both = await readBoth(flags)
+  const both = await withTemporaryDirectory("charts", (scratch) => readBoth(flags, scratch))
   const { releases, undecided } = both
   const waivers = [...both.prepared.waivers, ...(flags.config === undefined ? [] : readSettings(flags.config).waivers)]
   const prepared = withStandIns({ ...both.prepared, waivers }, secrets)

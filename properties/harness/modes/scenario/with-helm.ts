@@ -4,21 +4,27 @@ import { ChartRenderer, chartVersion, installed } from "#properties/harness/mode
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { RandomValues } from "#properties/harness/read/manifests/random-values.ts"
 import type { Additions, Scenario } from "#properties/harness/scenario.ts"
+import { withTemporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 
-/** `read` must pass its argument on to the scenario's reader. Rejects with BadInput. */
-export const withHelm = async (read: (additions: Pick<Additions, "renderer">) => Scenario): Promise<Scenario> => {
+type Read = (additions: Pick<Additions, "renderer">) => Scenario
+
+const deployed = async (read: Read, scratch: string): Promise<Scenario> => {
   const random = new RandomValues()
   let renderer: ChartRenderer | undefined
-  const scenario = read({ renderer: (options) => (renderer = new ChartRenderer(options, random)).render })
+  const scenario = read({ renderer: (options) => (renderer = new ChartRenderer(options, { random, scratch })).render })
   if (scenario.forHelm === undefined || renderer === undefined) return scenario
   const [chart, second] = renderer.charts
   if (chart === undefined || second !== undefined) {
     throw new BadInput({ message: `${scenario.file}: helm: true needs exactly one chart among the manifests` })
   }
   const { manifests, options, timeout_ms } = scenario.forHelm
-  const version = chartVersion(chart, scenario.chart, manifests, (given, { later = [] }) =>
+  const version = chartVersion(chart, { ...scenario.chart, copy: renderer.copy }, manifests, (given, { later = [] }) =>
     prepare(given, { ...options, later: [...later, ...(options.later ?? [])] })
   )
-  const { prepared } = await installed(version, undefined, renderer, { random, timeout_ms })
+  const { prepared } = await installed(version, undefined, renderer, { random, scratch, timeout_ms })
   return { ...scenario, ...prepared, notes: scenario.notes }
 }
+
+/** `read` must pass its argument on to the scenario's reader. Rejects with BadInput. */
+export const withHelm = (read: Read): Promise<Scenario> =>
+  withTemporaryDirectory("charts", (scratch) => deployed(read, scratch))

@@ -1,12 +1,12 @@
 /** Renders the chart of a release with the release's values. */
-import { cpSync, existsSync, writeFileSync } from "node:fs"
+import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { isDefinition } from "#model/kinds/catalogue.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type Context, inNamespace, listAt, type Manifests, textAt } from "#properties/harness/read/gitops/release.ts"
 import { mappedChart, shownUrl, type Source, unmapped } from "#properties/harness/read/gitops/sources.ts"
 import { allowedBy } from "#properties/harness/read/manifests/allowed.ts"
-import { missingDependencies, pullChart, supplyDependencies } from "#properties/harness/read/manifests/dependencies.ts"
+import { pullChart, withDependencies } from "#properties/harness/read/manifests/dependencies.ts"
 import { isChart, renderChart } from "#properties/harness/read/manifests/helm.ts"
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
 import { withScratch } from "#properties/harness/read/manifests/renderer.ts"
@@ -61,13 +61,7 @@ export const renderLocalChart = (chart: string, given: ChartRelease, context: Co
       ...(served.length === 0 ? [] : [`--api-versions=${served.join()}`]),
       ...(given.flags ?? [])
     ]
-    let copy = chart
-    if (missingDependencies(chart).length > 0) {
-      copy = join(scratch, "chart")
-      cpSync(chart, copy, { recursive: true })
-      const [problem] = supplyDependencies(copy, context.allowed ?? allowedBy(), undefined, chart)
-      if (problem !== undefined) throw new BadInput({ message: problem })
-    }
+    const copy = withDependencies(chart, context.allowed ?? allowedBy(), scratch)
     if (context.allowed?.downloads !== true) flags.push(...offlineFlags(copy))
     return inNamespace(renderChart(chart, { release, namespace, values, flags, copy }), namespace)
   })

@@ -2,13 +2,15 @@
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
 export interface Allowed {
-  /** Charts and kustomize bases may be fetched. */
+  /** The dependencies that a local chart declares may be fetched. */
+  readonly dependencies: boolean
+  /** So may the charts of releases, kustomize bases, and schemas. */
   readonly downloads: boolean
   /** The repository's own commands, plugins and post-renderers may run, and may read its secrets. */
   readonly commands: boolean
 }
 
-const words = ["downloads", "commands", "none"]
+const words = ["dependencies", "downloads", "commands", "none"]
 
 /** Throws BadInput. */
 export const allowedBy = (list = "none"): Allowed => {
@@ -17,5 +19,6 @@ export const allowedBy = (list = "none"): Allowed => {
   if (unknown !== undefined) {
     throw new BadInput({ message: `--allow: unknown value "${unknown}"; expected ${words.join(", ")}` })
   }
-  return { downloads: given.includes("downloads"), commands: given.includes("commands") }
+  const downloads = given.includes("downloads")
+  return { dependencies: downloads || given.includes("dependencies"), downloads, commands: given.includes("commands") }
 }

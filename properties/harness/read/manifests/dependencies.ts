@@ -1,6 +1,6 @@
 /** Gives a copy of a chart the dependencies that it declares. Few repositories hold their archives. */
-import { cpSync, existsSync, mkdirSync, readdirSync } from "node:fs"
-import { join, resolve } from "node:path"
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from "node:fs"
+import { basename, join, resolve } from "node:path"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { readDocuments } from "#properties/harness/read/files/decode.ts"
 import type { Allowed } from "#properties/harness/read/manifests/allowed.ts"
@@ -34,7 +34,13 @@ const entriesOf = (chart: string): ReadonlyArray<string> =>
 const isArchiveOf = (entry: string, name: string): boolean =>
   entry.startsWith(`${name}-`) && /^v?\d.*\.tgz$/.test(entry.slice(name.length + 1))
 
-export const missingDependencies = (chart: string): ReadonlyArray<Dependency> => {
+/** A chart may be the root of its repository. `isKept` selects among its own files. */
+export const copyChart = (chart: string, copy: string, isKept: (path: string) => boolean = () => true): void => {
+  const isOwn = (path: string): boolean => existsSync(path) && ![".git", "node_modules"].includes(basename(path))
+  cpSync(chart, copy, { recursive: true, dereference: true, filter: (path) => isOwn(path) && isKept(path) })
+}
+
+const missingDependencies = (chart: string): ReadonlyArray<Dependency> => {
   const entries = entriesOf(chart)
   const unpacked = entries.map((entry) => fieldsIn(join(chart, "charts", entry, "Chart.yaml"))["name"])
   return dependenciesOf(chart).filter(
@@ -87,7 +93,7 @@ export const supplyDependencies = (
       const source = resolve(origin, repository.slice("file://".length))
       const isUsable = existsSync(join(source, "Chart.yaml")) && depth < nesting_max && /^[\w-]+$/.test(name)
       if (!isUsable) return `${lead} is not at ${repository}`
-      cpSync(source, join(charts, name), { recursive: true, dereference: true })
+      copyChart(source, join(charts, name))
       return supplyDependencies(join(charts, name), allowed, undefined, source, depth + 1)
     }
     const archive = presentArchive(dependency, present)
@@ -95,7 +101,7 @@ export const supplyDependencies = (
       cpSync(join(present!, "charts", archive), join(charts, archive))
       return []
     }
-    if (!allowed.downloads) return `${lead} is not in charts/; --allow downloads fetches it`
+    if (!allowed.dependencies) return `${lead} is not in charts/; --allow dependencies fetches it`
     try {
       pullChart(dependency, charts)
       return []
@@ -104,3 +110,13 @@ export const supplyDependencies = (
       throw error
     }
   })
+
+/** The chart, or a copy of it below `scratch` with the dependencies that it lacks. Throws BadInput. */
+export const withDependencies = (chart: string, allowed: Allowed, scratch: string): string => {
+  if (missingDependencies(chart).length === 0) return chart
+  const copy = mkdtempSync(join(scratch, "chart-"))
+  copyChart(chart, copy)
+  const [problem] = supplyDependencies(copy, allowed, undefined, chart)
+  if (problem !== undefined) throw new BadInput({ message: problem })
+  return copy
+}

@@ -28,7 +28,7 @@ export interface RenderOptions extends ChartOptions {
   /** Further flags of `helm template` (default: --include-crds). */
   readonly flags?: ReadonlyArray<string>
   /** A copy of the chart, which is rendered in its place. */
-  readonly copy?: string
+  readonly copy?: string | undefined
 }
 
 /** That of `helm template`. */

@@ -9,7 +9,7 @@ import { type ApiError, hasCause } from "#impl/client/errors.ts"
 import type { Mutation } from "#impl/client/recorder.ts"
 import type { HelmCommand, HelmRequest } from "#model/events/helm.ts"
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
-import type { Resource } from "#model/kinds.ts"
+import type { GivenObject, Resource } from "#model/kinds.ts"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
 import { isAccepted as isKnown } from "#properties/application/accepted.ts"
 import { type Applier, attempts_max, mayPass, stopWarning } from "#properties/harness/run/script/apply.ts"
@@ -25,6 +25,7 @@ import {
   retried,
   type Stage
 } from "#properties/harness/run/script/stage.ts"
+import { groupBy } from "#properties/group-by.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 
@@ -58,6 +59,20 @@ const send = (write: Mutation, attempt = 1): Action<ApiError | undefined> =>
     return yield* send(write, attempt + 1)
   })
 
+/**
+ * Only a later apply depends on managedFields, and they make every write of the object slower. So a disruption without
+ * one creates the objects. The recording has shown that the API server accepts Helm's own request.
+ */
+const withoutManager = (write: Mutation, { script: { steps } }: Stage): Mutation | undefined => {
+  if (steps.length === 0 || steps.some((step) => step.type === "apply" || "select" in step)) return undefined
+  const { namespace = "", resource } = write
+  if (write.verb === "patch" && write.type === "apply")
+    return { verb: "create", resource, namespace, object: write.patch as GivenObject }
+  return write.verb === "create"
+    ? { verb: "create", resource, namespace, object: write.object as GivenObject }
+    : undefined
+}
+
 const endingOf = ({ failure }: HelmCommand): Ending | undefined => {
   if (failure === undefined) return undefined
   const { isFinding, subject } = failure
@@ -68,6 +83,12 @@ const endingOf = ({ failure }: HelmCommand): Ending | undefined => {
 const repeat = (command: HelmCommand, stage: Stage): Action<Applied> =>
   Effect.gen(function* () {
     const warnings: Array<Warning> = []
+    const writes = groupBy(
+      command.requests.filter(({ write }) => write.verb !== "delete"),
+      subjectOfRequest
+    )
+    const isOnlyWrite = (request: HelmRequest): boolean =>
+      command.failure === undefined && writes.get(subjectOfRequest(request))?.length === 1
     let isAccepted = true
     for (const request of command.requests) {
       const write = request.write as Mutation
@@ -77,7 +98,7 @@ const repeat = (command: HelmCommand, stage: Stage): Action<Applied> =>
       let stopped: Ending | undefined
       if (request.awaits === true && write.verb === "delete") stopped = yield* deletion
       else {
-        const refusal = yield* send(write)
+        const refusal = yield* send((isOnlyWrite(request) && withoutManager(write, stage)) || write)
         if (refusal !== undefined) {
           stage.wrote({ type: "step.rejected", subject, ...rejectionOf(refusal, request.kind) })
           isAccepted &&= isKnown(stage.script.accepted ?? [], "app.step-succeeds", subject)

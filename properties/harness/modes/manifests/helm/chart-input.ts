@@ -10,10 +10,16 @@ import {
   type HelmSettings
 } from "#properties/harness/modes/manifests/helm/deploy.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
-import { type ChartOptions, defaultRelease, renderChart } from "#properties/harness/read/manifests/helm.ts"
+import {
+  type ChartOptions,
+  defaultRelease,
+  renderChart,
+  type RenderOptions
+} from "#properties/harness/read/manifests/helm.ts"
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
-import type { RandomValues } from "#properties/harness/read/manifests/random-values.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { allowedBy } from "#properties/harness/read/manifests/allowed.ts"
+import { withDependencies } from "#properties/harness/read/manifests/dependencies.ts"
 
 type Manifests = ReadonlyArray<Manifest>
 
@@ -23,16 +29,21 @@ export class ChartRenderer {
   /** The first BadInput of each chart. */
   readonly #problems = new Map<string, BadInput>()
   readonly #options: ChartOptions
-  readonly #random: RandomValues
+  readonly #settings: Pick<HelmSettings, "random" | "scratch">
+  /** The last chart, or its copy with the dependencies that it lacks. */
+  copy: string | undefined
 
-  constructor(options: ChartOptions, random: RandomValues) {
+  constructor(options: ChartOptions, settings: Pick<HelmSettings, "random" | "scratch">) {
     this.#options = options
-    this.#random = random
+    this.#settings = settings
   }
 
   readonly render = (chart: string): Manifests => {
     this.charts.push(chart)
-    const manifests = this.#tolerating(() => renderChart(chart, this.#options, this.#random)) ?? []
+    const { random, scratch } = this.#settings
+    const copy = withDependencies(chart, allowedBy(this.#options.allow), scratch)
+    this.copy = copy
+    const manifests = this.#tolerating(() => renderChart(chart, { ...this.#options, copy }, random)) ?? []
     const definitions = manifests.map(({ object }) => object).filter(isDefinition)
     const isServed = (manifest: Manifest): boolean => {
       const { apiVersion, kind } = manifest.object
@@ -61,7 +72,7 @@ export class ChartRenderer {
 
 export const chartVersion = (
   chart: string,
-  options: ChartOptions,
+  options: RenderOptions,
   manifests: Manifests,
   preparing: (manifests: Manifests, options: Pick<PrepareOptions, "later">) => Prepared
 ): ChartVersion => ({

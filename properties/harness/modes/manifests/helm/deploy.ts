@@ -20,7 +20,7 @@ import { helmSession, type Performed, type RunHelm } from "#properties/harness/m
 import { renderedText } from "#properties/harness/modes/manifests/helm/stored-release.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import {
-  type ChartOptions,
+  type RenderOptions,
   defaultRelease,
   manifestsOfChart,
   maskSecretSettings,
@@ -37,7 +37,7 @@ type Objects = ReadonlyArray<ScriptObject>
 /** One version of an application with one chart. */
 export interface ChartVersion {
   readonly chart: string
-  readonly options: ChartOptions
+  readonly options: RenderOptions
   /** Those of the chart, as `helm template` renders it, and of the files beside it. */
   readonly manifests: Manifests
   /** `later` has the objects that only an upgrade to the same chart deploys. Throws BadInput. */
@@ -47,6 +47,8 @@ export interface ChartVersion {
 export interface HelmSettings {
   readonly random: RandomValues
   readonly timeout_ms: number
+  /** A private directory that lasts until Helm has ended. */
+  readonly scratch: string
 }
 
 export interface Deployed {
@@ -114,7 +116,7 @@ const deployment = (
     ...settingArguments(version.chart, version.options),
     ...(createsNamespace ? ["--create-namespace"] : [])
   ]
-  return helm([verb, ...flags, "--", release, resolve(version.chart)], adaptations)
+  return helm([verb, ...flags, "--", release, resolve(version.options.copy ?? version.chart)], adaptations)
 }
 
 const assumedFor = (first: Known, next: Known | undefined): Objects => {

@@ -1,6 +1,6 @@
 /** Renders a chart with generated values. */
 import { execFile } from "node:child_process"
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { devNull } from "node:os"
 import { join, relative } from "node:path"
 import { type Combination, valuesOf } from "#properties/harness/modes/manifests/values/setting.ts"
@@ -8,6 +8,9 @@ import { BadInput, errorCode } from "#properties/harness/read/files/bad-input.ts
 import { inputLimits } from "#properties/harness/read/files/limits.ts"
 import { type RenderOptions, templateArguments, withoutSettings } from "#properties/harness/read/manifests/helm.ts"
 import { helmVariables } from "#properties/harness/read/manifests/renderer.ts"
+import { allowedBy } from "#properties/harness/read/manifests/allowed.ts"
+import { copyChart, withDependencies } from "#properties/harness/read/manifests/dependencies.ts"
+import { offlineFlags } from "#properties/harness/read/manifests/remote-schema.ts"
 
 export type Rendering =
   | { readonly type: "rendered"; readonly text: string }
@@ -28,9 +31,7 @@ const copyWithoutDefinitions = (chart: string, directory: string): string => {
     if (!/\.ya?ml$/.test(path) || !/^(?:templates|crds)\b/.test(relative(chart, path))) return false
     return statSync(path).size > large_bytes && /^kind: CustomResourceDefinition$/m.test(readFileSync(path, "utf8"))
   }
-  const isKept = (path: string): boolean =>
-    existsSync(path) && !/(?:^|\/)(?:\.git|node_modules)$/.test(path) && !isLarge(path)
-  cpSync(chart, copy, { recursive: true, dereference: true, filter: isKept })
+  copyChart(chart, copy, (path) => !isLarge(path))
   return copy
 }
 
@@ -39,21 +40,24 @@ export class Renderings {
   readonly chart: string
   readonly #options: RenderOptions
   readonly #directory: string
+  readonly #whole: string
   readonly #small: string
 
   /** `directory` is private, and holds the files of values. */
   constructor(chart: string, options: RenderOptions, directory: string) {
     this.chart = chart
-    this.#options = options
     this.#directory = directory
-    this.#small = copyWithoutDefinitions(chart, directory)
+    this.#whole = withDependencies(chart, allowedBy(options.allow), directory)
+    this.#small = copyWithoutDefinitions(this.#whole, directory)
+    const offline = allowedBy(options.allow).downloads ? [] : offlineFlags(this.#whole)
+    this.#options = { ...options, allow: undefined, flags: [...(options.flags ?? []), ...offline] }
   }
 
   /** Rejects with BadInput if Helm cannot run. */
   render(combination: Combination): Promise<Rendering> {
     const file = join(this.#directory, `values-${++this.count}.json`)
     writeFileSync(file, JSON.stringify(valuesOf(combination)))
-    const copy = combination.some(({ path }) => /crd/i.test(path.join())) ? this.chart : this.#small
+    const copy = combination.some(({ path }) => /crd/i.test(path.join())) ? this.#whole : this.#small
     const args = templateArguments(this.chart, {
       ...this.#options,
       copy,

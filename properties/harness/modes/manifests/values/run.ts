@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, relative } from "node:path"
-import { Effect } from "effect"
 import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import type { ManifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
 import { withOldPaths } from "#properties/harness/modes/manifests/old-version.ts"
@@ -13,14 +12,12 @@ import { type Found, Search } from "#properties/harness/modes/manifests/values/s
 import { type Template, Templates } from "#properties/harness/modes/manifests/values/templates.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { withTimeLimit } from "#properties/harness/processes/signals.ts"
-import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
+import { withTemporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import { readClusterDescription } from "#properties/harness/read/cluster-description.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { inputPath } from "#properties/harness/read/manifests.ts"
 import type { RenderOptions } from "#properties/harness/read/manifests/helm.ts"
 import type { Report } from "#properties/harness/report/report.ts"
-import { offlineFlags } from "#properties/harness/read/manifests/remote-schema.ts"
-import { allowedBy } from "#properties/harness/read/manifests/allowed.ts"
 
 const defaultCombinations = 300
 const defaultJobs_max = 8
@@ -32,13 +29,12 @@ const changedTemplates = ({ templates }: ChartKeys, old: string | undefined): Re
 }
 
 /** The cluster is taken to have the kinds of other projects for which the chart asks. */
-const renderOptions = (chart: string, flags: ManifestsFlags, { templates }: ChartKeys): RenderOptions => {
+const renderOptions = (flags: ManifestsFlags, { templates }: ChartKeys): RenderOptions => {
   const builtIn = new Set(builtInResources.map((resource) => builtInKind(resource)!.group))
   const custom = templates.askedVersions.filter(
     (version) => version.includes(".") && !builtIn.has(version.split("/")[0]!) && !version.includes("openshift")
   )
-  const offline = allowedBy(flags.allow).downloads ? [] : offlineFlags(chart)
-  return { ...flags, allow: undefined, flags: [...custom.map((version) => `--api-versions=${version}`), ...offline] }
+  return { ...flags, flags: custom.map((version) => `--api-versions=${version}`) }
 }
 
 const isInOld = async (
@@ -66,7 +62,7 @@ const check = async (
 ): Promise<Report> => {
   const { minutes, namespace = "default", seed } = flags
   const keys = chartKeys(chart, flags.values)
-  const options = renderOptions(chart, flags, keys)
+  const options = renderOptions(flags, keys)
   const runs = keys.keys.length === 0 ? 1 : (flags.runs ?? (minutes === undefined ? defaultCombinations : Infinity))
   const limit_ms = (minutes ?? Infinity) * 60_000
   const elapsed_ms = (): number => performance.now() - context.began_ms
@@ -116,9 +112,5 @@ export const checkValues = (flags: ManifestsFlags, context: ModeContext): Promis
       return { ...report, undecided: [...paths.undecided, ...report.undecided] }
     })
   }
-  return temporaryDirectory("values").pipe(
-    Effect.flatMap((directory) => Effect.promise(() => inDirectory(directory))),
-    Effect.scoped,
-    Effect.runPromise
-  )
+  return withTemporaryDirectory("values", inDirectory)
 }

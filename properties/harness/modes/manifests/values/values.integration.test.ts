@@ -1,0 +1,131 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import { chartKeys } from "#properties/harness/modes/manifests/values/chart-keys.ts"
+import { flagsText } from "#properties/harness/modes/manifests/values/setting.ts"
+import { inProcess } from "#properties/testing/cli.ts"
+import { enterFileTree } from "#properties/testing/file-tree.ts"
+
+const files = {
+  "chart/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}",
+  "chart/values.yaml": `podLabels: {}
+unused: false
+metrics:
+  enabled: false
+  secure: false
+licence:
+  enabled: false
+  # key: abc
+hosts: []
+# - name: shop.example.com
+mode: plain
+`,
+  "chart/values.schema.json": JSON.stringify({ properties: { mode: { enum: ["plain", "fast"] } } }),
+  "chart/ci/hosts-values.yaml": "hosts: [{name: test}]",
+  "chart/templates/web.yaml": `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+spec:
+  selector:
+    matchLabels: {app: web}
+  template:
+    metadata:
+      labels:
+        app: web
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      containers:
+        - name: main
+          image: shop
+          args: [{{ .Values.mode }}{{ range .Values.hosts }}, {{ .name }}{{ end }}]
+          {{- if .Values.metrics.enabled }}
+          ports: [{name: metrics, containerPort: 9090}]
+          {{- if .Values.metrics.secure }}
+          command: [secure]
+          {{- end }}
+          {{- end }}
+          {{- if .Values.licence.enabled }}
+          workingDir: {{ required "a key is needed" .Values.licence.key }}
+          {{- end }}
+`,
+  "chart/templates/metrics.yaml": `{{- if .Values.metrics.enabled }}
+apiVersion: v1
+kind: Service
+metadata: {name: metrics}
+spec:
+  selector: {app: web}
+  ports: [{port: 9090, targetPort: metrics}]
+{{- end }}`
+}
+
+const vary = async (...flags) => {
+  const { stderr, stdout } = await inProcess(
+    ..."check -f chart --vary-values --runs 24 --jobs 1 --json".split(" "),
+    ...flags
+  )
+  expect(stdout, stderr).not.toBe("")
+  return JSON.parse(stdout)
+}
+const edit = (file, from, to) =>
+  writeFileSync(`chart/templates/${file}`, readFileSync(`chart/templates/${file}`, "utf8").replace(from, to))
+
+it("takes values from the defaults, the comments, the schema and the chart's tests", () => {
+  enterFileTree(files)
+  const tried = flagsText(chartKeys("chart", []).keys.flatMap(({ candidates }) => candidates))
+  for (const text of [
+    "metrics.secure=true",
+    "licence.key=abc",
+    "mode=fast",
+    '"shop.example.com"',
+    '"test"',
+    "podLabels={"
+  ]) {
+    expect(tried).toContain(text)
+  }
+})
+
+it("a correct chart holds, its own refusals are discarded, and the value without effect is listed", async () => {
+  enterFileTree(files)
+  const { combinations, findings, report, simulated, withoutEffect } = await vary()
+  expect([report.verdict, findings, withoutEffect, simulated]).toEqual(["held", [], ["unused"], 2])
+  expect(combinations.discarded).toBeGreaterThan(0)
+})
+
+it.each([
+  [
+    "values.renders",
+    "web.yaml",
+    "[secure]",
+    "[{{ .Values.tls.secret }}]",
+    ["metrics.enabled=true", "metrics.secure=true"]
+  ],
+  ["values.accepted", "web.yaml", "nindent 8", "nindent 6", ["podLabels="]],
+  ["app.service-has-endpoint", "metrics.yaml", "targetPort: metrics", "targetPort: metric", ["metrics.enabled=true"]]
+])("a violation of %s shrinks to the values that cause it", async (id, file, from, to, keys) => {
+  enterFileTree(files)
+  edit(file, from, to)
+  const { findings, report } = await vary()
+  expect(findings).toMatchObject([{ id, isViolation: true }])
+  expect(findings[0].values.match(/--set/g)).toHaveLength(keys.length)
+  for (const key of keys) expect(findings[0].values).toContain(key)
+  expect(report.findings[0].source.file).toBe(`chart/templates/${file}`)
+})
+
+it("a pod that names its ConfigMap wrongly is a violation", async () => {
+  enterFileTree({
+    ...files,
+    "chart/templates/map.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}"
+  })
+  edit("web.yaml", "command: [secure]", "envFrom: [{configMapRef: {name: web-settings}}]")
+  expect((await vary()).findings).toMatchObject([{ id: "values.complete", isViolation: true }])
+})
+
+it("with an old version, it starts with the changed template, and tells new findings from old ones", async () => {
+  enterFileTree(files)
+  edit("web.yaml", "nindent 8", "nindent 6")
+  cpSync("chart", "old", { recursive: true })
+  edit("web.yaml", "[secure]", "[{{ .Values.tls.secret }}]")
+  const { report } = await vary("--from", "old", "--fail-on", "new")
+  const isExisting = Object.fromEntries(report.findings.map((finding) => [finding.property, finding.isExisting]))
+  expect(isExisting).toEqual({ "values.accepted": true, "values.renders": false })
+})
