@@ -103,10 +103,10 @@ export const chartKeys = (chart: string, files: ReadonlyArray<string>): ChartKey
     isRead(path) ||
     conditions.includes(keyText(path)) ||
     !(subcharts.includes(path[0]) || (path[0] === "global" && subcharts.length > 0))
+  const isField = (parent: KeyPath, name: string): boolean =>
+    parent.length > 0 && isRead(parent) && !templates.isRanged(parent) && templates.mentions(`.${name}`)
   const isKey = (path: KeyPath): boolean =>
-    valueAt(defaults, path) !== undefined ||
-    isRead(path) ||
-    (path.length > 1 && isRead(path.slice(0, -1)) && templates.mentions(`.${path.at(-1)}`))
+    valueAt(defaults, path) !== undefined || isRead(path) || isField(path.slice(0, -1), path.at(-1)!)
 
   const declared = pathsOf(defaults, [], templates, read)
   const isLeaf = (path: KeyPath): boolean =>

@@ -7,14 +7,12 @@ import {
   flagsText,
   keyText
 } from "#properties/harness/modes/manifests/values/setting.ts"
+import { generatedWord } from "#properties/harness/modes/manifests/values/typical-values.ts"
 
 type Render = (combination: Combination) => Promise<Rendering>
 
-interface Reference {
-  readonly lines: ReadonlyArray<string>
-  /** The indexes of the lines that differ between two renderings. */
-  readonly random: ReadonlySet<number>
-}
+/** The lines of the first and, once they are needed, of a second rendering. Undefined if it does not render. */
+type Reference = Array<ReadonlyArray<string> | undefined>
 
 const references_max = 64
 
@@ -24,7 +22,7 @@ export class Effects {
   compared = 0
   readonly #render: Render
   readonly #isRandom: boolean
-  readonly #references = new Map<string, Promise<Reference | undefined>>()
+  readonly #references = new Map<string, Reference>()
 
   /** `isRandom` says whether two renderings with the same values may differ. */
   constructor(render: Render, isRandom: boolean) {
@@ -34,7 +32,9 @@ export class Effects {
 
   /** Compares the rendering of the context with one in which the key is set too. */
   async compare(key: Key, context: Combination, rendering: Rendering): Promise<void> {
-    const differs = await this.#differs(context, rendering)
+    const [word] = JSON.stringify(key.candidates[0]!.value).match(new RegExp(`${generatedWord}-[\\w-]+`)) ?? []
+    const isShown = word !== undefined && rendering.type === "rendered" && rendering.text.includes(word)
+    const differs = isShown || (await this.#differs(context, rendering))
     if (differs === undefined) return
     this.compared++
     if (!differs) this.idle.add(key)
@@ -51,27 +51,28 @@ export class Effects {
     await this.retry(context, turn, free.slice(free.length >> 1))
   }
 
-  /** Undefined if the context does not render. */
+  /** Undefined if the context does not render. A line that is random does not count. */
   async #differs(context: Combination, rendering: Rendering): Promise<boolean | undefined> {
-    const key = flagsText(context)
-    if (this.#references.size > references_max) this.#references.clear()
-    if (!this.#references.has(key)) this.#references.set(key, this.#referenceOf(context))
-    const reference = await this.#references.get(key)
-    if (reference === undefined) return undefined
+    const first = await this.#linesOf(context, 0)
+    if (first === undefined) return undefined
     if (rendering.type !== "rendered") return true
     const lines = rendering.text.split("\n")
-    return (
-      lines.length !== reference.lines.length ||
-      lines.some((line, index) => line !== reference.lines[index] && !reference.random.has(index))
-    )
+    if (lines.length !== first.length) return true
+    const changed = lines.flatMap((line, index) => (line === first[index] ? [] : index))
+    if (changed.length === 0 || !this.#isRandom) return changed.length > 0
+    const second = await this.#linesOf(context, 1)
+    return changed.some((index) => first[index] === second?.[index])
   }
 
-  async #referenceOf(context: Combination): Promise<Reference | undefined> {
-    const first = await this.#render(context)
-    const second = this.#isRandom ? await this.#render(context) : first
-    if (first.type !== "rendered" || second.type !== "rendered") return undefined
-    const lines = first.text.split("\n")
-    const again = second.text.split("\n")
-    return { lines, random: new Set(lines.flatMap((line, index) => (line === again[index] ? [] : index))) }
+  async #linesOf(context: Combination, attempt: 0 | 1): Promise<ReadonlyArray<string> | undefined> {
+    const key = flagsText(context)
+    if (this.#references.size > references_max) this.#references.clear()
+    const reference = this.#references.get(key) ?? []
+    this.#references.set(key, reference)
+    while (reference.length <= attempt) {
+      const rendering = await this.#render(context)
+      reference.push(rendering.type === "rendered" ? rendering.text.split("\n") : undefined)
+    }
+    return reference[attempt]
   }
 }

@@ -65,7 +65,7 @@ export class Search {
 
   constructor(options: SearchOptions) {
     const { chart, namespace, renderings } = options
-    const isRandom = ["rand", "gen", "now", "uuid", "htpasswd", "bcrypt"].some((word) => chart.templates.mentions(word))
+    const isRandom = chart.templates.isRandom
     this.#options = options
     this.#combinations = new Combinations(chart)
     this.#defaultsText = JSON.stringify(chart.defaults)
@@ -83,7 +83,8 @@ export class Search {
       const renderings = await this.#renderAll(next.map(({ combination }) => combination))
       for (const [index, trial] of next.entries()) if (!this.#isOver) await this.#examine(trial, renderings[index]!)
       const context = next.findLast(({ single }, index) => !single && renderings[index]?.type === "rendered")
-      if (context && !this.#isOver) await this.effects.retry(context.combination, (this.counts.tried / batch) | 0)
+      if (context && !this.#isOver && this.counts.tried % (3 * batch) === 0)
+        await this.effects.retry(context.combination, (this.counts.tried / batch) | 0)
       progress(this.counts.tried)
     }
   }

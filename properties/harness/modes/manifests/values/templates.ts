@@ -28,7 +28,7 @@ const withoutAliases = (text: string): string => {
     /\(+(\$?\.Values[\w.]*)((?:\)\.[\w.]+)+)/g,
     (_, start, rest) => start + rest.replaceAll(")", "")
   )
-  for (const [, name, path] of plain.matchAll(/\$(\w+) := \$?(\.Values[\w.]+) *-?\}\}/g)) {
+  for (const [, name, path] of plain.matchAll(/\{\{-? *\$(\w+) := \$?(\.Values[\w.]+) *-?\}\}/g)) {
     plain = plain.replace(new RegExp(String.raw`\$${name}\b(?! :?=)`, "g"), path!)
   }
   return plain
@@ -85,6 +85,11 @@ export class Templates {
     return [...new Set([...this.#text.matchAll(/APIVersions\.Has "([\w./-]+)"/g)].map(([, version]) => version!))]
   }
 
+  /** True if two renderings with the same values may differ. */
+  get isRandom(): boolean {
+    return /\b(?:rand[A-Z]|gen[A-Z]|now\b|uuidv4|htpasswd|bcrypt|shuffle|encryptAES)/.test(this.#text)
+  }
+
   mentions(word: string): boolean {
     return this.#text.includes(word)
   }
@@ -104,6 +109,11 @@ export class Templates {
     const inBlock = String.raw`with ${value}(?:.*\n){0,3}?.*(?:toYaml \.(?!\w)|\. \| toYaml)`
     const copy = String.raw`toYaml ${value}|${value} \| toYaml|${inBlock}`
     return new RegExp(copy).test(this.#text)
+  }
+
+  /** True if a template loops over the value, so that its keys are names that the user chooses. */
+  isRanged(path: KeyPath): boolean {
+    return new RegExp(String.raw`range [^}]*${this.#patternOf(path)}`).test(this.#text)
   }
 
   #patternOf(path: KeyPath): string {

@@ -17,7 +17,7 @@ import { generatedWord } from "#properties/harness/modes/manifests/values/typica
 import { clusterFor } from "#properties/harness/read/cluster-description.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { manifestsOfChart } from "#properties/harness/read/manifests/helm.ts"
-import { isHook } from "#properties/harness/read/manifests/hooks.ts"
+import { isDeployed, isHook } from "#properties/harness/read/manifests/hooks.ts"
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { rejectionOf } from "#properties/harness/run/script/rejection.ts"
@@ -117,11 +117,35 @@ const absentObjects = (manifests: ReadonlyArray<Manifest>, valuesText: string): 
     })
 }
 
+/** `helm template | kubectl apply`, and an override of the namespace, then put the object apart from the others. */
+const withoutNamespace = (manifests: ReadonlyArray<Manifest>, unplaced: WeakSet<Manifest>): ReadonlyArray<Problem> => {
+  const namespaced = manifests.filter(
+    ({ object }) =>
+      object.metadata.namespace !== undefined && locate(object.apiVersion, object.kind) && isDeployed(object)
+  )
+  const few = namespaced.filter(
+    (manifest) => unplaced.has(manifest) && !manifest.object.metadata.name.includes(generatedWord)
+  )
+  if (few.length > namespaced.length / 4) return []
+  return few.map((manifest) => {
+    const message = `${subjectOf(manifest.object)} names no namespace, unlike most objects of the chart`
+    return {
+      key: `${manifest.file} namespace`,
+      id: "values.namespace",
+      message,
+      ...at(manifest, "metadata"),
+      blame: "never"
+    }
+  })
+}
+
 export class Validation {
   /** The number of distinct objects that the API server has examined. */
   objects = 0
   readonly #cluster = new DrivenCluster(clusterFor([], { nodes: 1 }).topology, [], [])
   readonly #parts = new Map<string, Examined>()
+  /** The manifests whose template names no namespace. */
+  readonly #unplaced = new WeakSet<Manifest>()
   readonly #namespace: string
   readonly #askedVersions: ReadonlyArray<string>
 
@@ -145,7 +169,12 @@ export class Validation {
     if (problems.some(({ id }) => id === "values.accepted")) return { manifests, problems }
     return {
       manifests,
-      problems: [...problems, ...repeatedObjects(manifests), ...absentObjects(manifests, valuesText)]
+      problems: [
+        ...problems,
+        ...repeatedObjects(manifests),
+        ...withoutNamespace(manifests, this.#unplaced),
+        ...absentObjects(manifests, valuesText)
+      ]
     }
   }
 
@@ -153,7 +182,9 @@ export class Validation {
     try {
       const manifests = manifestsOfChart(chart, part).map((manifest) => {
         const isNamespaced = locate(manifest.object.apiVersion, manifest.object.kind)?.namespaced ?? true
-        return { ...manifest, object: placed(manifest.object, isNamespaced, this.#namespace) }
+        const result = { ...manifest, object: placed(manifest.object, isNamespaced, this.#namespace) }
+        if (!manifest.object.metadata.namespace) this.#unplaced.add(result)
+        return result
       })
       const served = manifests.filter(({ object }) => !this.#isRemoved(object))
       const problems = served.flatMap((manifest) => this.#problemsOf(manifest))

@@ -129,3 +129,17 @@ it("with an old version, it starts with the changed template, and tells new find
   const isExisting = Object.fromEntries(report.findings.map((finding) => [finding.property, finding.isExisting]))
   expect(isExisting).toEqual({ "values.accepted": true, "values.renders": false })
 })
+
+it("the entries of a mapping that a template loops over are not taken for its keys", () => {
+  const loop = "{{ range $name, $route := .Values.routes }}{{ if $route.enabled }}{{ end }}{{ end }}"
+  enterFileTree({ ...files, "chart/values.yaml": "routes: {a: {enabled: false}}", "chart/templates/routes.yaml": loop })
+  const paths = chartKeys("chart", []).keys.map(({ path }) => path.join("."))
+  expect(paths.filter((path) => path.startsWith("routes"))).toEqual(["routes.a.enabled"])
+})
+
+it("an object without a namespace among others with one is a warning", async () => {
+  const map = (name, more) => `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}, ${more}}}\n---\n`
+  const maps = ["a", "b", "c"].map((name) => map(name, "namespace: default")).join("") + map("d", "")
+  enterFileTree({ "chart/Chart.yaml": files["chart/Chart.yaml"], "chart/templates/maps.yaml": maps })
+  expect((await vary()).findings).toMatchObject([{ id: "values.namespace", isViolation: false }])
+})
