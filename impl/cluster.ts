@@ -331,6 +331,7 @@ export const build = (
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
   const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined,
     epoch_ms: topology.epoch_ms, assumedServices: serviceWebhooks?.assumed })
+  world.chance.causesFailures = topology.nodeLimits?.isReliable !== true
   addControlPlane(world, topology, parts, { serviceWebhooks, webhookPort })
   for (const hosted of controllers) {
     world.addProcess({ name: processOf(hosted.controller.name), machine: "cp-0",

@@ -44,6 +44,8 @@ export class Stream {
 }
 
 export class Chance {
+  /** False if storage calls and writes of kernel rules fail only under an injected fault. */
+  causesFailures = true
   readonly #seed: number
   readonly #streams = new Map<string, Map<string, Stream>>()
   constructor(seed: number) {

@@ -106,7 +106,7 @@ export class SimNodeNetwork implements NetworkNode {
     const { chance, kernel } = this.#fabric.world
     return suspension<void, RulesNotWritten>((resume) => {
       const draws = chance.stream("node-network/rules", this.machine.name)
-      const isLocked = draws.unit() < limits.rulesLocked
+      const isLocked = draws.unit() < limits.rulesLocked && chance.causesFailures
       const time_us = draws.between(limits.writeRules_us_min, limits.writeRules_us_max)
       const { boots } = this
       // Writers queue for the lock, so an old table never overwrites a newer one.

@@ -93,7 +93,8 @@ export class SimStorage {
     const { chance, kernel } = this.#world
     return suspension<A, StorageFailed>((resume) => {
       const draws = chance.stream(`storage/${what}`, identity)
-      const outcome = draws.unit()
+      const drawn = draws.unit()
+      const outcome = chance.causesFailures ? drawn : 1
       const took_ms = draws.between(limits.storageCall_ms_min, limits.storageCall_ms_max)
       const respondAt = (at_us: number, exit: () => Exit.Exit<A, StorageFailed>): void => void kernel.at(at_us, () => {
         const result = exit()

@@ -7,7 +7,9 @@ export const NodeLimits = Schema.Struct({
   /** The number of volumes that the CSI driver attaches to one node. */
   volumesPerNode_max: Schema.Number,
   /** The kubelet's soft eviction threshold for available memory, or 0 for none. */
-  evictionSoft_bytes: Schema.Number
+  evictionSoft_bytes: Schema.Number,
+  /** True if no call to the storage system and no write of kernel rules fails without a fault. */
+  isReliable: Schema.optionalKey(Schema.Boolean)
 })
 export type NodeLimits = typeof NodeLimits.Type
 

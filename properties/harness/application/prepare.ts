@@ -149,6 +149,12 @@ const standInOf = (custom: ManifestObject): readonly [deployment: string, custom
   subjectOf(custom)
 ]
 
+/** A chance failure would be reported as the application's, in a run that has no fault. */
+const reliable = (topology: Topology): Topology => ({
+  ...topology,
+  nodeLimits: { ...topology.nodeLimits!, isReliable: true }
+})
+
 /** No line if the list is empty. */
 const listLine = (lead: string, list: string): ReadonlyArray<string> => (list === "" ? [] : [`${lead}: ${list}`])
 
@@ -204,7 +210,7 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
   const uncheckedServices = outsideServices(kept, all, maySupply)
   const moved = objectsOf(given).filter((object) => inServiceRange(object) !== object)
   return {
-    application: { topology, uncheckedServices, objects },
+    application: { topology: hasControllers ? topology : reliable(topology), uncheckedServices, objects },
     sources: new Map([...replaced, ...unserved, ...served].map((manifest) => [subjectOf(manifest.object), manifest])),
     waivers: manifests.flatMap((manifest) => annotatedWaivers(subjectOf(manifest.object), manifest)),
     warnings: [

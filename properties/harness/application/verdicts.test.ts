@@ -17,6 +17,8 @@ import {
   workload,
   writeObjects
 } from "#properties/testing/manifest-check.ts"
+import { runInputFor, withSimpleControlPlane } from "#properties/harness/application/run-input.ts"
+import { runTrial } from "#properties/harness/application/trial.ts"
 
 const directory = copyOfCases("verdicts")
 
@@ -185,4 +187,18 @@ it("the table of 50 workloads fits a terminal", () => {
 
 it("a long list in brackets is refused", () => {
   expect(() => parseManifests(`a: [${"b,".repeat(600_000)}]`)).toThrow("more entries in brackets")
+})
+
+it("no storage call fails in a run without a fault", () => {
+  const claims = Array.from({ length: 12 }, (_, index) => ({ ...claim, metadata: { name: `data-${index}` } }))
+  const volumes = claims.map(({ metadata: { name } }) => ({ name, persistentVolumeClaim: { claimName: name } }))
+  const text = [...claims, workload("web", { pod: { volumes } })].map((object) => JSON.stringify(object)).join("")
+  const lastAttachment_ms = (hasControllers) => {
+    const { application } = prepare(parseManifests(text), { cluster: { nodes: 1 }, hasControllers })
+    const records = []
+    runTrial(withSimpleControlPlane(runInputFor(application, [], 1), {}), { record: (record) => records.push(record) })
+    return records.findLast(({ event }) => event.type === "volume.attached").at_ms
+  }
+  // The cluster of a user's controller keeps its failures, and the calls that are repeated take longer.
+  expect(lastAttachment_ms(false)).toBeLessThan(lastAttachment_ms(true))
 })
