@@ -41,6 +41,9 @@ export interface ChartKeys {
 const schemaDepth_max = 8
 const testFiles = ["ci/*.yaml", "{test,tests}/values/*.yaml", "{test,tests}/*values*.yaml", "examples/**/*values*.yaml"]
 
+/** True for an example that its reader must edit, such as `secret (or "configMap")` or `<name>`. */
+const hasProse = (value: unknown): boolean => /\w \((?:or|e\.g\.) |<[\w -]+>/.test(JSON.stringify(value))
+
 const valuesIn = (file: string): unknown =>
   existsSync(file) ? (parseDocuments(readText(file), file, "kubectl")[0]?.value ?? {}) : {}
 
@@ -131,7 +134,7 @@ export const chartKeys = (chart: string, files: ReadonlyArray<string>): ChartKey
     ...examples.map(({ path, value }): Setting => ({
       path,
       value,
-      trust: hasTypeOf(value, valueAt(defaults, path)) ? "example" : "guess"
+      trust: hasTypeOf(value, valueAt(defaults, path)) && !hasProse(value) ? "example" : "guess"
     })),
     ...tests.flat().filter(({ path }) => isRead(path))
   ]

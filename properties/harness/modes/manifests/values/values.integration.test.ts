@@ -143,3 +143,17 @@ it("an object without a namespace among others with one is a warning", async () 
   enterFileTree({ "chart/Chart.yaml": files["chart/Chart.yaml"], "chart/templates/maps.yaml": maps })
   expect((await vary()).findings).toMatchObject([{ id: "values.namespace", isViolation: false }])
 })
+
+it("the chart is not to blame for an example with prose in it", async () => {
+  enterFileTree({
+    ...files,
+    "chart/values.yaml": files["chart/values.yaml"].replace("shop.example.com", "tty (or stdin)")
+  })
+  edit(
+    "web.yaml",
+    "image: shop",
+    `image: shop{{ range .Values.hosts }}{{ if ne .name "test" }}
+          {{ .name }}: true{{ end }}{{ end }}`
+  )
+  expect((await vary()).findings).toEqual([])
+})
