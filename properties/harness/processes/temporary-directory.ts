@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { resolve } from "node:path"
-import { Effect, type Scope } from "effect"
+import { Effect, Exit, Scope } from "effect"
 import { startWatchdog } from "#properties/harness/processes/watchdog.ts"
 import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
 
@@ -37,10 +37,16 @@ export const temporaryFile = (name: string, text: string): Effect.Effect<string,
     return file
   })
 
-/** Calls `work` with such a directory, and removes it when the promise has settled. */
-export const withTemporaryDirectory = <A>(purpose: string, work: (directory: string) => Promise<A>): Promise<A> =>
-  temporaryDirectory(purpose).pipe(
-    Effect.flatMap((directory) => Effect.promise(() => work(directory))),
-    Effect.scoped,
-    Effect.runPromise
-  )
+/** `work` gets a function that creates such a directory when it is first called. It is removed after the work. */
+export const withTemporaryDirectory = async <A>(
+  purpose: string,
+  work: (directory: () => string) => Promise<A>
+): Promise<A> => {
+  const scope = Scope.makeUnsafe()
+  let path: string | undefined
+  try {
+    return await work(() => (path ??= Effect.runSync(Scope.provide(temporaryDirectory(purpose), scope))))
+  } finally {
+    await Effect.runPromise(Scope.close(scope, Exit.void))
+  }
+}

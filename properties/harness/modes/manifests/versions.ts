@@ -221,7 +221,7 @@ const withOld = async (input: Read, old: Read, paths: OldPaths, settings: Settin
   return { prepared, ...about, undecided, ...(await upgraded(before, input, prepared, paths, settings)) }
 }
 
-const readBoth = async (flags: ManifestsFlags, scratch: string): Promise<Both> => {
+const readBoth = async (flags: ManifestsFlags, scratch: () => string): Promise<Both> => {
   const settings: Settings = {
     random: new RandomValues(),
     scratch,

@@ -8,7 +8,7 @@ import { withTemporaryDirectory } from "#properties/harness/processes/temporary-
 
 type Read = (additions: Pick<Additions, "renderer">) => Scenario
 
-const deployed = async (read: Read, scratch: string): Promise<Scenario> => {
+const deployed = async (read: Read, scratch: () => string): Promise<Scenario> => {
   const random = new RandomValues()
   let renderer: ChartRenderer | undefined
   const scenario = read({ renderer: (options) => (renderer = new ChartRenderer(options, { random, scratch })).render })

@@ -61,7 +61,7 @@ export const renderLocalChart = (chart: string, given: ChartRelease, context: Co
       ...(served.length === 0 ? [] : [`--api-versions=${served.join()}`]),
       ...(given.flags ?? [])
     ]
-    const copy = withDependencies(chart, context.allowed ?? allowedBy(), scratch)
+    const copy = withDependencies(chart, context.allowed ?? allowedBy(), () => scratch)
     if (context.allowed?.downloads !== true) flags.push(...offlineFlags(copy))
     return inNamespace(renderChart(chart, { release, namespace, values, flags, copy }), namespace)
   })

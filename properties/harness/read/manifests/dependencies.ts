@@ -43,9 +43,10 @@ export const copyChart = (chart: string, copy: string, isKept: (path: string) =>
 const missingDependencies = (chart: string): ReadonlyArray<Dependency> => {
   const entries = entriesOf(chart)
   const unpacked = entries.map((entry) => fieldsIn(join(chart, "charts", entry, "Chart.yaml"))["name"])
-  return dependenciesOf(chart).filter(
-    ({ name }) => !unpacked.includes(name) && !entries.some((entry) => isArchiveOf(entry, name))
-  )
+  const declared = dependenciesOf(chart)
+  // Helm finds a dependency in an archive of any name.
+  if (entries.some((entry) => entry.endsWith(".tgz") && !/-v?\d/.test(entry))) return []
+  return declared.filter(({ name }) => !unpacked.includes(name) && !entries.some((entry) => isArchiveOf(entry, name)))
 }
 
 /** Downloads a chart's archive into the directory, and returns its path. Throws BadInput. */
@@ -112,9 +113,9 @@ export const supplyDependencies = (
   })
 
 /** The chart, or a copy of it below `scratch` with the dependencies that it lacks. Throws BadInput. */
-export const withDependencies = (chart: string, allowed: Allowed, scratch: string): string => {
+export const withDependencies = (chart: string, allowed: Allowed, scratch: () => string): string => {
   if (missingDependencies(chart).length === 0) return chart
-  const copy = mkdtempSync(join(scratch, "chart-"))
+  const copy = mkdtempSync(join(scratch(), "chart-"))
   copyChart(chart, copy)
   const [problem] = supplyDependencies(copy, allowed, undefined, chart)
   if (problem !== undefined) throw new BadInput({ message: problem })

@@ -47,8 +47,8 @@ export interface ChartVersion {
 export interface HelmSettings {
   readonly random: RandomValues
   readonly timeout_ms: number
-  /** A private directory that lasts until Helm has ended. */
-  readonly scratch: string
+  /** Returns a private directory that lasts until Helm has ended. */
+  readonly scratch: () => string
 }
 
 export interface Deployed {
@@ -119,6 +119,12 @@ const deployment = (
   return helm([verb, ...flags, "--", release, resolve(version.options.copy ?? version.chart)], adaptations)
 }
 
+/** A command also deletes the custom objects of the version before, and with them their companions. */
+const succeeding = (before: Known, known: Known): Known => {
+  const companions = { ...before.adaptations.companions, ...known.adaptations.companions }
+  return { ...known, adaptations: { ...known.adaptations, companions } }
+}
+
 const assumedFor = (first: Known, next: Known | undefined): Objects => {
   const assumed = assumedDefinitions(first.used, first.before)
   // An upgrade gets no definition that only its own chart has, because Helm must create that.
@@ -148,8 +154,11 @@ const perform = (first: Known, next: Known | undefined, settings: HelmSettings):
     const commands: Commands = { install: yield* deployment(helm, "install", first) }
     if (commands.install!.release === undefined) return commands
     if (next !== undefined && cluster.nextStep()) {
-      commands.upgrade = yield* deployment(helm, "upgrade", next)
-      commands.rollback = yield* helm(["rollback", `--namespace=${namespace}`, "--", release, "1"], first.adaptations)
+      commands.upgrade = yield* deployment(helm, "upgrade", succeeding(first, next))
+      commands.rollback = yield* helm(
+        ["rollback", `--namespace=${namespace}`, "--", release, "1"],
+        succeeding(next, first).adaptations
+      )
     }
     if (loads.every(() => cluster.nextStep())) commands.reapply = yield* deployment(helm, "upgrade", first)
     return commands

@@ -47,7 +47,7 @@ export class Renderings {
   constructor(chart: string, options: RenderOptions, directory: string) {
     this.chart = chart
     this.#directory = directory
-    this.#whole = withDependencies(chart, allowedBy(options.allow), directory)
+    this.#whole = withDependencies(chart, allowedBy(options.allow), () => directory)
     this.#small = copyWithoutDefinitions(this.#whole, directory)
     const offline = allowedBy(options.allow).downloads ? [] : offlineFlags(this.#whole)
     this.#options = { ...options, allow: undefined, flags: [...(options.flags ?? []), ...offline] }

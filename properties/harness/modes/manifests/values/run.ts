@@ -112,5 +112,5 @@ export const checkValues = (flags: ManifestsFlags, context: ModeContext): Promis
       return { ...report, undecided: [...paths.undecided, ...report.undecided] }
     })
   }
-  return withTemporaryDirectory("values", inDirectory)
+  return withTemporaryDirectory("values", (directory) => inDirectory(directory()))
 }
