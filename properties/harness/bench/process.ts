@@ -1,4 +1,4 @@
-/** Measures a Node process of its own: the CPU time of all its threads, start-up included, and its peak memory. */
+/** Measures a Node process of its own: the CPU time of its threads and children, with start-up, and its peak memory. */
 import { spawnSync } from "node:child_process"
 
 /** The CPU time after which a large run is stopped. */
@@ -12,10 +12,16 @@ export interface Usage {
 }
 
 /** Runs before the program. It interrupts it after the budget, and reports on file descriptor 3 when it exits. */
-const meter = (budget_s: number): string => `import { writeSync } from "node:fs"
+const meter = (budget_s: number): string => `import { readFileSync, writeSync } from "node:fs"
+// Linux gives the time of ended children, such as helm, in hundredths of a second: cutime and cstime in proc(5).
+const children_s = () => {
+  if (process.platform !== "linux") return 0
+  const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1).split(" ")
+  return (Number(fields[13]) + Number(fields[14])) / 100
+}
 const usage = () => {
   const { maxRSS, systemCPUTime, userCPUTime } = process.resourceUsage()
-  return { cpu_s: (userCPUTime + systemCPUTime) / 1e6, memory_GB: maxRSS * 1024 / 1e9 }
+  return { cpu_s: (userCPUTime + systemCPUTime) / 1e6 + children_s(), memory_GB: maxRSS * 1024 / 1e9 }
 }
 const timer = setInterval(() => {
   if (usage().cpu_s < ${budget_s}) return
