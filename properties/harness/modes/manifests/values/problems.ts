@@ -18,7 +18,7 @@ export interface Problem {
   readonly source?: SourceLine | undefined
   /**
    * When it is a violation. Otherwise it is a warning, because the generated values may be the mistake.
-   * - always, unless a mapping may be incomplete.
+   * - always, unless a mapping may be incomplete or a value may have the wrong type.
    * - chosen: if each value is a choice that the chart offers.
    * - enabled: if each is such a choice, and none turns something off.
    * - never.
@@ -33,7 +33,10 @@ const turnsOff = ({ value }: Setting): boolean => value === false || value === n
 export const isViolation = ({ blame, id }: Problem, smallest: Combination, defaults: unknown): boolean => {
   // One field of a mapping that the defaults leave to the user may lack its neighbours.
   const isPartial = ({ path }: Setting): boolean => isEmpty(valueAt(defaults, path.slice(0, -1)))
-  if (blame === "always") return id !== "values.renders" || !smallest.some(isPartial)
+  // Only the key's name, or a comment, gives the type of such a scalar.
+  const mayBeMistyped = ({ path, trust, value }: Setting): boolean =>
+    trust !== "choice" && typeof value !== "object" && typeof value !== typeof valueAt(defaults, path)
+  if (blame === "always") return !smallest.some(id === "values.renders" ? isPartial : mayBeMistyped)
   const isChosen = smallest.every(({ trust }) => trust === "choice")
   return isChosen && (blame === "chosen" || (blame === "enabled" && !smallest.some(turnsOff)))
 }

@@ -97,7 +97,9 @@ export class Templates {
   /** The strings with which a template compares the value. */
   literalsOf(path: KeyPath): ReadonlyArray<string> {
     const value = this.#patternOf(path)
-    const comparison = String.raw`\b(?:eq|ne) (?:\(?(?:\w+ )?${value}(?: \| \w+)?\)? "([^"]+)"|"([^"]+)" ${value})`
+    const keepsText = "(?:lower|upper|trim|toString|print|quote)"
+    const operand = String.raw`\(?(?:${keepsText} )?${value}(?: \| ${keepsText})?\)?`
+    const comparison = String.raw`\b(?:eq|ne) (?:${operand} "([^"]+)"|"([^"]+)" ${value})`
     return [
       ...new Set([...this.#text.matchAll(new RegExp(comparison, "g"))].map(([, after, before]) => after ?? before!))
     ]

@@ -58,12 +58,12 @@ const collections: ReadonlyArray<Entry> = [
 ]
 
 const scalars: ReadonlyArray<Entry> = [
-  [/^(?:enabled?|create)$/, () => true, "choice"],
+  [/^(?:enabled?$|create$|automount)/, () => true, "choice"],
   [/(?:name|namespace)Override$/i, (word) => word, "choice"],
   [/IP$/, () => "192.0.2.1", "example"],
   [/nodePort/i, () => 30_080, "example"],
   [/port$/i, () => 8_088, "example"],
-  [/(?:seconds|limit|replicas|count|available)$/i, () => 1, "example"],
+  [/(?:seconds|limit|replicas|(?<!ac)count|available)$/i, () => 1, "example"],
   [/(?:interval|timeout|period|duration)$/i, () => "30s", "example"],
   [/size$/i, () => "2Gi", "example"],
   [/trafficPolicy$/i, () => "Local", "example"],
@@ -76,7 +76,7 @@ const scalars: ReadonlyArray<Entry> = [
   [/subPath$/i, (word) => word, "example"],
   [/(?:path|dir)$/i, (word) => `/${word}`, "example"],
   [
-    /(?:name|namespace|secret|claim|class|configMap|host|domain|key|password|user|token|tag|registry)$/i,
+    /(?:name|namespace|secret|claim|class|configMap|host|domain|key|password|user|account|token|tag|registry)$/i,
     (word) => word,
     "example"
   ]

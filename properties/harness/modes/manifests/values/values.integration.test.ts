@@ -157,3 +157,12 @@ it("the chart is not to blame for an example with prose in it", async () => {
   )
   expect((await vary()).findings).toEqual([])
 })
+
+it("the chart is not to blame for a value whose type it does not give", async () => {
+  enterFileTree({ ...files, "chart/values.yaml": `${files["chart/values.yaml"]}ttyName:\nports: []\n` })
+  const fields = `{{ with .Values.ttyName }}tty: {{ . }}{{ end }}
+          {{ if eq (typeOf .Values.ports) "string" }}env: {{ .Values.ports }}{{ end }}
+          {{ if eq (typeOf .Values.more) "string" }}envFrom: {{ .Values.more }}{{ end }}`
+  edit("web.yaml", "image: shop", `image: shop\n          ${fields}`)
+  expect((await vary()).findings).toMatchObject([{ id: "values.accepted", isViolation: false }])
+})
