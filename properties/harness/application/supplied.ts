@@ -3,6 +3,7 @@
  * controller of a custom object, or a program of the application. Every other missing object gets a warning.
  */
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
+import { dnsSubdomain } from "#model/objects/names.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { type Need, needsOf } from "#properties/harness/application/needs.ts"
 import { valuesAt } from "#properties/harness/application/objects.ts"
@@ -149,13 +150,14 @@ export const suppliedFor = (
       notes.push(`${subjectOf(custom)} provides the ${kind} ${metadata.name}`)
       continue
     }
-    if (maySupply(metadata) && !defined.has(missing)) {
+    const canExist = dnsSubdomain(metadata.name).length === 0
+    if (canExist && maySupply(metadata) && !defined.has(missing)) {
       objects.push(placeholder(needs))
       notes.push(`${missing} is assumed to come from a release that was not rendered`)
       continue
     }
     const similar = [...defined, ...declared.keys()].filter((other) => other !== missing && isTypoOf(missing, other))
-    const creator = similar.length === 0 ? creatorOf(needs, all) : undefined
+    const creator = canExist && similar.length === 0 ? creatorOf(needs, all) : undefined
     const cause = custom ? `${subjectOf(custom)} does not create, because ${obstacle}` : "the manifests lack"
     const lead = `it needs the ${kind} "${metadata.name}", which ${cause}`
     const place = { subject: subjectOf(workload), field }

@@ -18,6 +18,7 @@ import {
   writeObjects
 } from "#properties/testing/manifest-check.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/application/run-input.ts"
+import { suppliedFor } from "#properties/harness/application/supplied.ts"
 import { runTrial } from "#properties/harness/application/trial.ts"
 
 const directory = copyOfCases("verdicts")
@@ -201,4 +202,12 @@ it("no storage call fails in a run without a fault", () => {
   }
   // The cluster of a user's controller keeps its failures, and the calls that are repeated take longer.
   expect(lastAttachment_ms(false)).toBeLessThan(lastAttachment_ms(true))
+})
+
+it("an object with an impossible name is not assumed to come from a release that was not rendered", () => {
+  const assumed = (name) => {
+    const web = workload("web", { pod: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: name } }] } })
+    return suppliedFor([web], [], {}, false, () => true).objects.length
+  }
+  expect([assumed("data"), assumed("{{ .Release.Name }}")]).toEqual([1, 0])
 })
