@@ -10,7 +10,12 @@ const advisorySentences = {
   "operator.nothing-retained": "nothing depends on the history, not even immutable fields and credentials",
   "operator.validates-spec": "no accepted spec has a value that Kubernetes refuses in the controller's objects",
   "operator.nothing-denied": "the controller's roles allow even its probes, and its work in any namespace",
-  "operator.permissions-used": "the controller needs every resource that its roles name"
+  "operator.permissions-used": "the controller needs every resource that its roles name",
+  "operator.workload-ready": "every workload of the samples becomes ready",
+  "operator.rollout-finishes": "every workload of the samples finishes a rollout",
+  "operator.drain-finishes": "the workloads of the samples let a node drain",
+  "operator.no-needless-roll": "pods are not replaced for an edit that does not concern them",
+  "operator.idle-writes-nothing": "an idle controller writes nothing"
 } as const
 
 export const operatorSentences = {
@@ -36,6 +41,7 @@ export const operatorSentences = {
   "operator.requests-allowed": "the controller's roles allow its requests",
   "operator.requests-valid": "no request of the controller stays invalid",
   "operator.no-feedback-loop": "the controller's own writes do not make it write again without end",
+  "operator.workload-can-start": "no workload of the controller lacks something without which its pods never start",
   ...advisorySentences
 } as const
 export type OperatorProperty = keyof typeof operatorSentences

@@ -11,6 +11,8 @@ export interface Backend {
   readonly host?: SimulatedHost | undefined
   /** By "NAME.NAMESPACE.svc:PORT": the loopback port of the process that answers a Service's webhooks. */
   readonly webhookPorts?: ReadonlyMap<string, number> | undefined
+  /** Returns the text that replaces a container's log, if there is one. */
+  readonly givenLog?: ((pod: string, container: string) => string | undefined) | undefined
   /** The settings of the simulated programs, by image. */
   readonly programs?: ProgramRules | undefined
   /** The same array for as long as the resources do not change. */

@@ -115,13 +115,21 @@ const logOf = (rules: ProgramRules, pod: Pod | undefined, container: Container, 
   return { lines, isOver: end !== undefined }
 }
 
-const stream = async function*(read: () => Log, options: Options, { backend, signal }: Call): AsyncIterable<string> {
+/** A given text is written when the run begins. */
+const withText = ({ isOver, lines }: Log, text: string | undefined): Log => {
+  if (text === undefined) return { isOver, lines: lines.map(([at_ms, line]) => [at_ms, `plimsoll: ${line}`]) }
+  const given = text.replace(/\n$/, "").split("\n")
+  return { isOver, lines: lines.slice(0, 1).flatMap(([at_ms]) => given.map((line) => [at_ms, line] as const)) }
+}
+
+const stream = async function*(read: () => Log, options: Options, { backend, signal }: Call,
+  isGiven: boolean): AsyncIterable<string> {
   const { follow, since_ms, tailLines, timestamps } = options
   let log = read()
   let [sent, left_bytes] = [Math.max(0, log.lines.length - tailLines), options.limitBytes]
   for (;;) {
     const bytes = Buffer.from(log.lines.slice(sent).filter(([at_ms]) => at_ms >= since_ms).map(([at_ms, text]) =>
-      `${timestamps ? microTimeOf(at_ms).replace("Z", "000Z ") : ""}plimsoll: ${text}\n`).join(""))
+      `${timestamps ? microTimeOf(at_ms).replace("Z", "000Z ") : ""}${text}\n`).join(""))
     if (bytes.length > 0) yield bytes.subarray(0, left_bytes).toString()
     left_bytes -= bytes.length
     if (!follow || log.isOver || left_bytes <= 0) return
@@ -130,7 +138,7 @@ const stream = async function*(read: () => Log, options: Options, { backend, sig
     if (signal.aborted) return
     log = read()
     // An exit may be reported after a line that the program did not live to write.
-    if (log.isOver) sent = Math.min(sent, log.lines.length - 1)
+    if (log.isOver && !isGiven) sent = Math.min(sent, log.lines.length - 1)
   }
 }
 
@@ -149,7 +157,8 @@ export const logAt = (call: Call, rules: ProgramRules = []): Promise<Reply> | un
   const read = (): Log => {
     const current = backend.committed("pods").get(keyOf(pod)) as Pod | undefined
     const isSame = current?.metadata.uid === pod.metadata.uid
-    return logOf(rules, isSame ? current : undefined, container, id, backend.now_ms())
+    const log = logOf(rules, isSame ? current : undefined, container, id, backend.now_ms())
+    return withText(log, backend.givenLog?.(name, container.name))
   }
-  return Promise.resolve({ text: stream(read, options, call) })
+  return Promise.resolve({ text: stream(read, options, call, backend.givenLog?.(name, container.name) !== undefined) })
 }

@@ -1,6 +1,6 @@
 /**
- * A campaign against a real controller. Two trials without faults come first, then the generated sequences, then the
- * enumerated faults. Any time that is left goes to combinations of fields and of faults.
+ * A campaign against a real controller. Two trials without faults come first. Then the generated sequences take turns
+ * with the enumerated faults. Any time that is left goes to combinations of fields and of faults.
  */
 import { equal } from "#model/objects/equality.ts"
 import { plural } from "#properties/harness/counts.ts"
@@ -18,12 +18,20 @@ import { referenceOf, type Runner, Trials } from "#properties/harness/operator/t
 import { recreation, type Workload } from "#properties/harness/operator/workload.ts"
 import { withTimeLimit } from "#properties/harness/processes/signals.ts"
 import { type ControllerFault, type FaultType, isOrdinary } from "#properties/harness/scenario/controller-faults.ts"
+import type { SourceHints } from "#properties/harness/go/source-hints.ts"
+import { TimeLimit } from "#properties/harness/operator/time-limit.ts"
+import { type VersionChanges, versionChanges } from "#properties/harness/operator/version-changes.ts"
+import { checkWorkloads } from "#properties/harness/operator/workload-trial.ts"
 
-export interface CampaignOptions extends Pick<Session, "isWaived" | "seed" | "shard" | "signal" | "width"> {
+export interface CampaignOptions extends Pick<
+  Session,
+  "hasGivenWorld" | "isWaived" | "seed" | "shard" | "signal" | "width"
+> {
   /** Its initial objects are the samples. */
   readonly workload: Workload
   /** True if the user wrote the steps. */
   readonly isScenario: boolean
+  readonly hints: SourceHints
   readonly types: ReadonlyArray<FaultType>
   /** A scenario's own faults. */
   readonly faults: ReadonlyArray<ControllerFault> | undefined
@@ -51,12 +59,19 @@ export interface Campaign {
   readonly notCompared: ReadonlyArray<string>
   /** What quick trials suspected, and patient ones did not show. */
   readonly dismissed: ReadonlyArray<string>
+  /** What they suspected, and --minutes left no time to confirm. */
+  readonly unfinished: ReadonlyArray<string>
+  /** With an older version. */
+  readonly versionChanges: VersionChanges | undefined
   readonly enumerated: number
   readonly enumeratedTried: number
 }
 
 /** The parts of the time limit by which the listed sequences, and then the enumerated faults, give way. */
-const shares = { sequences: 0.65, faults: 0.85 }
+const shares = { sequences: 0.75, faults: 0.85 }
+/** Faults get a few trials at once, and then one for so many steps of sequences, which is about a third of the time. */
+const firstFaults = 3
+const stepsPerFault = 12
 /** The trials with faults that an edit gets, and the number of such edits in a campaign without limits. */
 const ofEdits = { trials: 12, unlimited: 2 }
 
@@ -64,21 +79,27 @@ class Search {
   readonly session: Session
   exploration: Exploration | undefined
   screening: Screening | undefined
+  versionChanges: VersionChanges | undefined
+  readonly limit: TimeLimit
   readonly faultTrials: Array<FaultTrials> = []
   readonly #options: CampaignOptions
   readonly #failedFast = new AbortController()
 
   constructor(options: CampaignOptions) {
-    const { isWaived, limit_ms, seed, shard, signal, width } = (this.#options = options)
+    const { hasGivenWorld, isWaived, limit_ms, seed, shard, shrink_ms, signal, width } = (this.#options = options)
+    const tally = new Tally()
+    const limit = (this.limit = new TimeLimit(limit_ms, shrink_ms, tally))
     this.session = {
+      hasGivenWorld,
       isWaived,
       seed,
       shard,
-      signal,
+      signal: AbortSignal.any([signal, limit.endOfTrials]),
+      left_ms: () => limit.left_ms,
       width,
       trials: new Trials(options.run, options.selfCheck),
-      tally: new Tally(),
-      stop: AbortSignal.any([withTimeLimit(signal, limit_ms), this.#failedFast.signal]),
+      tally,
+      stop: AbortSignal.any([signal, limit.endOfSearch, this.#failedFast.signal]),
       isDone: () => signal.aborted || this.#failedFast.signal.aborted,
       onProgress: (activity) => this.#onProgress(activity)
     }
@@ -88,7 +109,7 @@ class Search {
   async run(baseline: Baseline): Promise<Baseline> {
     const { faults, isScenario, shrink_ms } = this.#options
     const { created, reference, workload } = baseline
-    if (reference === undefined) return baseline
+    if (reference === undefined || (baseline.samples.length === 0 && baseline.refused.length > 0)) return baseline
     const screening = (this.screening = new Screening(this.session, baseline, shrink_ms))
     const own = faults?.filter(({ type }) => !isOrdinary(type))
     this.#onProgress("checks without faults")
@@ -98,6 +119,9 @@ class Search {
     if (correction !== undefined && !this.session.stop.aborted) {
       const corrected = await correctedBaseline(this.session, baseline, correction)
       if (corrected.reference !== undefined) return this.run(corrected)
+    }
+    if (workload.older !== undefined && this.exploration !== undefined) {
+      this.versionChanges = await versionChanges(this.session, baseline, this.exploration.rich)
     }
     await this.#injectFaults(baseline, own)
     return baseline
@@ -109,16 +133,16 @@ class Search {
     // Faults show nothing of a controller that ignores its objects.
     const isIdle = this.exploration?.hasActed === false && writesIn(baseline.first.records) === 0
     if (isIdle && this.exploration!.pending === 0) return
-    const main = this.#addFaultTrials(workload, reference!, { types, own })
+    const main = this.faultTrials[0] ?? this.#addFaultTrials(workload, reference!, { types, own })
     await main.run(Math.min(main.pending, this.#trialsLeft), () => this.#isBefore(isScenario ? 1 : shares.faults))
     if (this.#options.fillsLimits) return this.#fill(main)
     for (let edit = 0; edit < ofEdits.unlimited; edit++) await this.#faultsOfEdit()
     await main.run(main.pending, () => true)
-    await this.#playSequences(1)
+    await this.#playSequences(baseline, 1)
   }
 
   async #explore(baseline: Baseline, screening: Screening): Promise<void> {
-    const { created, samples, workload } = baseline
+    const { samples, workload } = baseline
     if (this.#options.sequences_max === 0 || samples.length === 0) return
     const generated = { ...workload, initial: [], steps: [apply(...samples)] }
     if (workload.older !== undefined) {
@@ -127,8 +151,9 @@ class Search {
     }
     // What is wrong with the samples themselves would end every sequence.
     await screening.examine(generated, [])
-    this.exploration = new Exploration(this.session, screening, baseline, created!)
-    await this.#playSequences(shares.sequences)
+    await checkWorkloads(this.session, baseline)
+    this.exploration = new Exploration(this.session, screening, baseline, this.#options.hints)
+    await this.#playSequences(baseline, shares.sequences)
   }
 
   async #fill(main: FaultTrials): Promise<void> {
@@ -144,13 +169,22 @@ class Search {
     }
   }
 
-  async #playSequences(share: number): Promise<void> {
+  async #playSequences(baseline: Baseline, share: number): Promise<void> {
     const { exploration } = this
     while (exploration?.pending && this.#sequencesLeft > 0 && this.#isBefore(share)) {
+      await this.#catchUpWithFaults(baseline, exploration)
       await exploration.round(this.#sequencesLeft)
       this.#onProgress("generated sequences")
       if (exploration.correction !== undefined && this.faultTrials.length === 0) return
     }
+  }
+
+  async #catchUpWithFaults({ first, reference, workload }: Baseline, exploration: Exploration): Promise<void> {
+    // A correction of the samples would change what the faults are aimed at.
+    if (exploration.failsOnSamples || (!exploration.hasActed && writesIn(first.records) === 0)) return
+    const main = this.faultTrials[0] ?? this.#addFaultTrials(workload, reference!, { types: this.#options.types })
+    const due = (firstFaults + Math.ceil(exploration.steps / stepsPerFault)) * this.session.shard.count
+    await main.run(Math.min(due - main.planned, main.pending, this.#trialsLeft), () => true)
   }
 
   /** The faults hit the edit, its reversal and the deletion. */
@@ -199,8 +233,9 @@ class Search {
   }
 }
 
-const isUnconfirmed = (found: Counterexample): boolean =>
-  found.tries > 0 && found.repeated === 0 && found.trial.broken.kind !== "crash"
+/** In real time, one trial proves nothing, even if no time is left to repeat it. */
+const isUnconfirmed = ({ repeated, trial, tries }: Counterexample): boolean =>
+  (tries > 0 || trial.plan.workload.virtual === undefined) && repeated === 0 && trial.broken.kind !== "crash"
 
 /** One wrong field also shows in each object to which it is passed on. */
 const isSameFinding = ({ trial: first }: Counterexample, { trial: second }: Counterexample): boolean =>
@@ -209,15 +244,20 @@ const isSameFinding = ({ trial: first }: Counterexample, { trial: second }: Coun
   equal([first.plan.workload.steps, first.plan.faults], [second.plan.workload.steps, second.plan.faults])
 
 /** Throws BadInput if the controller does not start, and Stalled. */
-export const checkOperator = async (options: CampaignOptions): Promise<Campaign> => {
-  const { progress, shrink_ms, signal, width } = options
+export const checkOperator = (options: CampaignOptions): Promise<Campaign> => {
   const search = new Search(options)
+  return campaignOf(search, options).finally(() => search.limit.close())
+}
+
+const campaignOf = async (search: Search, options: CampaignOptions): Promise<Campaign> => {
+  const { progress, shrink_ms, width } = options
   const { session } = search
-  const { tally, trials } = session
+  const { signal, tally, trials } = session
   progress(0, "two trials without faults")
   const baseline = await search.run(await baselineOf(session, options.workload, options.isScenario))
 
-  const shrinking = withTimeLimit(signal, shrink_ms)
+  // The repetitions need time too.
+  const shrinking = withTimeLimit(signal, Math.min(shrink_ms, session.left_ms() / 2))
   const found: Array<Counterexample> = []
   for (const { index: _index, ...sighting } of [...tally.sightings.values()].sort((a, b) => a.index - b.index)) {
     // A waiver of one object must not hide the finding about another.
@@ -236,6 +276,8 @@ export const checkOperator = async (options: CampaignOptions): Promise<Campaign>
     selfCheck: trials.selfCheck,
     notCompared: [...(baseline.reference?.unstable ?? []), ...trials.varying],
     dismissed: [...(search.screening?.dismissed.values() ?? [])],
+    unfinished: [...(search.screening?.unfinished.values() ?? [])],
+    versionChanges: search.versionChanges,
     enumerated: main?.listed.length ?? 0,
     enumeratedTried: main?.tried ?? 0
   }

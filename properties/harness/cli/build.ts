@@ -16,6 +16,10 @@ const flags = {
     Flag.withDescription("Write the binary to this file (default: a file in Plimsoll's cache)"),
     Flag.withDefault(undefined)
   ),
+  cover: Flag.Boolean("cover").pipe(
+    Flag.withDescription("Count the statements that run, as check --go does"),
+    Flag.withDefault(false)
+  ),
   json
 }
 
@@ -28,11 +32,11 @@ const copyTo = (output: string, binary: string): void => {
   }
 }
 
-const run = async ({ json: isJson, output, target }: Values<typeof flags>): Promise<number> => {
+const run = async ({ cover, json: isJson, output, target }: Values<typeof flags>): Promise<number> => {
   requirePosix("plimsoll build")
   const { buildGo } = await import("#properties/harness/go/build.ts")
   const progress = new Progress()
-  const building = buildGo(target, (done, text) => progress.update(done, text))
+  const building = buildGo(target, (done, text) => progress.update(done, text), { cover })
   const { binary, unsupported, version } = await Effect.runPromise(building).finally(() => progress.clear())
   if (output !== undefined) copyTo(output, binary)
   if (unsupported !== undefined) console.error(`plimsoll: warning: the binary runs in real time: ${unsupported}`)

@@ -17,7 +17,7 @@ const hasDefaultFile = (given: Given): boolean =>
 
 const namesInput = (given: Given): boolean => "filename" in given || "kustomize" in given
 
-/** A flag replaces its setting. The check of a controller reads only the waivers. Rejects with BadInput. */
+/** A flag replaces its setting. The check of a controller reads none of the flags. Rejects with BadInput. */
 export const withSettings = async (given: Given, modes: ReadonlyArray<Mode>): Promise<Given> => {
   if (selectedMode(modes, given) === controller)
     return hasDefaultFile(given) ? { config: defaultFile, ...given } : given

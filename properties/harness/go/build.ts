@@ -1,15 +1,24 @@
 /** Builds a user's Go package for virtual time. It writes only to its own cache, Go's caches and the output file. */
 import { existsSync, statSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
-import { createInterface } from "node:readline"
 import { Effect } from "effect"
 import { plural } from "#properties/harness/counts.ts"
 import { cachePath, type GoEnvironment, overlayFlag, rootFor } from "#properties/harness/go/cache.ts"
-import { overlayFor } from "#properties/harness/go/overlay.ts"
-import { childProcess } from "#properties/harness/processes/child.ts"
-import { BadInput, describeFileError } from "#properties/harness/read/files/bad-input.ts"
+import { isUntested, overlayFor } from "#properties/harness/go/overlay.ts"
+import { selfTestFailure } from "#properties/harness/go/self-test.ts"
+import { inCache, type Invocation, runGo } from "#properties/harness/go/toolchain.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+
+export interface GoPackage {
+  readonly importPath: string
+  readonly directory: string
+  readonly files: ReadonlyArray<string>
+}
 
 export interface Built {
+  /** The user's own packages in the binary, and the toolchain that built them. */
+  readonly packages: ReadonlyArray<GoPackage>
+  readonly go: Invocation
   /** The path in the cache. The next build of the package replaces the file. */
   readonly binary: string
   /** "go1.26.1". */
@@ -18,45 +27,37 @@ export interface Built {
   readonly unsupported: string | undefined
 }
 
-/** How to call `go` for one package. */
-interface Invocation {
-  readonly program: string
-  readonly directory: string
-  readonly variables: Readonly<Record<string, string>>
+export interface BuildOptions {
+  /** Counts the statements of the main module that run. */
+  readonly cover?: boolean
 }
 
-const errorLines_max = 30
+const listFormat = '{{.Name}}\t{{.ImportPath}}\t{{with .Module}}{{.Path}}{{end}}\t{{.Dir}}\t{{join .GoFiles "\\t"}}'
 
-const inCache = <A>(write: () => A): Effect.Effect<A, BadInput> =>
-  Effect.try({
-    try: write,
-    catch: (error) =>
-      new BadInput({ message: `cannot write to the build cache: ${describeFileError(error)}; set XDG_CACHE_HOME` })
-  })
+/** The main package comes last in the list. Its module's packages are the user's own, and so are nested modules. */
+const ownPackages = (listed: ReadonlyArray<string>): ReadonlyArray<GoPackage> => {
+  const rows = listed.map((line) => line.split("\t"))
+  const main = rows.at(-1)!
+  const isOwn = (row: ReadonlyArray<string>): boolean =>
+    row === main || (main[2] !== "" && `${row[2]}/`.startsWith(`${main[2]}/`))
+  return rows.filter(isOwn).map(([, importPath = "", , directory = "", ...files]) => ({ importPath, directory, files }))
+}
 
-/** Returns the lines of the standard output. `isProgress` takes the lines of the standard error that are no errors. */
-const runGo = (
-  { directory, program, variables }: Invocation,
-  args: ReadonlyArray<string>,
-  isProgress: (line: string) => boolean
-): Effect.Effect<ReadonlyArray<string>, BadInput> =>
+/** Returns the flag for the overlay, or why the toolchain cannot have one. */
+const overlayOf = (
+  go: Invocation,
+  root: string,
+  version: string
+): Effect.Effect<{ readonly flag?: string; readonly unsupported?: string }, BadInput> =>
   Effect.gen(function* () {
-    const command = [program, ...args]
-    const child = yield* childProcess({
-      command,
-      directory,
-      variables,
-      stdio: ["ignore", "pipe", "pipe"],
-      isGroup: true
-    })
-    const output: Array<string> = []
-    const errors: Array<string> = []
-    createInterface({ input: child.process.stdout! }).on("line", (line) => output.push(line))
-    createInterface({ input: child.process.stderr! }).on("line", (line) => isProgress(line) || errors.push(line))
-    if ((yield* child.closed).code === 0) return output
-    const message = [`go ${args[0]} failed in ${directory}:`, ...errors.slice(0, errorLines_max)].join("\n  ")
-    return yield* new BadInput({ message })
-  }).pipe(Effect.scoped)
+    const overlay = overlayFor(root, version)
+    if ("unsupported" in overlay) return overlay
+    const flag = yield* inCache(() => overlayFlag(root, overlay.files))
+    const failure = isUntested(version) ? yield* selfTestFailure(go, flag) : undefined
+    return failure === undefined
+      ? { flag }
+      : { unsupported: `${version} is newer than the tested releases, and ${failure}` }
+  })
 
 /** A directory or a file is built in its own module, wherever Plimsoll runs. Anything else is an import path. */
 const locate = (target: string): Effect.Effect<{ directory: string; pattern: string }, BadInput> => {
@@ -73,7 +74,8 @@ const locate = (target: string): Effect.Effect<{ directory: string; pattern: str
 
 export const buildGo = (
   target: string,
-  progress: (done: number, text: string) => void
+  progress: (done: number, text: string) => void,
+  { cover = false }: BuildOptions = {}
 ): Effect.Effect<Built, BadInput> =>
   Effect.gen(function* () {
     const { directory, pattern } = yield* locate(target)
@@ -85,11 +87,11 @@ export const buildGo = (
     progress(0, `building ${target}`)
     const settings = yield* runGo(installed, ["env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE"], isDownload)
     const environment = JSON.parse(settings.join("")) as GoEnvironment
-    const listed = yield* runGo(installed, ["list", "-deps", "-f", "{{.Name}} {{.ImportPath}}", pattern], isDownload)
-    if (listed.filter((line) => line.startsWith("main ")).length !== 1) {
+    const listed = yield* runGo(installed, ["list", "-deps", "-f", listFormat, pattern], isDownload)
+    if (listed.filter((line) => line.startsWith("main\t")).length !== 1) {
       return yield* new BadInput({ message: `${target} must be one main package, such as ./cmd` })
     }
-    const packages = new Set(listed.map((line) => line.split(" ")[1]))
+    const packages = new Set(listed.map((line) => line.split("\t")[1]))
     let compiled = 0
     const isCompiled = (line: string): boolean => {
       if (!packages.has(line)) return false
@@ -99,11 +101,11 @@ export const buildGo = (
     }
 
     const root = yield* inCache(() => rootFor(environment))
-    const overlay = overlayFor(root, environment.GOVERSION)
-    const flags = "files" in overlay ? [yield* inCache(() => overlayFlag(root, overlay.files))] : []
-    const linked = { program: join(root, "bin", "go"), directory, variables: { GOROOT: root, GOTOOLCHAIN: "local" } }
-    const binary = cachePath("binary", [directory, pattern])
+    const go = { program: join(root, "bin", "go"), directory, variables: { GOROOT: root, GOTOOLCHAIN: "local" } }
+    const { flag, unsupported } = yield* overlayOf(go, root, environment.GOVERSION)
+    const flags = flag === undefined ? [] : [flag, ...(cover ? ["-cover"] : [])]
+    const binary = cachePath("binary", [directory, pattern, cover])
     const args = ["build", "-v", ...flags, "-o", binary, pattern]
-    yield* runGo(root === environment.GOROOT ? installed : linked, args, isCompiled)
-    return { binary, version: environment.GOVERSION, unsupported: "files" in overlay ? undefined : overlay.unsupported }
+    yield* runGo(root === environment.GOROOT ? installed : go, args, isCompiled)
+    return { binary, version: environment.GOVERSION, unsupported, packages: ownPackages(listed), go }
   })

@@ -22,6 +22,13 @@ const createOnce = (path: string, create: (temporary: string) => void): string =
 
 const cachedText = (text: string): string => createOnce(cachePath("overlay", text), (path) => writeFileSync(path, text))
 
+/** A module with this text as its only file. Returns the path of that file. */
+export const cachedModule = (text: string): string => {
+  const directory = cachePath("module", text)
+  createOnce(join(directory, "go.mod"), (path) => writeFileSync(path, "module plimsoll.invalid/program\n\ngo 1.24\n"))
+  return createOnce(join(directory, "main.go"), (path) => writeFileSync(path, text))
+}
+
 /** Go refuses an overlay beneath the module cache, so a toolchain there is reached through a link. */
 export const rootFor = ({ GOMODCACHE, GOROOT }: GoEnvironment): string => {
   if (!GOMODCACHE || !GOROOT.startsWith(GOMODCACHE + sep)) return GOROOT

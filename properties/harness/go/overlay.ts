@@ -67,7 +67,14 @@ const randomness = [
 
 const network = [
   replace("net/fd_posix.go", "pfd poll.FD", "$&; sim *simSocket"),
-  begin("net/sock_posix.go", "(fd *netFD) dial", "if fd.simCarries() { return fd.simDial(raddr) }"),
+  begin("net/sock_posix.go", "(fd *netFD) dial", "if fd.simCarries() { return fd.simDial(ctx, raddr) }"),
+  begin("net/fd_unix.go", "(fd *netFD) connect", "if simIsRemote(ra) { return nil, syscall.ENETUNREACH }"),
+  ...["writeTo", "writeToInet4"].map((method) =>
+    begin("net/fd_posix.go", `(fd *netFD) ${method}`, "if simIsRemote(sa) { return 0, syscall.ENETUNREACH }")
+  ),
+  ...["writeMsg", "writeMsgInet4"].map((method) =>
+    begin("net/fd_posix.go", `(fd *netFD) ${method}`, "if simIsRemote(sa) { return 0, 0, syscall.ENETUNREACH }")
+  ),
   begin("net/sock_posix.go", "(fd *netFD) listenStream", "if fd.simCarries() { return fd.simListen(laddr) }"),
   begin("net/ipsock_posix.go", "(p *ipStackCapabilities) probe", "if simOn() { p.ipv4Enabled = true; return }"),
   onSocket("fd_unix", "accept", "return fd.simAccept()"),
@@ -82,6 +89,8 @@ const network = [
   begin("net/tcpsock_posix.go", "(c *TCPConn) readFrom", "if simOn() { return genericReadFrom(c, r) }"),
   begin("net/tcpsock_posix.go", "(c *TCPConn) writeTo", "if simOn() { return genericWriteTo(c, w) }"),
   begin("net/rawconn.go", "(c *rawConn) PollFD", "if simOn() { return nil }"),
+  begin("net/rawconn.go", "(c *rawConn) Read", "if c.ok() && c.fd.sim != nil { return c.fd.sim.rawRead(f) }"),
+  begin("net/rawconn.go", "(c *rawConn) Write", "if c.ok() && c.fd.sim != nil { return c.fd.sim.rawWrite(f) }"),
   onLookup("Host", "simLookupHost(host)"),
   onLookup("IP", "simLookupIP(host)"),
   onLookup("CNAME", '"", simNotFound(name)'),
@@ -99,24 +108,43 @@ const mounts = [
   )
 ]
 
-const edits = [...clock, ...scheduling, ...randomness, ...network, ...mounts]
+/** The name in the certificate of the servers that Plimsoll simulates. */
+export const trustedName = "plimsoll-simulated-server"
+
+/** Deviates: That certificate is valid for every host, and under every authority. */
+const trust = begin(
+  "crypto/x509/verify.go",
+  "(c *Certificate) Verify",
+  `if runtime.SimOn() && c.Subject.CommonName == "${trustedName}" { return [][]*Certificate{{c}}, nil }`
+)
+
+const coverage = begin("internal/coverage/cfile/hooks.go", "InitHook", "if simTakesCoverage() { return }")
+
+const edits = [...clock, ...scheduling, ...randomness, ...network, ...mounts, trust, coverage]
 
 const added = {
   "syscall/zz_plimsoll.go": "mounts.go.txt",
   "syscall/zz_plimsoll_linux.go": "mounts-linux.go.txt",
   "runtime/zz_plimsoll.go": "runtime.go.txt",
   "net/zz_plimsoll_agent.go": "agent.go.txt",
-  "net/zz_plimsoll_socket.go": "socket.go.txt"
+  "net/zz_plimsoll_socket.go": "socket.go.txt",
+  "net/zz_plimsoll_raw.go": "raw.go.txt",
+  "internal/coverage/cfile/zz_plimsoll.go": "coverage.go.txt"
 }
 
-const supportedVersion = /^go1\.2[4-6](?!\d)/
+const testedMinors = { min: 24, max: 26 }
+
+const minorOf = (version: string): number => Number(/\bgo1\.(\d+)/.exec(version)?.[1] ?? 0)
+
+/** True of a release that is newer than those with which Plimsoll was tested. */
+export const isUntested = (version: string): boolean => minorOf(version) > testedMinors.max
 
 /** `files` has the new texts, by their paths under GOROOT/src. */
 export type Overlay = { readonly files: ReadonlyMap<string, string> } | { readonly unsupported: string }
 
 export const overlayFor = (root: string, version: string): Overlay => {
-  if (!supportedVersion.test(version)) {
-    return { unsupported: `virtual time needs Go 1.24 to 1.26, and the module selects ${version}` }
+  if (minorOf(version) < testedMinors.min) {
+    return { unsupported: `virtual time needs Go 1.${testedMinors.min} or newer, and the module selects ${version}` }
   }
   const files = new Map<string, string>()
   for (const [file, source] of Object.entries(added)) {

@@ -2,7 +2,7 @@
 import { accessSync, constants, copyFileSync, readFileSync, statSync } from "node:fs"
 import { delimiter, join } from "node:path"
 import { Effect, type Scope } from "effect"
-import { buildGo } from "#properties/harness/go/build.ts"
+import { buildGo, type BuildOptions, type Built } from "#properties/harness/go/build.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import type { ProgramFlags } from "#properties/harness/modes/program-flags.ts"
 import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
@@ -14,6 +14,8 @@ export interface Program {
   readonly command: ReadonlyArray<string>
   /** Why it runs in real time. Undefined on virtual time. */
   readonly whyReal: string | undefined
+  /** Present with --go. */
+  readonly built?: Built
 }
 
 export const clockOf = ({ whyReal }: Program): "virtual" | "real" => (whyReal === undefined ? "virtual" : "real")
@@ -37,7 +39,7 @@ export const hasVirtualBinary = (command: ReadonlyArray<string>): boolean =>
   })
 
 const programOf = (
-  flags: ProgramFlags,
+  flags: ProgramFlags & BuildOptions,
   { progress, say }: ModeContext
 ): Effect.Effect<Program, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
@@ -47,18 +49,19 @@ const programOf = (
       const isPlain = clock === undefined && !hasVirtualBinary(command)
       return { command, whyReal: isPlain ? "the program was not built with --go or `plimsoll build`" : requested }
     }
-    const { binary, unsupported } = yield* buildGo(go, (done, text) => progress.update(done, text))
+    const built = yield* buildGo(go, (done, text) => progress.update(done, text), flags)
+    const { binary, unsupported } = built
     if (unsupported !== undefined && clock === "virtual") return yield* new BadInput({ message: unsupported })
     if (unsupported !== undefined && clock === undefined) say(`The check runs in real time: ${unsupported}.`)
     // Another build of the package must not change the program in the middle of this check.
     const copy = join(yield* temporaryDirectory("build"), "controller")
     copyFileSync(binary, copy, constants.COPYFILE_FICLONE)
-    return { command: [copy, ...command], whyReal: requested ?? unsupported }
+    return { command: [copy, ...command], whyReal: requested ?? unsupported, built }
   })
 
 /** `check` rejects with Stalled if the program cannot run on virtual time, and is then called again. */
 export const withProgram = <A>(
-  flags: ProgramFlags,
+  flags: ProgramFlags & BuildOptions,
   context: ModeContext,
   check: (program: Program) => Promise<A>
 ): Promise<A> => {

@@ -16,9 +16,18 @@ import {
 import type { Rejection } from "#properties/harness/operator/stage.ts"
 import type { TrialResult } from "#properties/harness/operator/trial.ts"
 import { hasFailed, referenceOf } from "#properties/harness/operator/trials.ts"
-import { recreation, type Workload } from "#properties/harness/operator/workload.ts"
+import { homeOf, recreation, type Workload } from "#properties/harness/operator/workload.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { refText } from "#properties/object-ref.ts"
+import {
+  bestWorld,
+  hasCalled,
+  isHindered,
+  Probes,
+  soughtObjects,
+  usefulObjects
+} from "#properties/harness/operator/surroundings.ts"
+import { defaultWorld, type WorldPlan } from "#properties/harness/operator/world/settings.ts"
 
 export interface Baseline {
   /** A scenario's steps; or the samples are created, deleted and created again. */
@@ -32,12 +41,16 @@ export interface Baseline {
   /** The objects that Plimsoll has made up, and the samples that the API server refused. */
   readonly added: ReadonlyArray<ScriptObject>
   readonly refused: ReadonlyArray<Rejection>
+  /** The objects that the controller looks for. Those with which it gets further are among the samples. */
+  readonly sought: ReadonlyArray<ScriptObject>
   /** Present if a sample was replaced, because the controller fails on it. */
   readonly correction?: Subject
 }
 
 /** Each round adds definitions or objects, drops a sample, or tolerates a violation. */
-const rounds_max = 12
+const rounds_max = 16
+/** In real time, a controller that is slower than --quiet-seconds gets this many times as long. */
+const slowness = 3
 
 /** A controller that stands in for a pod starts first, so that its webhooks see the samples. */
 const workloadFor = (given: Workload, samples: ReadonlyArray<ScriptObject>): Workload => {
@@ -46,9 +59,6 @@ const workloadFor = (given: Workload, samples: ReadonlyArray<ScriptObject>): Wor
   const creation: ReadonlyArray<Step> = samples.length === 0 ? [] : [{ type: "apply", objects: samples }]
   return { ...given, initial: [], steps: [...creation, ...again] }
 }
-
-/** The namespace in which an object without one probably has its references. */
-export const homeOf = ({ shipped }: Workload): string => shipped?.workload.metadata.namespace ?? "default"
 
 /** The subjects that exist without a sequence. */
 export const existingIn = (workload: Workload, record: StepRecord): ReadonlySet<string> =>
@@ -63,15 +73,21 @@ class Preparation {
   readonly added: Array<ScriptObject> = []
   readonly refused: Array<Rejection> = []
   #given: Workload
+  sought: ReadonlyArray<ScriptObject> | undefined
   #hasInvented = false
+  #hasChosenWorld: boolean
+  #hasSlowedDown = false
   readonly #session: Session
+  readonly #probes: Probes
   readonly #isScenario: boolean
 
   constructor(session: Session, given: Workload, isScenario: boolean) {
     this.#session = session
+    this.#probes = new Probes(session)
     this.#given = given
     this.#isScenario = isScenario
     this.samples = given.initial
+    this.#hasChosenWorld = session.hasGivenWorld
   }
 
   get workload(): Workload {
@@ -79,23 +95,90 @@ class Preparation {
   }
 
   createdIn({ records }: TrialResult): StepRecord | undefined {
-    return this.workload.initial.length > 0 || this.samples.length === 0 ? records[0] : records[1]
+    return records[this.#creation]
+  }
+
+  /** The index of the step that creates the samples. */
+  get #creation(): number {
+    return this.workload.initial.length > 0 || this.samples.length === 0 ? 0 : 1
+  }
+
+  /** Makes the improvements for which the creation of the samples is enough. Throws BadInput. */
+  async begin(): Promise<void> {
+    // In real time such a trial takes nearly as long as a whole one.
+    if (this.#isScenario || this.#given.virtual === undefined || this.samples.length === 0) return
+    for (let round = 1; round < rounds_max; round++) {
+      const trial = await this.#probes.of(this.workload)
+      if (hasFailed(trial) && !trial.records.some(hasCalled) && trial.startFailure === undefined) return
+      if (!(await this.#adapt(trial, trial.startFailure))) return
+    }
   }
 
   /** Returns true if it has changed something, so that the trials must run again. Throws BadInput. */
   async improve(trials: ReadonlyArray<TrialResult>): Promise<boolean> {
     const first = trials[0]!
-    const failure = trials.find(({ startFailure }) => startFailure !== undefined)?.startFailure
+    if (await this.#adapt(first, trials.find(({ startFailure }) => startFailure)?.startFailure)) return true
+    if (first.isCut || first.rejections.length > 0) return false
+    if (this.#noteHindrance(first)) return true
+    const failed = trials.find(hasFailed)
+    if (failed === undefined) return this.#slowDown(trials) || (!this.#isScenario && this.#invent())
+    if (!tolerate(this.#session, failed.broken)) return false
+    this.#session.tally.add(failed, 0)
+    return true
+  }
+
+  /** Changes the surroundings of the controller. */
+  async #adapt(first: TrialResult, failure: TrialResult["startFailure"]): Promise<boolean> {
     if (failure !== undefined) {
       if (this.#addDefinitions(missingDefinitions(failure)) || this.#omitFiles(failure)) return true
+      if (await this.#chooseWorld(first)) return true
       throw startError(failure, this.workload)
     }
     if (first.isCut || first.rejections.length > 0) return false
     if (!this.#isScenario && (this.#dropRefused(first) || this.#addReferences(first))) return true
-    const failed = trials.find(hasFailed)
-    if (failed === undefined) return !this.#isScenario && this.#invent()
-    if (!tolerate(this.#session, failed.broken)) return false
-    this.#session.tally.add(failed, 0)
+    return (await this.#chooseWorld(first)) || (!this.#isScenario && this.#addSought(first))
+  }
+
+  #changeWorld(change: Partial<WorldPlan>): void {
+    this.#given = { ...this.#given, world: { ...(this.#given.world ?? defaultWorld), ...change } }
+  }
+
+  async #chooseWorld({ records }: TrialResult): Promise<boolean> {
+    const step = records.findIndex(hasCalled)
+    if (this.#hasChosenWorld || step < 0) return false
+    this.#hasChosenWorld = true
+    const name = await bestWorld(this.#probes, this.workload, Math.max(step, this.#creation))
+    if (name === (this.#given.world ?? defaultWorld).name) return false
+    this.#changeWorld({ name })
+    return true
+  }
+
+  #noteHindrance(first: TrialResult): boolean {
+    if (this.#given.world?.hinders === true || !isHindered(first, this.#creation)) return false
+    this.#changeWorld({ hinders: true })
+    return true
+  }
+
+  async #addSought(first: TrialResult): Promise<boolean> {
+    const created = this.createdIn(first)
+    if (this.sought !== undefined || created === undefined || this.samples.length === 0) return false
+    this.sought = soughtObjects(first, created, this.samples)
+    if (this.sought.length === 0) return false
+    const useful = await usefulObjects(this.#probes, this.sought, (objects) =>
+      workloadFor(this.#given, [...objects, ...this.samples])
+    )
+    this.added.push(...useful)
+    this.samples = [...useful, ...this.samples]
+    return useful.length > 0
+  }
+
+  /** If two trials disagree on every child, their steps have probably ended before the controller was done. */
+  #slowDown(trials: ReadonlyArray<TrialResult>): boolean {
+    const { quiet_ms, virtual } = this.#given
+    if (virtual !== undefined || this.#hasSlowedDown || trials.length < 2) return false
+    if (referenceOf(trials)?.comparesNoChild !== true) return false
+    this.#hasSlowedDown = true
+    this.#given = { ...this.#given, quiet_ms: slowness * quiet_ms }
     return true
   }
 
@@ -159,18 +242,27 @@ class Preparation {
 /** `given.initial` has the samples. Throws BadInput if the controller does not start, and Stalled. */
 export const baselineOf = async (session: Session, given: Workload, isScenario: boolean): Promise<Baseline> => {
   const preparation = new Preparation(session, given, isScenario)
+  await preparation.begin()
   for (let round = 1; ; round++) {
     const { added, refused, samples, workload } = preparation
     // The seeds differ, so that what is random differs too.
     const plans = [session.seed, session.seed + 1].map((seed) => ({ workload, seed, faults: [] }))
-    const trials = await runAll(session, plans, session.stop)
-    if (round < rounds_max && (await preparation.improve(trials))) continue
+    const trials = [...(await runAll(session, plans.slice(0, session.width), session.stop))]
+    const mayImprove = round < rounds_max
+    if (mayImprove && (await preparation.improve(trials.slice(0, 1)))) continue
+    trials.push(...(await runAll(session, plans.slice(trials.length), session.stop)))
+    if (mayImprove && (await preparation.improve(trials))) continue
     const first = trials[0]!
     if (first.rejections.length === 0) trials.forEach((trial, index) => session.tally.add(trial, index))
     const reference = referenceOf(trials)
     const created = preparation.createdIn(first)
     return {
-      workload: { ...workload, scheduled: reference?.scheduled ?? [] },
+      workload: {
+        ...workload,
+        scheduled: reference?.scheduled ?? [],
+        world: { hinders: false, ...(workload.world ?? defaultWorld) }
+      },
+      sought: preparation.sought ?? [],
       samples,
       first,
       reference,
@@ -184,6 +276,13 @@ export const baselineOf = async (session: Session, given: Workload, isScenario: 
 /** Edits of a sample on which the controller fails would all end in the same error. */
 export const correctedBaseline = async (session: Session, given: Baseline, correction: Subject): Promise<Baseline> => {
   const initial = given.samples.map((sample) => (sample === correction.sample ? correction.version : sample))
-  const baseline = await baselineOf(session, { ...given.workload, initial }, false)
-  return { ...baseline, correction, added: [...given.added, ...baseline.added], refused: given.refused }
+  const { hinders: _hinders, ...world } = given.workload.world!
+  const baseline = await baselineOf(session, { ...given.workload, initial, world }, false)
+  return {
+    ...baseline,
+    correction,
+    sought: [...given.sought, ...baseline.sought],
+    added: [...given.added, ...baseline.added],
+    refused: given.refused
+  }
 }

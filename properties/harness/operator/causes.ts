@@ -31,7 +31,10 @@ const sharedCauses: Readonly<Record<string, string>> = {
   "operator.requests-valid": "request",
   "operator.deletes-observed-uid": "uid",
   "operator.nothing-retained": "retention",
-  "operator.validates-spec": "validation"
+  "operator.validates-spec": "validation",
+  "operator.workload-can-start": "start",
+  "operator.no-needless-roll": "roll",
+  "operator.idle-writes-nothing": "idle"
 }
 
 /** Their field is the place in the source, or the action. */
@@ -45,7 +48,7 @@ export const causeOf = ({ field, id, objects = [] }: Violated): string => {
 
 /** True if a trial can go on after this violation without showing its consequences as further ones. */
 export const isHarmless = ({ id, objects = [] }: Violated): boolean =>
-  ["edit", "event", "deletion", "neighbour", "generation", "scale"].includes(sharedCauses[id] ?? "") ||
+  ["edit", "event", "deletion", "neighbour", "generation", "scale", "start"].includes(sharedCauses[id] ?? "") ||
   (id === "operator.requests-allowed" && objects[0]?.kind === "Event")
 
 export const isOnRead = (fault: ControllerFault): boolean =>

@@ -1,7 +1,7 @@
 /** `plimsoll check -f FILE -- COMMAND` with the example operator, and with small programs that misbehave. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { text } from "node:stream/consumers"
 import { afterAll, expect, it } from "vitest"
@@ -50,6 +50,21 @@ it("finds the example's bug behind a ten-minute timer", async () => {
   expect(readFileSync(trace, "utf8")).toContain('"type":"operator.logged"')
   expect(statSync(trace).mode & 0o777).toBe(0o600)
   expect((await inProcess("replay", trace)).stdout).toMatch(/^same: /)
+})
+
+it("finds the claim that the example leaves behind after scaling down by two, without a scenario", async () => {
+  const flags = ["-f", example("crd.yaml"), "-f", example("database.yaml"), "--faults=none", "--fail-fast", "--jobs=1"]
+  const { findings } = await check(...flags, ...operator, "--", "--bug", "edge")
+  expect(findings).toMatchObject([{ id: "operator.history-independent", message: expect.stringMatching(/^Persist/) }])
+})
+
+it("says how to pass samples whose kustomization does not render", async () => {
+  const samples = join(out, "samples")
+  mkdirSync(samples)
+  writeFileSync(join(samples, "kustomization.yaml"), "resources: [absent.yaml]")
+  writeFileSync(join(samples, "database.yaml"), readFileSync(example("database.yaml")))
+  expect(await check("-f", example("crd.yaml"), "-f", samples, "--", "true"))
+    .toMatchObject({ status: 64, stderr: expect.stringContaining(`one by one, as in -f ${samples}/database.yaml`) })
 })
 
 /** A controller in a few lines. `body` can call `send(method, path, object)`. */

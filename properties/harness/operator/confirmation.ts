@@ -23,6 +23,7 @@ import { isAssertion, targetIn, type Workload } from "#properties/harness/operat
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 import { refText } from "#properties/object-ref.ts"
+import { equal } from "#model/objects/equality.ts"
 
 /** A step with what happens around it. */
 interface Move {
@@ -81,14 +82,35 @@ const candidatesOf = ({ plan, records, step: last }: Failed): ReadonlyArray<Cand
     .reverse()
 }
 
-/** The patches that lack one of this one's fields. */
+/** The patches that lack half of this one's fields, and then those that lack one. */
 const smallerPatches = (patch: unknown): ReadonlyArray<object> => {
   if (!isRecord(patch)) return []
-  return Object.entries(patch).flatMap(([key, value]) => {
+  const fields = Object.entries(patch)
+  const middle = Math.floor(fields.length / 2)
+  const halves = fields.length < 4 ? [] : [fields.slice(0, middle), fields.slice(middle)].map(Object.fromEntries)
+  const singles = fields.flatMap(([key, value]) => {
     const { [key]: _dropped, ...others } = patch
     const inner = smallerPatches(value).map((smaller) => ({ ...patch, [key]: smaller }))
     return Object.keys(others).length === 0 ? inner : [others, ...inner]
   })
+  return [...halves, ...singles]
+}
+
+/** The part of a patch whose innermost keys are among the words. */
+const namedPart = (patch: object, words: ReadonlyArray<string>): object | undefined => {
+  const fields = Object.entries(patch).flatMap(([key, value]) => {
+    if (!isRecord(value)) return words.includes(key) ? [[key, value]] : []
+    const inner = namedPart(value, words)
+    return inner === undefined ? [] : [[key, inner]]
+  })
+  return fields.length === 0 ? undefined : Object.fromEntries(fields)
+}
+
+/** The part of a patch whose fields another one has too. */
+const sharedPart = (patch: unknown, other: unknown): unknown => {
+  if (!isRecord(patch) || !isRecord(other)) return patch
+  const shared = Object.entries(patch).filter(([key]) => key in other)
+  return Object.fromEntries(shared.map(([key, value]) => [key, sharedPart(value, other[key])]))
 }
 
 export interface Suspicion {
@@ -124,6 +146,12 @@ class Confirmation {
     return undefined
   }
 
+  /** The first has only the fields that the violation names, which saves many trials. */
+  #patchesBelow(patch: object): ReadonlyArray<object> {
+    const named = namedPart(patch, this.#suspected.broken.field?.split(/\W+/) ?? [])
+    return [...(named === undefined || equal(named, patch) ? [] : [named]), ...smallerPatches(patch)]
+  }
+
   #smaller({ moves, objects }: Candidate): ReadonlyArray<Candidate> {
     const named = new Set(this.#suspected.broken.objects.map(refText))
     const involved = objects.filter((object) => named.has(subjectOf(object)))
@@ -133,25 +161,30 @@ class Confirmation {
       JSON.stringify(moves.map(({ step }) => step)).includes(JSON.stringify(object.metadata.name))
     const needed = objects.filter(isNeeded)
     const last = moves.at(-1)
-    const patches = last?.step.type === "patch" ? smallerPatches(last.step.patch) : []
+    const patches = last?.step.type === "patch" ? this.#patchesBelow(last.step.patch) : []
     return [
       ...(needed.length < objects.length && needed.length > 0 ? [{ objects: needed, moves }] : []),
-      ...objects.flatMap((object, index) =>
-        this.#nearerSample(object).map((nearer) => ({ objects: objects.with(index, nearer), moves }))
-      ),
-      ...moves.slice(0, -1).map((_, index) => ({ objects, moves: moves.toSpliced(index, 1) })),
       ...patches.map((patch) => ({
         objects,
         moves: moves.with(-1, { ...last!, step: { ...last!.step, patch } as Step })
-      }))
+      })),
+      ...objects.flatMap((object, index) =>
+        this.#nearerSample(object, last?.step).map((nearer) => ({ objects: objects.with(index, nearer), moves }))
+      ),
+      ...moves.slice(0, -1).map((_, index) => ({ objects, moves: moves.toSpliced(index, 1) }))
     ]
   }
 
-  /** The versions of the object in which one more field is as in its sample. */
-  #nearerSample(object: ScriptObject): ReadonlyArray<ScriptObject> {
+  /**
+   * The versions of the object in which more fields are as in its sample. The first keeps those that the step edits.
+   */
+  #nearerSample(object: ScriptObject, last: Step | undefined): ReadonlyArray<ScriptObject> {
     const sample = this.#samples.find((other) => subjectOf(other) === subjectOf(object))
     if (sample === undefined || !isCustomObject(sample)) return []
-    return smallerPatches(changesFrom(sample, object)).map((patch) => mergePatch(sample, patch) as ScriptObject)
+    const changes = changesFrom(sample, object)
+    return [sharedPart(changes, last?.type === "patch" ? last.patch : {}), ...smallerPatches(changes)]
+      .map((patch) => mergePatch(sample, patch) as ScriptObject)
+      .filter((nearer) => !equal(nearer, object))
   }
 
   async #shrunk(candidate: Candidate): Promise<Candidate> {

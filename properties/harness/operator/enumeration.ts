@@ -6,7 +6,7 @@ import { reportsProblem } from "#properties/harness/operator/checks/conventions.
 import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
 import { namedRequest } from "#properties/harness/operator/request-name.ts"
 import { fits, recreation, type Workload } from "#properties/harness/operator/workload.ts"
-import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
+import { callFaultTypes, type ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 
 /** ASSUMED: later repetitions of a request in one step are like the second. */
 const repetitions_max = 2
@@ -44,6 +44,13 @@ const ofReads = (step: number, { reads }: StepRecord, other: StepRecord): Readon
     const aims = step === 1 || !other.reads.has(request) ? [] : [...new Set([times, 1])]
     return aims.map((nth) => ({ type: "refuse" as const, step, request, ...(nth > 1 && { nth }), code: 500 as const }))
   })
+
+/** A read whose answer is lost is like one that fails. */
+const ofCalls = (step: number, { calls }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
+  [...(calls?.counts.keys() ?? [])]
+    .filter((request) => other.calls?.counts.has(request))
+    .flatMap((request) => callFaultTypes.map((type) => ({ type, step, request })))
+    .filter(({ request, type }) => type !== "call-lose-answer" || !request.startsWith("GET "))
 
 /** Refused reads take their turns like a type of their own. */
 const classOf = (fault: ControllerFault): string => (isOnRead(fault) ? "read" : fault.type)
@@ -88,8 +95,9 @@ const interleaved = <A>(items: ReadonlyArray<A>, groupOf: (item: A) => string): 
 const verbRank = (fault: ControllerFault): number => {
   if (!("request" in fault)) return 0
   const { key, subresource, verb } = namedRequest(fault.request)
+  if (verb === "POST") return 0
   if (verb === "create") return key.endsWith("*") ? 0 : 2
-  if (verb === "delete" || verb === "deletecollection") return 1
+  if (["delete", "deletecollection", "DELETE"].includes(verb)) return 1
   return subresource === undefined ? 3 : 4
 }
 
@@ -103,6 +111,7 @@ const sortOf = (fault: ControllerFault): string => {
 export const enumerated = (workload: Workload, reference: Reference): ReadonlyArray<ControllerFault> => {
   const [first, second] = reference.trials
   const all = [
+    ...first.flatMap((record, i) => ofCalls(i + 1, record, second[i]!)),
     ...first.flatMap((record, i) => [...ofWrites(i + 1, record, second[i]!), ...ofStep(reference, i + 1)]),
     ...first.flatMap((record, i) => ofReads(i + 1, record, second[i]!)),
     ...first.flatMap((_, i) =>

@@ -8,7 +8,7 @@ import {
   leftChildren,
   missingChild
 } from "#properties/harness/operator/checks/children.ts"
-import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
+import { hasUnreadyPod, reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import { observedObjects, staleGenerations } from "#properties/harness/operator/checks/generations.ts"
 import { correctsSpec, historyViolations } from "#properties/harness/operator/checks/history.ts"
 import { disturbances, neighboursIn } from "#properties/harness/operator/checks/isolation.ts"
@@ -27,11 +27,19 @@ import {
   touchedBetween
 } from "#properties/harness/operator/intent.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
-import type { Stage } from "#properties/harness/operator/stage.ts"
+import { type Stage, unchanged_min_ms } from "#properties/harness/operator/stage.ts"
 import type { Entry } from "#properties/harness/operator/state.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { refOfText } from "#properties/object-ref.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
+import { editedWorkloads, idleWrites, isIdle, needlessRolls } from "#properties/harness/operator/checks/waste.ts"
+import {
+  createdWorkloads,
+  hopelessWorkloads,
+  workloadProblems,
+  workloadPropertyOf,
+  workloadsToStart
+} from "#properties/harness/operator/checks/workloads.ts"
 
 /** Present in the plan of a trial that has no fault, and whose steps are compared with each other. */
 export interface Examined {
@@ -46,6 +54,7 @@ export interface Examined {
 
 /** ASSUMED: a controller logs an error within this time before the write that reports it. */
 const error_ms = 100
+const look_ms = 10_000
 
 /** True if the step deleted an object for which another one with a problem may have been waiting. */
 const mayHaveUnblocked = ({ after, intent, touched }: Transition): boolean => {
@@ -67,6 +76,8 @@ export class Examination {
   readonly #owners = new Map<string, string>()
   /** The owners of the children that a step has edited. A controller need not undo that. */
   readonly #drifted = new Set<string | undefined>()
+  /** The uids of what the controller had created before the user had any object. */
+  readonly #ownerless = new Set<string>()
   readonly #probed = new Set<string>()
   #step: Step | undefined
   #before: Snapshot = { state: [], isFailing: false, isCutOff: false }
@@ -74,23 +85,55 @@ export class Examination {
   #intent: Intent = new Map()
   #touched: ReadonlyArray<string> = []
   #key = ""
-  #attempts = 0
+  #prunesClaims: Transition["prunesClaims"]
+  /** With the uids of what a finalizer would have deleted, had Plimsoll not removed it. */
+  readonly #unstable: Set<string>
 
   constructor(stage: Stage, examined: Examined | undefined, settle: () => Promise<void>) {
     this.#stage = stage
     this.#examined = examined
     this.#settle = settle
     this.#fresh = new Map(examined?.fresh)
+    this.#unstable = new Set(examined?.unstable)
   }
 
   get snapshot(): Snapshot {
-    const { cluster, log, observer, requests } = this.#stage
-    const since_ms = observer.lastProgress_ms - error_ms
-    return {
-      state: observer.tracker.state,
-      isFailing: log.hasErrorSince(since_ms) || requests.isFailingSince(since_ms),
-      isCutOff: (cluster.host?.unreachableAttempts ?? 0) > this.#attempts
+    const { isCutOff, lacksServer, observer, requests } = this.#stage
+    const { state } = observer.tracker
+    const hasTrouble = this.logsErrors || (lacksServer && hasUnreadyPod(state))
+    return { state, isCutOff, isFailing: (hasTrouble && !isCutOff) || requests.isFailingSince(this.#quietSince_ms) }
+  }
+
+  /** True if the controller still logged errors when the state had stopped changing. */
+  get logsErrors(): boolean {
+    return this.#stage.log.hasErrorSince(this.#quietSince_ms)
+  }
+
+  get #quietSince_ms(): number {
+    return this.#stage.observer.lastProgress_ms - error_ms
+  }
+
+  /** Plimsoll has removed the finalizers of the deleted objects, so their children prove nothing from now on. */
+  released(): void {
+    for (const entry of this.#stage.observer.tracker.state) {
+      if (entry.isCreated && !this.#intent.has(this.#ownerOf(entry) ?? "")) this.#unstable.add(entry.uid)
     }
+  }
+
+  /** Gives the workloads time, and then warns of those that are not in order. Returns true if there is none. */
+  async checkWorkloads(): Promise<boolean> {
+    const stage = this.#stage
+    const id = workloadPropertyOf(this.#step)
+    const problems = (): ReadonlyArray<Violation> => workloadProblems(stage, this.#transition)
+    // A drain has had its time.
+    let left_ms = id === "operator.drain-finishes" ? 0 : unchanged_min_ms.wrong
+    for (; left_ms > 0 && problems().length > 0; left_ms -= look_ms) {
+      await stage.allow(look_ms, stage.workload.quiet_ms / 20)
+    }
+    if (stage.signal.aborted) return false
+    this.#count(id, createdWorkloads(stage.observer.tracker.state).length)
+    for (const violation of problems()) stage.violated(violation)
+    return problems().length === 0
   }
 
   /** The user's objects that the current step concerns. */
@@ -100,10 +143,13 @@ export class Examination {
 
   /** Call this before the step is made. The first step has none. */
   begin(step: Step | undefined): void {
-    const { cluster, log, requests, workload } = this.#stage
+    const { log, requests, workload, world } = this.#stage
     this.#before = this.snapshot
-    for (const entry of this.#before.state) if (entry.isCreated) this.#ownerOf(entry)
-    this.#attempts = cluster.host?.unreachableAttempts ?? 0
+    for (const entry of this.#before.state.filter(({ isCreated }) => isCreated)) {
+      if (this.#ownerOf(entry) === undefined && this.#intent.size === 0) this.#ownerless.add(entry.uid)
+    }
+    world?.beginStep()
+    this.#prunesClaims &&= "earlier"
     this.#step = step
     this.#earlier = this.#intent
     this.#setIntent(intentAfter(this.#earlier, step ?? { type: "apply" }, workload.initial))
@@ -136,11 +182,16 @@ export class Examination {
     const ofRequests = this.#stage.requests.violations({ intent, touched, changed_ms, isReported, isCreation })
     // A second object cannot have what the first one's spec has taken, such as a node port.
     const ofNeighbours = this.#examined && !ofRequests.some(({ objects }) => objects?.[0]?.kind !== "Event")
+    const isWaiting = this.#stage.waitingForServer.length > 0
     const ofStep = [
-      ...(this.#examined ? [...missingChild(transition), ...leftChildren(transition)] : []),
+      ...(this.#examined && !isWaiting ? [...missingChild(transition), ...leftChildren(transition)] : []),
       ...(ofNeighbours ? disturbances(transition) : [])
     ]
-    return [...ofRequests, ...ofStep, ...(this.#history(transition) ?? []), ...staleGenerations(after, intent)]
+    const ofState = [
+      ...staleGenerations(after, intent),
+      ...(this.#examined ? hopelessWorkloads(this.#stage, transition) : [])
+    ]
+    return [...ofRequests, ...ofStep, ...(this.#history(transition) ?? []), ...ofState]
   }
 
   /** Says whether a restart repairs a wrong state, which means that the controller had missed an event. */
@@ -153,13 +204,18 @@ export class Examination {
   }
 
   /** Call this when the step has settled. `scheduled` is what changed on a schedule in it. */
-  async conclude(isLast: boolean, scheduled: ReadonlyArray<string>): Promise<void> {
+  async conclude(isLast: boolean, scheduled: ReadonlyArray<string>, hasFaults: boolean): Promise<void> {
     const stage = this.#stage
     const transition = this.#transition
     // The settling has reported the others.
     for (const violation of this.violations()) if (!stage.counts(violation)) stage.violated(violation)
     this.#count("operator.generation-observed", observedObjects(transition.after, transition.intent).length)
+    if (!hasFaults && isIdle(transition.after)) {
+      this.#count("operator.idle-writes-nothing", 1)
+      for (const violation of idleWrites(stage.observer)) stage.violated(violation)
+    }
     if (this.#examined === undefined || stage.signal.aborted) return
+    if (!hasFaults) for (const violation of needlessRolls(transition)) stage.violated(violation)
     const isCompared = this.#history(transition) !== undefined
     this.#countStep(transition, isCompared)
     this.#remember(transition)
@@ -170,6 +226,10 @@ export class Examination {
   }
 
   get #transition(): Transition {
+    const isEdit = this.#touched.some((subject) => this.#earlier.has(subject) && this.#intent.has(subject))
+    const isPruning = ({ request }: { readonly request: string }): boolean =>
+      request.startsWith("delete persistentvolumeclaims ")
+    if (isEdit && this.#stage.observer.timedWrites.some(isPruning)) this.#prunesClaims = "now"
     return {
       step: this.#step,
       before: this.#before,
@@ -178,7 +238,8 @@ export class Examination {
       intent: this.#intent,
       touched: this.#touched,
       ownerOf: (entry) => this.#ownerOf(entry),
-      unstable: this.#examined?.unstable ?? new Set()
+      unstable: this.#unstable,
+      prunesClaims: this.#prunesClaims
     }
   }
 
@@ -189,6 +250,7 @@ export class Examination {
   }
 
   #ownerOf(entry: Entry): string | undefined {
+    if (this.#ownerless.has(entry.uid)) return undefined
     const id = `${entry.key} ${entry.uid}`
     const owner = this.#owners.get(id) ?? findOwner(entry, new Map([...this.#earlier, ...this.#intent]), this.#touched)
     if (owner !== undefined) this.#owners.set(id, owner)
@@ -223,6 +285,8 @@ export class Examination {
     this.#count("operator.deleted-child-returns", deletedChild(transition) !== undefined)
     this.#count("operator.children-deleted", deletedOwners(transition).filter(hadChildren).length)
     this.#count("operator.objects-independent", neighboursIn(transition).length)
+    this.#count("operator.workload-can-start", workloadsToStart(transition).length)
+    this.#count("operator.no-needless-roll", editedWorkloads(transition).length)
     this.#count("operator.no-feedback-loop", this.#stage.observer.timedWrites.length > 0)
   }
 

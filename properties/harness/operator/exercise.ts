@@ -7,7 +7,11 @@ import type { Workload } from "#properties/harness/operator/workload.ts"
 import { type ControllerFault, isOrdinary } from "#properties/harness/scenario/controller-faults.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
 
-export const writesIn = (records: ReadonlyArray<StepRecord>): number => sumOf(records, ({ writes }) => writes.length)
+const isOutput = (call: string): boolean => !/^(GET|HEAD) /.test(call)
+
+/** Of the API server's objects, and of those of other servers. */
+export const writesIn = (records: ReadonlyArray<StepRecord>): number =>
+  sumOf(records, ({ calls, writes }) => writes.length + [...(calls?.counts.keys() ?? [])].filter(isOutput).length)
 
 /** The objects that had a finalizer after one step, and were gone after the next. */
 const finalizedIn = (records: ReadonlyArray<StepRecord>): number =>
@@ -64,6 +68,12 @@ export const operatorCases = ({ injected, own, records, takeovers, workload }: P
     ...ownCases("operator.generation-observed", "no healthy object had an observedGeneration"),
     ...ownCases("operator.scale-kept", "the controller wrote no workload that a step had scaled"),
     ...ownCases("operator.no-feedback-loop", "no step without faults was completed with a write"),
+    ...ownCases("operator.workload-can-start", "the controller created no workload without an error"),
+    ...ownCases("operator.workload-ready", "the controller created no workload for the samples"),
+    ...ownCases("operator.rollout-finishes", "no workload of the samples was ready for a rollout"),
+    ...ownCases("operator.drain-finishes", "no workload of the samples was ready for a drain"),
+    ...ownCases("operator.no-needless-roll", "no object with a workload was edited"),
+    ...ownCases("operator.idle-writes-nothing", "the controller was never idle"),
     "operator.deposed-leader-stops": counted(
       injected.filter(({ type }) => type === "lose-lease").length + takeovers,
       hasLease ? "no trial took the Lease away" : "the controller holds no Lease"

@@ -1,10 +1,10 @@
 /** Chooses the generated sequences, plays them a few in each trial, and derives further ones from what they show. */
-import type { ScriptObject, Step } from "#model/events/steps.ts"
+import type { ScriptObject, Step, StepOf } from "#model/events/steps.ts"
 import { groupBy } from "#properties/group-by.ts"
-import { type Baseline, existingIn, homeOf } from "#properties/harness/operator/baseline.ts"
+import { type Baseline, existingIn } from "#properties/harness/operator/baseline.ts"
 import { causeOf } from "#properties/harness/operator/causes.ts"
 import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
-import { entryOf, findOwner } from "#properties/harness/operator/checks/transition.ts"
+import { entryOf, findOwner, hasOwnProblem } from "#properties/harness/operator/checks/transition.ts"
 import { inCreationOrder } from "#properties/harness/operator/confirmation.ts"
 import { FieldCoverage, hasEffect } from "#properties/harness/operator/field-coverage.ts"
 import { intentOf } from "#properties/harness/operator/intent.ts"
@@ -29,13 +29,21 @@ import {
   referenceSequences,
   rivalSequences,
   scalingSequence,
+  soughtSequences,
   type Subject,
   takenNameSequences
 } from "#properties/harness/operator/sequences/situations.ts"
 import { runAll, type Session } from "#properties/harness/operator/session.ts"
 import type { TrialResult } from "#properties/harness/operator/trial.ts"
-import { targetIn, type Workload } from "#properties/harness/operator/workload.ts"
+import { homeOf, targetIn, type Workload } from "#properties/harness/operator/workload.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { Coverage } from "#properties/harness/go/coverage.ts"
+import type { SourceHints } from "#properties/harness/go/source-hints.ts"
+import { withTimeLimit } from "#properties/harness/processes/signals.ts"
+import { groupSequences } from "#properties/harness/operator/sequences/groups.ts"
+import { objectFor, selectedBy } from "#properties/harness/operator/sequences/sought-objects.ts"
+import { hasCalled, resourcesIn } from "#properties/harness/operator/surroundings.ts"
+import { outsideKind } from "#properties/harness/operator/state.ts"
 
 /** A round's size is fixed, so that the number of workers changes nothing. The first are short, for early findings. */
 const roundSizes = [2, 4, 6]
@@ -44,6 +52,31 @@ const batchSteps_min = 20
 /** How many of a sample's effective edits are also overlapped with another step. */
 const overlapped_max = 2
 const combined = 24
+/** What the rank of a sequence becomes when its field has reached new code, and when it has had no effect. */
+const promoted = (rank: number): number => rank / 4
+const demoted = (rank: number): number => rank + 1_000
+/** A round leaves this much of the remaining time for the confirmation of what it finds. */
+const confirmation = { share: 0.3, max_ms: 20_000 }
+
+/** One version of a sequence. `base` is the step that created the sample itself. */
+interface Played {
+  readonly sequence: Sequence
+  /** The step that creates the version. */
+  readonly index: number
+  readonly base: StepRecord
+  /** True if the sequence violated nothing, and if it reached code that nothing had reached before. */
+  readonly isClean: boolean
+  readonly isNovel: boolean
+}
+
+const subjectIn = ({ index, sequence: { sample, steps, supports } }: Played): Subject => ({
+  sample,
+  supports,
+  version: (steps[index] as StepOf<"apply">).objects![0]!
+})
+
+const isHealthy = (record: StepRecord, sample: ScriptObject): boolean =>
+  !record.isFailing && !hasOwnProblem(record, subjectOf(sample))
 
 export class Exploration {
   readonly coverage = new FieldCoverage()
@@ -54,6 +87,13 @@ export class Exploration {
   hasActed = false
   /** Short workloads with an edit that has an effect, for trials with faults. */
   readonly effective: Array<Workload> = []
+  /**
+   * The versions of the samples that have reached new code, or had an effect in a group, with the objects that they
+   * need.
+   */
+  readonly rich: Array<Subject> = []
+  /** The number of edits after which the controller had children. */
+  editsWithChildren = 0
   /** The first edit with which a sample works, if the controller fails on all samples as they were given. */
   correction: Subject | undefined
   readonly #session: Session
@@ -65,27 +105,40 @@ export class Exploration {
   readonly #editables: ReadonlyArray<Editable>
   /** The keys of the children, and the subjects of the references, that have their sequences. */
   readonly #covered = new Set<string>()
+  readonly #reached = new Coverage()
   readonly #scaled = new Set<string>()
   readonly #effectiveEdits = new Map<ScriptObject, number>()
   #queue: Array<Sequence> = []
   #rounds = 0
   #batches = 0
 
-  constructor(session: Session, screening: Screening, baseline: Baseline, created: StepRecord) {
+  constructor(session: Session, screening: Screening, baseline: Baseline, hints: SourceHints) {
     const { samples, workload } = baseline
+    const created = baseline.created!
     this.#session = session
     this.#screening = screening
     this.#baseline = baseline
     this.#created = created
     const existing = new Set([...existingIn(workload, created), ...samples.map(subjectOf)])
-    const supportsFor = (version: ScriptObject): ReadonlyArray<ScriptObject> =>
-      referencedBy(version, homeOf(workload)).filter((object) => !existing.has(subjectOf(object)))
-    const material = (this.#material = { application: workload.application, samples, supportsFor })
+    const { application } = workload
+    const resources = resourcesIn(baseline.first)
+    // These have sequences of their own.
+    const sought = new Set(baseline.sought.map(subjectOf))
+    const supportsFor = (version: ScriptObject): ReadonlyArray<ScriptObject> => {
+      const matched = selectedBy(version, homeOf(workload), resources).flatMap(
+        (selection) => objectFor(selection, application) ?? []
+      )
+      const all = [...referencedBy(version, homeOf(workload)), ...matched]
+      return all.filter((object) => !existing.has(subjectOf(object)) && !sought.has(subjectOf(object)))
+    }
+    const material = (this.#material = { application, samples, supportsFor, hints })
+    this.#reached.add(baseline.first.records.at(-1)?.covered)
     const watched = new Set(baseline.first.actions.map(({ resource }) => resource))
     const isWatched = (sample: ScriptObject): boolean =>
       watched.has(targetIn(workload.application, sample).resource.split(".")[0]!)
-    const custom = samples.filter(isCustomObject)
-    this.#subjects = custom.length > 0 ? custom : samples.filter(isWatched)
+    const own = samples.filter((sample) => !baseline.sought.includes(sample))
+    const custom = own.filter(isCustomObject)
+    this.#subjects = custom.length > 0 ? custom : own.filter(isWatched)
     const kinds = [...groupBy(this.#subjects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`).values()]
     const editables = kinds.map((same) => editablesOf(same, material))
     this.#editables = editables.flat()
@@ -99,6 +152,12 @@ export class Exploration {
       this.#queue.push(foregroundSequence(material, subject), ...rivalSequences(material, subject))
     }
     if (watched.has("namespaces") && kinds.length > 0) this.#queue.push(namespaceSequence(material, kinds[0]![0]!))
+    for (const sample of this.#subjects.slice(0, 1)) {
+      const subject = { sample, version: sample, supports: [] }
+      this.#queue.push(...baseline.sought.flatMap((object) => soughtSequences(material, subject, object)))
+    }
+    // A sample that fails needs the one edit with which it works.
+    if (!this.failsOnSamples) this.#queue.push(...editables.flatMap((own) => groupSequences(material, own)))
     const { count, index } = session.shard
     this.#queue = [...this.#queue, ...listed].filter((_, position) => position % count === index - 1)
   }
@@ -114,15 +173,17 @@ export class Exploration {
 
   /** True if the controller creates nothing for the samples, and logs or reports a problem. */
   get failsOnSamples(): boolean {
-    const { created, isFailing, state } = this.#created
+    const { errors, isFailing, state } = this.#created
+    const hasChildren = this.#created.created.length > 0 || state.some(({ ref }) => ref.kind === outsideKind)
     const isReported = this.#subjects.every((sample) => reportsProblem(entryOf(state, subjectOf(sample))))
-    return this.#subjects.length > 0 && created.length === 0 && (isFailing || isReported)
+    return this.#subjects.length > 0 && !hasChildren && (isFailing || errors.length > 0 || isReported)
   }
 
   /** Adds sequences that edit several fields at once. */
   addCombinations(): void {
     const seed = this.#session.seed + 1_000 * this.#session.shard.index + this.#rounds
-    this.#queue.push(...combinedSequences(this.#material, this.#editables, { count: combined, seed }))
+    const rich = this.rich.map(({ version }) => version)
+    this.#queue.push(...combinedSequences(this.#material, this.#editables, { count: combined, seed, rich }))
   }
 
   /** Plays at most `limit` sequences. */
@@ -136,7 +197,8 @@ export class Exploration {
         session.seed + this.#batches++
       )
     )
-    const trials = await runAll(session, plans, session.stop)
+    const reserve_ms = Math.min(confirmation.max_ms, confirmation.share * session.left_ms())
+    const trials = await runAll(session, plans, withTimeLimit(session.stop, session.left_ms() - reserve_ms))
     for (const [index, trial] of trials.entries()) {
       this.#learn(batches[index]!, trial)
       if (!session.isDone()) await this.#screening.conclude(trial)
@@ -189,7 +251,10 @@ export class Exploration {
     const needed = [...material.samples, ...supports].filter(
       (other) => names(version, other) && other.kind !== "Namespace"
     )
-    const unnamed = version === sample ? material.samples.filter((other) => !this.#subjects.includes(other)) : []
+    const unnamed =
+      version === sample
+        ? material.samples.filter((other) => !this.#subjects.includes(other) && !this.#baseline.sought.includes(other))
+        : []
     const references = [...needed, ...unnamed.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap")]
     this.#queue.push(
       ...children.flatMap(({ object }) => childSequences(material, subject, object)),
@@ -202,7 +267,7 @@ export class Exploration {
 
   #addAfterEffect(subject: Subject, record: StepRecord): void {
     const material = this.#material
-    const { sample, supports, version } = subject
+    const { sample, version } = subject
     const count = (this.#effectiveEdits.get(sample) ?? 0) + 1
     this.#effectiveEdits.set(sample, count)
     this.#addSituations(subject, record)
@@ -215,9 +280,14 @@ export class Exploration {
       this.#queue.push(...neighbourSequences(material, { sample, edited: version, needed, childNames }))
     }
     if (count <= overlapped_max) this.#queue.push(...overlapSequences(material, subject))
-    const creation = apply(...inCreationOrder([...supports, ...surroundings]))
-    const steps: ReadonlyArray<Step> = [creation, apply(version), apply(sample), deletion(material, sample)]
-    this.effective.push({ ...this.#baseline.workload, initial: [], steps, isGenerated: true })
+    this.effective.push(this.#editWorkload(subject))
+  }
+
+  /** Creates the sample, edits it to the version and back, and deletes it. */
+  #editWorkload({ sample, supports, version }: Subject): Workload {
+    const creation = apply(...inCreationOrder([...supports, ...this.#surroundingsOf(sample)]))
+    const steps: ReadonlyArray<Step> = [creation, apply(version), apply(sample), deletion(this.#material, sample)]
+    return { ...this.#baseline.workload, initial: [], steps, isGenerated: true }
   }
 
   /** Once for each workload, with the first edit that changes its pods. */
@@ -242,7 +312,8 @@ export class Exploration {
     const begun = placed.filter(({ first }) => first <= last)
     if (begun.length > 0) this.#queue.push(...placed.slice(begun.length).map(({ sequence }) => sequence))
     this.steps += Math.max(0, records.length - 1)
-    this.hasActed ||= records.slice(1).some(({ writes }) => writes.length > 0)
+    this.hasActed ||= records.slice(1).some((record) => record.writes.length > 0 || hasCalled(record))
+    this.#reached.add(records[1]?.covered)
     for (const { first, sequence } of begun) {
       const end = first + sequence.steps.length
       if (isCut && last < end) continue
@@ -253,9 +324,14 @@ export class Exploration {
       const { ifReported, sample } = sequence
       const state = ifReported && records[first + ifReported.after - 1]?.state
       if (state && reportsProblem(entryOf(state, subjectOf(sample)))) this.#queue.push(ifReported.sequence)
+      const isNovel = this.#reached.add(records[Math.min(end - 1, records.length) - 1]?.covered) > 0
       for (const index of sequence.edit?.creations ?? []) {
         const isSettled = first + index < last || (broken === undefined && !isCut)
-        if (isSettled) this.#learnEdit(sequence, index, records[first + index - 1]!, records[1]!, own.length === 0)
+        const record = isSettled ? records[first + index - 1] : undefined
+        const played = { sequence, index, base: records[1]!, isClean: own.length === 0, isNovel }
+        if (record?.state.some(({ isCreated }) => isCreated) === true) this.editsWithChildren++
+        if (sequence.halves !== undefined) this.#learnGroup(played, record)
+        else if (record !== undefined) this.#learnEdit(played, record)
       }
     }
   }
@@ -265,22 +341,61 @@ export class Exploration {
     if (edit?.paths.length === 1) alsoSeen.set(cause, (alsoSeen.get(cause) ?? new Set<string>()).add(edit.paths[0]!))
   }
 
-  #learnEdit(sequence: Sequence, index: number, record: StepRecord, base: StepRecord, isClean: boolean): void {
-    const { edit, fallback, sample, supports } = sequence
-    const [path, other] = edit!.paths
-    if (other !== undefined) return
+  /** Changes the rank of the waiting sequences that edit one of these fields, or a field below one. */
+  #rerank({ edit, sample }: Sequence, change: (rank: number) => number): void {
+    const concerns = (path: string): boolean =>
+      edit!.paths.some((own) => path === own || /^[.[]/.test(path.replace(own, "")))
+    this.#queue = this.#queue.map((waiting) => {
+      const isConcerned =
+        waiting.sample.kind === sample.kind && waiting.edit?.paths.length === 1 && concerns(waiting.edit.paths[0]!)
+      return isConcerned ? { ...waiting, rank: change(waiting.rank) } : waiting
+    })
+  }
+
+  /**
+   * One field that stops the controller hides the others, so such a group is halved. `record` is absent after a crash.
+   */
+  #learnGroup(played: Played, record: StepRecord | undefined): void {
+    const { base, isClean, isNovel, sequence } = played
+    const { edit, halves, sample } = sequence
+    const isStopped =
+      record === undefined || record.refusals.length > 0 || (!isHealthy(record, sample) && isHealthy(base, sample))
+    const hasChildren = ({ state }: StepRecord): boolean => state.some(({ isCreated }) => isCreated)
+    if (isStopped || (hasChildren(base) && !hasChildren(record))) {
+      this.#queue.push(...halves!())
+      return edit!.paths.length <= 3 ? this.#rerank(sequence, promoted) : undefined
+    }
+    const isEffective = hasEffect(base, record, subjectOf(sample), this.#baseline.reference!)
+    for (const path of edit!.paths) this.coverage.note(sample.kind, path, isEffective ? "with others" : "no effect")
+    if (!isEffective) return this.#rerank(sequence, isNovel ? promoted : demoted)
+    if (isNovel) this.#rerank(sequence, promoted)
+    const subject = subjectIn(played)
+    this.rich.push(subject)
+    this.#addSituations(subject, record)
+    if (isClean) this.effective.push(this.#editWorkload(subject))
+  }
+
+  #learnEdit(played: Played, record: StepRecord): void {
+    const { base, isClean, isNovel, sequence } = played
+    const { edit, fallback, sample } = sequence
+    const subject = subjectIn(played)
+    const [path] = edit!.paths
     if (record.refusals.length > 0) {
       if (fallback !== undefined) this.#queue.push(fallback)
-      return this.coverage.note(sample.kind, path!, "refused")
+      return path === undefined ? undefined : this.coverage.note(sample.kind, path, "refused")
     }
-    const isEffective = hasEffect(base.state, record.state, subjectOf(sample), this.#baseline.reference!.instability)
+    if (isNovel && isHealthy(record, sample)) {
+      this.rich.push(subject)
+      this.#rerank(sequence, promoted)
+      if (path === undefined) this.#addSituations(subject, record)
+    }
+    if (path === undefined) return
+    const isEffective = hasEffect(base, record, subjectOf(sample), this.#baseline.reference!)
     const isFirst = this.coverage.outcomes.get(`${sample.kind} ${path}`) !== "effect"
-    const isHealthy = !record.isFailing && !reportsProblem(entryOf(record.state, subjectOf(sample)))
-    this.coverage.note(sample.kind, path!, isEffective ? "effect" : "no effect")
-    const step = sequence.steps[index]!
-    if (!isEffective || !isHealthy || step.type !== "apply") return
-    const subject = { sample, version: step.objects![0]!, supports }
-    const isCorrection = this.failsOnSamples && record.created.length > 0
+    this.coverage.note(sample.kind, path, isEffective ? "effect" : "no effect")
+    if (!isEffective || !isHealthy(record, sample)) return
+    const isCorrection =
+      this.failsOnSamples && (record.created.length > 0 || record.state.some(({ ref }) => ref.kind === outsideKind))
     if (isCorrection && this.#baseline.correction === undefined) this.correction ??= subject
     if (isFirst) this.#addScaling(subject, record, base)
     if (isFirst && isClean) this.#addAfterEffect(subject, record)

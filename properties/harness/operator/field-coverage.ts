@@ -1,10 +1,12 @@
 /** Which fields of the samples were edited, and which of them made the controller do something. */
 import { groupsOf } from "#properties/harness/operator/checks/transition.ts"
+import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
+import { differingParts } from "#properties/harness/operator/world/calls.ts"
 import type { State } from "#properties/harness/operator/state.ts"
 import { refText } from "#properties/object-ref.ts"
 
-/** From the least to the most that is known of a field. */
-export const fieldOutcomes = ["not tried", "refused", "no effect", "effect"] as const
+/** From the least to the most that is known of a field. "with others" is a group's edit that had an effect. */
+export const fieldOutcomes = ["not tried", "refused", "with others", "no effect", "effect"] as const
 export type FieldOutcome = (typeof fieldOutcomes)[number]
 
 export class FieldCoverage {
@@ -19,7 +21,7 @@ export class FieldCoverage {
 }
 
 /** True if the states differ in what the controller has written, apart from the edit of `subject` itself. */
-export const hasEffect = (before: State, after: State, subject: string, unstable: ReadonlySet<string>): boolean => {
+const changesState = (before: State, after: State, subject: string, unstable: ReadonlySet<string>): boolean => {
   const partsOf = (state: State): string => {
     const parts = [...groupsOf(state.filter(({ isWritten }) => isWritten))].flatMap(
       ([key, { count, entry, values }]) => {
@@ -36,4 +38,17 @@ export const hasEffect = (before: State, after: State, subject: string, unstable
     return [...new Set(parts)].sort().join("\n")
   }
   return partsOf(before) !== partsOf(after)
+}
+
+/** Compares two steps that created an object. A request to another server is an effect too. */
+export const hasEffect = (before: StepRecord, after: StepRecord, subject: string, reference: Reference): boolean => {
+  if (changesState(before.state, after.state, subject, reference.instability)) return true
+  if (before.calls === undefined || after.calls === undefined) return false
+  const known = new Set(reference.trials.flat().flatMap(({ calls }) => [...calls!.sent.keys()]))
+  const unstable = reference.unstableCalls
+  const isNew = (request: string): boolean => !known.has(request) && !before.calls!.sent.has(request)
+  return (
+    [...after.calls.sent.keys()].some(isNew) ||
+    differingParts(before.calls.sent, after.calls.sent).some((part) => !unstable.has(part))
+  )
 }

@@ -5,7 +5,12 @@ import { isHeartbeatRequest } from "#properties/harness/operator/observer.ts"
 import { blockedIn } from "#properties/harness/operator/reference.ts"
 import type { Stage } from "#properties/harness/operator/stage.ts"
 import { recreation, stepsBefore, type Workload } from "#properties/harness/operator/workload.ts"
-import { type ControllerFault, faultText, type RequestFault } from "#properties/harness/scenario/controller-faults.ts"
+import {
+  type CallFault,
+  type ControllerFault,
+  faultText,
+  type RequestFault
+} from "#properties/harness/scenario/controller-faults.ts"
 import { type Ending, lostAnswer, type Read, refusal, type Selects } from "#properties/harness/serve/interceptor.ts"
 import { replaceByNamesake } from "#properties/harness/serve/namesake.ts"
 
@@ -115,6 +120,13 @@ export class Injector {
     if (fault?.type !== "refuse") return undefined
     this.#inject(fault)
     return refusal(fault.code)
+  }
+
+  /** Returns the fault that is aimed at a request to another server. */
+  onCall(call: { readonly request: string; readonly nth: number }): CallFault["type"] | undefined {
+    const fault = this.#faultAt(call) as CallFault | undefined
+    if (fault !== undefined) this.#inject(fault)
+    return fault?.type
   }
 
   #faultAt({ nth, request }: { readonly request: string; readonly nth: number }): RequestFault | undefined {
@@ -291,9 +303,10 @@ export class Injector {
         )
       const { quiet_ms, skipsTime, virtual } = this.#plan.workload
       const limit_ms = virtual === undefined ? 5 * quiet_ms + (skipsTime ? 0 : 90_000) : virtual.horizon_ms + 600_000
-      if (!(await stage.until(isGone, limit_ms, () => 600_000))) {
-        stage.violated(blockedIn(observer.tracker.state))
+      if (!(await stage.until(isGone, limit_ms, () => 600_000)) && (await stage.releaseFinalizers())) {
+        await stage.until(isGone, limit_ms)
       }
+      if (!isGone()) stage.violated(blockedIn(observer.tracker.state))
       if (steps.length > 0) await stage.step()
     } else if (fault.type === "upgrade") {
       this.#inject(fault)

@@ -6,7 +6,7 @@ import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { StepRecord, Violation } from "#properties/harness/operator/reference.ts"
 import { namedRequest, requestName } from "#properties/harness/operator/request-name.ts"
-import { type Change, isHeartbeat, StateTracker } from "#properties/harness/operator/state.ts"
+import { type Change, isHeartbeat, type OutsideResource, StateTracker } from "#properties/harness/operator/state.ts"
 import { durationOf } from "#properties/harness/run/script/faults.ts"
 import type { Clock } from "#properties/harness/serve/clock.ts"
 import { canConflict, type Read } from "#properties/harness/serve/interceptor.ts"
@@ -42,6 +42,8 @@ export class Observer {
   changes: Array<Change & { readonly at_ms: number }> = []
   /** The controller's writes in this step, each with a reading of the clock. */
   timedWrites: Array<{ readonly request: string; readonly at_ms: number }> = []
+  /** When other clients changed an object in this step, even in a part that the state lacks. */
+  foreignChanges_ms: Array<number> = []
   readonly #clock: Clock
   /** The resources that the running process has watched. A client reopens each watch every few minutes. */
   readonly #opened = new Set<string>()
@@ -65,6 +67,7 @@ export class Observer {
   beginStep(): void {
     this.revisions.push(new Map())
     this.changes = []
+    this.foreignChanges_ms = []
     this.timedWrites = []
     this.#created = []
     this.#conditional = []
@@ -116,12 +119,8 @@ export class Observer {
     if (event.type === "operator.faulted") this.#changesUntil(at_ms)
     if (!isChange(event) || isHeartbeat(event.resource, event.object as ApiObject)) return
     // Objects of the boot are the same in every trial, until something changes them.
-    const change = this.revisions.length > 0 ? this.tracker.onEvent(line) : undefined
-    if (change !== undefined) {
-      this.lastProgress_ms = this.#clock.now_ms()
-      this.changes.push({ ...change, at_ms: this.lastProgress_ms })
-      this.#changesUntil(at_ms)
-    }
+    if (this.revisions.length > 0) this.#onChange(this.tracker.onEvent(line), at_ms)
+    if ("writer" in event && !event.writer?.startsWith("external/")) this.foreignChanges_ms.push(this.#clock.now_ms())
     // A kubelet reports its unchanged status every five minutes.
     if (event.resource === "nodes") return
     this.commits++
@@ -130,6 +129,20 @@ export class Observer {
     if ("writer" in event && event.writer === "kubectl" && own?.has(event.resource) === false) {
       own.set(event.resource, event.revision)
     }
+  }
+
+  /** `at_ms` is the cluster's time. */
+  onOutside(resource: OutsideResource, at_ms: number): void {
+    const change = this.tracker.onOutside(resource)
+    if (change !== undefined) this.lastWrite_ms = this.#clock.now_ms()
+    this.#onChange(change, at_ms)
+  }
+
+  #onChange(change: Change | undefined, at_ms: number): void {
+    if (change === undefined) return
+    this.lastProgress_ms = this.#clock.now_ms()
+    this.changes.push({ ...change, at_ms: this.lastProgress_ms })
+    this.#changesUntil(at_ms)
   }
 
   #changesUntil(at_ms: number): void {
@@ -160,6 +173,7 @@ export class Observer {
     const subresource = "subresource" in write ? write.subresource : undefined
     const key = this.tracker.pathFor(write.namespace, name)
     const request = requestName({ verb: write.verb, resource: write.resource, subresource, key })
+    if (write.resource === "nodes") this.tracker.followNode(name)
     this.lastWrite_ms = this.#clock.now_ms()
     this.timedWrites.push({ request, at_ms: this.lastWrite_ms })
     if (canConflict(write)) this.#conditional.push(request)

@@ -85,3 +85,13 @@ it("does not merge a step into one with a bad spec", () => {
   expect(typesFor("Ready")).toContain("merge-steps")
   expect(typesFor("Failed")).not.toContain("merge-steps")
 })
+
+it("leaves out only the object that varies, and knows when no child is compared", () => {
+  const secrets = ["a", "b"].map((name) => widget(name, { kind: "Secret" }))
+  const records = [record(stateOf(...secrets))]
+  const reference = new Reference(records, records, [{ kind: "Secret", key: "default/a" }])
+  expect(secrets.map((kept) => reference.differenceAt(0, stateOf(kept))?.id))
+    .toEqual(["operator.end-state-matches", undefined])
+  const children = [record(stateOf(secrets[0]).map((entry) => ({ ...entry, isCreated: true })))]
+  expect([children, [record([])]].map((other) => new Reference(children, other).comparesNoChild)).toEqual([false, true])
+})

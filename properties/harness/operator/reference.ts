@@ -3,8 +3,9 @@ import type { ApiObject } from "#model/kinds.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { pooledFamilies } from "#properties/harness/operator/checks/conventions.ts"
 import { differingPaths, type Entry, type State } from "#properties/harness/operator/state.ts"
-import type { ObjectRef } from "#properties/object-ref.ts"
+import { keyOfRef, type ObjectRef } from "#properties/object-ref.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
+import { type CallRecord, differingParts } from "#properties/harness/operator/world/calls.ts"
 
 export interface Violation {
   readonly id: OperatorProperty
@@ -29,6 +30,14 @@ export interface StepRecord {
   readonly state: State
   readonly isFailing: boolean
   readonly isCutOff: boolean
+  /** The errors that the controller still logged when the state had stopped changing. */
+  readonly errors: ReadonlyArray<string>
+  /** The user's objects, as they were stored at the end of the step. */
+  readonly stored: ReadonlyArray<ApiObject>
+  /** On virtual time: its requests to other servers. */
+  readonly calls?: CallRecord | undefined
+  /** The blocks of its source that have run since the trial began. */
+  readonly covered?: Uint8Array
   /** The objects for which the API server refused a generated step. */
   readonly refusals: ReadonlyArray<{ readonly subject: string; readonly message: string }>
   /** The objects that the controller created in this step, as they were stored at its end. */
@@ -55,20 +64,26 @@ export interface StepRecord {
   readonly scheduled?: ReadonlyArray<string>
 }
 
-/** What has turned out to differ without a fault: a field of a kind, or without `field` all objects of the kind. */
+/** What has turned out to differ without a fault: a field of a kind, one object, or all objects of a kind. */
 export interface Varying {
   readonly kind: string
+  /** "default/db". */
+  readonly key?: string | undefined
   readonly field?: string | undefined
 }
 
-export const varyingText = ({ field, kind }: Varying): string =>
-  field === undefined ? `each ${kind}` : `${kind} ${field}`
+export const varyingText = ({ field, key, kind }: Varying): string =>
+  (field ?? key) === undefined ? `each ${kind}` : `${kind} ${field ?? key}`
 
-const shown_max = 4
+const message_max = 200
 const clipped = (value: string | undefined): string =>
   value === undefined ? "absent" : JSON.stringify(value.length > 60 ? `${value.slice(0, 59)}…` : value)
-const joined = (all: ReadonlyArray<string>): string =>
-  [...all.slice(0, shown_max), ...(all.length > shown_max ? [`and ${all.length - shown_max} more`] : [])].join("; ")
+
+/** The first text, and as many others as fit. */
+const joined = (all: ReadonlyArray<string>): string => {
+  const shown = all.filter((_, index) => index === 0 || all.slice(0, index + 1).join("; ").length <= message_max)
+  return [...shown, ...(shown.length < all.length ? [`and ${all.length - shown.length} more`] : [])].join("; ")
+}
 
 /** The values of each field over the objects of one key. */
 const fieldsOf = (entries: ReadonlyArray<Entry> = []): ReadonlyMap<string, string> =>
@@ -173,6 +188,21 @@ export class Reference {
     return new Set([...this.unstable, ...this.#unnamed])
   }
 
+  /** "REQUEST PATH" of what differs in the requests to other servers. */
+  get unstableCalls(): ReadonlySet<string> {
+    const [first, second] = this.trials
+    return new Set(
+      first.flatMap(({ calls }, step) => (calls ? differingParts(calls.sent, second[step]!.calls!.sent) : []))
+    )
+  }
+
+  /** True if no object that the controller created can be compared, because the two trials disagree on each. */
+  get comparesNoChild(): boolean {
+    const children = this.trials.flat().flatMap(({ state }) => state.filter(({ isCreated }) => isCreated))
+    const isOff = ({ family, key }: Entry): boolean => this.unstable.has(key) || this.unstable.has(family)
+    return children.length > 0 && children.every(isOff)
+  }
+
   get scheduled(): ReadonlyArray<string> {
     return [...this.#scheduled]
   }
@@ -187,7 +217,9 @@ export class Reference {
   }
 
   #varies(ref: ObjectRef, path?: string): boolean {
-    return this.#varying.some(({ field, kind }) => kind === ref.kind && field === path)
+    return this.#varying.some(
+      ({ field, key = keyOfRef(ref), kind }) => kind === ref.kind && key === keyOfRef(ref) && field === path
+    )
   }
 
   #grouped(state: State): ReadonlyMap<string, ReadonlyArray<Entry>> {

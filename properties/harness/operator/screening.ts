@@ -18,6 +18,8 @@ const comparisons_max = 8
 export class Screening {
   /** The messages of the suspicions that were given up, by cause. */
   readonly dismissed = new Map<string, string>()
+  /** The same for those whose confirmation --minutes cut short. */
+  readonly unfinished = new Map<string, string>()
   readonly #session: Session
   readonly #unstable: ReadonlySet<string>
   readonly #samples: Baseline["samples"]
@@ -85,9 +87,10 @@ export class Screening {
     const cause = causeOf(suspected.broken)
     const began_ms = performance.now()
     session.onProgress(`confirming ${suspected.broken.id}`)
-    const shrinking = withTimeLimit(session.signal, this.#shrink_ms)
+    const shrinking = withTimeLimit(session.signal, Math.min(this.#shrink_ms, session.left_ms() / 3))
     const found = await confirmed(session, { suspected, samples: this.#samples, shrinking })
     this.#shrink_ms -= performance.now() - began_ms
+    if (found === undefined && session.signal.aborted) return void this.unfinished.set(cause, suspected.broken.message)
     if (found === undefined) {
       this.#failures.set(cause, (this.#failures.get(cause) ?? 0) + 1)
       if (isFinal || this.#failures.get(cause) === failures_max) this.dismissed.set(cause, suspected.broken.message)

@@ -15,10 +15,14 @@ export interface Session {
   /** How many trials run side by side. */
   readonly width: number
   readonly shard: Shard
-  /** Aborted by Ctrl-C. */
+  /** True if the user has chosen the world. */
+  readonly hasGivenWorld: boolean
+  /** Aborted by Ctrl-C, and at the end of --minutes. */
   readonly signal: AbortSignal
-  /** Also aborted by --minutes and --fail-fast. */
+  /** Ends the search earlier: when the findings need the rest of the time, and for --fail-fast. */
   readonly stop: AbortSignal
+  /** The time until `signal` aborts. */
+  readonly left_ms: () => number
   /** True after Ctrl-C, and after a finding with --fail-fast. */
   readonly isDone: () => boolean
   /** True if the user accepts the violation. */

@@ -1,6 +1,6 @@
 /**
  * Waits for the end of a step on virtual time. The horizon begins when the state first stops changing. The step ends
- * when the controller has no timer left that is due within the horizon.
+ * when the controller has no timer left that is due within the horizon, or only repeats a cycle that changes nothing.
  */
 import { groupBy } from "#properties/group-by.ts"
 import { periodic_ms } from "#properties/harness/operator/observer.ts"
@@ -14,6 +14,7 @@ import {
 import { type Stage, unchanged_min_ms } from "#properties/harness/operator/stage.ts"
 import type { PendingTimer } from "#properties/harness/virtual-time/process.ts"
 import type { Simulation } from "#properties/harness/virtual-time/simulation.ts"
+import { Polling } from "#properties/harness/operator/polling.ts"
 
 export interface VirtualExpectation extends Expectation {
   readonly horizon_ms: number
@@ -134,9 +135,12 @@ export class VirtualSettling {
     const clusterEnd_ms = Math.min(since_ms, horizonEnd_ms) + cluster_ms
     const { version } = stage.observer.tracker
     const hasChanged = (): boolean => stage.observer.tracker.version !== version || stage.busy > 0
+    const polling = new Polling(this.#now_ms)
     while (!stage.signal.aborted) {
       const timers = await this.#simulation.timers()
-      const next_ms = timers[0]?.due_ms ?? Infinity
+      const awaited = timers.filter(({ due_ms }) => due_ms <= horizonEnd_ms)
+      const isPolling = polling.repeats(awaited, this.#now_ms) && wrong === undefined
+      const next_ms = isPolling ? Infinity : (timers[0]?.due_ms ?? Infinity)
       if (next_ms > horizonEnd_ms && this.#now_ms >= clusterEnd_ms) break
       const wake_ms = next_ms > horizonEnd_ms ? clusterEnd_ms : next_ms + unchanged_min_ms.expected
       if (!(await stage.until(hasChanged, wake_ms - this.#now_ms))) continue

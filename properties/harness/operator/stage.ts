@@ -13,7 +13,7 @@ import type { Invocation } from "#properties/harness/serve/supervisor.ts"
 import { isAdvisory } from "#properties/operator.ts"
 import { Observer } from "#properties/harness/operator/observer.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
-import type { Workload } from "#properties/harness/operator/workload.ts"
+import { homeOf, type Workload } from "#properties/harness/operator/workload.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type Clock, poll_ms, realClock } from "#properties/harness/serve/clock.ts"
 import { type Interception, Interceptor } from "#properties/harness/serve/interceptor.ts"
@@ -21,6 +21,13 @@ import { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { OwnedController } from "#properties/harness/serve/owned-controller.ts"
 import { type Endpoint, endpoint } from "#properties/harness/serve/private-server.ts"
 import type { Step, Warning } from "#model/events/steps.ts"
+import { ApplicationState } from "#properties/application/state.ts"
+import { Coverage } from "#properties/harness/go/coverage.ts"
+import { removeFinalizers } from "#properties/harness/operator/finalizers.ts"
+import { World, type WorldOptions } from "#properties/harness/operator/world.ts"
+import { hasContact } from "#properties/harness/operator/world/calls.ts"
+import { defaultWorld, givenLog } from "#properties/harness/operator/world/settings.ts"
+import type { State } from "#properties/harness/operator/state.ts"
 
 export interface StageOptions {
   /** With the steps of the script. */
@@ -29,6 +36,7 @@ export interface StageOptions {
   readonly signal: AbortSignal
   readonly onWrite: Interception["onWrite"]
   readonly onRead: NonNullable<Interception["onRead"]>
+  readonly onCall: WorldOptions["onCall"]
   readonly onExit: (how: string, replica: number) => void
   readonly hasDigest: boolean
   /** The causes of the violations after which the trial goes on. */
@@ -68,6 +76,14 @@ export class Stage {
   readonly log: ControllerLog
   readonly requests: Requests
   readonly scaling = new Scaling()
+  readonly application = new ApplicationState()
+  /** Present on virtual time. */
+  readonly world: World | undefined
+  readonly coverage = new Coverage()
+  /** Why the current step has failed, if it has. */
+  stepFailure: { readonly message?: string; readonly subject?: string } | undefined
+  /** The number of steps in which Plimsoll removed finalizers. */
+  releases = 0
   readonly warnings: Array<Warning> = []
   /** The API server's refusals of the manifests, and those of the current step. */
   readonly rejections: Array<Rejection> = []
@@ -88,6 +104,7 @@ export class Stage {
   readonly #scope: Scope.Closeable
   readonly #installation: Installation | undefined
   readonly #checked: ReadonlySet<string>
+  readonly #applicationEvents: ReadonlySet<string> = new Set(this.application.hears)
   #steps = { allowed: 0, returned: 0 }
   #openStep: Step | undefined
   /** The error of the last call of a webhook in this step, if that failed. */
@@ -117,7 +134,7 @@ export class Stage {
 
   constructor(options: StageOptions, opened: Endpoint, scope: Scope.Closeable) {
     const { api, certificate, kubeconfig, server, simulation } = opened
-    const { onExit, onRead, onWrite, seed, signal, workload } = (this.#options = options)
+    const { onExit, seed, signal, workload } = (this.#options = options)
     this.workload = workload
     this.clock = simulation?.clock ?? realClock
     this.digest = options.hasDigest ? createHash("sha256") : undefined
@@ -150,14 +167,8 @@ export class Stage {
       shipped && new Installation({ shipped, cluster, api, directory: dirname(kubeconfig), onFailure })
     this.log = new ControllerLog(this.clock)
     this.requests = new Requests(cluster, observer.tracker)
-    this.interceptor = new Interceptor(this.cluster, {
-      onRead,
-      onWrite,
-      onTraffic: observer.onTraffic.bind(observer),
-      onResult: (request, result) => this.requests.onResult(request, result),
-      keepsWatches: workload.skipsTime,
-      onSent: () => workload.skipsTime && void this.cluster.advance(latency_ms)
-    })
+    this.world = this.#openWorld(kubeconfig)
+    this.interceptor = new Interceptor(this.cluster, this.#interception)
     server?.serve(this.interceptor)
     this.controller = new OwnedController({
       scope,
@@ -169,6 +180,68 @@ export class Stage {
       invocationFor: (replica) => this.#invocation(kubeconfig, replica),
       backendFor: (replica) => this.interceptor.forReplica(replica)
     })
+  }
+
+  get #interception(): Interception {
+    const { onRead, onWrite, workload } = this.#options
+    return {
+      onRead,
+      onWrite,
+      givenLog: (pod, container) => givenLog(workload.world?.podLogs ?? [], pod, container),
+      onTraffic: this.observer.onTraffic.bind(this.observer),
+      onResult: (request, result) => this.requests.onResult(request, result),
+      keepsWatches: workload.skipsTime,
+      onSent: () => workload.skipsTime && void this.cluster.advance(latency_ms)
+    }
+  }
+
+  #openWorld(kubeconfig: string): World | undefined {
+    const { application, cluster, observer, workload } = this
+    if (cluster.host === undefined) return undefined
+    const surroundings = { application, cluster, observer, kubeconfig, scope: this.#scope, namespace: homeOf(workload) }
+    const onFailure = (error: unknown): void => this.fail(error)
+    const world = new World({
+      ...surroundings,
+      plan: workload.world ?? defaultWorld,
+      onCall: this.#options.onCall,
+      onFailure
+    })
+    cluster.host.outside = world
+    return world
+  }
+
+  /**
+   * True if the controller has called a server in this step, and the world does not satisfy it for the samples either.
+   */
+  get isCutOff(): boolean {
+    if (this.world === undefined || !hasContact(this.world.calls)) return false
+    return this.workload.world?.hinders ?? this.lacksServer
+  }
+
+  /** True if the controller's last attempt in this step to reach some server has failed. */
+  get lacksServer(): boolean {
+    return (this.world?.calls.failures.size ?? 0) > 0
+  }
+
+  /** The terminating objects whose finalizers may wait for a server. */
+  get waitingForServer(): State {
+    if (!this.isCutOff && !this.lacksServer) return []
+    return this.observer.tracker.state.filter(({ blockedBy }) => blockedBy.length > 0)
+  }
+
+  /** Returns true if there were such objects. */
+  async releaseFinalizers(): Promise<boolean> {
+    const waiting = this.waitingForServer
+    if (waiting.length === 0 || this.signal.aborted) return false
+    this.releases++
+    await removeFinalizers(this.cluster, waiting)
+    return true
+  }
+
+  /** The older version has other blocks. */
+  async readCoverage(): Promise<void> {
+    if (this.isOlder) return
+    for (const covered of (await this.cluster.host?.coverage()) ?? []) this.coverage.add(covered)
   }
 
   /** False while the process starts, or waits for its Lease. */
@@ -258,7 +331,7 @@ export class Stage {
   async step(release = async (): Promise<void> => {}): Promise<void> {
     const hasReturned = (): boolean => this.#steps.returned >= this.#steps.allowed
     const { quiet_ms } = this.workload
-    this.#webhookError = this.#openStep = undefined
+    this.#webhookError = this.#openStep = this.stepFailure = undefined
     this.refusals = []
     this.cluster.allowStep(this.#steps.allowed++)
     // Skipped time would use up the timeout of a `wait` before the controller has had its time.
@@ -348,6 +421,8 @@ export class Stage {
   #onEvent(line: Line): void {
     const { entity, event } = line
     this.observer.onEvent(line)
+    if (this.#applicationEvents.has(event.type)) this.application.onEvent(line)
+    if (event.type === "step.ended" && event.outcome === "failed") this.stepFailure = event
     this.digest?.update(JSON.stringify(line))
     if (event.type === "step.began") this.#openStep = event.step
     this.#installation?.onEvent(line)

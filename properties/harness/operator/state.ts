@@ -1,6 +1,6 @@
 /** The objects of a trial in a form that two trials can share: without uids, times, addresses and generated names. */
 import type { Line } from "#model/events.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import type { ApiObject, Objects } from "#model/kinds.ts"
 import { builtInKind, isCustom } from "#model/kinds/catalogue.ts"
 import { generateName_max } from "#model/limits/api-server.ts"
 import { valuesAt } from "#properties/harness/application/objects.ts"
@@ -38,13 +38,21 @@ export interface Change {
   readonly paths?: ReadonlyArray<string>
 }
 export type State = ReadonlyArray<Entry>
+/** An item that the controller has stored at a host outside the cluster. Without `content`, it is deleted. */
+export interface OutsideResource {
+  readonly host: string
+  /** Its path, which ends with "*" if the server chose the id. */
+  readonly name: string
+  readonly uid: string
+  readonly content: object | undefined
+}
+export const outsideKind = "Outside"
 type Fields = Readonly<Record<string, unknown>>
 
 /** What is stored here records the past, or where pods happen to run. */
 const incidental: ReadonlySet<string> = new Set([
   "events",
   "leases",
-  "nodes",
   "csinodes",
   "endpoints",
   "endpointslices",
@@ -55,6 +63,7 @@ const incidental: ReadonlySet<string> = new Set([
   "volumeattachments"
 ])
 const ofKubernetes = /^(?!app\.)([^/]*\.)?(kubernetes|k8s)\.io\//
+const ofKubelet = /^(?:(?:node|beta|topology|volumes?|csi\.volume|node\.alpha|node\.cloudprovider)\.)?kubernetes\.io\//
 const incidentalField = /(^|\.)(observedGeneration|generation|resourceVersion|nodePort|healthCheckNodePort)$/
 /** The Unix time, in seconds or minutes, in the name of an object that is created on a schedule. */
 const scheduledSuffix = /(?<=[a-z0-9])-(1[7-9]\d{8}|(29|3[0-3])\d{6})\b/g
@@ -72,8 +81,25 @@ const isIncidental = (resource: string, object: ApiObject): boolean =>
   (resource === "replicasets" && object.metadata.ownerReferences?.[0]?.kind === "Deployment") ||
   (object.kind === "Pod" && ["Succeeded", "Failed"].includes(object.status.phase))
 
+/** What controllers do to a Node. Their keys are often below k8s.io. */
+const nodePart = ({ metadata, spec }: Objects["nodes"]): Fields => {
+  const own = (map: object = {}): object =>
+    Object.fromEntries(Object.entries(map).filter(([key]) => !ofKubelet.test(key)))
+  const { annotations, deletionTimestamp, finalizers, labels } = metadata
+  return {
+    metadata: {
+      terminating: deletionTimestamp && true,
+      finalizers,
+      labels: own(labels),
+      annotations: own(annotations)
+    },
+    spec: { taints: spec.taints?.filter(({ key }) => !ofKubelet.test(key)), unschedulable: spec.unschedulable }
+  }
+}
+
 /** A built-in kind's status is its controller's, apart from how it has ended. */
 const comparedPart = (resource: string, object: ApiObject): Fields => {
+  if (object.kind === "Node") return nodePart(object)
   const {
     metadata: { annotations = {}, deletionTimestamp, finalizers, labels, ownerReferences },
     ...rest
@@ -118,6 +144,8 @@ export class StateTracker {
   /** By resource. */
   readonly #kinds = new Map<string, string>()
   readonly #nodes: ReadonlySet<string>
+  /** A node of the cluster belongs to the state once the controller has written it. */
+  readonly #writtenNodes = new Set<string>()
 
   constructor(nodes: ReadonlyArray<string>) {
     this.#nodes = new Set(nodes)
@@ -133,12 +161,17 @@ export class StateTracker {
   }
 
   pathFor(namespace: string | undefined, name: string): string {
-    return `${namespace ? `${namespace}/` : ""}${this.#plain(name)}`
+    return `${namespace ? `${namespace}/` : ""}${this.plain(name)}`
   }
 
   /** The resource stands for the kind of a custom resource that never had an object. */
   refFor(resource: string, path: string): ObjectRef {
     return refOfKey(this.#kinds.get(resource) ?? builtInKind(resource)?.kind ?? resource, path)
+  }
+
+  /** The controller is about to write the node. */
+  followNode(name: string): void {
+    this.#writtenNodes.add(name)
   }
 
   /** The controller has written the object. */
@@ -155,12 +188,28 @@ export class StateTracker {
     this.#kinds.set(resource, object.kind)
     const prefix = generateName?.slice(0, generateName_max)
     if (prefix !== undefined && name.length === prefix.length + suffixLength) this.#generated.set(name, `${prefix}*`)
+    const isUnwrittenNode = resource === "nodes" && this.#nodes.has(name) && !this.#writtenNodes.has(name)
+    const isLeftOut = event.type === "object.deleted" || isIncidental(resource, object) || isUnwrittenNode
+    return this.#set(uid, isLeftOut ? undefined : this.#entryOf(resource, object, this.#entries.get(uid)))
+  }
+
+  onOutside({ content, host, name, uid }: OutsideResource): Change | undefined {
+    if (content === undefined) return this.#set(uid, undefined)
+    const metadata = { name, namespace: host, uid }
+    const entry = this.#entryOf(
+      "outside",
+      { kind: outsideKind, metadata, body: content } as unknown as ApiObject,
+      undefined
+    )
+    return this.#set(uid, { ...entry, ref: { ...entry.ref, kind: outsideKind }, isCreated: true, isWritten: true })
+  }
+
+  #set(uid: string, entry: Entry | undefined): Change | undefined {
     const before = this.#entries.get(uid)
-    if (event.type === "object.deleted" || isIncidental(resource, object)) {
+    if (entry === undefined) {
       if (this.#entries.delete(uid)) this.version++
       return before && { entry: before }
     }
-    const entry = this.#entryOf(resource, object, before)
     this.#entries.set(uid, entry)
     const paths = before && differingPaths(before.fields, entry.fields)
     if (paths?.length === 0) return undefined
@@ -168,7 +217,8 @@ export class StateTracker {
     return paths === undefined ? { entry } : { entry, paths }
   }
 
-  #plain(text: string): string {
+  /** The text without uids, times, addresses, nodes and generated suffixes. */
+  plain(text: string): string {
     // Everything that is replaced has a digit or a dash, unless a node's name has none.
     return text.length > 10_000 || (!/[\d-]/.test(text) && !this.#nodes.has(text))
       ? text
@@ -188,8 +238,8 @@ export class StateTracker {
       if (value === undefined || value === null || incidentalField.test(path)) return
       if (Array.isArray(value)) for (const item of value) visit(item, `${path}[]`)
       else if (typeof value === "object") {
-        for (const [key, item] of Object.entries(value)) visit(item, path === "" ? key : `${path}.${this.#plain(key)}`)
-      } else values.set(path, [...(values.get(path) ?? []), this.#plain(String(value))])
+        for (const [key, item] of Object.entries(value)) visit(item, path === "" ? key : `${path}.${this.plain(key)}`)
+      } else values.set(path, [...(values.get(path) ?? []), this.plain(String(value))])
     }
     // The schemas of a definition are large, and no controller changes them.
     if (resource !== "customresourcedefinitions") visit(comparedPart(resource, object), "")

@@ -8,6 +8,7 @@ import type { TrialResult } from "#properties/harness/operator/trial.ts"
 import { type Failed, hasFailed } from "#properties/harness/operator/trials.ts"
 import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 import { isAdvisory } from "#properties/operator.ts"
+import { Coverage } from "#properties/harness/go/coverage.ts"
 
 export interface RepairAfter {
   readonly repair: Repair
@@ -24,7 +25,12 @@ export class Tally {
   /** The slowest repair within the horizon, for each cause. */
   readonly repairs = new Map<string, RepairAfter>()
   readonly actions = new Map<string, ResourceAction>()
-  readonly unreachable = new Set<string>()
+  /** The requests to other servers, and why a server could not be reached. */
+  readonly calls = new Set<string>()
+  readonly unreachable = new Map<string, string>()
+  /** The steps in which Plimsoll removed finalizers that waited for a server. */
+  releases = 0
+  readonly coverage = new Coverage()
   /** Of each trial that ran to its end, with or without faults. */
   readonly exercised: Array<TrialResult["exercised"]> = []
   /** The trials with faults that ran to their end, those in which no fault took place, and the faults that did. */
@@ -43,7 +49,12 @@ export class Tally {
   observe(trial: TrialResult): void {
     if (!trial.isCut) this.exercised.push(trial.exercised)
     for (const action of trial.actions) this.actions.set(JSON.stringify(action), action)
-    for (const target of trial.unreachable) this.unreachable.add(target)
+    for (const { calls } of trial.records) {
+      for (const request of calls?.counts.keys() ?? []) this.calls.add(request)
+      for (const [server, why] of calls?.failures ?? []) this.unreachable.set(server, why)
+    }
+    this.releases += trial.releases
+    this.coverage.add(trial.records.at(-1)?.covered)
     for (const { violation } of trial.noted.filter(({ violation: { id, isAdvice } }) => isAdvice ?? isAdvisory(id))) {
       if (!this.advice.has(causeOf(violation))) this.advice.set(causeOf(violation), violation)
     }

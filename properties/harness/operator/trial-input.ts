@@ -35,12 +35,19 @@ export const trialChecks = ({ checks, choice, isGenerated, steps }: Workload, sc
   return { properties: properties.filter(({ id }) => id.startsWith("operator.")) }
 }
 
+/** A cloud would delete a Node that has no instance. */
+const topologyFor = ({ application, initial, steps }: Workload): Topology => {
+  const objects = [...initial, ...steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))]
+  const { cloud: _cloud, ...withoutCloud } = application.topology
+  return objects.some(({ kind }) => kind === "Node") ? withoutCloud : application.topology
+}
+
 export const trialInput = (workload: Workload, seed: number, rootCertificate: string, clock: Clock): RunInput => {
   const { application, initial, isGenerated, shipped, steps } = workload
   const checks = isGenerated ? {} : workload.checks
   const objects = [...application.objects, ...initial]
   const { healed_ms, script } = runInputFor({ ...application, objects }, steps, seed, checks)
-  const session = startingNow(sessionInput(seed, { topology: application.topology }), clock)
+  const session = startingNow(sessionInput(seed, { topology: topologyFor(workload) }), clock)
   const topology: Topology = {
     ...session.topology,
     ...idleSettings(workload),

@@ -25,7 +25,9 @@ import type { State } from "#properties/harness/operator/state.ts"
 import { conditionsIn, fits, isHidden, trialWorkload, type Workload } from "#properties/harness/operator/workload.ts"
 import type { Broken } from "#properties/harness/run.ts"
 import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
-import { refOfText } from "#properties/object-ref.ts"
+import { keyOfRef, refOfText } from "#properties/object-ref.ts"
+import { isCustom } from "#model/kinds/catalogue.ts"
+import type { Sought } from "#properties/harness/operator/sought.ts"
 
 export interface TrialPlan {
   readonly workload: Workload
@@ -41,6 +43,8 @@ export interface TrialPlan {
   readonly sought?: string
   /** True for a quick trial that only shows what the steps lead to. */
   readonly isUnchecked?: boolean
+  /** True if such a trial checks the workloads after each step. It ends at the first that are not in order. */
+  readonly checksWorkloads?: boolean
   readonly varying?: ReadonlyArray<Varying>
   /** By step: the time from the start of the trial before which its state is not compared. */
   readonly pace?: ReadonlyArray<number>
@@ -75,8 +79,9 @@ export interface TrialResult {
   readonly errors: ReadonlyArray<string>
   /** The wrong states that only a timer of the controller put right. */
   readonly repairs: ReadonlyArray<Repair>
-  /** On virtual time: the names and addresses outside the simulation that the controller tried. */
-  readonly unreachable: ReadonlyArray<string>
+  /** The number of steps in which Plimsoll removed finalizers that waited for a server. */
+  readonly releases: number
+  readonly sought: ReadonlyArray<Sought>
   readonly actions: ReadonlyArray<ResourceAction>
   readonly rejections: Stage["rejections"]
   readonly warnings: Stage["warnings"]
@@ -129,6 +134,7 @@ class Trial {
     this.examination = new Examination(stage, examined, async () => {
       await this.#settleAs({ check: () => undefined, isKnown: false, isQuick: () => true }, true)
     })
+    await stage.world?.start()
     this.#began_ms = stage.clock.now_ms()
     for (; ; injector.step++) {
       await this.#playStep(injector.step)
@@ -173,15 +179,23 @@ class Trial {
       if (fault.type === "upgrade") examination.upgraded()
       await this.#settle(false)
     }
-    await examination.conclude(isLast, this.#timing.scheduled ?? [])
+    await examination.conclude(isLast, this.#timing.scheduled ?? [], faults.length > 0)
+    if (this.#plan.checksWorkloads === true && step > 1 && !(await examination.checkWorkloads())) stage.end()
   }
 
   #record(): StepRecord {
-    const { cluster, controller, observer, refusals } = this.#stage
+    const { cluster, controller, coverage, log, observer, refusals, world } = this.#stage
+    const { logsErrors, snapshot } = this.examination
     const pods = [...cluster.committed("pods").values()] as ReadonlyArray<Pod>
     return {
       ...observer.record(cluster),
-      ...this.examination.snapshot,
+      ...snapshot,
+      errors: logsErrors ? log.errors : [],
+      stored: snapshot.state
+        .filter(({ isCreated, resource }) => !isCreated && isCustom(resource))
+        .flatMap(({ ref, resource }) => cluster.committed(resource).get(keyOfRef(ref)) ?? []),
+      calls: world && { ...world.calls },
+      covered: coverage.bytes,
       ...this.#timing,
       refusals,
       holdsLease: controller.leaseDuration_ms > 0,
@@ -228,6 +242,7 @@ class Trial {
   #violationIn(state: State): Violation | undefined {
     if (this.#plan.isUnchecked === true) return undefined
     const stage = this.#stage
+    if (stage.waitingForServer.length > 0) return undefined
     const ofState = this.#reference ? this.#reference.differenceAt(this.injector.step - 1, state) : blockedIn(state)
     const own = this.examination.violations().filter((violation) => stage.counts(violation))
     const ofRequests = own.find(({ id }) => id.startsWith("operator.requests-"))
@@ -250,6 +265,10 @@ class Trial {
       explained: examined && ((wrong) => this.examination.explained(wrong))
     }
     this.#timing = await this.#settleAs(expectation, step > workload.steps.length && !hasMore)
+    if (await stage.releaseFinalizers()) {
+      this.examination.released()
+      this.#timing = await this.#settleAs(expectation, false)
+    }
     stage.observer.settled()
     // These faults give the controller more to delete.
     if (faults.some(({ type }) => type === "recreate" || type === "namesake")) return
@@ -271,6 +290,7 @@ class Trial {
     const timers = { hasIdleTimers, horizon_ms: virtual.horizon_ms, awaitsTimers: hasFault || !hasIdleTimers }
     const { repair, ...timing } = await new VirtualSettling(stage, { ...expectation, ...timers }).run()
     if (repair !== undefined) this.repairs.push(repair)
+    await stage.readCoverage()
     return timing
   }
 }
@@ -289,6 +309,7 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
     tolerated,
     onWrite: (write, forward, _userAgent, replica) => injector.onWrite(write, forward, replica),
     onRead: (read) => injector.onRead(read),
+    onCall: (call) => injector.onCall(call),
     onExit: (how, replica) => injector.onExit(how, replica),
     onPanic: () => void trial.onPanic().catch((error: unknown) => stage.fail(error))
   })
@@ -314,7 +335,8 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
     log: stage.controller.lastLines,
     errors: stage.log.errors,
     repairs,
-    unreachable: [...(cluster.host?.unreachable ?? [])],
+    releases: stage.releases,
+    sought: [...stage.requests.sought.values()],
     actions: [...stage.requests.used.values()],
     rejections: stage.rejections,
     warnings: [...stage.warnings, ...cluster.notes.warnings],

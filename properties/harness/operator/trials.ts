@@ -5,6 +5,7 @@ import type { TrialPlan, TrialResult } from "#properties/harness/operator/trial.
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import { abortable, pool } from "#properties/harness/processes/pool.ts"
 import type { Broken } from "#properties/harness/run.ts"
+import { keyOfRef } from "#properties/object-ref.ts"
 
 export type Runner = (plan: TrialPlan, signal: AbortSignal) => Promise<TrialResult>
 export type Failed = TrialResult & { readonly broken: Broken }
@@ -26,7 +27,11 @@ const quoted_max = 200
 const differenceIn = ({ broken }: TrialResult): Varying | undefined => {
   const object = broken?.objects[0]
   const isComparison = [...precedence, "operator.no-extra-deletion"].some((id) => id === broken?.id)
-  return isComparison && object !== undefined ? { kind: object.kind, field: broken!.field } : undefined
+  if (!isComparison || object === undefined) return undefined
+  const { field } = broken!
+  // An object that comes on a schedule has a time, a number or a generated suffix in its name.
+  const isOneOfMany = field !== undefined || /\*|<time>|\d/.test(object.name) || object.kind === "Job"
+  return { kind: object.kind, field, key: isOneOfMany ? undefined : keyOfRef(object) }
 }
 
 /** Names the first input of the cluster that differs. It quotes no object, because that may be a Secret. */

@@ -6,6 +6,7 @@ import type { Choice } from "#properties/harness/check/selection.ts"
 import type { Shipped } from "#properties/harness/operator/shipped/controller-workload.ts"
 import { type ControllerFault, isOrdinary, needsVirtualTime } from "#properties/harness/scenario/controller-faults.ts"
 import type { Condition, Requirements } from "#properties/harness/application/flags.ts"
+import type { WorldPlan } from "#properties/harness/operator/world/settings.ts"
 
 export interface VirtualTime {
   /** A step is done when the controller has no timer left that is due within this time. */
@@ -44,6 +45,8 @@ export interface Workload {
   readonly older?: Executable | undefined
   /** The advisory properties that count as violations. */
   readonly enforced: ReadonlyArray<string>
+  /** What the controller finds beside the API server. Default: a world that answers. */
+  readonly world?: WorldPlan
   /** Absent in real time. */
   readonly virtual?: VirtualTime | undefined
   /** The time that the controller gets to react. In real time it is done when it has changed nothing for this long. */
@@ -54,6 +57,9 @@ export interface Workload {
 
 const nodeLoss_ms = 60_000
 const apiServerDown_ms = 2_000
+
+/** The controller's namespace, in which an object without one probably has its references. */
+export const homeOf = ({ shipped }: Workload): string => shipped?.workload.metadata.namespace ?? "default"
 
 /** The application must serve the object's kind. */
 export const targetIn = ({ objects }: Application, { apiVersion, kind, metadata }: ScriptObject): Target => {

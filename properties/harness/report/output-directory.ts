@@ -17,13 +17,15 @@ import { movedScenarioText } from "#properties/harness/scenario/move.ts"
 import { ReservedNames } from "#properties/harness/report/reserved-names.ts"
 
 const scenarioExtension = ".scenario.yaml"
-const extensions = [".ndjson", ".html", ".log", scenarioExtension]
+const extensions = [".ndjson", ".html", ".log", ".out", scenarioExtension]
 
 /** The paths for one finding or one measured run. */
 export interface FilePaths {
   readonly trace: string
   readonly page: string
   readonly log: string
+  /** A coverage profile of Go. */
+  readonly profile: string
   readonly scenario: string
 }
 
@@ -74,7 +76,13 @@ export class OutputDirectory {
     let stem = first
     for (let number = 2; !this.#take(stem); number++) stem = `${first}-${number}`
     const base = join(this.path, stem)
-    return { trace: `${base}.ndjson`, page: `${base}.html`, log: `${base}.log`, scenario: base + scenarioExtension }
+    return {
+      trace: `${base}.ndjson`,
+      page: `${base}.html`,
+      log: `${base}.log`,
+      profile: `${base}.out`,
+      scenario: base + scenarioExtension
+    }
   }
 
   /** The files of earlier commands that are still in place. */

@@ -30,6 +30,9 @@ export const ControllerFault = Schema.Union([
   fault("failover", step),
   fault("pause", request),
   fault("clock-skew", { ...step, seconds: Schema.Int.check(Schema.isBetween({ minimum: -86_400, maximum: 86_400 })) }),
+  fault("call-error", request),
+  fault("call-lose-answer", request),
+  fault("call-silence", request),
   fault("overlap", step),
   fault("upgrade", step)
 ])
@@ -43,7 +46,12 @@ export const isOrdinary = (type: FaultType): boolean => type === "overlap" || ty
 export const faultTypes: ReadonlyArray<FaultType> =
   ControllerFault.members.map(({ fields }) => fields.type.literal).filter((type) => !isOrdinary(type))
 
-export const needsVirtualTime = (type: FaultType): boolean => ["failover", "pause", "clock-skew"].includes(type)
+/** These are aimed at a request to another server than the API server, as "POST api.example.com:443 /users". */
+export const callFaultTypes = ["call-error", "call-lose-answer", "call-silence"] as const
+export type CallFault = Extract<ControllerFault, { readonly type: typeof callFaultTypes[number] }>
+
+export const needsVirtualTime = (type: FaultType): boolean =>
+  ["failover", "pause", "clock-skew", ...callFaultTypes].includes(type)
 
 /** Why the fault does not fit a scenario with this many steps. The process starts only after the first. */
 export const stepProblemOf = (one: ControllerFault, steps: number): string | undefined => {
@@ -75,6 +83,9 @@ const whatHappens = (one: ControllerFault): string => {
     case "recreate": return "afterwards the custom objects are deleted and created again under their names"
     case "failover": return "the leader is killed, and a second replica must win the election"
     case "pause": return `the process is paused after ${aimed} is committed, while a second replica takes any Lease`
+    case "call-error": return `${aimed} fails, and has no effect`
+    case "call-lose-answer": return `${aimed} takes effect, and its connection closes without an answer`
+    case "call-silence": return `${aimed} gets no answer, and its connection stays open`
     case "overlap": return "the next step follows a second later, while this one is still rolled out"
     case "upgrade": return "the older version runs until this step has settled, and is then replaced"
     case "clock-skew":

@@ -23,6 +23,7 @@ export interface Interception {
   readonly onTraffic?: (request: Request, objects: ReadonlyArray<ApiObject>) => void
   /** The cluster has responded to a request. */
   readonly onResult?: (request: Request, result: CallResult) => void
+  readonly givenLog?: Backend["givenLog"]
   /** The cluster has got a request. */
   readonly onSent?: () => void
 }
@@ -76,6 +77,9 @@ export class Interceptor implements Backend {
   get programs(): Backend["programs"] {
     return this.#cluster.programs
   }
+  get givenLog(): Backend["givenLog"] {
+    return this.#interception.givenLog
+  }
   get host(): Backend["host"] {
     return this.#cluster.host
   }
@@ -92,8 +96,8 @@ export class Interceptor implements Backend {
 
   /** The backend for one of several processes, whose writes `onWrite` can then distinguish. */
   forReplica(replica: number): Backend {
-    const { advance, committed, host, now_ms, programs, resources, webhookPorts } = this
-    return { advance, committed, host, now_ms, programs, resources, webhookPorts,
+    const { advance, committed, givenLog, host, now_ms, programs, resources, webhookPorts } = this
+    return { advance, committed, givenLog, host, now_ms, programs, resources, webhookPorts,
       send: (userAgent, request, onMail) => this.send(userAgent, request, onMail, replica) }
   }
 

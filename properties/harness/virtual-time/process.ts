@@ -115,6 +115,12 @@ export class VirtualProcess implements Member {
     }))
   }
 
+  /** Call this inside `clock.onHost`. Returns undefined unless the program was built with -cover. */
+  async coverage(): Promise<Uint8Array | undefined> {
+    const [frame] = await this.#request(kinds.coverage)
+    return frame && Uint8Array.from(frame.bytes)
+  }
+
   /** Moves only the monotonic clock, so that the timers are due earlier. */
   advanceTimers(by_ms: number): void {
     this.#zero_ms -= by_ms

@@ -10,8 +10,9 @@ export const marker = "[plimsoll-virtual-time-protocol-1]"
 export const monotonicStart_ms = 1_000
 
 export const kinds = {
-  /** Opens the connection `id`: to "ADDRESS:PORT" from the process, and to "PORT" from the simulator. */
+  /** Opens the connection `id`: to "ADDRESS:PORT" from the process, and to "PORT" and its ends from the simulator. */
   open: 1,
+  /** It may have the connection's ends. */
   accept: 2,
   data: 3,
   /** The sender writes no more. */
@@ -28,7 +29,9 @@ export const kinds = {
   /** The process responds with the stacks of its goroutines. */
   stacks: 10,
   /** The process collects its garbage. */
-  collect: 11
+  collect: 11,
+  /** A process that was built with -cover responds with a byte for each block, which is 1 if the block has run. */
+  coverage: 12
 } as const
 
 export interface Frame {
@@ -50,6 +53,16 @@ const header_bytes = 20
 const frameHeader_bytes = 9
 /** The part of a u64 that a JavaScript number holds. */
 const time_bytes = 6
+
+/** The IPv4 addresses of a connection, as one process sees them. */
+export interface Ends {
+  readonly local: string
+  readonly remote: string
+}
+
+/** Without ends, both are on loopback. */
+export const encodeEnds = (ends: Ends | undefined): Buffer =>
+  ends === undefined ? noBytes : Buffer.from([0, ...`${ends.local}.${ends.remote}`.split(".").map(Number)])
 
 export const encodeTurn = (monotonic_ms: number, unix_ms: number, frames: ReadonlyArray<Frame>): Buffer => {
   const length = frames.reduce((sum, { bytes }) => sum + frameHeader_bytes + bytes.length, 0)

@@ -34,9 +34,9 @@ export interface Launch extends Pick<ProcessOptions, "onExit" | "onLine"> {
   readonly variables?: Readonly<Record<string, string>>
   /** Gets this process's requests. */
   readonly backend: Backend
+  /** True of a server that the program under test calls. Its timers, ports and coverage are not that program's. */
+  readonly isPeer?: boolean
 }
-
-const unreachable_max = 20
 
 /** Neighbouring seeds start at different minutes and seconds, so that two runs do not agree on a time by chance. */
 const startOf = (seed: number): number => epoch_ms + (1 + (Math.abs(seed) % 1_000)) * 61_000
@@ -51,10 +51,8 @@ const withoutHostDetails = (line: string): string =>
 export class Simulation implements SimulatedHost {
   readonly clock: VirtualClock
   readonly server: MemoryServer
-  /** The names and addresses that a process tried, and that do not exist in the simulation. */
-  readonly unreachable = new Set<string>()
-  /** How often a process has tried one. */
-  unreachableAttempts = 0
+  /** What exists beside the API server and the processes' own listeners. */
+  outside: Network | undefined
   /** How far the processes' wall clocks are ahead of the cluster's. */
   skew_ms = 0
   readonly #options: SimulationOptions
@@ -91,6 +89,15 @@ export class Simulation implements SimulatedHost {
     })
   }
 
+  /** What each running process has covered, if it was built with -cover. */
+  coverage(): Promise<ReadonlyArray<Uint8Array>> {
+    return this.clock.onHost(async () => {
+      const all: Array<Uint8Array | undefined> = []
+      for (const running of this.#processes) if (!running.isPaused) all.push(await running.coverage())
+      return all.filter((covered) => covered !== undefined)
+    })
+  }
+
   advanceTimers(by_ms: number): void {
     for (const running of this.#processes) running.advanceTimers(by_ms)
   }
@@ -99,6 +106,7 @@ export class Simulation implements SimulatedHost {
   launch({
     backend,
     command,
+    isPeer = false,
     kubeconfig,
     onExit,
     onLine,
@@ -107,9 +115,11 @@ export class Simulation implements SimulatedHost {
     return Effect.gen({ self: this }, function* () {
       const { signal, turn_max_ms } = this.#options
       const identity = this.#bytesFor(`process ${this.#starts++}`, 6)
-      const unix_ms = (): number => this.clock.unix_ms() + this.skew_ms
+      const unix_ms = (): number => this.clock.unix_ms() + (isPeer ? 0 : this.skew_ms)
       const variables = {
         PLIMSOLL_HOSTNAME: `controller-${identity.toString("hex")}`,
+        // The host's proxy does not exist in the simulation.
+        NO_PROXY: "*",
         ...given,
         PLIMSOLL_CLOCK: String(unix_ms()),
         PLIMSOLL_SEED: String(identity.readUIntLE(0, identity.length)),
@@ -124,7 +134,7 @@ export class Simulation implements SimulatedHost {
       const child = yield* childProcess({ command, kubeconfig, variables, stdio, isGroup: true })
       const started = new VirtualProcess(child, {
         clock: this.clock,
-        network: this.#networkFor(backend),
+        network: this.#networkFor(backend, isPeer),
         log,
         turn_max_ms,
         unix_ms,
@@ -136,7 +146,7 @@ export class Simulation implements SimulatedHost {
         this.#processes.delete(started)
         started.close()
       }
-      this.#processes.add(started)
+      if (!isPeer) this.#processes.add(started)
       signal.addEventListener("abort", close)
       if (signal.aborted) close()
       yield* Effect.addFinalizer(() => Effect.sync(close))
@@ -148,15 +158,12 @@ export class Simulation implements SimulatedHost {
     return createHash("shake256", { outputLength }).update(`${this.#options.seed} ${purpose}`).digest()
   }
 
-  #networkFor(backend: Backend): Network {
+  #networkFor(backend: Backend, isPeer: boolean): Network {
     const accept = this.server.acceptorFor(backend)
-    const missing = (target: string): undefined => {
-      this.unreachableAttempts++
-      if (this.unreachable.size < unreachable_max) this.unreachable.add(target)
-    }
+    const outside = (): Network | undefined => (isPeer ? undefined : this.outside)
     return {
-      resolve: (name) => (/^localhost\.?$/i.test(name) ? "127.0.0.1" : missing(name)),
-      serverAt: (address) => (`https://${address}` === this.server.url ? accept : missing(address))
+      resolve: (name) => (/^localhost\.?$/i.test(name) ? "127.0.0.1" : outside()?.resolve(name)),
+      serverAt: (address) => (`https://${address}` === this.server.url ? { accept } : outside()?.serverAt(address))
     }
   }
 }

@@ -1,13 +1,23 @@
 /** The TCP connections and listeners of one process, as streams whose bytes travel in its turns. */
 import { Duplex } from "node:stream"
-import { type Frame, kinds, noBytes } from "#properties/harness/virtual-time/protocol.ts"
+import { encodeEnds, type Ends, type Frame, kinds, noBytes } from "#properties/harness/virtual-time/protocol.ts"
+
+export interface Server {
+  readonly accept: (connection: Duplex) => void
+  readonly ends?: Ends
+}
+
+/** An address that does not respond. It gets the function with which the kernel gives the attempt up. */
+export interface Silence {
+  readonly ignore: (giveUp: () => void) => void
+}
 
 /** What a process can reach, apart from its own listeners. */
 export interface Network {
   /** Returns the IP address of a name, if it has one. */
   resolve(name: string): string | undefined
   /** Returns what takes a connection to "ADDRESS:PORT". Without one, the connection is refused. */
-  serverAt(address: string): ((connection: Duplex) => void) | undefined
+  serverAt(address: string): Server | Silence | undefined
 }
 
 const ownAddress = /^(?:127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\]|):(\d+)$/
@@ -25,9 +35,9 @@ export class Sockets {
   }
 
   /** Connects to one of `ports`. */
-  connect(port: number): Duplex {
+  connect(port: number, ends?: Ends): Duplex {
     this.#lastId += 2
-    this.#send(kinds.open, this.#lastId, Buffer.from(String(port)))
+    this.#send(kinds.open, this.#lastId, Buffer.concat([Buffer.from(String(port)), encodeEnds(ends)]))
     return this.#connection(this.#lastId)
   }
 
@@ -62,9 +72,13 @@ export class Sockets {
   #open(id: number, address: string): void {
     const port = Number(ownAddress.exec(address)?.[1])
     const toItself = (connection: Duplex): void => void connection.pipe(this.connect(port)).pipe(connection)
-    const accept = this.ports.has(port) ? toItself : this.#network.serverAt(address)
-    this.#send(accept === undefined ? kinds.close : kinds.accept, id)
-    accept?.(this.#connection(id))
+    const server: ReturnType<Network["serverAt"]> = this.ports.has(port)
+      ? { accept: toItself }
+      : this.#network.serverAt(address)
+    if (server === undefined) return this.#send(kinds.close, id)
+    if ("ignore" in server) return server.ignore(() => this.#send(kinds.close, id))
+    this.#send(kinds.accept, id, encodeEnds(server.ends))
+    server.accept(this.#connection(id))
   }
 
   /** The reader still gets the bytes that have arrived. */

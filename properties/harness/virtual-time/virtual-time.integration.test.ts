@@ -3,14 +3,15 @@ import { spawnSync } from "node:child_process"
 import { once } from "node:events"
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { type AddressInfo, createServer } from "node:net"
-import { join } from "node:path"
+import { join, relative } from "node:path"
 import { Effect } from "effect"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
-import type { Backend } from "#impl/http/backend.ts"
 import { certify } from "#impl/http/certificates.ts"
-import { overlayFor } from "#properties/harness/go/overlay.ts"
+import { cachedModule, overlayFlag } from "#properties/harness/go/cache.ts"
+import { isUntested, overlayFor } from "#properties/harness/go/overlay.ts"
+import { selfTestFailure } from "#properties/harness/go/self-test.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
-import { openSimulation } from "#properties/harness/virtual-time/simulation.ts"
+import { runAlone } from "#properties/harness/virtual-time/run-alone.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 
@@ -39,8 +40,22 @@ describe("a build", () => {
   })
 
   it("names a version or a source of Go that it does not know", () => {
-    expect(overlayFor(directory, "go1.23.4")).toEqual({ unsupported: expect.stringContaining("1.24 to 1.26") })
+    expect(overlayFor(directory, "go1.23.4")).toEqual({ unsupported: expect.stringContaining("1.24 or newer") })
     expect(overlayFor(directory, "go1.26.0")).toEqual({ unsupported: expect.stringContaining("runtime/proc.go") })
+  })
+
+  it("accepts a newer release only if the edits apply and the self-test passes", async () => {
+    const root = spawnSync("go", ["env", "GOROOT"], { encoding: "utf8" }).stdout.trim()
+    const go = { program: "go", directory, variables: {} }
+    const { files } = overlayFor(root, "go1.99.0")
+    const failureWith = (overlay) => Effect.runPromise(selfTestFailure(go, overlayFlag(root, overlay)))
+    expect(["go1.26.8", "go1.99.0"].map(isUntested)).toEqual([false, true])
+    expect(await failureWith(files)).toBeUndefined()
+    // With this overlay, the program's output depends on the host.
+    const leaky = `package main\nimport ("fmt"; "os")\nfunc main() { fmt.Println(os.Getpid()) }`
+    const source = cachedModule(readFileSync(packageFile("properties/harness/go/programs/self-test.go.txt"), "utf8"))
+    const replaced = new Map([...files, [relative(join(root, "src"), source), leaky]])
+    expect(await failureWith(replaced)).toContain("two different runs")
   })
 
   it("shows the compiler's error", async () => {
@@ -51,19 +66,12 @@ describe("a build", () => {
 
 describe("a process", () => {
   /** Returns its lines, and then how it ended. */
-  const run = (seed: number, args: ReadonlyArray<string>, turn_max_ms = 10_000): Promise<ReadonlyArray<string>> =>
-    Effect.gen(function* () {
-      const lines: Array<string> = []
-      let end: string | undefined
-      const onExit = (how: string): void => void (end = how)
-      const onFailure = (error: unknown): void => onExit((error as Error).message)
-      const { signal } = new AbortController()
-      const { kubeconfig, simulation } = yield* openSimulation({ seed, rbac: false, turn_max_ms, signal, onFailure })
-      const onLine = (line: string): void => void lines.push(line)
-      yield* simulation.launch({ command: [probe, ...args], kubeconfig, backend: {} as Backend, onLine, onExit })
-      yield* Effect.promise(() => simulation.clock.until(() => end !== undefined))
-      return [...lines, end!]
-    }).pipe(Effect.scoped, Effect.runPromise)
+  const run = async (seed: number, args: ReadonlyArray<string>, turn_max_ms = 10_000, options = {}) => {
+    const { how, lines } = await Effect.runPromise(
+      runAlone({ command: [probe, ...args], seed, turn_max_ms, ...options })
+    )
+    return [...lines, how]
+  }
 
   it("reads the simulator's clock", async () => {
     expect(await run(0, ["timer"])).toEqual(["10m0s 00:11:01", "with code 0"])
@@ -84,6 +92,17 @@ describe("a process", () => {
       "timeout true <nil> <nil>",
       "echo",
       "[] lookup database.invalid: no such host",
+      "with code 0"
+    ])
+  })
+
+  it("carries raw system calls on a socket, knows its own address, and gives a dial up at its deadline", async () => {
+    const echo = (connection) => connection.once("data", (bytes) => connection.end(bytes))
+    const server = { accept: echo, ends: { local: "198.18.0.1", remote: "198.18.0.2" } }
+    const outside = { serverAt: (address) => (address === "198.18.0.2:7" ? server : { ignore: () => {} }) }
+    expect(await run(1, ["sockets"], 10_000, { outside })).toEqual([
+      "198.18.0.1 ping",
+      "timeout true 3s",
       "with code 0"
     ])
   })
@@ -117,6 +136,32 @@ describe("a controller", () => {
     return { status, text: stdout, ...JSON.parse(stdout) }
   }
   const real = "--clock=real --quiet-seconds=0.3 --faults=refuse"
+
+  it("gets the given responses, the user's own server, a default answer and a pod's log", async () => {
+    const spec = { containers: [{ name: "main", image: "loader:1" }] }
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "loader" }, spec }
+    const fake = { host: "fake.*.com", go: packageFile("properties/harness/virtual-time/probe"), args: ["serve"] }
+    const responses = [{ method: "GET", path: "/giv*", body: { given: true } }]
+    const settings = { servers: [{ ...fake, responses }], podLogs: [{ pod: "load*", text: "42 rows\n" }] }
+    const flags = `--faults=crash --self-check --config=${written("settings.yaml", JSON.stringify(settings))}`
+    const report = await check(scenario({ manifests: [pod] }), flags, "call-servers")
+    const log = ['{"given":true}', "fake /other for 198.18.0.1", "hello", "echo there", "{}", "42 rows", ""]
+    expect(readFileSync(report.logFile, "utf8").split("\n")).toEqual(log)
+    expect(report).toMatchObject({ status: 0, world: { name: "answers" }, selfCheck: { divergences: [] } })
+    expect(report.world.calls).toContain("CONNECT fake.example.com:5432")
+
+    const failing = written("settings.yaml", JSON.stringify({ servers: [{ ...fake, args: ["timer"], host: "*" }] }))
+    const given = ["-f", scenario(), "--config", failing, "--jobs=1", "--out", join(directory, "out")]
+    const refused = await inProcess("check", ...given, "--", probe, "timer")
+    expect(refused).toMatchObject({ status: 64, stderr: expect.stringContaining("listens on no TCP port") })
+  })
+
+  it.each([
+    ["items", "answers-wrapped"],
+    ["none", "refuses"]
+  ])("that reads %s goes on in the world that %s", async (field, name) => {
+    expect(await check(scenario(), "--faults=crash", "read-list", field)).toMatchObject({ status: 0, world: { name } })
+  })
 
   it("gets a warning for a late repair", async () => {
     const { status, text } = await check(scenario(), "--faults=refuse --horizon-minutes=3", "ignore-error", "2m")

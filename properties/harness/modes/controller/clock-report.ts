@@ -21,7 +21,8 @@ export const clockFact = ({ baseline, selfCheck }: Campaign, { whyReal }: Progra
     "Clock",
     `real, because ${whyReal}`,
     `not seen: what the controller does after ${duration(quiet_ms)} of silence, such as RequeueAfter or a resync;`,
-    `a repair after ${duration(quietPeriods.patience * quiet_ms)}; the faults failover, pause and clock-skew`,
+    `a repair after ${duration(quietPeriods.patience * quiet_ms)}; the faults failover, pause and clock-skew;`,
+    "its requests to other servers, which go to the host's network",
     ...(skipsTime ? ["the cluster's clock skips ahead of the controller's"] : [])
   ]
 }
@@ -35,14 +36,7 @@ export const repairWarnings = ({ tally }: Campaign): ReadonlyArray<Warning> =>
     message: `${repair.wrong.message}; ${repairText(repair)} (${faults.map(faultText).join("; ") || "no fault"})`
   }))
 
-export const notCheckedOnClock = ({ baseline: { workload }, tally }: Campaign): ReadonlyArray<string> => {
-  const unreachable = [...tally.unreachable].slice(0, 20)
-  const sentences: Array<string> = []
-  if (workload.skipsTime && workload.steps.some(({ type }) => type === "advance")) {
-    sentences.push("`advance` moved only the cluster's clock; the controller's timers need --go or --real-time")
-  }
-  if (unreachable.length > 0) {
-    sentences.push(`the controller could not reach ${unreachable.join(", ")}; only --clock real has the host's network`)
-  }
-  return sentences
+export const notCheckedOnClock = ({ baseline: { workload } }: Campaign): ReadonlyArray<string> => {
+  if (!workload.skipsTime || !workload.steps.some(({ type }) => type === "advance")) return []
+  return ["`advance` moved only the cluster's clock; the controller's timers need --go or --real-time"]
 }

@@ -25,6 +25,7 @@ import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { refText } from "#properties/object-ref.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { TrialPlan } from "#properties/harness/operator/trial.ts"
+import { guessedAnswers, hasCalledServers } from "#properties/harness/modes/controller/world-report.ts"
 
 type Given = Pick<ControllerInput, "apply" | "install" | "samples">
 
@@ -66,7 +67,7 @@ const detailsOf = (found: Counterexample, alsoSeen: ReadonlyArray<string>): Read
   const details: Array<Fact> = [["Fault", plan.faults.map(faultText).join("\n") || "none"]]
   const repair = trial.repairs.find(({ isTooLate }) => isTooLate)
   if (repair !== undefined) details.push(["Repair", repairText(repair)])
-  details.push(...listed("Log", logOf(trial)))
+  details.push(...listed("Log", logOf(trial)), ...guessedAnswers(trial.records.at(-1)))
   const more = alsoSeen.length > fields_max ? ` and ${alsoSeen.length - fields_max} more` : ""
   if (alsoSeen.length > 1) details.push(["Edits", `seen with ${alsoSeen.slice(0, fields_max).join(", ")}${more}`])
   if (plan.workload.virtual === undefined && log.some((line) => line.includes("address already in use"))) {
@@ -86,7 +87,7 @@ const detailsOf = (found: Counterexample, alsoSeen: ReadonlyArray<string>): Read
 }
 
 /** Has the flags that change what a trial does. */
-const replayCommand = (scenario: string, { faults, workload }: TrialPlan, flags: ControllerFlags): string => {
+const replayCommand = (scenario: string, { faults, workload }: TrialPlan, { campaign, flags }: Context): string => {
   const keys = ["go", "clock", "realTime", "horizonMinutes", "quietSeconds", "turnSeconds", "administrator"] as const
   const changed = keys.filter((key) => flags[key] !== controllerFlags[key].default).map((key) => [key, flags[key]])
   const implied = flags.go === undefined ? workload.shipped?.workload.metadata.name : undefined
@@ -94,6 +95,8 @@ const replayCommand = (scenario: string, { faults, workload }: TrialPlan, flags:
     filename: scenario,
     ...Object.fromEntries(changed),
     deployment: flags.deployment ?? implied,
+    config: workload.world!.servers.length + workload.world!.podLogs.length > 0 ? flags.config : undefined,
+    world: hasCalledServers(campaign) ? workload.world!.name : undefined,
     from: faults.some(({ type }) => type === "upgrade") ? flags.from : undefined,
     command: flags.command
   })
@@ -141,7 +144,8 @@ export interface Context {
 }
 
 /** The files may hold the Secrets that the controller wrote, and its log. */
-export const writtenFinding = (found: Counterexample, { campaign, flags, input: given, out }: Context): Finding => {
+export const writtenFinding = (found: Counterexample, context: Context): Finding => {
+  const { campaign, input: given, out } = context
   const { broken, input, plan } = found.trial
   const paths = out.pathsFor(broken.id)
   const trace = writtenIfPossible(paths.trace, () => {
@@ -165,6 +169,6 @@ export const writtenFinding = (found: Counterexample, { campaign, flags, input: 
     trace,
     scenario,
     page: trace && writePageBeside(trace),
-    replay: scenario && replayCommand(scenario, plan, flags)
+    replay: scenario && replayCommand(scenario, plan, context)
   }
 }

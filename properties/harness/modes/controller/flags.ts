@@ -1,5 +1,14 @@
 /** The flags of `check -f FILE -- COMMAND`. */
-import { defaulted, integer, list, number, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
+import {
+  choice,
+  defaulted,
+  integer,
+  list,
+  number,
+  text,
+  toggle,
+  type ValuesOf
+} from "#properties/harness/modes/mode.ts"
 import { programFlags } from "#properties/harness/modes/program-flags.ts"
 import {
   applicationFlags,
@@ -13,6 +22,7 @@ import {
   shrinkSeconds,
   strict
 } from "#properties/harness/modes/shared-flags.ts"
+import { worldNames } from "#properties/harness/operator/world/settings.ts"
 
 export const controllerFlags = {
   command: command("the controller to run and check, or with --go its arguments"),
@@ -24,10 +34,11 @@ export const controllerFlags = {
   ),
   administrator: toggle("Let the controller act as an administrator, instead of as its pod's ServiceAccount"),
   from: list("Also check the upgrade from this version: a program, a Go package, or a git revision of --go"),
-  config: text("A file with waivers (default: plimsoll.yaml, if it exists)"),
+  config: text("A file with waivers, servers and logs of pods (default: plimsoll.yaml, if it exists)"),
   strict,
   ...applicationFlags,
   faults: text("A list of faults, such as crash,namesake,lose-node (default: all)"),
+  world: choice("How other servers treat the controller (default: as it gets furthest)", worldNames),
   sequences: integer("Most generated sequences of edits (default: as --runs; without it and --minutes, 300)", 0),
   runs: integer("Most trials with faults (default without --minutes: one for each enumerated fault)", 0),
   jobs: integer("Number of trials at a time (default: 1 per core; in real time 3 per core, at most 12)", 1),
@@ -43,7 +54,10 @@ export const controllerFlags = {
   ),
   realTime: toggle("Use the real clock, and do not skip the time in which the controller is silent"),
   seed,
-  minutes: { ...minutes, description: "Wall time limit, in minutes (default: none; 10 for a controller with a pod)" },
+  minutes: {
+    ...minutes,
+    description: "Wall time limit with shrinking, in minutes (default: none; 10 for a controller with a pod)"
+  },
   failFast,
   shrinkSeconds,
   ...selectionFlags

@@ -1,5 +1,6 @@
 /** Reads the workload of a controller check: a scenario, or manifests. */
-import { existsSync, statSync } from "node:fs"
+import { existsSync, readdirSync, statSync } from "node:fs"
+import { basename, join } from "node:path"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { applyCommand } from "#properties/harness/application/apply-command.ts"
 import { unlessMalformed } from "#properties/harness/application/objects.ts"
@@ -26,6 +27,8 @@ import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { readScenario } from "#properties/harness/scenario.ts"
 import type { ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 import type { Origin } from "#properties/harness/scenario/write.ts"
+import { readManifestsSync } from "#properties/harness/read/manifests.ts"
+import { kustomizationIn, kustomizationNames } from "#properties/harness/read/manifests/kustomize.ts"
 
 export interface ChoiceSource extends Filter {
   /** The files of the user's properties. */
@@ -89,8 +92,32 @@ const fromScenario = async (flags: ControllerFlags, path: string): Promise<Read>
   }
 }
 
+/** Many projects never render the kustomization of their samples, so it is often broken. */
+const withSamplesHint = (error: unknown, { filename, kustomize }: ControllerFlags): unknown => {
+  if (!(error instanceof BadInput)) return error
+  const isRendered = (path: string): boolean => existsSync(path) && kustomizationIn(path) !== undefined
+  const directory = [...filename, ...kustomize.filter((path) => /sample|example/i.test(basename(path)))].find(
+    (path) => isRendered(path) && error.message.includes(path) && !renders(path)
+  )
+  if (directory === undefined) return error
+  const [file = "FILE"] = readdirSync(directory).filter(
+    (name) => /\.ya?ml$/.test(name) && !kustomizationNames.includes(name)
+  )
+  const hint = `Samples need no kustomization: pass their files one by one, as in -f ${join(directory, file)}`
+  return new BadInput({ message: `${error.message}\n${hint}` })
+}
+
+const renders = (directory: string): boolean => {
+  try {
+    readManifestsSync([directory], () => {})
+    return true
+  } catch {
+    return false
+  }
+}
+
 const fromManifests = async (flags: ControllerFlags): Promise<Read> => {
-  const prepared = await readApplication(flags)
+  const prepared = await readApplication(flags).catch((error: unknown) => Promise.reject(withSamplesHint(error, flags)))
   checkExpectationsFile(flags.properties, { objects: prepared.application.objects, isComplete: false })
   if (flags.values.length + flags.set.length > 0 && prepared.manifests.every(({ chart }) => chart === undefined)) {
     throw new BadInput({ message: "--values and --set need a Helm chart, and -f names none" })

@@ -20,10 +20,7 @@ import {
   permissionWarnings,
   sequenceFacts
 } from "#properties/harness/modes/controller/workload-report.ts"
-import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
-import { entryOf } from "#properties/harness/operator/checks/transition.ts"
-import { isCustomObject } from "#properties/harness/operator/samples.ts"
-import { subjectOf } from "#properties/harness/run/script/apply.ts"
+import { shortened } from "#properties/harness/operator/log.ts"
 import { isAdvisory } from "#properties/operator.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { unexercisedConditions, withConditions } from "#properties/harness/modes/requirement-claims.ts"
@@ -49,9 +46,31 @@ import { secretWarnings } from "#properties/harness/report/secret-values.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import type { Property } from "#properties/property.ts"
 import type { Counts, Fact } from "#traces/page-data/campaign.ts"
+import type { CoveredBlock } from "#properties/harness/go/coverage.ts"
+import {
+  coverageDoubt,
+  coverageFact,
+  type CoverageSummary,
+  coverageSummary
+} from "#properties/harness/modes/controller/coverage-report.ts"
+import {
+  sampleFacts,
+  sampleOutcomes,
+  versionFacts,
+  wroteOnlyStatus
+} from "#properties/harness/modes/controller/sample-report.ts"
+import {
+  callsOf,
+  hasCalledServers,
+  notCheckedInWorld,
+  worldFacts
+} from "#properties/harness/modes/controller/world-report.ts"
+import { refText } from "#properties/object-ref.ts"
 
 export interface Checked {
   readonly campaign: Campaign
+  /** Of a program that was built with -cover. */
+  readonly blocks: ReadonlyArray<CoveredBlock> | undefined
   readonly flags: ControllerFlags
   readonly program: Program
   readonly input: ControllerInput
@@ -64,6 +83,9 @@ export interface Checked {
 }
 
 const unstableShown_max = 5
+const error_max = 240
+/** Fewer edits may all be of immutable fields. */
+const edits_min = 10
 
 const whyAbsent = (condition: Condition): string =>
   `no trial had the disruption "${condition}"; add it to a scenario as a step`
@@ -90,7 +112,8 @@ const whyNoFault = ({ campaign, flags, input }: Checked): string | undefined => 
 }
 
 const unconfirmedText = ({ trial: { broken, plan }, tries }: Counterexample): string =>
-  `a trial violated ${broken.id}, but that came back in 0 of ${plural(tries, "try", "tries")}: ` +
+  `a trial violated ${broken.id}, but ` +
+  (tries === 0 ? "no time was left to repeat it: " : `that came back in 0 of ${plural(tries, "try", "tries")}: `) +
   [broken.message, ...plan.faults.map(faultText)].join("; ")
 
 const selfCheckFailures = ({ campaign, flags, program }: Checked): ReadonlyArray<string> => {
@@ -119,16 +142,31 @@ const whyIdle = ({ campaign: { baseline, exploration }, input }: Checked): strin
       return "the controller wrote only at its start, and no step caused a write; check what it watches"
     }
   }
-  if (exploration?.failsOnSamples === true && created?.isFailing !== true) {
-    return "the controller creates nothing, and reports a problem in the status of each sample"
+  if (input.source !== undefined) return undefined
+  const outcomes = sampleOutcomes(baseline)
+  if (outcomes.length > 0 && outcomes.every(({ hasFailed }) => hasFailed)) {
+    const { error, object, status } = outcomes[0]!
+    return `the controller reports a problem with every sample, as with ${object}: ${error ?? status}`
   }
-  if (input.source !== undefined || created?.isFailing !== true) return undefined
-  if (created.isCutOff) return `the controller keeps failing, and cannot reach ${first.unreachable.join(", ")}`
-  const hasChildren = first.records.some((record) => record.created.length > 0 && record !== first.records[0])
-  const fails = samples
-    .filter(isCustomObject)
-    .every((sample) => reportsProblem(entryOf(created.state, subjectOf(sample))))
-  return hasChildren && !fails ? undefined : "the controller keeps failing on the samples; its log has the errors"
+  if (created === undefined || created.state.some(({ isCreated }) => isCreated)) return undefined
+  const error = created.errors.at(-1)
+  if (error === undefined)
+    return created.isFailing ? "the controller's requests for the samples keep failing" : undefined
+  const quoted = shortened(knownSecrets.mask(error), error_max)
+  return outcomes.length > 0 ? undefined : `the controller keeps failing on the samples: ${quoted}`
+}
+
+const whyUncompared = ({ baseline, exploration, notCompared, tally }: Campaign): string | undefined => {
+  const children = baseline.created?.state.filter(({ isCreated }) => isCreated) ?? []
+  const isOff = ({ ref }: (typeof children)[number]): boolean =>
+    [`each ${ref.kind}`, refText(ref)].some((part) => notCompared.includes(part))
+  if (baseline.reference!.comparesNoChild || (children.length > 0 && children.every(isOff))) {
+    const hint = baseline.workload.virtual === undefined ? "; if the controller is slow, raise --quiet-seconds" : ""
+    return `nothing that the controller creates could be compared, because it differs without faults too${hint}`
+  }
+  const compared = addedCases(tally.exercised.map(({ cases }) => cases))["operator.history-independent"]?.premises
+  const isAlwaysOff = compared === 0 && (exploration?.editsWithChildren ?? 0) >= edits_min
+  return isAlwaysOff ? "no edit could be compared with a creation" : undefined
 }
 
 const undecidedOf = (
@@ -136,7 +174,7 @@ const undecidedOf = (
   findings: ReadonlyArray<Finding>,
   { signal }: ModeContext
 ): ReadonlyArray<string> => {
-  const { baseline, exploration, tally, unconfirmed } = checked.campaign
+  const { baseline, exploration, tally, unconfirmed, unfinished } = checked.campaign
   if (signal.aborted) return ["the campaign was interrupted"]
   const doubts = [...unconfirmed.map(unconfirmedText), ...selfCheckFailures(checked)]
   if (findings.some(({ waiver }) => waiver === undefined) || doubts.length > 0) {
@@ -150,6 +188,8 @@ const undecidedOf = (
   const noFault = tally.injected.length === 0 ? whyNoFault(checked) : undefined
   const reasons = [
     whyIdle(checked) ?? (noFault && `no fault took place: ${noFault}`),
+    whyUncompared(checked.campaign),
+    unfinished[0] && knownSecrets.mask(`--minutes left no time to confirm that ${unfinished[0]}`),
     exploration?.sequences === 0 && exploration.pending > 0
       ? "--minutes ended the campaign before any sequence"
       : undefined
@@ -178,6 +218,9 @@ const factsOf = (checked: Checked, faults: Counts, isVerbose: boolean): Readonly
   return [
     ...installationFacts(campaign, input),
     ["Workload", workload, ...input.notes, ...addedNotes(campaign, isVerbose)],
+    ...sampleFacts(sampleOutcomes(baseline), isVerbose),
+    ...worldFacts(campaign, isVerbose),
+    ...versionFacts(campaign.versionChanges, isVerbose),
     ...sequenceFacts(campaign, isVerbose),
     clockFact(campaign, program),
     ["Trials", ...trialLines],
@@ -211,9 +254,48 @@ const findingJson = ({ trial, ...counts }: Counterexample, finding: Finding): ob
   }
 }
 
-export const controllerReport = (checked: Checked, context: ModeContext): Report => {
-  const { campaign, flags, input, namedFaults, program, properties, seed, wall_ms } = checked
+/** What a verdict of "held" means little without. */
+const doubtsOf = (campaign: Campaign, coverage: CoverageSummary | undefined): ReadonlyArray<Warning> => {
+  const doubts = [
+    {
+      id: "controller.little-output",
+      message: wroteOnlyStatus(campaign) ? "the controller wrote only finalizers and status" : undefined
+    },
+    // The steps of a scenario are not meant to reach everything.
+    { id: "controller.low-coverage", message: campaign.exploration && coverage && coverageDoubt(coverage) }
+  ]
+  return doubts.flatMap(({ id, message }) => (message === undefined ? [] : [{ id, message }]))
+}
+
+const jsonOf = (checked: Checked): object => {
+  const { campaign, flags, program, properties, seed, wall_ms } = checked
   const { baseline, enumerated, enumeratedTried, exploration, notCompared, tally } = campaign
+  return {
+    seed,
+    trials: tally.trials,
+    missed: tally.missed,
+    enumerated,
+    enumeratedTried,
+    sequences: exploration?.sequences ?? 0,
+    fields: fieldsByOutcome(campaign),
+    samples: sampleOutcomes(baseline),
+    world: hasCalledServers(campaign) ? { name: baseline.workload.world!.name, calls: callsOf(campaign) } : undefined,
+    versionChanges: knownSecrets.maskAll(campaign.versionChanges?.changes),
+    wall_ms,
+    properties: properties.map(({ id }) => id),
+    notCompared,
+    clock: clockOf(program),
+    whyRealTime: program.whyReal,
+    horizon_ms: baseline.workload.virtual?.horizon_ms,
+    selfCheck: flags.selfCheck ? campaign.selfCheck : undefined
+  }
+}
+
+export const controllerReport = (checked: Checked, context: ModeContext): Report => {
+  const { blocks, campaign, flags, input, namedFaults, program, properties, seed } = checked
+  const { baseline, tally } = campaign
+  const coverage = blocks && coverageSummary(blocks, program, flags.from[0], context.out)
+  const doubts = doubtsOf(campaign, coverage)
   const found = campaign.findings.map((one) => writtenFinding(one, { campaign, flags, input, out: context.out }))
   const isSelected = ({ id }: { readonly id: string }): boolean => properties.some((property) => property.id === id)
   const warnings = [
@@ -234,11 +316,23 @@ export const controllerReport = (checked: Checked, context: ModeContext): Report
     notChecked: [
       ...missing.map((type) => `the fault ${type} never took place`),
       ...notCheckedOnClock(campaign),
+      ...notCheckedInWorld(campaign),
       ...notCheckedParts(campaign, input),
       ...baseline.first.notSimulated
     ],
-    warnings: [...waived.warnings, ...secretWarnings(found.length > 0 && !knownSecrets.isEmpty)],
-    facts: [...factsOf(checked, faults, context.isVerbose), ...waived.facts, ...optionalRow("Log", logFile)],
+    sentences: {
+      held:
+        doubts.length === 0
+          ? undefined
+          : `no property was violated, but ${doubts.map(({ message }) => message).join(", and ")}`
+    },
+    warnings: [...doubts, ...waived.warnings, ...secretWarnings(found.length > 0 && !knownSecrets.isEmpty)],
+    facts: [
+      ...factsOf(checked, faults, context.isVerbose),
+      ...(coverage ? [coverageFact(coverage, context.isVerbose)] : []),
+      ...waived.facts,
+      ...optionalRow("Log", logFile)
+    ],
     statistics: { runs: tally.exercised.length, faults },
     seed,
     input: input.source ?? input.manifests[0]?.file,
@@ -246,21 +340,9 @@ export const controllerReport = (checked: Checked, context: ModeContext): Report
     junit: { suite: `plimsoll check --seed ${seed}`, conclusive: campaignCase, keepsClass: true },
     json: (conclusion) => ({
       undecided: reasonsOf(conclusion),
-      seed,
-      trials: tally.trials,
-      missed: tally.missed,
-      enumerated,
-      enumeratedTried,
-      sequences: exploration?.sequences ?? 0,
-      fields: fieldsByOutcome(campaign),
-      wall_ms,
+      ...jsonOf(checked),
       faults,
-      properties: properties.map(({ id }) => id),
-      notCompared,
-      clock: clockOf(program),
-      whyRealTime: program.whyReal,
-      horizon_ms: baseline.workload.virtual?.horizon_ms,
-      selfCheck: flags.selfCheck ? campaign.selfCheck : undefined,
+      coverage,
       logFile,
       findings: campaign.findings.map((one, index) => findingJson(one, found[index]!))
     })

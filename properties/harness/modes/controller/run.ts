@@ -23,6 +23,10 @@ import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
 import { warn } from "#properties/harness/report/output-directory.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import { faultTypes } from "#properties/harness/scenario/controller-faults.ts"
+import { coveredBlocks } from "#properties/harness/go/coverage.ts"
+import { noHints, sourceHints } from "#properties/harness/go/source-hints.ts"
+import { givenWorld, withBuiltServers } from "#properties/harness/modes/controller/servers.ts"
+import type { WorldPlan } from "#properties/harness/operator/world/settings.ts"
 
 /** ASSUMED: a trial in real time waits for about two thirds of its time. */
 const trialsPerCore = 3
@@ -78,6 +82,7 @@ interface Setup extends Pick<CampaignOptions, "seed" | "types"> {
   readonly flags: ControllerFlags
   readonly input: ControllerInput
   readonly requirements: Requirements
+  readonly world: WorldPlan
   readonly namedFaults: CampaignOptions["types"]
 }
 
@@ -97,16 +102,22 @@ const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promi
       shipped,
       executable: executableOf(program, flags),
       older: yield* olderVersion(flags, program, context),
+      world: yield* withBuiltServers(setup.world, flags, program, context),
       enforced: [...(choice.only ?? []), ...(namedFaults.includes("namesake") ? ["operator.deletes-observed-uid"] : [])]
     }
+    const hints =
+      program.built === undefined || input.source !== undefined ? noHints : yield* sourceHints(program.built)
     // --minutes does not count a build.
-    const spent_ms = flags.go === undefined && flags.from.length === 0 ? performance.now() - context.began_ms : 0
+    const hasBuilt = flags.go !== undefined || flags.from.length > 0 || setup.world.servers.some(({ go }) => go)
+    const spent_ms = !hasBuilt ? performance.now() - context.began_ms : 0
     const limits = limitsOf(flags, input)
     const width = flags.jobs ?? defaultJobs(program, input)
     const options: CampaignOptions = {
       ...limits,
       limit_ms: limits.limit_ms - spent_ms,
       workload,
+      hints,
+      hasGivenWorld: flags.world !== undefined,
       isScenario: input.source !== undefined,
       seed,
       types,
@@ -139,17 +150,22 @@ export const checkController = async (flags: ControllerFlags, context: ModeConte
 
   const seed = flags.seed ?? input.seed ?? randomSeed()
   const namedFaults = faults === undefined ? faultList.named : faults.map(({ type }) => type)
-  const setup = { flags, input, namedFaults, requirements, seed, types: faultList.faults }
-  return withProgram({ ...flags, clock: flags.realTime ? "real" : flags.clock }, context, async (program) => {
-    const campaign = await campaignOf(setup, program, context)
-    const { baseline, findings, tally, unconfirmed } = campaign
-    refuseInvalid(baseline.first, input)
-    if (baseline.samples.length === 0) refuseInvalid({ rejections: baseline.refused }, input)
-    blameUser(
-      [...findings, ...unconfirmed].map(({ trial }) => trial.broken),
-      choice
-    )
-    const checked = { campaign, flags, program, input, properties, requires, namedFaults, seed }
-    return controllerReport({ ...checked, wall_ms: tally.elapsed_ms }, context)
-  })
+  const setup = { flags, input, namedFaults, requirements, seed, types: faultList.faults, world: givenWorld(flags) }
+  return withProgram(
+    { ...flags, cover: true, clock: flags.realTime ? "real" : flags.clock },
+    context,
+    async (program) => {
+      const campaign = await campaignOf(setup, program, context)
+      const { baseline, findings, tally, unconfirmed } = campaign
+      refuseInvalid(baseline.first, input)
+      if (baseline.samples.length === 0) refuseInvalid({ rejections: baseline.refused }, input)
+      blameUser(
+        [...findings, ...unconfirmed].map(({ trial }) => trial.broken),
+        choice
+      )
+      const blocks = await Effect.runPromise(coveredBlocks(program.command, tally.coverage))
+      const checked = { blocks, campaign, flags, program, input, properties, requires, namedFaults, seed }
+      return controllerReport({ ...checked, wall_ms: tally.elapsed_ms }, context)
+    }
+  )
 }

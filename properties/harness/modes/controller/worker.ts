@@ -9,6 +9,7 @@ import type { Workload } from "#properties/harness/operator/workload.ts"
 import { performTasks, taskWorkers } from "#properties/harness/processes/task-workers.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { Stalled } from "#properties/harness/virtual-time/stall.ts"
+import { defaultWorld } from "#properties/harness/operator/world/settings.ts"
 
 /** Properties are functions, so each worker loads its own. */
 interface Setup {
@@ -16,7 +17,7 @@ interface Setup {
   readonly source: ChoiceSource
 }
 /** What differs between the workloads of a campaign. `added` has the objects that the setup's application lacks. */
-interface Variation extends Pick<Workload, "initial" | "isGenerated" | "scheduled" | "steps"> {
+interface Variation extends Pick<Workload, "initial" | "isGenerated" | "scheduled" | "shipped" | "steps" | "world"> {
   readonly added: ReadonlyArray<ScriptObject>
 }
 type Task = Omit<TrialPlan, "workload"> & { readonly variation: Variation }
@@ -43,9 +44,9 @@ export const runnerOf = (
     const delegate = yield* taskWorkers<Task, Outcome>({ args, setup, count: jobs, youngGeneration_mib: 32 })
     return async (plan: TrialPlan, signal: AbortSignal) => {
       const { workload: own, ...rest } = plan
-      const { application, initial, isGenerated, scheduled = [], steps } = own
+      const { application, initial, isGenerated, scheduled = [], shipped, steps, world = defaultWorld } = own
       const added = application.objects.filter((object) => !workload.application.objects.includes(object))
-      const variation = { added, initial, isGenerated, scheduled, steps }
+      const variation = { added, initial, isGenerated, scheduled, shipped, steps, world }
       const outcome = signal.aborted ? undefined : await Effect.runPromise(delegate({ ...rest, variation }, signal))
       if (outcome === undefined) return runTrial(plan, AbortSignal.abort())
       if ("stalled" in outcome) throw new Stalled(outcome.stalled)

@@ -60,12 +60,14 @@ export const sequenceFacts = (campaign: Campaign, isVerbose: boolean): ReadonlyA
   const { coverage, kinds, pending, sequences, steps } = exploration
   const fields = fieldsByOutcome(campaign)
   const left = pending === 0 ? "" : `; ${count(pending)} more were planned`
-  const exercised = fields.effect.length + fields["no effect"].length
+  const exercised = fields.effect.length + fields["no effect"].length + fields["with others"].length
   const lineOf = (outcome: FieldOutcome): ReadonlyArray<string> => {
     const paths = fields[outcome].map((field) => (kinds.size === 1 ? field.replace(/^\S+ /, "") : field))
     return paths.length === 0 ? [] : [`${outcome}: ${namesText(paths, isVerbose)}`]
   }
-  const effects = `${count(fields.effect.length)} with an effect`
+  const together =
+    fields["with others"].length === 0 ? "" : `, ${count(fields["with others"].length)} only together with others`
+  const effects = `${count(fields.effect.length)} with an effect${together}`
   const summary = `${count(exercised)} of ${count(coverage.outcomes.size)} exercised, ${effects}`
   const lines = [summary, ...lineOf("no effect"), ...lineOf("refused"), ...lineOf("not tried")]
   return [

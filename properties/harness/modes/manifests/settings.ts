@@ -8,11 +8,14 @@ import type { FlagSpec, FlagSpecs, FlagValue } from "#properties/harness/modes/m
 import { reportFlags } from "#properties/harness/modes/shared-flags.ts"
 import { decodeAt, readDocuments } from "#properties/harness/read/files/decode.ts"
 import { badInputAt } from "#properties/harness/read/files/documents.ts"
+import { type WorldPlan, worldSettings } from "#properties/harness/operator/world/settings.ts"
 
 export interface Settings {
   /** Paths are relative to the current directory, as on a command line. */
   readonly flags: Readonly<Record<string, FlagValue>>
   readonly waivers: ReadonlyArray<Waiver>
+  /** For the check of a controller. */
+  readonly world?: Pick<WorldPlan, "podLogs" | "servers">
 }
 
 const { config: _config, ...specs }: FlagSpecs = { ...manifestsFlags, ...reportFlags }
@@ -43,6 +46,7 @@ const File = Schema.Struct({
       Schema.optionalKey(schemaOf(spec).annotate({ description: spec.description }))
     ])
   ),
+  ...worldSettings,
   waivers: Schema.optionalKey(
     Schema.Array(WrittenWaiver).annotate({ description: "Violations and warnings that are accepted" })
   )
@@ -70,10 +74,11 @@ export const readSettings = (path: string): Settings => {
   const [document, second] = readDocuments(path)
   if (document === undefined) return { flags: {}, waivers: [] }
   if (second !== undefined) throw badInputAt(second, [], "the settings are one document")
-  const { waivers = [], ...written } = decodeAt(File, document)
+  const { podLogs = [], servers = [], waivers = [], ...written } = decodeAt(File, document)
   const flags = Object.entries<FlagValue>(written).map(([key, value]) => [key, flagValue(key, value, dirname(path))])
   return {
     flags: Object.fromEntries(flags),
+    world: { podLogs, servers },
     waivers: waivers.map((waiver, index) => ({
       ...waiver,
       source: { file: document.file, line: document.lineAt(["waivers", index]) }

@@ -5,21 +5,26 @@ import {
   mayHoldCredentials,
   reportsProblem
 } from "#properties/harness/operator/checks/conventions.ts"
-import { entryOf, isAtRest, objectsFor, type Transition } from "#properties/harness/operator/checks/transition.ts"
+import {
+  entryOf,
+  hasOwnProblem,
+  isAtRest,
+  objectsFor,
+  type Transition
+} from "#properties/harness/operator/checks/transition.ts"
 import { subjectOfTarget } from "#properties/harness/operator/intent.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
-import type { Entry, State } from "#properties/harness/operator/state.ts"
+import { type Entry, outsideKind, type State } from "#properties/harness/operator/state.ts"
 import { refText } from "#properties/object-ref.ts"
 
 /** The object of the controller that the step deleted, if the controller should still want it. */
 export const deletedChild = (transition: Transition): Entry | undefined => {
-  const { after, before, ownerOf, step } = transition
+  const { before, ownerOf, step } = transition
   const child = step?.type === "delete" ? entryOf(before.state, subjectOfTarget(step.target)) : undefined
-  if (child?.isCreated !== true || isRetainedKind(child.ref.kind) || before.isFailing || after.isCutOff)
-    return undefined
+  if (child?.isCreated !== true || isRetainedKind(child.ref.kind) || before.isFailing) return undefined
   const owner = ownerOf(child)
   if (owner === undefined || isAtRest(transition, owner)) return undefined
-  return reportsProblem(entryOf(before.state, owner)) ? undefined : child
+  return hasOwnProblem(before, owner) ? undefined : child
 }
 
 const mentions = ({ values }: Entry, name: string, prefix = ""): boolean =>
@@ -63,10 +68,11 @@ export const leftChildren = (transition: Transition): ReadonlyArray<Violation> =
   const namesakes = new Set([...intent.keys()].map((subject) => subject.split(/[ /]/).at(-1)))
   return after.state.flatMap((entry): ReadonlyArray<Violation> => {
     const owner = entry.isCreated ? ownerOf(entry) : undefined
-    if (owner === undefined || !deleted.includes(owner) || isRetainedKind(entry.ref.kind) || after.isCutOff) return []
+    if (owner === undefined || !deleted.includes(owner) || isRetainedKind(entry.ref.kind)) return []
     // The garbage collector keeps what has another owner, and an object with the same name may need the rest.
     if (entry.values.has("metadata.owners[]") || namesakes.has(owner.split(/[ /]/).at(-1))) return []
-    const isMeant = mayHoldCredentials(entry, [before.state])
+    if (transition.unstable.has(entry.uid)) return []
+    const isMeant = (after.isCutOff && entry.ref.kind === outsideKind) || mayHoldCredentials(entry, [before.state])
     return [
       {
         id: isMeant ? "operator.nothing-retained" : "operator.children-deleted",

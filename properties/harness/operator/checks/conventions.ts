@@ -77,7 +77,7 @@ const immutablePaths: Readonly<Record<string, RegExp>> = {
 }
 
 /** True if Kubernetes does not let the controller change this field. */
-export const isImmutable = ({ ref }: Entry, path: string): boolean => immutablePaths[ref.kind]?.test(path) === true
+export const isImmutableIn = (kind: string, path: string): boolean => immutablePaths[kind]?.test(path) === true
 
 const secretValuesOf = ({ fields }: Entry): ReadonlyArray<string> =>
   [...fields].filter(([path]) => path.startsWith("data.")).map(([, value]) => value)

@@ -3,19 +3,19 @@ import { isCustom } from "#model/kinds/catalogue.ts"
 import {
   conditionAt,
   hasUnreadyPod,
-  isImmutable,
+  isImmutableIn,
   isProblem,
   isRetainedKind,
   mayHoldCredentials,
   pooledFamilies,
-  recordsHistory,
-  reportsProblem
+  recordsHistory
 } from "#properties/harness/operator/checks/conventions.ts"
 import {
   beyond,
   entryOf,
   type Group,
   groupsOf,
+  hasOwnProblem,
   isAtRest,
   objectsFor,
   shownValues,
@@ -24,7 +24,7 @@ import {
 } from "#properties/harness/operator/checks/transition.ts"
 import { type Leaf, leavesOnlyIn } from "#properties/harness/operator/intent.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
-import { differingPaths, type Entry, type State } from "#properties/harness/operator/state.ts"
+import { differingPaths, type Entry, outsideKind, type State } from "#properties/harness/operator/state.ts"
 import { refText } from "#properties/object-ref.ts"
 
 interface Difference {
@@ -61,8 +61,8 @@ class Comparison {
     this.#fresh = fresh
     this.#earlierFresh = earlierFresh
     const written = new Set([...after.state, ...fresh.state].filter((entry) => entry.isWritten).map(({ key }) => key))
-    const isCompared = ({ family, isCreated, key, ref }: Entry): boolean => {
-      if (ref.kind === "Job" || unstable.has(key) || unstable.has(family)) return false
+    const isCompared = ({ family, isCreated, key, ref, uid }: Entry): boolean => {
+      if (ref.kind === "Job" || unstable.has(uid) || unstable.has(key) || unstable.has(family)) return false
       return isCreated || (intent.has(refText(ref)) && written.has(key))
     }
     const grouped = ({ state }: Snapshot): ReadonlyMap<string, Group> => groupsOf(state.filter(isCompared))
@@ -76,7 +76,7 @@ class Comparison {
   /** False if a webhook or the controller has given an object another spec, or the controller could not go on. */
   get isComparable(): boolean {
     const { after, intent, touched, unstable } = this.#transition
-    if (after.isCutOff || touched.some((subject) => isAtRest(this.#transition, subject))) return false
+    if (touched.some((subject) => isAtRest(this.#transition, subject))) return false
     return [...intent.keys()].every((subject) => {
       const own = entryOf(after.state, subject)
       const fresh = entryOf(this.#fresh.state, subject)
@@ -90,15 +90,16 @@ class Comparison {
   /** True if the controller says in a status that it does not make this edit. */
   get isRefused(): boolean {
     const { after, before, touched } = this.#transition
-    const reports = ({ state }: Snapshot): boolean => touched.some((subject) => reportsProblem(entryOf(state, subject)))
+    const reports = (snapshot: Snapshot): boolean => touched.some((subject) => hasOwnProblem(snapshot, subject))
     return reports(after) && !reports(before) && !reports(this.#fresh)
   }
 
   /** True if the new spec is a bad one, with which a controller does as little as it likes. */
   get isBadSpec(): boolean {
     const { touched } = this.#transition
-    const { isCutOff, isFailing, state } = this.#fresh
-    if (isFailing || isCutOff || touched.some((subject) => reportsProblem(entryOf(state, subject)))) return true
+    const fresh = this.#fresh
+    if (fresh.isFailing || touched.some((subject) => hasOwnProblem(fresh, subject))) return true
+    if (fresh.isCutOff && this.#createsNothing) return true
     // A controller may wait silently for an object that a string names.
     return this.#edited.some(({ value }) => typeof value === "string") && this.#createsNothing
   }
@@ -113,7 +114,7 @@ class Comparison {
     const { after, fresh } = this.#groups
     const versioned = new Set(this.#novel.map(({ family }) => family))
     const pooled = pooledFamilies(this.#transition.after.state, this.#fresh.state)
-    return [...new Set([...fresh.keys(), ...after.keys()])].flatMap((key) => {
+    const ofChildren = [...new Set([...fresh.keys(), ...after.keys()])].flatMap((key) => {
       const own = after.get(key)
       const wanted = fresh.get(key)
       const { entry } = (own ?? wanted)!
@@ -123,6 +124,23 @@ class Comparison {
       if ((own?.count ?? 0) > (wanted?.count ?? 0)) return this.#leftover(entry)
       return [{ entry, text: "is missing, but exists" }]
     })
+    return [...ofChildren, ...this.#leftClaims]
+  }
+
+  /** Claims are meant to stay, unless the controller shows that they are not, by deleting others. */
+  get #leftClaims(): ReadonlyArray<Difference> {
+    const { after, prunesClaims } = this.#transition
+    if (prunesClaims === undefined || this.isBadSpec) return []
+    const hasClaim = (state: State | undefined, key: string): boolean =>
+      state?.some((entry) => entry.key === key) === true
+    return after.state
+      .filter(({ key, ref }) => ref.kind === "PersistentVolumeClaim" && !hasClaim(this.#fresh.state, key))
+      .filter(({ key }) => prunesClaims === "now" || hasClaim(this.#earlierFresh, key))
+      .map((entry) => ({
+        entry,
+        text: "remains although the controller deletes other claims, and does not exist",
+        isDoubtful: prunesClaims === "earlier"
+      }))
   }
 
   readonly #isOfTouched = ({ entry }: Group): boolean =>
@@ -136,9 +154,10 @@ class Comparison {
     const isDoubtful =
       mayBeIncomplete ||
       ownerOf(entry) === undefined ||
-      (hasHashSuffix(entry.ref.name) && entry.ref.kind !== "Pod") ||
+      (hasHashSuffix(entry.ref.name) && !["Pod", outsideKind].includes(entry.ref.kind)) ||
       mayHoldCredentials(entry, [before.state, after.state])
-    return [{ entry, text: "remains, but does not exist", isDoubtful }]
+    const text = this.#groups.fresh.has(entry.key) ? "exists more often than" : "remains, but does not exist"
+    return [{ entry, text, isDoubtful }]
   }
 
   #ofFields(own: Group, wanted: Group): ReadonlyArray<Difference> {
@@ -157,14 +176,15 @@ class Comparison {
       const expected = isPart && lacking.length === 0 ? "lacks that" : `is ${shownValues(entry, lacking, extra[0])}`
       const isHidden = entry.ref.kind === "Secret" && extra.length > 0 && lacking.length > 0
       const text = isHidden ? `${field} has another value than it has` : `${field} ${found}, but ${expected}`
-      return [{ entry, field, text, isDoubtful: isImmutable(entry, field) }]
+      return [{ entry, field, text, isDoubtful: isImmutableIn(entry.ref.kind, field) }]
     })
   }
 
   /** A status is wrong only if it still describes the earlier spec. */
   #isWrongStatus(entry: Entry, field: string, { after, before, fresh }: Values): boolean {
     const pods = [this.#transition.after, this.#fresh].some(({ state }) => hasUnreadyPod(state))
-    if (entry.isCreated || pods || this.isBadSpec || after.join() !== before.join()) return false
+    if (entry.isCreated || pods || this.isBadSpec || this.#fresh.isCutOff || after.join() !== before.join())
+      return false
     if (after.some((value) => isProblem(field, value))) return true
     if (recordsHistory(field) || (conditionAt(field) !== undefined && (after.length === 0 || fresh.length === 0))) {
       return false
@@ -218,4 +238,4 @@ export const historyViolations = (
 
 /** True if the spec before the step was a bad one. */
 export const correctsSpec = ({ before, intent }: Transition): boolean =>
-  before.isFailing || [...intent.keys()].some((subject) => reportsProblem(entryOf(before.state, subject)))
+  before.isFailing || [...intent.keys()].some((subject) => hasOwnProblem(before, subject))

@@ -1,8 +1,7 @@
 /** Two objects of one kind do not disturb each other, unless one of them names the other. */
-import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import {
   beyond,
-  entryOf,
+  hasOwnProblem,
   isAtRest,
   isOwnedBy,
   objectsFor,
@@ -76,7 +75,7 @@ const changedChildren = (transition: Transition, pair: Neighbours): ReadonlyArra
 const lackingChildren = (transition: Transition, pair: Neighbours): ReadonlyArray<Violation> => {
   const { after, before, earlier, intent } = transition
   const { actor, other } = pair
-  if (earlier.has(actor) || after.isCutOff || reportsProblem(entryOf(after.state, actor))) return []
+  if (earlier.has(actor) || hasOwnProblem(after, actor)) return []
   const differing = leavesOnlyIn(contentOf(intent.get(actor)), contentOf(intent.get(other)))
   const isCopy = differing.every(({ value }) => String(value).includes(refOfText(actor).name))
   const own = childrenOf(transition, after.state, actor)

@@ -9,6 +9,8 @@ import type { Violation } from "#properties/harness/operator/reference.ts"
 import type { StateTracker } from "#properties/harness/operator/state.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { refOfText } from "#properties/object-ref.ts"
+import { refusalText } from "#properties/harness/operator/checks/refusal-text.ts"
+import { type Sought, soughtBy } from "#properties/harness/operator/sought.ts"
 
 interface Failure {
   readonly request: Request
@@ -16,6 +18,8 @@ interface Failure {
   /** "default/db". */
   readonly path: string
   readonly status: Status
+  /** The status in a few words. */
+  readonly reason: string
   /** True if the ServiceAccount's roles do not allow the request. */
   readonly isDenied: boolean
   readonly times: number
@@ -39,6 +43,8 @@ const repeated_min = 3
 const status_ms = 1_000
 /** Kubernetes limits names and labels to 63 characters, and controllers add their own. */
 const longText_min = 40
+
+const sought_max = 100
 
 const isRead = ({ verb }: Request): boolean => verb === "get" || verb === "list" || verb === "watch"
 
@@ -64,6 +70,8 @@ export class Requests {
   total = 0
   /** Each kind of action that the controller has asked for, by its text and name. */
   readonly used = new Map<string, ResourceAction>()
+  /** The objects that a read did not find, and the selectors for which a list or a watch asked. */
+  readonly sought = new Map<string, Sought>()
   readonly #failures = new Map<string, Failure>()
   readonly #cluster: LiveCluster
   readonly #tracker: StateTracker
@@ -90,6 +98,8 @@ export class Requests {
     const name = action.name || named?.name || `${named?.generateName ?? ""}*`
     const path = this.#tracker.pathFor(request.namespace, name)
     this.total++
+    const sought = soughtBy(request, result)
+    if (sought !== undefined && this.sought.size < sought_max) this.sought.set(JSON.stringify(sought), sought)
     this.used.set(`${actionText(action)} ${action.name}`, action)
     if (result.type === "status" && result.status.status === "Failure") {
       return this.#onFailure({ request, action, path, status: result.status })
@@ -114,7 +124,7 @@ export class Requests {
       if (id === undefined) return []
       const { action, path, request, status, times } = failure
       const object = this.#tracker.refFor(request.resource, action.resource === "events" ? "*" : path)
-      const message = `"${actionText(action)}" failed ${times === 1 ? "once" : `${times} times`}: ${status.message}`
+      const message = `"${actionText(action)}" failed ${times === 1 ? "once" : `${times} times`}: ${failure.reason}`
       const field = failure.isDenied ? actionText(action) : (status.details?.causes?.[0]?.field ?? actionText(action))
       return [{ id, objects: [object, ...context.touched.map(refOfText)], field, message }]
     })
@@ -122,17 +132,23 @@ export class Requests {
 
   #onFailure(failure: Pick<Failure, "action" | "path" | "request" | "status">): void {
     const { action, path, request, status } = failure
-    const exists = this.#cluster
+    const stored = this.#cluster
       .committed(request.resource)
-      .has([action.namespace, action.name].filter(Boolean).join("/"))
-    const lacksSubresource = status.code === 404 && action.subresource === "status" && exists
+      .get([action.namespace, action.name].filter(Boolean).join("/"))
+    const lacksSubresource = status.code === 404 && action.subresource === "status" && stored !== undefined
     if (![400, 403, 413, 422].includes(status.code) && !lacksSubresource) return
     if (status.details?.causes?.some(({ reason }) => reason === "NamespaceTerminating") === true) return
     const isDenied = status.code === 403 && !this.#allows(request, action)
     if (!isDenied && isRead(request)) return
     const key = `${actionText(action)} ${isDenied ? action.namespace : path}`
     const times = (this.#failures.get(key)?.times ?? 0) + 1
-    this.#failures.set(key, { ...failure, isDenied, times, at_ms: this.#cluster.clock.now_ms() })
+    this.#failures.set(key, {
+      ...failure,
+      reason: refusalText(status, request, stored),
+      isDenied,
+      times,
+      at_ms: this.#cluster.clock.now_ms()
+    })
     this.version++
   }
 

@@ -8,7 +8,7 @@ import {
   type Transition
 } from "#properties/harness/operator/checks/transition.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
-import type { Entry, State } from "#properties/harness/operator/state.ts"
+import { type Entry, outsideKind, type State } from "#properties/harness/operator/state.ts"
 import { refText } from "#properties/object-ref.ts"
 
 export interface RestartChange {
@@ -49,9 +49,11 @@ export const changesBetween = (before: State, after: State, scheduled: ReadonlyS
   })
 }
 
-/** A controller may note each start, but must not replace pods or credentials at each. */
+/** A controller may note each start, but must not replace pods or credentials at each, or create a resource outside. */
 const isHarmful = ({ entry, field = "" }: RestartChange): boolean =>
-  field.startsWith(templateField) || (entry.ref.kind === "Secret" && field.startsWith("data."))
+  (entry.ref.kind === outsideKind && field === "") ||
+  field.startsWith(templateField) ||
+  (entry.ref.kind === "Secret" && field.startsWith("data."))
 
 /** `first` and `second` are the changes of two restarts in a row. */
 export const restartViolations = (

@@ -1,16 +1,20 @@
 /** What the checks of one step without faults look at. */
 import type { Step } from "#model/events/steps.ts"
 import { groupBy } from "#properties/group-by.ts"
-import { hasFinished, isPaused } from "#properties/harness/operator/checks/conventions.ts"
+import { hasFinished, isPaused, reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import { contentOf, type Intent, leavesOf } from "#properties/harness/operator/intent.ts"
-import type { Entry, State } from "#properties/harness/operator/state.ts"
+import { type Entry, outsideKind, type State } from "#properties/harness/operator/state.ts"
+import { isCustomObject } from "#properties/harness/operator/samples.ts"
 import { type ObjectRef, refOfText, refText } from "#properties/object-ref.ts"
 
 export interface Snapshot {
   readonly state: State
   /** True if the controller still logged errors, or its requests still failed, when the state had stopped changing. */
   readonly isFailing: boolean
-  /** True if the controller tried in this step to reach something that the simulation lacks, such as its pods. */
+  /**
+   * True if it called a server in this step that does not satisfy it for the samples either. Its errors then say
+   * nothing.
+   */
   readonly isCutOff: boolean
 }
 
@@ -27,6 +31,8 @@ export interface Transition {
   readonly ownerOf: (entry: Entry) => string | undefined
   /** The keys, families and "KEY PATH" of what differs between two trials anyway. */
   readonly unstable: ReadonlySet<string>
+  /** Whether the controller has deleted a claim after an edit: in this step, or only in an earlier one. */
+  readonly prunesClaims?: "now" | "earlier" | undefined
 }
 
 /** The objects with one key. Several share a key if their names are generated. */
@@ -60,6 +66,10 @@ export const beyond = (
 export const entryOf = (state: State, subject: string | undefined): Entry | undefined =>
   state.find(({ ref }) => refText(ref) === subject)
 
+/** True if the status of the subject reports a problem, for which no server is to blame. */
+export const hasOwnProblem = ({ isCutOff, state }: Snapshot, subject: string | undefined): boolean =>
+  !isCutOff && reportsProblem(entryOf(state, subject))
+
 /** True if the controller is not meant to act on the object any more. */
 export const isAtRest = ({ after, before, earlier, intent }: Transition, subject: string): boolean =>
   isPaused(intent.get(subject) ?? earlier.get(subject)) ||
@@ -85,6 +95,19 @@ const isNamedAfter = ({ ref, values }: Entry, subject: string): boolean => {
   return parts(ref.name).includes(parts(name)) || labels.includes(name)
 }
 
+/**
+ * A resource outside the cluster has its owner's name somewhere, or was created in a step that concerned only that one.
+ */
+const ownerOfOutside = (
+  entry: Entry,
+  subjects: ReadonlyArray<string>,
+  touched: ReadonlyArray<string>
+): string | undefined => {
+  const words = [...entry.values.values()].flat().flatMap((value) => [value, ...value.split(/[^\w.-]/)])
+  const own = touched.filter((subject) => subjects.includes(subject))
+  return subjects.find((subject) => words.includes(refOfText(subject).name)) ?? (own.length === 1 ? own[0] : undefined)
+}
+
 /** Goes by owner references, then by names. Among namesakes it prefers one that the step touched. */
 export const findOwner = (entry: Entry, intent: Intent, touched: ReadonlyArray<string>): string | undefined => {
   const rank = (subject: string): number =>
@@ -94,6 +117,11 @@ export const findOwner = (entry: Entry, intent: Intent, touched: ReadonlyArray<s
   const subjects = [...intent.keys()]
     .filter((subject) => !subject.startsWith("Namespace "))
     .sort((a, b) => rank(b) - rank(a))
+  if (entry.ref.kind === outsideKind) {
+    const isCustom = (subject: string): boolean =>
+      intent.get(subject) === undefined || isCustomObject(intent.get(subject)!)
+    return ownerOfOutside(entry, subjects.some(isCustom) ? subjects.filter(isCustom) : subjects, touched)
+  }
   const asksForName = (subject: string): boolean =>
     leavesOf(contentOf(intent.get(subject))).some(({ value }) => value === entry.ref.name)
   return (

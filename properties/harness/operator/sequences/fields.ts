@@ -31,6 +31,8 @@ const fixedDescriptions = [
 ]
 const switchName = /^(enabled?|create)$/
 
+export const isAnnotation = (path: string): boolean => path.startsWith("metadata.annotations.")
+
 const pathOf = (parts: ReadonlyArray<Part>): string =>
   parts.map(({ key }, index) => (key === 0 ? "[]" : index === 0 ? key : `.${key}`)).join("")
 
@@ -75,9 +77,10 @@ function* fieldsBelow(parent: Field): Iterable<Field> {
 }
 
 /** A controller of a built-in kind is usually told what to do by labels and annotations. */
-const metadataSchema = (object: ScriptObject): FieldSchema => {
+const metadataSchema = (object: ScriptObject, keys: ReadonlyArray<string>): FieldSchema => {
   const { annotations = {}, labels = {} } = object.metadata as { annotations?: object; labels?: object }
-  const own = Object.fromEntries(Object.entries(annotations).filter(([key]) => !key.startsWith("plimsoll/")))
+  const all = [...keys.map((key) => [key, ""] as const), ...Object.entries(annotations)]
+  const own = Object.fromEntries(all.filter(([key]) => !key.startsWith("plimsoll/")))
   const isBuiltIn = builtInResourceOf(object.apiVersion, object.kind) !== undefined
   return inferred({
     ...(Object.keys(own).length > 0 && { annotations: own }),
@@ -85,18 +88,23 @@ const metadataSchema = (object: ScriptObject): FieldSchema => {
   })
 }
 
-export const rootSlot = (object: ScriptObject, schema: FieldSchema): Slot => {
+/** `annotations` are keys that the object need not have. */
+export const rootSlot = (object: ScriptObject, schema: FieldSchema, annotations: ReadonlyArray<string> = []): Slot => {
   const { apiVersion: _apiVersion, kind: _kind, status: _status, ...content } = schema.properties ?? {}
   const required = (schema.required ?? []).filter((key) => key in content && key !== "metadata")
-  const properties = { ...content, metadata: metadataSchema(object) }
+  const properties = { ...content, metadata: metadataSchema(object, annotations) }
   return { name: "", schema: { type: "object", properties, required }, current: object }
 }
 
-export const fieldsOf = (object: ScriptObject, schema: FieldSchema): ReadonlyArray<Field> => {
+export const fieldsOf = (
+  object: ScriptObject,
+  schema: FieldSchema,
+  annotations: ReadonlyArray<string> = []
+): ReadonlyArray<Field> => {
   const root = {
     path: "",
     parts: [],
-    slot: rootSlot(object, schema),
+    slot: rootSlot(object, schema, annotations),
     isRequired: true,
     isFixed: false,
     isEmbedded: false
@@ -104,7 +112,9 @@ export const fieldsOf = (object: ScriptObject, schema: FieldSchema): ReadonlyArr
   const isBuiltIn = builtInResourceOf(object.apiVersion, object.kind) !== undefined
   // Most fields of a built-in kind mean nothing to a controller, so those that the sample lacks are left out.
   return [...fieldsBelow(root)].filter(
-    ({ path, slot }) => path !== "metadata" && (!isBuiltIn || slot.current !== undefined)
+    ({ path, slot }) =>
+      path !== "metadata" &&
+      (slot.current !== undefined || isAnnotation(path) || (!isBuiltIn && path !== "metadata.annotations"))
   )
 }
 

@@ -19,7 +19,7 @@ import { subjectOf } from "#properties/harness/run/script/apply.ts"
 /** The first round has the required fields alone. The others add a few fields by lot. */
 const rounds = [1, 20, 60]
 
-const emptyObjectOf = (definition: ScriptObject): ScriptObject => {
+export const emptyObjectOf = (definition: ScriptObject): ScriptObject => {
   const version = valuesAt(definition, "spec.versions").find(({ value }) => fieldOf(value, "storage") === true)?.value
   const isNamespaced = fieldOf(definition, "spec.scope") === "Namespaced"
   return {

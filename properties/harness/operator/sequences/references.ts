@@ -59,7 +59,7 @@ const usualKeys: Readonly<Record<string, ReadonlyArray<string>>> = {
   ConfigMap: ["config", "ca.crt"]
 }
 
-const madeUp = (references: ReadonlyArray<Reference>): ScriptObject => {
+export const madeUp = (references: ReadonlyArray<Reference>): ScriptObject => {
   const { kind, metadata } = references[0]!
   const object = { apiVersion: "v1", kind, metadata }
   if (usualKeys[kind] === undefined) return object

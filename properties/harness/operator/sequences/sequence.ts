@@ -2,6 +2,7 @@
 import type { ScriptObject, Step } from "#model/events/steps.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import { targetIn } from "#properties/harness/operator/workload.ts"
+import type { SourceHints } from "#properties/harness/go/source-hints.ts"
 
 export interface Sequence {
   readonly sample: ScriptObject
@@ -14,6 +15,8 @@ export interface Sequence {
   readonly overlapAt?: number
   /** Of a sequence that edits fields: their paths, and the steps that create each version. */
   readonly edit?: { readonly paths: ReadonlyArray<string>; readonly creations: ReadonlyArray<number> }
+  /** Of a sequence that edits many fields at once: those that edit half of them each. */
+  readonly halves?: () => ReadonlyArray<Sequence>
   /** Is played if the sample reports a problem after the step with this index. */
   readonly ifReported?: { readonly after: number; readonly sequence: Sequence }
   /** Is played if the edit is refused. */
@@ -24,6 +27,7 @@ export interface Sequence {
 export interface Material {
   readonly application: Application
   readonly samples: ReadonlyArray<ScriptObject>
+  readonly hints?: SourceHints
   /** Made-up objects for those references of a version that nothing provides. */
   readonly supportsFor: (version: ScriptObject) => ReadonlyArray<ScriptObject>
 }

@@ -4,6 +4,9 @@ import { withRequiredFields } from "#properties/harness/operator/samples.ts"
 import { combinedSequences, editablesOf, fieldSequences } from "#properties/harness/operator/sequences/edits.ts"
 import { referencedBy, withChangedData } from "#properties/harness/operator/sequences/references.ts"
 import { neighbourSequences, takenNameSequences } from "#properties/harness/operator/sequences/situations.ts"
+import { groupSequences } from "#properties/harness/operator/sequences/groups.ts"
+import { objectFor, selectedBy } from "#properties/harness/operator/sequences/sought-objects.ts"
+import { soughtIn } from "#properties/harness/operator/sought.ts"
 
 const text = { type: "string" }
 const struct = (properties, required = []) => ({ type: "object", properties, required })
@@ -113,5 +116,53 @@ it("takes a child's name with an object that has no owner, and frees it only aft
   expect([steps, ifReported.sequence.steps].map((all) => all[ifReported.after + 1].target.kind)).toEqual([
     "Store",
     "ConfigMap"
+  ])
+})
+
+it("edits every field in a few groups, none with a field and its parent", () => {
+  const groups = groupSequences(material, editables)
+  const paths = groups.map(({ edit }) => edit.paths)
+  expect(groups.length).toBeLessThan(editables.length / 2)
+  expect(paths.flat()).toEqual(expect.arrayContaining(["spec.mode", "spec.code", "spec.backup.schedule"]))
+  expect(paths.filter((own) => own.includes("spec.backup") && own.includes("spec.backup.bucket"))).toEqual([])
+  expect(groups[0].halves().flatMap(({ edit }) => edit.paths)).toEqual(paths[0])
+  expect(versionsIn(groups).flatMap((version) => validateValue(spec, version.spec))).toEqual([])
+})
+
+it("tries the annotations and the constants of the source", () => {
+  const hints = { annotations: { "example.com/debug": ["verbose"] }, constants: { shards: [7], code: ["invalid"] } }
+  const hinted = editablesOf([sample], { ...material, hints })
+  const firstOf = (path) =>
+    versionsIn(
+      fieldSequences(
+        material,
+        hinted.find(({ field }) => field.path === path),
+        0
+      )
+    )[0]
+  expect(firstOf("metadata.annotations.example.com/debug").metadata.annotations).toEqual({
+    "example.com/debug": "verbose"
+  })
+  expect(firstOf("spec.shards").spec.shards).toBe(7)
+  expect(firstOf("spec.code").spec.code).not.toBe("invalid")
+})
+
+it("makes up what a selector matches, of the kinds that the controller reads, and what an error misses", () => {
+  const nodeSelector = {
+    matchLabels: { a: "" },
+    matchExpressions: [
+      { key: "b", operator: "In", values: ["x", "y"] },
+      { key: "c", operator: "DoesNotExist" }
+    ]
+  }
+  const selecting = store({ nodeSelector, podSelector: { d: "e" }, selector: { matchLabels: { f: "g" } } })
+  const resources = { read: new Set(["nodes", "secrets"]), created: new Set(["secrets"]) }
+  const sought = [...selectedBy(selecting, "default", resources), ...soughtIn('Secret \\"license\\" not found', "shop")]
+  expect(
+    sought.map((one) => objectFor(one, application)).map(({ kind, metadata }) => [kind, metadata.labels ?? metadata])
+  ).toEqual([
+    ["Node", { a: "", b: "x" }],
+    ["Node", { f: "g" }],
+    ["Secret", { name: "license", namespace: "shop" }]
   ])
 })

@@ -69,6 +69,27 @@ export const referenceSequences = (
   ].map((steps, index) => sequenceOf(material, subject, steps, index))
 }
 
+/**
+ * An object that the controller looks for comes, changes and goes. One that a selector matches also loses its labels.
+ */
+export const soughtSequences = (
+  material: Material,
+  subject: Subject,
+  sought: ScriptObject
+): ReadonlyArray<Sequence> => {
+  const isPresent = [...material.samples, ...subject.supports].includes(sought)
+  const given = { ...subject, supports: isPresent ? subject.supports : [] }
+  const goes = deletion(material, sought)
+  const comings = isPresent ? referenceSequences(material, given, sought) : []
+  const { labels, ...metadata } = sought.metadata as ScriptObject["metadata"] & { labels?: object }
+  const changed = labels === undefined ? withChangedData(sought) : { ...sought, metadata }
+  const edits = changed === undefined ? [] : [apply(changed), apply(sought)]
+  if (!isPresent) return [sequenceOf(material, given, [apply(sought), ...edits, goes], 4)]
+  if (labels === undefined) return comings
+  const unmatched = [deletion(material, subject.sample), goes, apply(changed!), apply(subject.version)]
+  return [sequenceOf(material, given, [...unmatched, apply(sought), apply(changed!)]), ...comings]
+}
+
 const mapTexts = (value: unknown, change: (text: string) => string): unknown => {
   if (typeof value === "string") return change(value)
   if (Array.isArray(value)) return value.map((item) => mapTexts(item, change))

@@ -97,7 +97,8 @@ const bounds = ({ name, schema }: Slot): ReadonlyArray<unknown> => {
   return [Math.max(minimum, 0), ...(hasMaximum ? [maximum] : [])]
 }
 
-const isValid = ({ schema }: Slot, value: unknown): boolean => validateValue(schema as CustomSchema, value).length === 0
+export const isValid = ({ schema }: Slot, value: unknown): boolean =>
+  validateValue(schema as CustomSchema, value).length === 0
 
 export const distinct = <A>(values: ReadonlyArray<A>, but: ReadonlyArray<unknown> = []): ReadonlyArray<A> =>
   values.filter((value, index) => ![...but, ...values.slice(0, index)].some((other) => equal(other, value)))

@@ -58,7 +58,7 @@ const remedies: ReadonlyArray<readonly [RegExp, (workload: Workload) => string |
   ],
   [
     /no such host|connection refused/,
-    ({ virtual }) => virtual && "It needs a server that the simulation lacks. Disable that, or use --clock real."
+    ({ virtual }) => virtual && "It needs a server. Describe that under `servers` in plimsoll.yaml, or disable its use."
   ]
 ]
 

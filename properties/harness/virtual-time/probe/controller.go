@@ -44,6 +44,14 @@ func send(method, path, body string) bool {
 	return response.StatusCode < 300 || response.StatusCode == http.StatusConflict
 }
 
+func read(path string) string {
+	request := must(http.NewRequest("GET", setting("server")+path, nil))
+	request.Header.Set("Authorization", "Bearer "+setting("token"))
+	response := must(client().Do(request))
+	defer response.Body.Close()
+	return string(must(io.ReadAll(response.Body)))
+}
+
 func create(name string) bool {
 	return send("POST", configMaps, fmt.Sprintf(`{"metadata": {"name": %q}}`, name))
 }
@@ -87,6 +95,18 @@ func control(behaviour string, args []string) {
 	case "fail-once": // It ignores the first error of all its processes.
 		for !create("result") && os.Mkdir(args[0], 0o700) != nil {
 		}
+	case "call-servers":
+		callServers()
+		create("result")
+	case "read-list": // It goes on only if the field has a list, or if it is "none" and the server refuses.
+		var body map[string][]any
+		answer := get("http://api.example.com/things")
+		json.Unmarshal([]byte(answer), &body)
+		if body[args[0]] == nil && !(args[0] == "none" && strings.Contains(answer, "refused")) {
+			fmt.Println("ERROR: cannot read", answer)
+			break
+		}
+		create("result")
 	case "print-pid":
 		fmt.Println("pid", os.Getpid())
 		create("result")

@@ -130,6 +130,10 @@ func main() {
 		choices()
 	case "network":
 		network(os.Args[2])
+	case "sockets":
+		sockets()
+	case "serve":
+		serve()
 	case "spin":
 		spin()
 	case "await-child":
