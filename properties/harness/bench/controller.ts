@@ -65,3 +65,43 @@ export const controllerBench = (base: string): Promise<ReadonlyArray<Measured>> 
     const { binary } = yield* buildGo(example(""), () => {})
     return measure(base, binary, yield* temporaryDirectory("bench"))
   }).pipe(Effect.scoped, Effect.runPromise)
+
+interface PollingReport {
+  readonly fields: Readonly<Record<string, ReadonlyArray<string>>>
+  readonly findings: ReadonlyArray<unknown>
+  readonly trials: number
+  readonly missed: number
+}
+
+const measurePolling = (binary: string, directory: string): ReadonlyArray<Measured> => {
+  const check = (...flags: ReadonlyArray<string>): PollingReport & Cost => {
+    const files = ["-f", example("queue/crd.yaml"), "-f", example("queue/queue.yaml")]
+    const args = [launcherOf(packageFile(".")), "check", ...files, "--seed=1", "--jobs=1", "--json", "--out", directory]
+    const began = { cpu_s: childrenCpu_s(), wall_ms: performance.now() }
+    const { stderr, stdout } = spawnSync(process.execPath, [...args, ...flags], {
+      encoding: "utf8",
+      env: childEnvironment()
+    })
+    if (stdout === "") throw new Error(stderr)
+    const cost = { cpu_s: childrenCpu_s() - began.cpu_s, wall_s: (performance.now() - began.wall_ms) / 1_000 }
+    return { ...(JSON.parse(stdout) as PollingReport), ...cost }
+  }
+  const whole = check("--sequences=100", "--runs=36", "--", binary)
+  const limited = check("--minutes=1", "--", binary, "--bug=create-again")
+  return [
+    { name: "fields", value: Object.values(whole.fields).flat().length, unit: "fields", least: 60 },
+    { name: "fields that were not tried", value: whole.fields["not tried"]!.length, unit: "fields", most: 0 },
+    { name: "trials in which a fault took place", value: whole.trials - whole.missed, unit: "trials", least: 30 },
+    { name: "findings in the correct controller", value: whole.findings.length, unit: "findings", most: 0 },
+    { name: "CPU time of that check", value: whole.cpu_s, unit: "CPU seconds", most: 300 },
+    { name: "findings with a bug and --minutes 1", value: limited.findings.length, unit: "findings", least: 1 },
+    { name: "wall time of that check", value: limited.wall_s, unit: "seconds", most: 65 }
+  ]
+}
+
+/** The example that polls its pods and has more than 60 fields. */
+export const pollingBench = (): Promise<ReadonlyArray<Measured>> =>
+  Effect.gen(function* () {
+    const { binary } = yield* buildGo(example("queue"), () => {}, { cover: true })
+    return measurePolling(binary, yield* temporaryDirectory("bench"))
+  }).pipe(Effect.scoped, Effect.runPromise)
