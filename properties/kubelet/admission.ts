@@ -22,7 +22,7 @@ import { WatchedPods } from "#properties/kubelet/watched-pods.ts"
 import {
   always, type Checked, type Exemption, type MonitorResult, type Property, satisfied, withTraits
 } from "#properties/property.ts"
-import { selectsNode } from "#properties/scheduler/fit.ts"
+import { selectsNode } from "#model/scheduler/fit.ts"
 
 const sumOf = (pods: ReadonlyArray<Pod>, resource: string): number =>
   pods.reduce((sum, { spec }) => sum + (requestsOf(spec)[resource] ?? 0), 0)

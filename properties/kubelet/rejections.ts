@@ -18,7 +18,7 @@ import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { mayUseInitialNode, nodeVersionsOf } from "#properties/kubelet/node-versions.ts"
 import { always, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
-import { add, allocatableOf, selectsNode, type Sums } from "#properties/scheduler/fit.ts"
+import { add, allocatableOf, selectsNode, type Sums } from "#model/scheduler/fit.ts"
 
 /**
  * An upper bound on the node's usage: the bound pods that are not terminal, the running pods, and the bound pods that

@@ -3,12 +3,13 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import type { Moment } from "#properties/history/versioned.ts"
+import { type Cycle, filtersFor } from "#model/scheduler/cycle.ts"
+import type { Sums } from "#model/scheduler/fit.ts"
+import type { KnownNode } from "#model/scheduler/plugins.ts"
 import type { History, Part } from "#properties/history.ts"
+import type { Moment } from "#properties/history/versioned.ts"
 import type { EventContext, Exemption, LineOf } from "#properties/property.ts"
-import { type Cycle, expectedCycle, filtersFor } from "#properties/scheduler/expected-cycle.ts"
-import type { Sums } from "#properties/scheduler/fit.ts"
-import type { KnownNode } from "#properties/scheduler/plugins.ts"
+import { expectedCycle } from "#properties/scheduler/expected-cycle.ts"
 import { Snapshots } from "#properties/scheduler/snapshot.ts"
 
 export interface Attempt {

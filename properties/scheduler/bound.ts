@@ -4,6 +4,7 @@ import { externalWriter } from "#model/events/api-server.ts"
 import { replaceable } from "#model/events/replaceable.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
 import { objectsAt } from "#properties/event-objects.ts"
 import { committed, type History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
@@ -11,7 +12,6 @@ import { refOfKey } from "#properties/object-ref.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, withTraits
 } from "#properties/property.ts"
-import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { boundNodeIsFeasible } from "#properties/scheduler/outside/node-filters.ts"
 
 /** A user can bind a pod too. A recording does not say which client did. */

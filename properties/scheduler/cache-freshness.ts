@@ -7,13 +7,13 @@
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
 import { healthEvents } from "#properties/etcd/health.ts"
 import { recentFault } from "#properties/exemptions.ts"
-import { sync_ms } from "#properties/history/bounds.ts"
 import { committed, type Committed, type History } from "#properties/history.ts"
+import { sync_ms } from "#properties/history/bounds.ts"
 import { type Referent, refOfKey } from "#properties/object-ref.ts"
 import { about, type MonitorResult } from "#properties/property.ts"
-import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 import { type CachedNode, differsIn } from "#properties/scheduler/snapshot.ts"
 
 /** The latency of a watch, and of a binding in flight, which counts before it is committed. */

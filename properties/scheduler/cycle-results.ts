@@ -1,9 +1,9 @@
 /** The result of each scheduling cycle follows from the snapshot at its start. */
 import * as limits from "#model/limits/scheduler.ts"
+import { scoresOf } from "#model/scheduler/scores.ts"
 import { always, type Property } from "#properties/property.ts"
 import { attemptAt, Attempts, endsAttempt } from "#properties/scheduler/attempts.ts"
-import { observedImages } from "#properties/scheduler/images.ts"
-import { scoresOf } from "#properties/scheduler/scores.ts"
+import { observedImages } from "#properties/scheduler/observed-objects.ts"
 
 const ofAttempts = { uses: [Attempts], needs: ["pods", "nodes", "informers"], while: endsAttempt } as const
 

@@ -5,22 +5,22 @@
  * while the pod has a witness, and restarts if it had none for a moment. A node's change rechecks only the pods that
  * have it as their witness, or have none.
  */
-import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
+import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
-import * as limits from "#model/limits/scheduler.ts"
-import { caughtUp_ms, elected_ms, slack_ms, sync_ms } from "#properties/history/bounds.ts"
+import { hasDefaultScheduler, nodeOf, selectsNode } from "#model/scheduler/fit.ts"
+import { domainOf, hasInterPodConstraints, keysOf } from "#model/scheduler/inter-pod-constraints.ts"
 import { committed, type History } from "#properties/history.ts"
+import { caughtUp_ms, elected_ms, slack_ms, sync_ms } from "#properties/history/bounds.ts"
 import { type LeadsTo, needing } from "#properties/property.ts"
-import { domainOf, keysOf, hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
-import { hasDefaultScheduler, nodeOf, selectsNode } from "#properties/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 import { guaranteeAfterFaults } from "#properties/specification/guarantee.ts"
+import * as limits from "#model/limits/scheduler.ts"
 
 /** A new leader, its informers, then the pod's backoff. Less than the flush. */
 const schedule_ms = elected_ms + caughtUp_ms + limits.podMaxBackoff_ms

@@ -4,11 +4,11 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
-import type { History } from "#properties/history.ts"
+import { add, fits, isReady, nodeOf, priorityOf, type Sums } from "#model/scheduler/fit.ts"
 import {
-  type Around, isFirstOfKind, isBlockedByPods, hasInterPodConstraints
-} from "#properties/scheduler/inter-pod-constraints.ts"
-import { add, fits, isReady, nodeOf, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
+  type Around, hasInterPodConstraints, isBlockedByPods, isFirstOfKind
+} from "#model/scheduler/inter-pod-constraints.ts"
+import type { History } from "#properties/history.ts"
 
 /** The pods bound to each node. Maintained incrementally, since it is queried for every pod and node. */
 export class Bound {

@@ -4,18 +4,16 @@
  * Source: the plugins' queueing hints (isSchedulableAfterNodeChange and the like: QueueSkip unless the node passes and
  * what the plugin reads of it has changed), scheduling_queue.go, v1.36.
  */
-import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
+import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import { committed, type History } from "#properties/history.ts"
+import { priorityOf, type Sums } from "#model/scheduler/fit.ts"
+import { changesAffinity, domainOf, keysOf, mattersTo, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
+import { type KnownNode, plugins } from "#model/scheduler/plugins.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { type Exemption, satisfied, type MonitorResult } from "#properties/property.ts"
-import {
-  domainOf, keysOf, mattersTo, changesAffinity, noNeighbours
-} from "#properties/scheduler/inter-pod-constraints.ts"
-import { priorityOf, type Sums } from "#properties/scheduler/fit.ts"
-import { type KnownNode, plugins } from "#properties/scheduler/plugins.ts"
+import { committed, type History } from "#properties/history.ts"
+import { type Exemption, type MonitorResult, satisfied } from "#properties/property.ts"
 import { podsSince, sameRecord, Snapshots, taintText } from "#properties/scheduler/snapshot.ts"
 
 interface ClusterEvent {

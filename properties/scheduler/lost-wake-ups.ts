@@ -1,16 +1,16 @@
 /** An unschedulable pod without claims is requeued when a node in its scheduler's cache becomes feasible for it. */
-import type { Line } from "#model/events.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
+import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
+import { selectsNode } from "#model/scheduler/fit.ts"
+import { interPodFilters, isFirstOfKind, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { request_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
+import { request_ms } from "#properties/history/bounds.ts"
 import { about, isViolation, type MonitorResult } from "#properties/property.ts"
-import { interPodFilters, isFirstOfKind, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
 import { podsSince, sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
-import { selectsNode } from "#properties/scheduler/fit.ts"
 
 /** Omits the node's topology labels, which a pod gets when it is bound (PodTopologyLabels). */
 const usersLabels = (pod: Pod | undefined): Readonly<Record<string, string>> =>

@@ -1,13 +1,13 @@
 /** How long a scheduler keeps a pod nominated to a node. Invariant 67. */
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
+import { awaitsVictims } from "#model/scheduler/victims.ts"
 import { ByActor } from "#properties/by-actor.ts"
-import { retried_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
+import { retried_ms } from "#properties/history/bounds.ts"
 import { about, isViolation, type LeadsTo, type MonitorResult, satisfied } from "#properties/property.ts"
 import { type Attempt, Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
-import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
-import { awaitsVictims } from "#properties/scheduler/preemption.ts"
 
 /**
  * An unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave it. Checked at a later

@@ -10,9 +10,9 @@ import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { nodeOf } from "#model/scheduler/fit.ts"
 import { committed, type History } from "#properties/history.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
-import { nodeOf } from "#properties/scheduler/fit.ts"
+import { type MonitorResult, satisfied } from "#properties/property.ts"
 import { sameRecord } from "#properties/scheduler/snapshot.ts"
 
 interface Cache {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { spreadScores } from "#properties/scheduler/preferred-placement.ts"
+import { spreadScores } from "#model/scheduler/preferred-placement.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 it("a default spread constraint adds nothing for a node without its key", () => {

@@ -1,13 +1,13 @@
 /** The order in which a scheduler pops its pods, and how long a pod may stay in each sub-queue. */
 import type { Line } from "#model/events.ts"
-import * as limits from "#model/limits/scheduler.ts"
+import { priorityOf } from "#model/scheduler/fit.ts"
 import { exponentialBackoff_ms } from "#properties/backoff.ts"
-import { request_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
+import { request_ms, retried_ms, slow } from "#properties/history/bounds.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { about, always, leadsTo, type MonitorResult, type Property, satisfied } from "#properties/property.ts"
 import { processEnds } from "#properties/property/declaration.ts"
-import { priorityOf } from "#properties/scheduler/fit.ts"
+import * as limits from "#model/limits/scheduler.ts"
 
 /** A pod that no event requeues is retried after this long. */
 export const flush_ms = limits.unschedulableStay_ms_max + limits.unschedulableFlushPeriod_ms

@@ -3,10 +3,10 @@
  * Source: schedule_one.go, backend/queue/scheduling_queue.go, v1.36.
  */
 import { isOver } from "#model/pod/phase.ts"
+import { hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
 import { always, type Property } from "#properties/property.ts"
 import { cacheChanges, countedOn } from "#properties/scheduler/assumptions.ts"
 import { attemptAt, Attempts } from "#properties/scheduler/attempts.ts"
-import { hasDefaultScheduler, nodeOf } from "#properties/scheduler/fit.ts"
 
 const dequeuesWithReason = always({
   id: "scheduler.dequeue-reason-correct",

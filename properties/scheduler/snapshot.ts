@@ -5,14 +5,15 @@
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, type Scored, scoredRequestsOf } from "#model/objects/requests.ts"
+import type { Place } from "#model/scheduler/cycle.ts"
+import { add, allocatableOf, isAllowedOn, lacks, priorityOf, type Sums } from "#model/scheduler/fit.ts"
+import { type Around, hasInterPodConstraints, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
+import type { KnownNode } from "#model/scheduler/plugins.ts"
+import { spreadSetOf } from "#model/scheduler/preferred-placement.ts"
 import type { History } from "#properties/history.ts"
 import { backTo } from "#properties/history/versioned.ts"
-import type { Pod } from "#model/objects/pod.ts"
-import { type Around, hasInterPodConstraints, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
-import { add, allocatableOf, isAllowedOn, lacks, priorityOf, type Sums } from "#properties/scheduler/fit.ts"
-import type { KnownNode } from "#properties/scheduler/plugins.ts"
-import { spreadSetOf } from "#properties/scheduler/preferred-placement.ts"
 
 interface Cached {
   readonly node: string
@@ -56,13 +57,6 @@ export const differsIn = (node: Node, cached: CachedNode): string | undefined =>
   if ((node.spec.taints ?? []).map(taintText).join() !== cached.taints.join()) return "taints"
   if (!sameRecord(node.metadata.labels, cached.labels)) return "labels"
   return sameRecord(allocatableOf(node), cached.allocatable) ? undefined : "allocatable"
-}
-
-/** A node with its pods. */
-export interface Place {
-  readonly known: KnownNode
-  readonly used: Sums
-  readonly pods: ReadonlyArray<Pod>
 }
 
 /** An unschedulable placeholder for a node whose committed version differs from the scheduler's report. */

@@ -5,14 +5,13 @@
  * framework/preemption/preemption.go, plugins/{defaultpreemption,dynamicresources}, v1.36.
  */
 import type { Line } from "#model/events.ts"
+import type { Cycle, Place } from "#model/scheduler/cycle.ts"
+import { priorityOf } from "#model/scheduler/fit.ts"
+import { isUnresolvable } from "#model/scheduler/plugins.ts"
+import { awaitsVictims, rejectionWithout } from "#model/scheduler/victims.ts"
 import { committed, type History } from "#properties/history.ts"
-import { satisfied, type MonitorResult } from "#properties/property.ts"
+import { type MonitorResult, satisfied } from "#properties/property.ts"
 import { Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
-import type { Cycle } from "#properties/scheduler/expected-cycle.ts"
-import { priorityOf } from "#properties/scheduler/fit.ts"
-import { isUnresolvable } from "#properties/scheduler/plugins.ts"
-import { awaitsVictims, rejectionWithout } from "#properties/scheduler/preemption.ts"
-import type { Place } from "#properties/scheduler/snapshot.ts"
 
 /** "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) were unschedulable." */
 const sentence = (nodes: number, reasons: ReadonlyMap<string, number>): string =>

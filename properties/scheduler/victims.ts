@@ -8,11 +8,11 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
+import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { committed, type History } from "#properties/history.ts"
 import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
-import { nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 
 type Began = Extract<EventOf<"preemption">, { readonly type: "preemption.began" }>
 

@@ -7,11 +7,11 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
+import { nodeOf } from "#model/scheduler/fit.ts"
+import { hasInterPodConstraints } from "#model/scheduler/inter-pod-constraints.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import { about, isViolation, type MonitorResult, satisfied } from "#properties/property.ts"
-import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
-import { nodeOf } from "#properties/scheduler/fit.ts"
 import { expectedCycle } from "#properties/scheduler/expected-cycle.ts"
 import { Snapshots } from "#properties/scheduler/snapshot.ts"
 

@@ -9,7 +9,7 @@ import type { StorageClass } from "#model/objects/storage-class.ts"
 import { annotationOf, claimsOf, driver, provisionedBy } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Context, type Property } from "#properties/property.ts"
-import { isSelectedBy } from "#properties/scheduler/fit.ts"
+import { isSelectedBy } from "#model/scheduler/fit.ts"
 
 const allows = ({ allowedTopologies: terms = [] }: StorageClass, { metadata: { labels = {} } }: Node): boolean =>
   terms.length === 0 ||

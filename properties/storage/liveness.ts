@@ -23,7 +23,7 @@ import { refOfKey } from "#properties/object-ref.ts"
 import { eventually, leadsTo, needing, type Obligation, type Property } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 import { isHeldUpByContainer } from "#properties/obstacles/pods.ts"
-import { hasDefaultScheduler, isReady, isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
+import { hasDefaultScheduler, isReady, isSelectedBy, nodeOf } from "#model/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
   Attachments, isInZones, isUnmanaged, meetsRequest, namesUnusableVolume, unfencedAttachment, unmanagedNode, volumeAt,

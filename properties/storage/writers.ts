@@ -10,7 +10,7 @@ import { backTo } from "#properties/history/versioned.ts"
 import { committed, type History } from "#properties/history.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
-import { isReady } from "#properties/scheduler/fit.ts"
+import { isReady } from "#model/scheduler/fit.ts"
 import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } from "#properties/storage/attachments.ts"
 import { attachmentOf } from "#properties/storage/attachment-of.ts"
 

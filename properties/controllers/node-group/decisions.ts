@@ -23,10 +23,10 @@ import { emptyOf, isDaemon, usedOn } from "#properties/controllers/node-group/pe
 import { afterFault, clockSkew } from "#properties/exemptions.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { always, type Checked, type EventContext, type Property, type Subject } from "#properties/property.ts"
-import { hasInterPodConstraints } from "#properties/scheduler/inter-pod-constraints.ts"
+import { hasInterPodConstraints } from "#model/scheduler/inter-pod-constraints.ts"
 import {
   add, allocatableOf, fits, matchesSelector, isReady, nodeOf, priorityOf, type Sums
-} from "#properties/scheduler/fit.ts"
+} from "#model/scheduler/fit.ts"
 
 /** The maximum age of an iteration's first cloud read when it decides: two calls, plus the staleness of a response. */
 const read_ms = 2 * cloud.callTimeout_ms + cloud.staleness_ms_max

@@ -10,7 +10,7 @@ import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import { preempt } from "#impl/scheduler/preemption.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { ideal } from "#properties/scheduler/expected-cycle.ts"
+import { ideal } from "#model/scheduler/cycle.ts"
 import { realRecords } from "#traces/fixtures/real.ts"
 
 export interface Decision {

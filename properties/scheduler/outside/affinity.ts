@@ -4,10 +4,7 @@
  */
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import type { History } from "#properties/history.ts"
-import type { Stored } from "#properties/history/store.ts"
-import type { Checked, Exemption, Property } from "#properties/property.ts"
-import { nodeOf } from "#properties/scheduler/fit.ts"
+import { nodeOf } from "#model/scheduler/fit.ts"
 import {
   type Around,
   countsFor,
@@ -18,7 +15,10 @@ import {
   requiredTerms,
   termSelects,
   topologySpread
-} from "#properties/scheduler/inter-pod-constraints.ts"
+} from "#model/scheduler/inter-pod-constraints.ts"
+import type { History } from "#properties/history.ts"
+import type { Stored } from "#properties/history/store.ts"
+import type { Checked, Exemption, Property } from "#properties/property.ts"
 import { bindingRule } from "#properties/scheduler/outside/binding-rule.ts"
 import { Constraints } from "#properties/scheduler/outside/constraints.ts"
 import {

@@ -1,9 +1,9 @@
 /** The form of the properties that check each binding against one filter. */
 import type { Pod } from "#model/objects/pod.ts"
+import { nodeOf } from "#model/scheduler/fit.ts"
 import type { History } from "#properties/history.ts"
 import { always, type Always, type Checked, type Invariants } from "#properties/property.ts"
 import type { Need } from "#properties/required-events.ts"
-import { nodeOf } from "#properties/scheduler/fit.ts"
 import { Constraints } from "#properties/scheduler/outside/constraints.ts"
 import { bindingAt, type Decision, isBinding } from "#properties/scheduler/outside/decisions.ts"
 import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"

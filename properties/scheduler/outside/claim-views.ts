@@ -5,14 +5,14 @@
 import type { Objects } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import { ownValue } from "#model/objects/own.ts"
-import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
+import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { annotationOf, claimsOf, isForeignClaim, noProvisioner, selectedNode } from "#model/objects/volume-constants.ts"
+import { isBound, isInPlace } from "#model/scheduler/claims.ts"
+import { isSelectedBy, nodeOf } from "#model/scheduler/fit.ts"
 import type { History } from "#properties/history.ts"
 import type { PossibleViews } from "#properties/history/possible-views.ts"
-import { isBound, isInPlace } from "#properties/scheduler/claims.ts"
-import { isSelectedBy, nodeOf } from "#properties/scheduler/fit.ts"
 
 export const claimVersions = (views: PossibleViews, key: string): ReadonlyArray<Claim> =>
   views.versions("persistentvolumeclaims", key).filter((claim) => claim !== undefined)

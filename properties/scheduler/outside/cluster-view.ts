@@ -3,23 +3,23 @@ import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import type { History } from "#properties/history.ts"
-import type { PossibleViews, Reads } from "#properties/history/possible-views.ts"
-import type { Stored } from "#properties/history/store.ts"
-import { groupBy } from "#properties/group-by.ts"
-import { add, allocatableOf, isAllowedOn, nodeOf, type Sums } from "#properties/scheduler/fit.ts"
+import { add, allocatableOf, isAllowedOn, nodeOf, type Sums } from "#model/scheduler/fit.ts"
 import {
   domainOf,
   hasInterPodConstraints,
   keysOf,
   type Placed,
   requiredTerms
-} from "#properties/scheduler/inter-pod-constraints.ts"
+} from "#model/scheduler/inter-pod-constraints.ts"
+import { rejectionByPlugins } from "#model/scheduler/plugins.ts"
+import { groupBy } from "#properties/group-by.ts"
+import type { History } from "#properties/history.ts"
+import type { PossibleViews, Reads } from "#properties/history/possible-views.ts"
+import type { Stored } from "#properties/history/store.ts"
 import { volumesMayReject } from "#properties/scheduler/outside/claim-views.ts"
 import { type Decision, isPlaced, nodeChanges, podChanges } from "#properties/scheduler/outside/decisions.ts"
 import type { Unconfirmed } from "#properties/scheduler/outside/hindsight.ts"
 import { onNode } from "#properties/scheduler/outside/placement-order.ts"
-import { rejectionByPlugins } from "#properties/scheduler/plugins.ts"
 
 /** What a `ClusterView` reads. */
 export const clusterChanges = (history: History, decision: Decision, subject: Pod): Reads<"nodes" | "pods"> => ({

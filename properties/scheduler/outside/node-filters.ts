@@ -5,8 +5,6 @@
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import type { History } from "#properties/history.ts"
-import type { Checked, Property } from "#properties/property.ts"
 import {
   add,
   allocatableOf,
@@ -17,8 +15,10 @@ import {
   selectsNode,
   type Sums,
   toleratesCordon
-} from "#properties/scheduler/fit.ts"
-import { collide, usesHostPorts } from "#properties/scheduler/inter-pod-constraints.ts"
+} from "#model/scheduler/fit.ts"
+import { collide, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
+import type { History } from "#properties/history.ts"
+import type { Checked, Property } from "#properties/property.ts"
 import { bindingRule } from "#properties/scheduler/outside/binding-rule.ts"
 import { Constraints } from "#properties/scheduler/outside/constraints.ts"
 import {

@@ -9,6 +9,7 @@ import { clockGrain_ms } from "#model/limits/client.ts"
 import { podInitialBackoff_ms } from "#model/limits/scheduler.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { hasDefaultScheduler, nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { viewLag_ms } from "#properties/history/bounds.ts"
@@ -21,7 +22,6 @@ import {
   type Property,
   satisfied
 } from "#properties/property.ts"
-import { hasDefaultScheduler, nodeOf, priorityOf } from "#properties/scheduler/fit.ts"
 import { Constraints } from "#properties/scheduler/outside/constraints.ts"
 import {
   bindingAt,

@@ -4,10 +4,11 @@ import { feasibleNodes_min } from "#model/limits/scheduler.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { ideal } from "#model/scheduler/cycle.ts"
+import { matchesSelector, nodeOf } from "#model/scheduler/fit.ts"
+import { spreadSetOf } from "#model/scheduler/preferred-placement.ts"
 import type { History } from "#properties/history.ts"
 import { type Exemption, type Property, withTraits } from "#properties/property.ts"
-import { ideal } from "#properties/scheduler/expected-cycle.ts"
-import { matchesSelector, nodeOf } from "#properties/scheduler/fit.ts"
 import { namespaceSelector } from "#properties/scheduler/outside/affinity.ts"
 import { Constraints } from "#properties/scheduler/outside/constraints.ts"
 import {
@@ -21,7 +22,6 @@ import {
 import { decisionRule, type Hindsight, type Judgement } from "#properties/scheduler/outside/hindsight.ts"
 import { onNode, podsInFlight, subsetsOf } from "#properties/scheduler/outside/placement-order.ts"
 import { dependsOnNamespaces } from "#properties/scheduler/outside/unschedulable.ts"
-import { spreadSetOf } from "#properties/scheduler/preferred-placement.ts"
 
 const unconfirmed_max = 6 // ASSUMED: each doubles the work.
 

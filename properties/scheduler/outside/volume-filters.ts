@@ -8,11 +8,11 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { annotationOf, claimsOf, isForeignClaim, selectedNode } from "#model/objects/volume-constants.ts"
+import { isBound, isInPlace } from "#model/scheduler/claims.ts"
+import { isAllowedOn, nodeOf } from "#model/scheduler/fit.ts"
 import type { History } from "#properties/history.ts"
 import type { PossibleViews } from "#properties/history/possible-views.ts"
 import { always, type Checked, type Property } from "#properties/property.ts"
-import { isBound, isInPlace } from "#properties/scheduler/claims.ts"
-import { isAllowedOn, nodeOf } from "#properties/scheduler/fit.ts"
 import { bindingRule } from "#properties/scheduler/outside/binding-rule.ts"
 import {
   allowsTopology,

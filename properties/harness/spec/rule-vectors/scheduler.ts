@@ -4,10 +4,10 @@ import * as interPod from "#properties/harness/spec/rule-vectors/inter-pod-input
 import * as inputs from "#properties/harness/spec/rule-vectors/node-inputs.ts"
 import { exactly, type Inputs, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
 import * as volumes from "#properties/harness/spec/rule-vectors/volume-inputs.ts"
-import { type Claims, rejectionOf } from "#properties/scheduler/claims.ts"
-import { ideal, knownFrom } from "#properties/scheduler/expected-cycle.ts"
-import { type KnownNode, plugins } from "#properties/scheduler/plugins.ts"
-import { pluginScores, type ScorePlugin, weights } from "#properties/scheduler/scores.ts"
+import { type Claims, rejectionOf } from "#model/scheduler/claims.ts"
+import { ideal, knownFrom } from "#model/scheduler/cycle.ts"
+import { type KnownNode, plugins } from "#model/scheduler/plugins.ts"
+import { pluginScores, type ScorePlugin, weights } from "#model/scheduler/scores.ts"
 
 type Cluster = inputs.Cluster | volumes.VolumeCluster
 

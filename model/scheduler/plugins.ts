@@ -2,9 +2,9 @@
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, requestsOf } from "#model/objects/requests.ts"
-import { type Around, interPodFilters } from "#properties/scheduler/inter-pod-constraints.ts"
-import { volumeFilters } from "#properties/scheduler/claims.ts"
-import { isLacking, isTolerated, selectsNode, type Sums, toleratesCordon } from "#properties/scheduler/fit.ts"
+import { volumeFilters } from "#model/scheduler/claims.ts"
+import { isLacking, isTolerated, selectsNode, type Sums, toleratesCordon } from "#model/scheduler/fit.ts"
+import { type Around, interPodFilters } from "#model/scheduler/inter-pod-constraints.ts"
 
 /** A node as a scheduler knows it. */
 export interface KnownNode {

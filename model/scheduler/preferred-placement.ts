@@ -6,9 +6,8 @@
 import { controllerOf } from "#model/controller.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { groupBy } from "#properties/group-by.ts"
-import { selectsNode } from "#properties/scheduler/fit.ts"
-import { type Around, domainOf, termSelects, spreadOf } from "#properties/scheduler/inter-pod-constraints.ts"
+import { selectsNode } from "#model/scheduler/fit.ts"
+import { type Around, domainOf, spreadOf, termSelects } from "#model/scheduler/inter-pod-constraints.ts"
 
 const most = 100 // MaxNodeScore
 
@@ -56,7 +55,9 @@ const defaultSkews = [[hostname, 3], ["topology.kubernetes.io/zone", 5]] as cons
 const setCounts = (pod: Pod, key: string, { placed, spreadSet }: Around): ReadonlyMap<string | undefined, number> => {
   const members = placed.filter(({ node, pod: other }) => controllerOf(other)?.uid === spreadSet
     && other.metadata.deletionTimestamp === undefined && (key === hostname || selectsNode(pod, node)))
-  return new Map(Array.from(groupBy(members, ({ node }) => domainOf(node, key)), ([at, { length }]) => [at, length]))
+  const counts = new Map<string | undefined, number>()
+  for (const { node } of members) counts.set(domainOf(node, key), (counts.get(domainOf(node, key)) ?? 0) + 1)
+  return counts
 }
 
 /**

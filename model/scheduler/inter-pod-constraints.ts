@@ -9,8 +9,8 @@ import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
-import type { Claims } from "#properties/scheduler/claims.ts"
-import { matchesSelector, isTolerated, selectsNode } from "#properties/scheduler/fit.ts"
+import type { Claims } from "#model/scheduler/claims.ts"
+import { isTolerated, matchesSelector, selectsNode } from "#model/scheduler/fit.ts"
 
 /** A pod that counts on a node. */
 export interface Placed {

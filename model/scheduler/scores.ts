@@ -8,10 +8,10 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, requestsOf, type Scored, scoredRequestsOf } from "#model/objects/requests.ts"
 import { toleratesTaint } from "#model/objects/taints.ts"
-import { type Around, noNeighbours } from "#properties/scheduler/inter-pod-constraints.ts"
-import { preferenceFor } from "#properties/scheduler/fit.ts"
-import { imageScores } from "#properties/scheduler/images.ts"
-import { affinityScores, spreadScores } from "#properties/scheduler/preferred-placement.ts"
+import { preferenceFor } from "#model/scheduler/fit.ts"
+import { imageScores } from "#model/scheduler/images.ts"
+import { type Around, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
+import { affinityScores, spreadScores } from "#model/scheduler/preferred-placement.ts"
 
 const most = 100 // MaxNodeScore
 /** The score plugins' weights in default_plugins.go. */

@@ -1,22 +1,17 @@
 /**
  * A pod's constraints that come from its claims, computed from the committed objects alone.
  *
- * A scheduler's view of an object is known if the object has not changed since its informer last reported.
  * Source: kubernetes.io/docs/concepts/storage/{persistent-volumes,storage-classes,storage-limits}; where they are
  * silent, plugins/{volumerestrictions,nodevolumelimits,volumebinding,volumezone}, v1.36.
  */
-import { keyOf, type Objects } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
-import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
+import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import {
-  bindCompleted, claimsOf, isForeignClaim, noProvisioner, selectedNode
-} from "#model/objects/volume-constants.ts"
-import type { History } from "#properties/history.ts"
-import { isSelectedBy } from "#properties/scheduler/fit.ts"
+import { bindCompleted, claimsOf, selectedNode } from "#model/objects/volume-constants.ts"
+import { isSelectedBy } from "#model/scheduler/fit.ts"
 
-interface PodClaim {
+export interface PodClaim {
   /** "<namespace>/<name>" */
   readonly key: string
   readonly claim: Claim | undefined
@@ -34,36 +29,6 @@ export interface Claims {
 
 export const isBound = ({ metadata, spec }: Claim): boolean =>
   (spec.volumeName ?? "") !== "" && metadata.annotations?.[bindCompleted] !== undefined
-
-type Watched = "csinodes" | "persistentvolumeclaims" | "persistentvolumes" | "storageclasses"
-
-/** Undefined if the scheduler's view of the claims is uncertain, or it does not watch them. */
-export const claimsFor = (
-  { informers, now }: History, actor: string, pod: Pod, nodes: Iterable<string>
-): Claims | undefined => {
-  let isCertain = informers.last(actor, "persistentvolumeclaims") !== undefined
-  const observed = <R extends Watched>(resource: R, key: string): Objects[R] | undefined => {
-    const [newest] = now[resource].history(key)
-    if (newest !== undefined && newest.revision > informers.revision(actor, resource)) isCertain = false
-    return newest?.object as Objects[R] | undefined
-  }
-  const podClaims = claimsOf(pod).map((key): PodClaim => {
-    const claim = observed("persistentvolumeclaims", key)
-    const { storageClassName = "", volumeName = "" } = claim?.spec ?? {}
-    const volume = observed("persistentvolumes", volumeName)
-    const one = observed("storageclasses", storageClassName)
-    // Where no volume can be provisioned, the result depends on the unbound volumes.
-    if (one?.provisioner === noProvisioner || (one?.allowedTopologies && volumeName === "")) isCertain = false
-    const waits = one?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === ""
-    return { key, claim, volume, waits, foreignTo: claim && isForeignClaim(pod, claim) ? keyOf(pod) : undefined }
-  })
-  const limits = new Map<string, number>()
-  for (const name of nodes) {
-    const count = observed("csinodes", name)?.spec.drivers[0]?.allocatable?.count
-    if (count !== undefined) limits.set(name, count)
-  }
-  return isCertain ? { podClaims, limits } : undefined
-}
 
 interface Rejection {
   readonly plugin: string

@@ -1,0 +1,71 @@
+/** The claims and images that a simulated scheduler has observed, as far as its informers' reports show them. */
+import { keyOf, type Objects } from "#model/kinds.ts"
+import { imageThreshold_bytes_min } from "#model/limits/scheduler.ts"
+import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { claimsOf, isForeignClaim, noProvisioner } from "#model/objects/volume-constants.ts"
+import type { Claims, PodClaim } from "#model/scheduler/claims.ts"
+import { bytesOf, imagesOf } from "#model/scheduler/images.ts"
+import type { KnownNode } from "#model/scheduler/plugins.ts"
+import type { History } from "#properties/history.ts"
+import { backTo } from "#properties/history/versioned.ts"
+
+type Watched = "csinodes" | "persistentvolumeclaims" | "persistentvolumes" | "storageclasses"
+
+/** Undefined if the scheduler's view of the claims is uncertain, or it does not watch them. */
+export const claimsFor = (
+  { informers, now }: History,
+  actor: string,
+  pod: Pod,
+  nodes: Iterable<string>
+): Claims | undefined => {
+  let isCertain = informers.last(actor, "persistentvolumeclaims") !== undefined
+  const observed = <R extends Watched>(resource: R, key: string): Objects[R] | undefined => {
+    const [newest] = now[resource].history(key)
+    if (newest !== undefined && newest.revision > informers.revision(actor, resource)) isCertain = false
+    return newest?.object as Objects[R] | undefined
+  }
+  const podClaims = claimsOf(pod).map((key): PodClaim => {
+    const claim = observed("persistentvolumeclaims", key)
+    const { storageClassName = "", volumeName = "" } = claim?.spec ?? {}
+    const volume = observed("persistentvolumes", volumeName)
+    const one = observed("storageclasses", storageClassName)
+    // Where no volume can be provisioned, the result depends on the unbound volumes.
+    if (one?.provisioner === noProvisioner || (one?.allowedTopologies && volumeName === "")) isCertain = false
+    const waits = one?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === ""
+    return { key, claim, volume, waits, foreignTo: claim && isForeignClaim(pod, claim) ? keyOf(pod) : undefined }
+  })
+  const limits = new Map<string, number>()
+  for (const name of nodes) {
+    const count = observed("csinodes", name)?.spec.drivers[0]?.allocatable?.count
+    if (count !== undefined) limits.set(name, count)
+  }
+  return isCertain ? { podClaims, limits } : undefined
+}
+
+/**
+ * The nodes with the images that a scheduler has observed, whose Node informer has reached at least `observed`.
+ * Undefined if the versions that it may have differ in the pod's images, and those are large enough to matter.
+ */
+export const observedImages = (
+  { now }: History,
+  pod: Pod,
+  nodes: ReadonlyArray<KnownNode>,
+  observed: number
+): ReadonlyArray<Node> | undefined => {
+  const images = imagesOf(pod)
+  const possible = nodes.map(({ node, revision = 0 }) =>
+    [
+      ...backTo(now.nodes.history(node.metadata.name), (version) => version.revision <= Math.max(observed, revision))
+    ].flatMap(({ object }) => object ?? [])
+  )
+  const all = possible.flat()
+  const largest = images.reduce((sum, image) => sum + Math.max(0, ...all.map((node) => bytesOf(node, image))), 0)
+  if (largest <= imageThreshold_bytes_min) return []
+  const isCertain = possible.every(
+    ([newest, ...older]) =>
+      newest !== undefined &&
+      older.every((node) => images.every((image) => bytesOf(node, image) === bytesOf(newest, image)))
+  )
+  return isCertain ? possible.map(([newest]) => newest!) : undefined
+}
