@@ -173,8 +173,10 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
           if (!listed.has(subject) || watch.timer_ms(item.work) > (history.end_ms ?? history.at_ms)) continue
           const exemption = exemptionOf(subject, item)
           const { detail, field } = item.work
-          if (exemption === undefined)
-            return violation({ found: `${nameOf(subject)}: ${detail}`, objects: [subject], field })
+          if (exemption === undefined) {
+            const objects = [subject, ...(watch.observer.relatedTo?.(subject) ?? [])]
+            return violation({ found: `${nameOf(subject)}: ${detail}`, objects, field })
+          }
           exempted?.(exemption)
         }
         return listed.size

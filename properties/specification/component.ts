@@ -39,6 +39,8 @@ export interface Observer<View, Write extends AnyWrite> {
   readonly viewOf: (store: Stored, subject: ApiObject, changes?: ReadonlyArray<Change>) => View
   /** The keys of the subjects for which a request that names no sync may have been made. */
   readonly keysOf: (request: Request) => ReadonlyArray<string>
+  /** The other objects that a report of the subject's late work names. */
+  readonly relatedTo?: (subject: ApiObject) => ReadonlyArray<ApiObject>
   /** What the rules let the component wait for. `cause` is the commit that made the work due, if that is known. */
   readonly waits?: (subject: ApiObject, work: Work, cause: Change | undefined) => ReadonlyArray<Postponement>
 }

@@ -88,6 +88,7 @@ export class Deadlines {
   readonly #subjects = new Map<string, Subject>()
   /** The commits that concern all subjects. */
   #shared: Array<Change> = []
+  #sharedTail: { readonly after: number; readonly changes: ReadonlyArray<Change> } | undefined
   /** The uids of the subjects that have overdue work. */
   readonly #late = new Set<string>()
   #revision = 0
@@ -117,6 +118,7 @@ export class Deadlines {
     else {
       if (event.resource === this.#duty.of) this.#mark(entity, change)
       if (this.#subjects.size > 0) this.#shared.push(change)
+      this.#sharedTail = undefined
     }
     // The commit that ends overdue work is the event to report.
     for (const uid of this.#late) this.#update(line, uid, this.#subjects.get(uid)!)
@@ -131,8 +133,11 @@ export class Deadlines {
   #changesOf(subject: Subject, after: number): ReadonlyArray<Change> {
     const tail = (changes: ReadonlyArray<Change>): ReadonlyArray<Change> =>
       changes.slice(changes.findLastIndex(({ revision }) => revision <= after) + 1)
-    const shared = tail(this.#shared)
+    // Most waiting subjects were sampled together, and so get the same list.
+    if (this.#sharedTail?.after !== after) this.#sharedTail = { after, changes: tail(this.#shared) }
+    const shared = this.#sharedTail.changes
     const own = tail(subject.changes)
+    if (own.length === 0) return shared
     return shared.length === 0 ? own : [...new Set([...shared, ...own])].sort((a, b) => a.revision - b.revision)
   }
 
@@ -143,12 +148,12 @@ export class Deadlines {
     const { now } = this.#history
     const object = now[this.#duty.of].get(uid)
     if (object === undefined) return { object, items: [] }
-    const changes = this.#changesOf(subject, subject.sampled)
     const wasIdle = subject.object === object && subject.items.every(hasObstacle)
-    const items = Array.from(this.#duty.owed(now, object, wasIdle ? changes : undefined), (work): Item => {
+    const changes = wasIdle ? this.#changesOf(subject, subject.sampled) : undefined
+    const items = Array.from(this.#duty.owed(now, object, changes), (work): Item => {
       const before = subject.items.find((item) => isSameWork(item.work, work))
       if (before !== undefined) return { ...before, work }
-      const since = changes.at(-1)!
+      const since = [subject.changes.at(-1), this.#shared.at(-1)].find((change) => change?.revision === last)!
       return { work, since, verified: undefined, nextCheck_ms: since.line.at_ms + firstCheck_ms }
     })
     return { object, items }
@@ -179,6 +184,7 @@ export class Deadlines {
       }
     }
     if (!needsShared && this.#shared.length > 0) this.#shared = []
+    this.#sharedTail = undefined
   }
 
   #check(line: Line, subject: Subject, item: Item): void {

@@ -201,9 +201,11 @@ export class Watch implements Part {
       const retry_ms = failures.findLast(excuses)?.retry_ms
       if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })
     }
+    // Only work that has been overdue is verified, and only such work is reported.
+    const related = verified === undefined ? [] : (this.observer.relatedTo?.(subject) ?? [])
     const common = {
       entity: `${nameOf(subject)} (${work.name})`,
-      objects: [subject],
+      objects: [subject, ...related],
       detail: work.detail,
       seq: since.line.seq,
       by: process,
