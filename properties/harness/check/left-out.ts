@@ -45,14 +45,17 @@ export const checkedInRig = ({
 /** Returns their ids. replacement.ts checks those of a replaced component that it can. */
 export const leftOutBy = (started: Started): ReadonlySet<string> => {
   const ofRig = checkedInRig(started)
-  if (ofRig !== undefined) return new Set(properties.map(({ id }) => id).filter((id) => !ofRig.has(id)))
+  const replaced = componentsIn(started.replaced).flatMap((component) => propertiesOf(component))
+  if (ofRig !== undefined) {
+    return new Set([...properties.filter(({ id }) => !ofRig.has(id)), ...replaced].map(({ id }) => id))
+  }
   const absent = absentComponents(started)
   const isStillChecked = ({ checkedWith }: Property): boolean =>
     checkedWith === "api-server" || (checkedWith === "controller-manager" && started.controllerManagers > 0)
   const leftOut = [
     ...absent.flatMap((name) => byComponent[name]!).filter((property) => !isStillChecked(property)),
     ...properties.filter(({ leftOutWith }) => leftOutWith !== undefined && absent.includes(leftOutWith)),
-    ...componentsIn(started.replaced).flatMap((component) => propertiesOf(component))
+    ...replaced
   ]
   return new Set(leftOut.map(({ id }) => id))
 }
