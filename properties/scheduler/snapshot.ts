@@ -21,6 +21,8 @@ interface Cached {
   readonly scored: Scored
   /** Its binding is not confirmed yet. */
   readonly isAssumed: boolean
+  /** The version that its cycle placed. The cache has that one until the binding is confirmed. */
+  readonly attempted: Pod | undefined
 }
 
 export interface Snapshot {
@@ -34,6 +36,8 @@ export interface Snapshot {
   readonly affine: Set<string>
   /** Each nominated pod's node. */
   readonly nominated: Map<string, string>
+  /** The revision that the latest cycle saw. */
+  cycleRevision?: number
 }
 
 export const taintText = ({ key, value, effect }: { key: string; value?: string; effect: string }): string =>
@@ -120,6 +124,9 @@ export class Snapshots {
       case "schedulerNode.removed":
         this.of(actor).nodes.delete(entity)
         return
+      case "scheduling.began":
+        this.of(actor).cycleRevision = event.revision
+        return
       case "podNomination.began":
         this.of(actor).nominated.set(entity, event.node)
         return
@@ -152,8 +159,8 @@ export class Snapshots {
     return {
       spreadSet,
       nodes: [...nodes.values()].map(({ node }) => node),
-      placed: [...pods].flatMap(([uid, { isAssumed, node: name }]) => {
-        const other = this.#asCached(then.known(uid), isAssumed)
+      placed: [...pods].flatMap(([uid, { attempted, node: name }]) => {
+        const other = attempted ?? then.known(uid)
         const node = nodes.get(name)?.node
         return other === undefined || node === undefined ? [] : [{ pod: other, node }]
       })
@@ -179,8 +186,8 @@ export class Snapshots {
   places(actor: string, revision: number): ReadonlyMap<string, Place> {
     const { nodes, pods, used } = this.of(actor)
     const then = this.#history.at(revision).pods
-    const all = [...pods].flatMap(([uid, { isAssumed, node }]) => {
-      const pod = this.#asCached(then.known(uid), isAssumed)
+    const all = [...pods].flatMap(([uid, { attempted, node }]) => {
+      const pod = attempted ?? then.known(uid)
       return pod === undefined ? [] : [{ node, pod }]
     })
     return new Map([...nodes].map(([name, known]) => [name,
@@ -199,13 +206,6 @@ export class Snapshots {
       : `${name} is cordoned, tainted or not selected`
   }
 
-  /** The cache has an assumed pod as it was scheduled, even if the informer has seen its deletion since. */
-  #asCached(pod: Pod | undefined, isAssumed: boolean): Pod | undefined {
-    if (!isAssumed || pod?.metadata.deletionTimestamp === undefined) return pod
-    return this.#now.pods.versions(pod.metadata.uid)
-      .findLast(({ object }) => object !== undefined && object.metadata.deletionTimestamp === undefined)?.object ?? pod
-  }
-
   /** The Node version that the event names, however old, if it matches the event. */
   #version(name: string, event: CachedNode): Node {
     for (const { object, revision } of this.#now.nodes.history(name)) {
@@ -220,7 +220,7 @@ export class Snapshots {
     const { pods } = this.of(actor)
     const cached = pods.get(uid)
     if (cached?.node !== node) return false
-    pods.set(uid, { ...cached, isAssumed: false })
+    pods.set(uid, { ...cached, isAssumed: false, attempted: undefined })
     return true
   }
 
@@ -229,7 +229,8 @@ export class Snapshots {
     // A scheduler may observe a pod after its deletion.
     const pod = this.#now.pods.known(uid)
     const scored = pod === undefined ? nothing : scoredRequestsOf(pod.spec)
-    snapshot.pods.set(uid, { node, requests, scored, isAssumed })
+    const attempted = isAssumed ? this.#history.at(snapshot.cycleRevision ?? 0).pods.get(uid) : undefined
+    snapshot.pods.set(uid, { node, requests, scored, isAssumed, attempted })
     const { podAffinity, podAntiAffinity } = pod?.spec.affinity ?? {}
     if (podAffinity !== undefined || podAntiAffinity !== undefined) snapshot.affine.add(uid)
     let used = snapshot.used.get(node)
