@@ -9,10 +9,11 @@ import type { Stored } from "#properties/history/store.ts"
 import { toCreation } from "#properties/obstacles/creation.ts"
 import type { Obstacle } from "#properties/obstacles/obstacle.ts"
 import { toRemoval, toStart } from "#properties/obstacles/pods.ts"
+import { toScheduling } from "#properties/obstacles/scheduling.ts"
 import type { Change } from "#properties/specification/component.ts"
 
 /** By the step that they prevent. The subject is a workload for the creation of its pods, and otherwise a pod. */
-const byStep = { creation: toCreation, start: toStart, removal: toRemoval }
+const byStep = { creation: toCreation, scheduling: toScheduling, start: toStart, removal: toRemoval }
 
 export type Step = keyof typeof byStep
 export const obstacles: Readonly<Record<Step, ReadonlyArray<Obstacle<never>>>> = byStep

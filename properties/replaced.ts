@@ -8,7 +8,7 @@ import { operatorProperties } from "#properties/operator.ts"
 import type { Property } from "#properties/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { isSource, type Need, needsOf } from "#properties/required-events.ts"
-import { bestNodeIsChosen } from "#properties/scheduler/outside/scores.ts"
+import { bestNodeIsChosen } from "#properties/scheduler/best-node.ts"
 
 const internal: ReadonlySet<Need> =
   new Set<Need>(["clients", "elections", "informers", "queues", "scheduler", "controllers"])

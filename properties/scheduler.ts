@@ -1,18 +1,17 @@
 /**
- * Properties of kube-scheduler. Those in scheduler/outside/ compare its writes with the views that it could have had,
- * so they apply to any scheduler. Most others compare the simulated scheduler's decisions with its own snapshot.
+ * Properties of kube-scheduler. Its rules are in model/scheduler/. allowed.ts and eventually-runs.ts check any
+ * scheduler against them. Most others check the queue, the cache and the cycles that the simulated scheduler reports.
  * properties/pod.ts checks that a terminating or gated pod is never bound (invariant 37).
  */
 import { changesStatus } from "#properties/cluster/idle-writes.ts"
-import {
-  alsoReading, always, eventually, leadsTo, type Property, sharing, sometimes, type Traits
-} from "#properties/property.ts"
+import { always, eventually, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 import { processEnds as ends } from "#properties/property/declaration.ts"
+import { writesAreAllowed } from "#properties/scheduler/allowed.ts"
 import { assumptions } from "#properties/scheduler/assumptions.ts"
-import { cacheEvents, cacheIsFresh, cacheConverges } from "#properties/scheduler/cache-freshness.ts"
+import { cacheConverges, cacheEvents, cacheIsFresh } from "#properties/scheduler/cache-freshness.ts"
 import { cycleResults } from "#properties/scheduler/cycle-results.ts"
 import { assignsUsableVolumes, waitsForVolumes } from "#properties/scheduler/delayed-binding.ts"
-import { boundPodRuns, fittingPodIsBound } from "#properties/scheduler/eventually-runs.ts"
+import { bindsPromptly, boundPodRuns, nothingIsDue, podIsScheduled } from "#properties/scheduler/eventually-runs.ts"
 import { failuresMatchRequests } from "#properties/scheduler/failures.ts"
 import { wakeUpIsJustified } from "#properties/scheduler/hints.ts"
 import { noLostWakeUp } from "#properties/scheduler/lost-wake-ups.ts"
@@ -20,19 +19,15 @@ import { cachedNodeWasCommitted } from "#properties/scheduler/nodes.ts"
 import { nominatesWithVictims, nominationsEnd } from "#properties/scheduler/nominations.ts"
 import { countsAsOfItsRevision } from "#properties/scheduler/observed-revision.ts"
 import { order } from "#properties/scheduler/order.ts"
-import { affinityFilters } from "#properties/scheduler/outside/affinity.ts"
-import { nodeFilters } from "#properties/scheduler/outside/node-filters.ts"
-import { nominations } from "#properties/scheduler/outside/nominations.ts"
-import { queueing } from "#properties/scheduler/outside/queueing.ts"
-import { unschedulableIsJustified } from "#properties/scheduler/outside/unschedulable.ts"
-import { victims } from "#properties/scheduler/outside/victims.ts"
-import { volumeFilters } from "#properties/scheduler/outside/volume-filters.ts"
 import { victimsAreMinimal } from "#properties/scheduler/preemption.ts"
 import { queue } from "#properties/scheduler/queue.ts"
+import { queueing } from "#properties/scheduler/queueing.ts"
 import { reasons } from "#properties/scheduler/reasons.ts"
 import { conditionIsTrue, reasonIsReported } from "#properties/scheduler/scheduled-condition.ts"
 import { messageIsCorrect } from "#properties/scheduler/unschedulable-message.ts"
-import { preemptionIsComplete, deletesOnlyVictims, marksVictimsOnce } from "#properties/scheduler/victims.ts"
+import { uselessNominationIsCleared } from "#properties/scheduler/useless-nominations.ts"
+import { deletesOnlyVictims, marksVictimsOnce, preemptionIsComplete } from "#properties/scheduler/victims.ts"
+import { volumeChoices } from "#properties/scheduler/volume-choices.ts"
 import { podsWithClaimsAreRequeued } from "#properties/scheduler/waiting-claims.ts"
 
 /** The events from which a decision and its snapshot are rebuilt. */
@@ -41,10 +36,7 @@ const decided = ["schedulerNode.", "schedulerCache.", "podNomination.", "schedul
 const traits: Traits = { releasedBy: ["pods/status", "pods/binding"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  alsoReading(["faults"], leadsTo("scheduler.feasible-pod-scheduled",
-    "every pod without claims that fits on a node is eventually scheduled",
-    [68], fittingPodIsBound, ["pods.", "nodes."], true)),
-  boundPodRuns,
+  podIsScheduled, bindsPromptly, nothingIsDue, boundPodRuns,
   ...cycleResults,
   victimsAreMinimal,
   always("scheduler.nomination-needs-victims",
@@ -156,8 +148,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
           + "must confirm them" }
       }),
   ...reasons, ...assumptions, ...queue, ...order,
-  ...nodeFilters, ...affinityFilters, ...volumeFilters, unschedulableIsJustified, ...victims, ...nominations,
-  ...queueing,
+  ...writesAreAllowed, ...volumeChoices, uselessNominationIsCleared, ...queueing,
 
   sometimes({ id: "scheduler.pod-preempted", says: "a pod preempts other pods", each: "preemption.began" }),
   sometimes({ id: "scheduler.bound-to-nominated-node",

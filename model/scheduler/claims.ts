@@ -70,25 +70,35 @@ export const isInPlace = ({ metadata: { labels = {} } }: PersistentVolume, { met
   places.every((key) => metadata.labels?.[key] === undefined) || places.every((key) =>
     labels[key] === undefined || labels[key].split("__").some((value) => value === metadata.labels?.[key]))
 
+export const isExclusive = (claim: Claim | undefined): boolean =>
+  claim?.spec.accessModes.includes("ReadWriteOncePod") === true
+
+export const isReachable = ({ spec }: PersistentVolume, node: Node): boolean => {
+  const terms = spec.nodeAffinity?.required?.nodeSelectorTerms
+  return terms === undefined || isSelectedBy(terms, node)
+}
+
+/** True if the pod's claims add a volume to those on the node, and the node then has more than its limit. */
+export const exceedsLimit = (onNode: ReadonlyArray<string>, ofPod: ReadonlyArray<string>, limit: number): boolean => {
+  const { size } = new Set([...onNode, ...ofPod])
+  return size > new Set(onNode).size && size > limit
+}
+
 /** By plugin: why it rejects a node, given that the pod's claims are usable at all. */
 export const volumeFilters: Readonly<Record<string, (claims: Claims, placed: ReadonlyArray<Neighbour>) => Demand>> = {
   VolumeRestrictions: ({ podClaims }, placed) => {
-    const own = podClaims.filter(({ claim }) => claim!.spec.accessModes.includes("ReadWriteOncePod"))
+    const own = podClaims.filter(({ claim }) => isExclusive(claim))
     const isTaken = placed.some(({ pod }) => claimsOf(pod).some((key) => own.some((one) => one.key === key)))
     return () => when(isTaken, "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode "
       + "already in-use by another pod")
   },
   NodeVolumeLimits: ({ limits, podClaims }, placed) => ({ metadata: { name } }) => {
-    const claimsOnNode = new Set(placed.flatMap(({ node, pod }) => node.metadata.name === name ? claimsOf(pod) : []))
-    const claimsWithPod = new Set([...claimsOnNode, ...podClaims.map(({ key }) => key)])
-    return when(claimsWithPod.size > claimsOnNode.size && claimsWithPod.size > (limits.get(name) ?? Infinity),
+    const onNode = placed.flatMap(({ node, pod }) => node.metadata.name === name ? claimsOf(pod) : [])
+    return when(exceedsLimit(onNode, podClaims.map(({ key }) => key), limits.get(name) ?? Infinity),
       "node(s) exceed max volume count")
   },
   VolumeBinding: ({ podClaims }) => (node) => {
-    const isFar = podClaims.some(({ volume }) => {
-      const terms = volume?.spec.nodeAffinity?.required?.nodeSelectorTerms
-      return terms !== undefined && !isSelectedBy(terms, node)
-    })
+    const isFar = podClaims.some(({ volume }) => volume !== undefined && !isReachable(volume, node))
     // A claim with a selected node gets its volume on that node.
     const isAway = podClaims.some(({ claim, waits }) => waits
       && (claim!.metadata.annotations?.[selectedNode] ?? node.metadata.name) !== node.metadata.name)

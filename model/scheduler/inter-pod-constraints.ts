@@ -111,11 +111,11 @@ export const topologySpread = (pod: Pod, around: Around): Demand => {
   }
 }
 
-/** The placed pods that match all of the pod's required affinity terms. */
-const affinityMatches = (pod: Pod, { placed }: Around): ReadonlyArray<Placed> => {
-  const near = requiredTerms(pod.spec.affinity?.podAffinity)
-  return placed.filter(({ pod: other }) => near.every((term) => termSelects(term, pod, other)))
-}
+/** True if the other pod matches all of the pod's required affinity terms. */
+export const matchesAffinity = (pod: Pod, other: Pod): boolean =>
+  requiredTerms(pod.spec.affinity?.podAffinity).every((term) => termSelects(term, pod, other))
+const affinityMatches = (pod: Pod, { placed }: Around): ReadonlyArray<Placed> =>
+  placed.filter((other) => matchesAffinity(pod, other.pod))
 
 /** A pod with affinity to itself may be placed anywhere if no matching pod exists (satisfyPodAffinity, v1.36). */
 export const isFirstOfKind = (pod: Pod, around: Around): boolean => {

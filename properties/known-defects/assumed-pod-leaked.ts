@@ -36,6 +36,8 @@ export const assumedPodLeaked: KnownDefect = {
   isSimulated: false,
   breaks: [
     "scheduler.feasible-pod-scheduled",
+    "scheduler.binds-promptly",
+    "scheduler.converges",
     "scheduler.unschedulable-only-if-no-node-fits",
     "scheduler.victim-needed",
     "scheduler.cheapest-victims-chosen",

@@ -1,7 +1,9 @@
 /** kube-scheduler keeps the ports of a node in a plain set, so the removal of one of two pods with a port frees it. */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isOver } from "#model/pod/phase.ts"
+import { priorityOf } from "#model/scheduler/fit.ts"
+import { collide } from "#model/scheduler/inter-pod-constraints.ts"
+import { isPlaced } from "#model/scheduler/view.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 
@@ -18,28 +20,15 @@ interface Attempt {
   readonly isPreemption: boolean
 }
 
-const priorityOf = ({ spec }: Pod): number => spec.priority ?? 0
-const isPlaced = (pod: Pod | undefined): boolean => pod !== undefined && Boolean(pod.spec.nodeName) && !isOver(pod)
-
-/** Of the init containers, only sidecars keep their ports. */
-const hostPortsOf = ({ spec }: Pod): ReadonlyArray<{ readonly port: string; readonly ip: string }> =>
-  [...spec.containers, ...(spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always")]
-    .flatMap(({ ports = [] }) => ports)
-    .filter(({ hostPort = 0 }) => hostPort > 0)
-    .map(({ hostIP, hostPort, protocol = "TCP" }) => ({ port: `${protocol} ${hostPort}`, ip: hostIP || "0.0.0.0" }))
-
-const sharePort = (pod: Pod, other: Pod): boolean =>
-  hostPortsOf(pod).some((own) =>
-    hostPortsOf(other).some(({ ip, port }) => port === own.port && (ip === own.ip || [ip, own.ip].includes("0.0.0.0")))
-  )
+const isOnNode = (pod: Pod | undefined): boolean => pod !== undefined && isPlaced(pod)
 
 /** When each other pod that has a host port of this one was on the node. */
 const staysOf = ({ now }: History, { node, pod }: Attempt): ReadonlyArray<Stay> =>
   [...now.pods.changedBy("node", node, -Infinity)].flatMap((uid) => {
     const versions = now.pods.versions(uid)
-    const first = versions.find(({ object }) => isPlaced(object))
-    if (first === undefined || uid === pod.metadata.uid || !sharePort(pod, first.object!)) return []
-    const end = versions.find(({ object, seq }) => seq > first.seq && !isPlaced(object))
+    const first = versions.find(({ object }) => isOnNode(object))
+    if (first === undefined || uid === pod.metadata.uid || !collide(pod, first.object!)) return []
+    const end = versions.find(({ object, seq }) => seq > first.seq && !isOnNode(object))
     return { pod: first.object!, from_ms: first.at_ms, to_ms: end?.at_ms ?? Infinity }
   })
 

@@ -38,6 +38,11 @@ export const preemptorNotWoken: KnownDefect = {
   scenario: "examples/known-defects/preemptor-not-woken.scenario.yaml",
   shownBy: { binaries: "3 of 5 seeds", controlPlane: "Scheduler 1.36.2, not 1.34.3" },
   isSimulated: false,
-  breaks: ["scheduler.feasible-pod-scheduled", "scheduler.useless-nomination-cleared"],
+  breaks: [
+    "scheduler.feasible-pod-scheduled",
+    "scheduler.binds-promptly",
+    "scheduler.converges",
+    "scheduler.useless-nomination-cleared"
+  ],
   cause
 }

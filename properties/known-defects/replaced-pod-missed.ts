@@ -46,6 +46,11 @@ export const replacedPodMissed: KnownDefect = {
   scenario: "examples/known-defects/replaced-pod-missed.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "Scheduler 1.36.2, not 1.34.3" },
   isSimulated: false,
-  breaks: ["scheduler.feasible-pod-scheduled", "operator.keeps-running"],
+  breaks: [
+    "scheduler.feasible-pod-scheduled",
+    "scheduler.binds-promptly",
+    "scheduler.converges",
+    "operator.keeps-running"
+  ],
   cause
 }

@@ -12,7 +12,7 @@ import { refOfKey } from "#properties/object-ref.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, withTraits
 } from "#properties/property.ts"
-import { boundNodeIsFeasible } from "#properties/scheduler/outside/node-filters.ts"
+import { boundNodeIsFeasible } from "#properties/scheduler/allowed.ts"
 
 /** A user can bind a pod too. A recording does not say which client did. */
 const isByUser = ({ event }: Line): boolean =>

@@ -5,9 +5,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { add, fits, isReady, nodeOf, priorityOf, type Sums } from "#model/scheduler/fit.ts"
-import {
-  type Around, hasInterPodConstraints, isBlockedByPods, isFirstOfKind
-} from "#model/scheduler/inter-pod-constraints.ts"
+import { type Around, hasInterPodConstraints, isBlockedByPods } from "#model/scheduler/inter-pod-constraints.ts"
 import type { History } from "#properties/history.ts"
 
 /** The pods bound to each node. Maintained incrementally, since it is queried for every pod and node. */
@@ -24,10 +22,6 @@ export class Bound {
 
   constructor({ now }: History) {
     this.#now = now
-  }
-
-  get hasAffine(): boolean {
-    return this.#affine.size > 0
   }
 
   /** Returns the nodes whose free capacity the pod's change affected. */
@@ -94,11 +88,6 @@ export class Bound {
 
   nodeChanged(): void {
     this.#keptOff.clear()
-  }
-
-  /** True if the pod has affinity to itself and no matching pod exists. */
-  isFirst(pod: Pod): boolean {
-    return pod.spec.affinity?.podAffinity !== undefined && isFirstOfKind(pod, this.#around())
   }
 
   #isBlockedByPods(pod: Pod, node: Node): boolean {

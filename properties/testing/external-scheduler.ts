@@ -1,11 +1,17 @@
 /** A written trace of an external scheduler, for tests of the properties that check one from the outside. */
 import { Monitors } from "#properties/harness/check/monitors.ts"
+import { noWatch } from "#properties/history/clients.ts"
 import { propertiesOf } from "#properties/replaced.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 type Written = ReturnType<typeof objectOf>
 const actor = "user/external"
+
+const monitorsOf = (id: string): Monitors => {
+  const properties = propertiesOf("scheduler").filter((property) => property.id === id)
+  return new Monitors(properties, undefined, { isReplacement: true })
+}
 
 /** It begins with the nodes a and b, each in a zone of its name and with 4 CPUs. A step takes a millisecond. */
 export class ExternalScheduler {
@@ -18,6 +24,7 @@ export class ExternalScheduler {
     this.event("world", { type: "run.started", workers: [], replaced: "scheduler" })
     this.event("machine/cp-0", { type: "process.started", process: "scheduler/external" })
     this.event("scheduler/external", { type: "elector.acquired" }, "kube-scheduler")
+    this.event("world", { type: "operator.continued", cause: noWatch })
     this.node("a").node("b").wait(20_000)
   }
 
@@ -37,10 +44,15 @@ export class ExternalScheduler {
     return this.event(by, { ...event, writer }, entity)
   }
 
-  node(name: string, spec: object = {}): this {
+  node(name: string, spec: object = {}, relabelled: object = {}): this {
     const status = { allocatable: { cpu: "4", pods: "10" }, conditions: [{ type: "Ready", status: "True" }] }
-    const labels = { zone: name, "topology.kubernetes.io/zone": name }
+    const labels = { zone: name, "topology.kubernetes.io/zone": name, pool: "main", ...relabelled }
     return this.put("nodes", objectOf("Node", name, { spec, status }, { labels }))
+  }
+
+  removeNode(name: string): this {
+    const [, by, event, entity] = this.#commits.drop(0, "nodes", objectOf("Node", name, { spec: {}, status: {} }))
+    return this.event(by, { ...event, writer: "kubectl" }, entity)
   }
 
   /** Creates a pod. `app` is its label. */
@@ -97,14 +109,23 @@ export class ExternalScheduler {
     return this.#change(name, "metadata", { deletionTimestamp: "2026-01-01T01:00:00Z" }, { verb: "delete" })
   }
 
+  /** The message of the violation, if the cluster were quiescent now. */
+  checkAtRest(claim: string): string | undefined {
+    const monitors = monitorsOf(`scheduler.${claim}`)
+    monitors.onEvent(lined(this.#given))
+    return monitors.firstViolationAtQuiescence(this.#at_ms)?.message
+  }
+
   /** The message of the first violation; otherwise the exemptions that applied, or "held", or "untested". */
   check(claim: string, healed_ms = 600_000): string {
     const id = `scheduler.${claim}`
-    const properties = propertiesOf("scheduler").filter((property) => property.id === id)
-    const monitors = new Monitors(properties, undefined, { isReplacement: true })
+    const monitors = monitorsOf(id)
     const lease = objectOf("Lease", "tick")
     this.wait().put("leases", lease).put("leases", lease)
-    const broken = monitors.onEvent(lined(this.#given))[0] ?? monitors.overdue(this.#at_ms + healed_ms, 0, "healed")
+    const end_ms = this.#at_ms + healed_ms
+    this.#given.push([end_ms, "world", { type: "phase.began", phase: "healed", frozen: [] }, undefined])
+    const overdue = () => monitors.overdue(end_ms, 0, "healed") ?? monitors.overdueWork(end_ms, 0)
+    const broken = monitors.onEvent(lined(this.#given))[0] ?? overdue()
     const { exempted, premises } = monitors.cases[id]!
     return broken?.message ?? (Object.keys(exempted).join() || (premises > 0 ? "held" : "untested"))
   }

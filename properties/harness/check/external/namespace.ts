@@ -4,7 +4,7 @@ import type { Verdict } from "#properties/harness/check/external/verdict.ts"
 export const needAllNamespaces: ReadonlySet<string> = new Set([
   // Pods of other namespaces use up a node's capacity.
   "scheduler.feasible-pod-scheduled", "scheduler.bound-node-feasible", "storage.pod-with-claims-runs",
-  "scheduler.pod-affinity-respected",
+  "scheduler.pod-affinity-respected", "scheduler.binds-promptly", "scheduler.converges",
   // A cluster-scoped owner may wait for dependents in other namespaces.
   "garbage-collector.owner-finalized"
 ])

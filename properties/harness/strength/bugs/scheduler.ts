@@ -1,11 +1,22 @@
 /** Planted bugs of the scheduler. */
 import { defaultParts } from "#impl/scheduler.ts"
+import type { Plugin } from "#impl/scheduler/framework.ts"
 import { keyOf } from "#model/kinds.ts"
 import { millisOf } from "#model/objects/time.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 const { cache } = defaultParts
 const byName = { ...cache, identityOf: keyOf }
+
+/** The plugin's hint does not read the affinity of a deleted pod. */
+const withoutDeletedTerms = (plugin: Plugin): Plugin => ({
+  ...plugin,
+  queueingHint: (event, pod) => {
+    if (event.kind !== "assignedPodDeleted") return plugin.queueingHint!(event, pod)
+    const { affinity: _, ...spec } = event.pod.pod.spec
+    return plugin.queueingHint!({ ...event, pod: { ...event.pod, pod: { ...event.pod.pod, spec } } }, pod)
+  }
+})
 
 export const bugs: ReadonlyArray<Bug> = [{
   id: "SCH-01",
@@ -95,4 +106,13 @@ export const bugs: ReadonlyArray<Bug> = [{
   charts: ["leader-election."],
   parts: { scheduler: { hasLeaseLeft: ({ leaseDurationSeconds = 0, renewTime }, _since_ms, process) =>
     renewTime !== undefined && process.wall_ms() < millisOf(renewTime) + leaseDurationSeconds * 1_000 } }
+}, {
+  id: "SCH-FREED",
+  source: "kubernetes/kubernetes#135325",
+  mechanism: "a pod is not requeued when the pod whose anti-affinity kept it out is deleted, and waits for the flush",
+  violates: ["L-SCHED"],
+  names: [68, 70],
+  about: "scheduler",
+  parts: { scheduler: { plugins: defaultParts.plugins.map((plugin) =>
+    plugin.name === "InterPodAffinity" ? withoutDeletedTerms(plugin) : plugin) } }
 }]

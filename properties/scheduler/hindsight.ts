@@ -8,7 +8,8 @@ import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
-import { committed, type History, isChange } from "#properties/history.ts"
+import { isWaiting, nominationOf, type Unconfirmed } from "#model/scheduler/view.ts"
+import { committed, type History } from "#properties/history.ts"
 import { request_ms, slow, sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
 import { writerOf } from "#properties/history/clients.ts"
 import {
@@ -23,56 +24,35 @@ import {
 } from "#properties/property.ts"
 import type { LateDecision } from "#properties/property/violation.ts"
 import type { Need } from "#properties/required-events.ts"
-import { attemptedVersions, type Decision, isWaiting } from "#properties/scheduler/outside/decisions.ts"
-import { SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
+import { type Decision, waitingPods } from "#properties/scheduler/decisions.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
+import { SchedulerRequests } from "#properties/scheduler/requests.ts"
 
 /** A client whose rate limiter holds requests back sends several in this time. */
 const break_ms = 500 // ASSUMED
 
-/** A pod that the scheduler may count on a node, although its view does not show it there. */
-export interface Unconfirmed {
-  readonly pod: Pod
-  /** Undefined if it may be any node. */
-  readonly node: string | undefined
-}
-
 /** The scheduler no longer attempts such a pod, but keeps its nomination until it is removed (skipPodSchedule). */
 const isTerminatingNominee = (pod: Pod): boolean =>
   nodeOf(pod) === "" && pod.metadata.deletionTimestamp !== undefined && Boolean(pod.status.nominatedNodeName)
-
-/** Each version of a pod that waits for the scheduler in some view of the decision. */
-export const waitingPods = (
-  history: History,
-  { line, views }: Pick<Decision, "line" | "views">,
-  waits: (pod: Pod) => boolean = isWaiting
-): ReadonlyArray<Pod> => {
-  const revision = isChange(line.event) ? line.event.revision - 1 : Infinity
-  const changed = views.uncertain("pods").flatMap(({ object, previous }) => previous ?? object)
-  const waiting = [...history.at(revision).pods.all(), ...changed].filter(waits)
-  const byUid = new Map(waiting.map((pod) => [pod.metadata.uid, pod]))
-  return [...byUid.values()].flatMap((pod) => attemptedVersions(views, pod))
-}
 
 export class Hindsight {
   readonly #history: History
   readonly #decision: Decision
   readonly #requests: SchedulerRequests
   readonly #since_ms: number
-  readonly #waiting: ReadonlyArray<Pod>
-  readonly #leaked: ReadonlyArray<Pod>
+  #others: ReadonlyArray<Pod> | undefined
+  /** The deleted pods that the scheduler may still count. */
+  readonly leaked: ReadonlyArray<Pod>
   /** True if the scheduler's requests may not show all that it had decided. */
   readonly isIncomplete: boolean
 
-  /** `leaked` are deleted pods that the scheduler may still count. */
   constructor(history: History, decision: Decision, leaked: ReadonlyArray<Pod> = []) {
-    const { line, pod, views } = decision
-    this.#leaked = leaked
+    const { line, views } = decision
+    this.leaked = leaked
     this.#history = history
     this.#decision = decision
     this.#requests = history.part(SchedulerRequests)
     this.#since_ms = views.observedUntil_ms("pods")
-    this.#waiting = waitingPods(history, decision).filter(({ metadata }) => metadata.uid !== pod.metadata.uid)
     const { exited_ms, sent_ms, unreached_ms } = this.#requests
     const until_ms = Math.min(history.at_ms, Math.max(line.at_ms + viewLag_ms, sent_ms + break_ms))
     this.isIncomplete =
@@ -82,10 +62,15 @@ export class Hindsight {
       unreached_ms >= this.#since_ms - slow(flush_ms)
   }
 
+  get #waiting(): ReadonlyArray<Pod> {
+    const { uid } = this.#decision.pod.metadata
+    return (this.#others ??= waitingPods(this.#history, this.#decision).filter(({ metadata }) => metadata.uid !== uid))
+  }
+
   /** The pods that the scheduler may have placed before the decision, with a binding that a view may lack. */
   get assumed(): ReadonlyArray<Unconfirmed> {
     const placed = this.#waiting.flatMap((pod) => this.#placementOf(pod))
-    return [...placed, ...this.#leaked.map((pod) => ({ pod, node: nodeOf(pod) }))]
+    return [...placed, ...this.leaked.map((pod) => ({ pod, node: nodeOf(pod) }))]
   }
 
   /** The pod of the decision itself, if it may have been assumed. A victim can be chosen before its binding commits. */
@@ -134,6 +119,17 @@ export class Hindsight {
     return requests.some((request) => request.at_ms >= from_ms && this.#requests.hasFailed(request))
   }
 
+  /** False if the scheduler may have dropped the nomination in memory, which it does before it writes that. */
+  wasKept(nominee: Pod): boolean {
+    const node = nominationOf(nominee)
+    const versions = this.versionsSince(nominee)
+    const nominated = versions.findIndex((version) => version !== undefined && nominationOf(version) === node)
+    const stays = (version: Pod | undefined): boolean =>
+      version !== undefined && (isWaiting(version) ? nominationOf(version) : nodeOf(version)) === node
+    if (this.isIncomplete || this.hasLostStatus(nominee) || !versions.slice(nominated).every(stays)) return false
+    return !this.#requests.hasFailedSince(-Infinity, keyOf(nominee), "binding")
+  }
+
   /** The pod's versions from the oldest view until now, oldest first. Undefined stands for its deletion. */
   versionsSince({ metadata }: Pod): ReadonlyArray<Pod | undefined> {
     const versions = this.#history.now.pods.versions(metadata.uid)
@@ -150,6 +146,8 @@ interface Judge {
   readonly decisionAt: (line: Line) => Decision | undefined
   /** Called without hindsight first. Unless it then returns true or undefined, it is called again with it. */
   readonly judge: (decision: Decision, hindsight: Hindsight | undefined) => Judgement
+  /** True if no hindsight can change a violation that `judge` finds without it, which is then reported at once. */
+  readonly isFinal?: boolean
 }
 
 interface DecisionRule {
@@ -180,7 +178,7 @@ const lateDecision = (history: History, judge: Judge["judge"], decision: Decisio
 export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule): Always => {
   const monitor: Always["make"] = (history, _, exempted) => {
     const requests = history.part(SchedulerRequests)
-    const { decisionAt, judge } = make(history)
+    const { decisionAt, isFinal = false, judge } = make(history)
     const doubtful: Array<Decision> = []
     const judgeDue = (): number | Violation => {
       let cases = 0
@@ -201,6 +199,10 @@ export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule
       const earlier = doubtful.length === 0 ? 0 : history.justBefore(judgeDue)
       const decision = committed(line, "pods") && decisionAt(line)
       const atOnce = decision && judge(decision, undefined)
+      if (isFinal && typeof atOnce === "string") {
+        const found = about([decision!.pod], `Pod ${keyOf(decision!.pod)} ${atOnce}`)
+        return typeof earlier === "number" ? found : { ...earlier, others: [found] }
+      }
       if (atOnce !== true && atOnce !== undefined) doubtful.push(decision!)
       if (typeof earlier !== "number") return earlier
       return earlier + Number(atOnce === true) || undefined

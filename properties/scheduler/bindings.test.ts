@@ -195,6 +195,11 @@ describe("a pod is reported as unschedulable", () => {
     expect(outcome(oneFree().bind("r", "b").reject("p"))).toBe("held")
     expect(outcome(oneFree().reject("p").bind("r", "b"))).toBe("held")
   })
+  it("wrongly if the scheduler must have known that the pod is terminating", () => {
+    const terminating = () => cluster().pod("p", { cpu: 5 }).wait().preempt("p", { marks: false })
+    expect(outcome(terminating().reject("p"))).toBe("held")
+    expect(outcome(terminating().wait().reject("p"))).toContain("does not wait for this scheduler")
+  })
   it("wrongly if the node is taken much later", () => {
     expect(outcome(oneFree().reject("p").wait().bind("r", "b"))).toContain("fits on b")
   })

@@ -114,17 +114,14 @@ it("a failed binding is repeated after a backoff", () => {
   expect(outcome(500)).toContain("501 ms after it had failed")
 })
 
-it("without faults, a pod that fits is bound within half a minute", () => {
-  expect(cluster().pod("p").check("feasible-pod-scheduled", 15_000)).toBe("held")
-  expect(cluster().pod("p").check("feasible-pod-scheduled", 25_000)).toContain("it fits")
-})
-
 it("a preemptor that stays pending is a known defect only if its victim's namesake was marked", () => {
   const vacated = () => preemptor(full()).reject("p", "a").remove("low")
   const conditions = [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }]
   const namesake = (status: object) =>
     objectOf("Pod", "low", { spec: { containers: [], schedulerName: "other" }, status }, { uid: "new" })
-  expect(vacated().put("pods", namesake({ conditions })).check("feasible-pod-scheduled")).toBe("preemptor-not-woken")
+  for (const claim of ["feasible-pod-scheduled", "binds-promptly"]) {
+    expect(vacated().put("pods", namesake({ conditions })).check(claim)).toMatch(/(^|,)preemptor-not-woken/)
+  }
   expect(vacated().put("pods", namesake({ conditions })).remove("middle").check("useless-nomination-cleared")).toBe(
     "preemptor-not-woken"
   )

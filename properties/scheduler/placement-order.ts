@@ -3,9 +3,9 @@
  * searches for an order of recent decisions in which each one is allowed.
  */
 import type { Pod } from "#model/objects/pod.ts"
+import { onNode, type Unconfirmed } from "#model/scheduler/view.ts"
 import type { Exemption } from "#properties/property.ts"
-import type { Decision } from "#properties/scheduler/outside/decisions.ts"
-import type { Unconfirmed } from "#properties/scheduler/outside/hindsight.ts"
+import type { Decision } from "#properties/scheduler/decisions.ts"
 
 export interface Placement {
   /** The pod with its node. */
@@ -24,8 +24,6 @@ type Check = (
 /** The scheduler may have counted a pod on a node that no request shows, or the orders are too many to try. */
 export const podsInFlight: Exemption = { name: "pods-in-flight" }
 const checks_max = 1_000 // ASSUMED: all orders of seven pods.
-
-export const onNode = (pod: Pod, nodeName: string): Pod => ({ ...pod, spec: { ...pod.spec, nodeName } })
 
 /** Yields every subset, the empty one first. */
 export function* subsetsOf<T>(items: ReadonlyArray<T>): Generator<ReadonlyArray<T>> {

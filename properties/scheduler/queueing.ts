@@ -10,6 +10,7 @@ import { podInitialBackoff_ms } from "#model/limits/scheduler.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { hasDefaultScheduler, nodeOf, priorityOf } from "#model/scheduler/fit.ts"
+import { isGated, isWaiting, type Write } from "#model/scheduler/view.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
 import { viewLag_ms } from "#properties/history/bounds.ts"
@@ -22,18 +23,10 @@ import {
   type Property,
   satisfied
 } from "#properties/property.ts"
-import { Constraints } from "#properties/scheduler/outside/constraints.ts"
-import {
-  bindingAt,
-  type Decision,
-  failureAt,
-  isGated,
-  isWaiting,
-  recreatedPod
-} from "#properties/scheduler/outside/decisions.ts"
-import { decisionRule, type Hindsight, type Judgement } from "#properties/scheduler/outside/hindsight.ts"
-import { type PodRequest, SchedulerRequests } from "#properties/scheduler/outside/requests.ts"
-import { feasibleNodeOf } from "#properties/scheduler/outside/unschedulable.ts"
+import { type Decision, Decisions, recreatedPod } from "#properties/scheduler/decisions.ts"
+import { decisionRule, type Hindsight, type Judgement } from "#properties/scheduler/hindsight.ts"
+import { type PodRequest, SchedulerRequests } from "#properties/scheduler/requests.ts"
+import { feasibleNodeOf } from "#properties/scheduler/views.ts"
 
 /** The scheduler's requests about the pod that the current event is about, if that event is the latest of them. */
 const requestsAt = (requests: SchedulerRequests, { event, seq }: Line): ReadonlyArray<PodRequest> => {
@@ -103,7 +96,11 @@ interface Fresh {
 
 const attemptUncertain: Exemption = { name: "attempt-uncertain" }
 
+const endsAttempt = (write: Write): boolean =>
+  write.type === "pod.bound" || (write.type === "status.written" && write.isUnschedulable)
+
 class FirstAttempts {
+  readonly #decisions: Decisions
   readonly #history: History
   /** By uid. A pod with claims may be placed long before its first write, so it is left out. */
   readonly #fresh = new Map<string, Fresh>()
@@ -114,14 +111,14 @@ class FirstAttempts {
 
   constructor(history: History) {
     this.#history = history
-    history.part(Constraints)
+    this.#decisions = history.part(Decisions)
   }
 
   decisionAt(line: Line): Decision | undefined {
     const { entity, event } = line
     const pod = committed(line, "pods")!.object
-    const decision =
-      this.#fresh.size === 0 ? undefined : (bindingAt(this.#history, line) ?? failureAt(this.#history, line))
+    const made = this.#decisions.at(line)
+    const decision = made !== undefined && endsAttempt(made.write) ? made : undefined
     if (decision !== undefined && nodeOf(pod) !== "") this.#noteBinding(decision)
     const fresh = this.#fresh.get(entity)
     if (event.type === "object.deleted" || !isWaiting(pod)) this.#waitsSince.delete(entity)

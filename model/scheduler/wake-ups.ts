@@ -1,0 +1,119 @@
+/**
+ * The changes that can make an unschedulable pod feasible, and for which kube-scheduler does not requeue it. Only after
+ * one of these may the pod wait for the periodic flush.
+ */
+import { equal } from "#model/objects/equality.ts"
+import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { hasAffinity, mustSpread } from "#model/scheduler/binding-rules.ts"
+import { selectsNode } from "#model/scheduler/fit.ts"
+import {
+  countsFor,
+  domainOf,
+  isAvoidedBy,
+  isFirstOfKind,
+  keysOf,
+  matchesAffinity,
+  requiredTerms,
+  termSelects
+} from "#model/scheduler/inter-pod-constraints.ts"
+import { type Cluster, hasAntiAffinity } from "#model/scheduler/view.ts"
+
+/** A change of a node, or of a pod that counts on one. Undefined stands for an object that is absent or does not count. */
+export type ClusterChange =
+  | { readonly kind: "Pod"; readonly before: Pod | undefined; readonly after: Pod | undefined }
+  | { readonly kind: "Node"; readonly before: Node | undefined; readonly after: Node | undefined }
+
+export interface OmittedWakeUp {
+  readonly name: string
+  /** The function in pkg/scheduler/framework, v1.36, that omits it. */
+  readonly source: string
+  /** `cluster` is the state before the change. */
+  readonly applies: (pod: Pod, change: ClusterChange, cluster: Cluster) => boolean
+}
+
+const isAvoided = (pod: Pod, cluster: Cluster): boolean => cluster.avoiding.some((other) => isAvoidedBy(pod, other.pod))
+
+/** For each anti-affinity term of `by`, whether it selects the other pod. */
+const avoidances = (by: Pod, other: Pod | undefined): ReadonlyArray<boolean> =>
+  requiredTerms(by.spec.affinity?.podAntiAffinity).map((term) => other !== undefined && termSelects(term, by, other))
+
+const isUnanimous = (matches: ReadonlyArray<boolean>): boolean => matches.length > 0 && matches.every(Boolean)
+
+/** The hint compares whether all terms match, although any one term keeps a pod out. */
+const endsSomeAvoidance = (pod: Pod, before: Pod, after: Pod | undefined): boolean => {
+  const was = avoidances(pod, before)
+  const is = avoidances(pod, after)
+  const theirs = after === undefined ? avoidances(before, pod) : []
+  if ((isUnanimous(was) && !isUnanimous(is)) || isUnanimous(theirs)) return false
+  return was.some((matched, index) => matched && !is[index]) || theirs.includes(true)
+}
+
+export const omittedWakeUps: ReadonlyArray<OmittedWakeUp> = [
+  {
+    // A terminating pod stops counting for topology spread, but only its removal is an event.
+    name: "no-wake-up-for-terminating-pod",
+    source: "plugins/podtopologyspread countPodsMatchSelector, EventsToRegister",
+    applies: (pod, change) =>
+      change.kind === "Pod" &&
+      change.before !== undefined &&
+      change.before.metadata.deletionTimestamp === undefined &&
+      change.after?.metadata.deletionTimestamp !== undefined &&
+      mustSpread(pod) &&
+      countsFor(pod, change.before)
+  },
+  {
+    // A label other than a topology key decides whether the node counts for topology spread.
+    name: "no-wake-up-for-node-selection",
+    source: "plugins/podtopologyspread isSchedulableAfterNodeChange",
+    applies: (pod, change) => {
+      if (change.kind !== "Node" || !mustSpread(pod)) return false
+      const { after, before } = change
+      if (before === undefined || after === undefined || selectsNode(pod, before) === selectsNode(pod, after))
+        return false
+      const hasSameDomains = [...keysOf(pod)].every((key) => domainOf(before, key) === domainOf(after, key))
+      return hasSameDomains && equal(before.spec.taints, after.spec.taints)
+    }
+  },
+  {
+    // A pod with affinity to itself may go anywhere once no other pod matches.
+    name: "no-wake-up-for-last-affinity-match",
+    source: "plugins/interpodaffinity isSchedulableAfterPodChange, isSchedulableAfterNodeChange",
+    applies: (pod, change, cluster) => {
+      if (!hasAffinity(pod) || change.before === undefined) return false
+      const matches = (other: Pod | undefined): boolean => other !== undefined && matchesAffinity(pod, other)
+      if (change.kind === "Pod" && (!matches(change.before) || matches(change.after))) return false
+      const { uid } = change.before.metadata
+      const placed = cluster.placed.filter(
+        (other) => ![other.pod, other.node].some(({ metadata }) => metadata.uid === uid)
+      )
+      return !isFirstOfKind(pod, { nodes: [], placed: cluster.placed }) && isFirstOfKind(pod, { nodes: [], placed })
+    }
+  },
+  {
+    name: "no-wake-up-for-one-of-several-terms",
+    source: "plugins/interpodaffinity isSchedulableAfterPodChange",
+    applies: (pod, change) =>
+      change.kind === "Pod" && change.before !== undefined && endsSomeAvoidance(pod, change.before, change.after)
+  },
+  {
+    // The pods of a deleted node stop counting, but the plugin has not registered for that event.
+    name: "no-wake-up-for-deleted-node",
+    source: "plugins/interpodaffinity EventsToRegister",
+    applies: (pod, change, cluster) =>
+      change.kind === "Node" &&
+      change.after === undefined &&
+      cluster.podsOn(change.before!.metadata.name).some((other) => isAvoidedBy(pod, other) || isAvoidedBy(other, pod))
+  },
+  {
+    // For a new or relabelled node the hint reads the terms of the pod, and not those of the pods that avoid it.
+    name: "no-wake-up-for-node-outside-own-terms",
+    source: "plugins/interpodaffinity isSchedulableAfterNodeChange",
+    applies: (pod, change, cluster) => {
+      if (change.kind !== "Node" || change.after === undefined) return false
+      if (change.before !== undefined && equal(change.before.metadata.labels, change.after.metadata.labels))
+        return false
+      return !(change.before === undefined && hasAntiAffinity(pod)) && isAvoided(pod, cluster)
+    }
+  }
+]
