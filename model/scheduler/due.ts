@@ -1,7 +1,6 @@
 /** The work that the scheduler owes: it binds a waiting pod that fits on a node. */
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Node } from "#model/objects/node.ts"
-import type { Pod } from "#model/objects/pod.ts"
 import { mayPreempt } from "#model/scheduler/failure-rules.ts"
 import { Feasibility } from "#model/scheduler/feasibility.ts"
 import { isAllowedOn, priorityOf } from "#model/scheduler/fit.ts"
@@ -26,11 +25,13 @@ const searches = new WeakMap<Cluster, Search>()
 
 /**
  * The places that the scheduler may hold for unbound pods. It assumes a pod with claims for as long as their binding
- * takes. It nominates a preemptor in memory first, and does not repeat a failed write of that nomination.
- * Source: PreBind of VolumeBinding; handleSchedulingFailure in schedule_one.go, v1.36.
+ * takes. It nominates a preemptor in memory first, and does not repeat a failed write of that nomination. A
+ * preemptor that begins to terminate is not attempted again, and keeps its nomination until it is removed.
+ * Source: PreBind of VolumeBinding; handleSchedulingFailure and skipPodSchedule in schedule_one.go, v1.36.
  */
-const heldPlaces = (cluster: Cluster, priority: number): ReadonlyArray<Unconfirmed> => {
+const heldPlaces = ({ cluster, lowestPriority = -Infinity, pod: subject }: View): ReadonlyArray<Unconfirmed> => {
   const { nodes, unbound } = cluster
+  const priority = priorityOf(subject)
   const terminating = nodes.flatMap((node) =>
     cluster
       .podsOn(node.metadata.name)
@@ -40,6 +41,8 @@ const heldPlaces = (cluster: Cluster, priority: number): ReadonlyArray<Unconfirm
   const lowest = terminating.reduce((least, { pod }) => Math.min(least, priorityOf(pod)), Infinity)
   return unbound.flatMap((pod): ReadonlyArray<Unconfirmed> => {
     if (hasClaims(pod) && isWaiting(pod)) return [{ pod, node: undefined }]
+    const mayHavePreempted = priorityOf(pod) >= priority && priorityOf(pod) > lowestPriority
+    if (mayHavePreempted && pod.metadata.deletionTimestamp !== undefined) return [{ pod, node: undefined }]
     const names = new Set<string>()
     if (nominationOf(pod) !== "" && (priorityOf(pod) >= priority || hasClaims(pod))) names.add(nominationOf(pod))
     if (priorityOf(pod) >= priority && priorityOf(pod) > lowest) {
@@ -53,7 +56,7 @@ const heldPlaces = (cluster: Cluster, priority: number): ReadonlyArray<Unconfirm
 
 /** A node on which a pod without claims fits, whichever places the scheduler holds for other pods. */
 export const nodeFor = (view: View): Node | undefined => {
-  const { changedNodes, cluster, pod } = view
+  const { changedNodes, cluster } = view
   if (changedNodes?.size === 0) return undefined
   const search: Search = searches.get(cluster) ?? { held: new Map() }
   searches.set(cluster, search)
@@ -61,7 +64,7 @@ export const nodeFor = (view: View): Node | undefined => {
   let held: ReadonlyArray<Unconfirmed> | undefined
   const fits = (node: Node | undefined): boolean => {
     if (node === undefined || alone.mayReject(node)) return false
-    held ??= heldAgainst(pod, cluster, search)
+    held ??= heldAgainst(view, search)
     return held.length === 0 || !new Feasibility({ ...view, unconfirmed: held }).mayReject(node)
   }
   if (fits(search.found)) return search.found
@@ -70,9 +73,10 @@ export const nodeFor = (view: View): Node | undefined => {
   return node
 }
 
-const heldAgainst = (pod: Pod, cluster: Cluster, { held }: Search): ReadonlyArray<Unconfirmed> => {
+const heldAgainst = (view: View, { held }: Search): ReadonlyArray<Unconfirmed> => {
+  const { pod } = view
   const priority = priorityOf(pod)
-  if (!held.has(priority)) held.set(priority, heldPlaces(cluster, priority))
+  if (!held.has(priority)) held.set(priority, heldPlaces(view))
   return held.get(priority)!.filter((other) => other.pod.metadata.uid !== pod.metadata.uid)
 }
 

@@ -137,6 +137,8 @@ export interface View {
   readonly storage: Storage
   /** For each PodDisruptionBudget, the states that the scheduler may have read. Undefined stands for its absence. */
   readonly budgets: () => ReadonlyArray<ReadonlyArray<PodDisruptionBudget | undefined>>
+  /** If present, no pod has ever had a lower priority, so a pod of this priority has never preempted. */
+  readonly lowestPriority?: number | undefined
   /** If present, the pod did not fit an earlier cluster from which only these nodes differ in its favour. */
   readonly changedNodes?: ReadonlySet<string> | undefined
 }

@@ -139,7 +139,17 @@ export class CommittedCluster implements Part {
     }
     const dependsOnOtherNodes = (): boolean => hasInterPodConstraints(pod) || cluster.avoiding.length > 0
     const changedNodes = changes === undefined || dependsOnOtherNodes() ? undefined : this.#freedBy(changes)
-    return { pod, cluster, storage, changedNodes, unconfirmed: [], nominatedTo: () => [], budgets: () => [] }
+    const lowestPriority = this.#lowestPriority
+    return {
+      pod,
+      cluster,
+      storage,
+      changedNodes,
+      lowestPriority,
+      unconfirmed: [],
+      nominatedTo: () => [],
+      budgets: () => []
+    }
   }
 
   /** The nodes that the commits may have opened to a pod without inter-pod constraints. Undefined for all. */

@@ -74,6 +74,12 @@ describe("a pod that fits", () => {
     expect(boundAfter(beside(-1), 60_000)).toContain("it fits a")
   })
 
+  it("is not due while a terminating preemptor may keep a nomination that it could not write", () => {
+    const beside = (priority) => oneNode().pod("q", { cpu: 4, priority }).preempt("q", { marks: false }).pod("p")
+    expect(boundAfter(beside(10), 60_000)).toBe("held")
+    expect(boundAfter(beside(0), 60_000)).toContain("it fits a")
+  })
+
   it("does not wait at quiescence", () => {
     expect(oneNode().pod("p").wait(20_000).checkAtRest("converges")).toContain("it fits a")
     expect(oneNode().pod("p", { cpu: 5 }).wait(20_000).checkAtRest("converges")).toBeUndefined()

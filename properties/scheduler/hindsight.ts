@@ -32,8 +32,7 @@ import { SchedulerRequests } from "#properties/scheduler/requests.ts"
 const break_ms = 500 // ASSUMED
 
 /** The scheduler no longer attempts such a pod, but keeps its nomination until it is removed (skipPodSchedule). */
-const isTerminatingNominee = (pod: Pod): boolean =>
-  nodeOf(pod) === "" && pod.metadata.deletionTimestamp !== undefined && Boolean(pod.status.nominatedNodeName)
+const isTerminatingUnbound = (pod: Pod): boolean => nodeOf(pod) === "" && pod.metadata.deletionTimestamp !== undefined
 
 export class Hindsight {
   readonly #history: History
@@ -99,7 +98,7 @@ export class Hindsight {
 
   /** The pods beside which `subject` may have had to fit because of their nomination (addGENominatedPods, v1.36). */
   nominatedBefore(subject: Pod): ReadonlyArray<Unconfirmed> {
-    const terminating = waitingPods(this.#history, this.#decision, isTerminatingNominee)
+    const terminating = waitingPods(this.#history, this.#decision, isTerminatingUnbound)
     const ahead = [...new Set([...this.#waiting, ...terminating])].filter(
       (pod) => priorityOf(pod) >= priorityOf(subject) && pod.metadata.uid !== subject.metadata.uid
     )
