@@ -19,7 +19,7 @@ import {
 } from "#model/scheduler/inter-pod-constraints.ts"
 import { type Cluster, hasAntiAffinity } from "#model/scheduler/view.ts"
 
-/** A change of a node, or of a pod that counts on one. Undefined stands for an object that is absent or does not count. */
+/** A change of a node, or of a pod that counts on one. Undefined stands for one that is absent or does not count. */
 export type ClusterChange =
   | { readonly kind: "Pod"; readonly before: Pod | undefined; readonly after: Pod | undefined }
   | { readonly kind: "Node"; readonly before: Node | undefined; readonly after: Node | undefined }

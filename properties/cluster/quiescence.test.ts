@@ -112,6 +112,8 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "etcd.members-caught-up": [
     [without((line) => line.event.type === "entry.applied" && line.actor === "etcd/2" && line.at_ms > end_ms - 60_000),
       /etcd\/2 has not applied committed entry/]],
+  "scheduler.converges": [
+    [without((line) => ofPod(line) && line.event.type === "object.updated"), /it fits worker-\d, but has no node/]],
   "scheduler.cache-converges": [
     [without(of("schedulerCache.", pod)), /pod .* has differed from the API/],
     [without(of("schedulerNode.", "worker-2")), /node worker-2 has differed from the API/]],

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { noWatch } from "#properties/history/clients.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const pod = (uid, spec) =>
@@ -8,8 +9,14 @@ const foreign = { schedulerName: "other" }
 const fault = { id: 1, type: "watch.hold", process: "external/scheduler", resource: "pods" }
 const status = { allocatable: { pods: "10" }, conditions: [{ type: "Ready", status: "True" }] }
 
-const replaced = (before, after) =>
+const running = () =>
   new Outcomes({ isExternal: true, replaced: "scheduler" })
+    .event(0, "machine/cp-0", { type: "process.started", process: "scheduler/external" })
+    .event(0, "scheduler/external", { type: "elector.acquired" }, "kube-scheduler")
+    .event(0, "world", { type: "operator.continued", cause: noWatch })
+
+const replaced = (before, after) =>
+  running()
     .put(0, "nodes", objectOf("Node", "one", { status }))
     .put(0, "pods", pod("old", before))
     .event(1_000, "world", { type: "fault.injected", fault })
@@ -37,7 +44,7 @@ it("an ignored pod is known only if it was listed in place of another scheduler'
 it("unused capacity is known only if the running scheduler may have missed both a pod's binding and its end", () => {
   const id = "scheduler.feasible-pod-scheduled"
   const boundAt = (at_ms) =>
-    new Outcomes({ isExternal: true, replaced: "scheduler" })
+    running()
       .put(0, "nodes", objectOf("Node", "one", { status }))
       .put(0, "pods", pod("old", {}))
       .put(at_ms, "pods", pod("old", { nodeName: "one" }))

@@ -171,7 +171,9 @@ const interPodFilters: ReadonlyArray<Property> = [
   }),
   binding({
     id: "pod-affinity-respected",
-    says: "the scheduler binds a pod only to a domain that has the pods of its required affinity, unless it is their first",
+    says:
+      "the scheduler binds a pod only to a domain that has the pods of its required affinity, " +
+      "unless it is their first",
     invariants: [66],
     conditions: ["respectsAffinity"],
     appliesTo: ({ pod }) => hasAffinity(pod),
@@ -179,7 +181,9 @@ const interPodFilters: ReadonlyArray<Property> = [
   }),
   binding({
     id: "topology-spread-respected",
-    says: "the scheduler binds a pod only to a domain in which it stays within the maxSkew of its DoNotSchedule constraints",
+    says:
+      "the scheduler binds a pod only to a domain in which it stays within the maxSkew of its " +
+      "DoNotSchedule constraints",
     invariants: [66],
     conditions: ["respectsSpread"],
     appliesTo: ({ pod }) => mustSpread(pod),
@@ -297,7 +301,9 @@ const failures: ReadonlyArray<Property> = [
   }),
   checked("victim.deleted", {
     id: "victim-needed",
-    says: "the scheduler deletes a pod only for one of higher priority that fits nowhere, and that needs this pod's place",
+    says:
+      "the scheduler deletes a pod only for one of higher priority that fits nowhere, and that " +
+      "needs this pod's place",
     invariants: [67],
     needs: ["faults", "poddisruptionbudgets"],
     conditions: ["mayPreempt", "isNeeded"],
@@ -305,7 +311,9 @@ const failures: ReadonlyArray<Property> = [
   }),
   checked("victim.deleted", {
     id: "cheapest-victims-chosen",
-    says: "the scheduler preempts on a node where it violates no PodDisruptionBudget if it can, and the lowest priorities",
+    says:
+      "the scheduler preempts on a node where it violates no PodDisruptionBudget if it can, and " +
+      "the lowest priorities",
     invariants: [67],
     needs: ["faults", "poddisruptionbudgets"],
     conditions: ["isCheapest"],

@@ -61,7 +61,8 @@ it("does not expect a pod to be scheduled on a node that other namespaces may ha
   const [node, pod] = [objectsOf("nodes").at(-1), objectsOf("pods")[0]]
   const recording = still({ nodes: ["v1", "Node", { ...node, metadata: metadata(node.metadata.name) }],
     pods: ["v1", "Pod", { ...pod, metadata: metadata("waits", { namespace: "shop", generation: 1 }) }] })
-  expect((await judge(asWhole(recording))).broken).toEqual(["scheduler.feasible-pod-scheduled"])
+  expect((await judge(asWhole(recording))).broken.toSorted())
+    .toEqual(["scheduler.binds-promptly", "scheduler.converges", "scheduler.feasible-pod-scheduled"])
   expect((await judge(recording)).broken).toEqual([])
 })
 
