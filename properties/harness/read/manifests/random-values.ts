@@ -17,16 +17,38 @@ const wordsOf = (text: string): ReadonlyArray<string> => text.split(/([A-Za-z0-9
 const keyIn = (parent: Readonly<Record<string, unknown>>, key: string): string =>
   key === "value" ? `value of ${String(parent["name"])}` : key
 
+const textsIn = (value: unknown, key = ""): ReadonlyArray<{ readonly key: string; readonly text: string }> => {
+  if (typeof value === "string") return [{ key, text: value }]
+  if (Array.isArray(value)) return value.flatMap((item) => textsIn(item, key))
+  return isMapping(value) ? Object.entries(value).flatMap(([name, child]) => textsIn(child, keyIn(value, name))) : []
+}
+
+const matches = (pattern: Pattern, words: ReadonlyArray<string>): boolean =>
+  pattern.length === words.length && pattern.every((word, index) => word === undefined || word === words[index])
+
+const mustKeepForm = (object: ManifestObject): boolean =>
+  isDefinition(object) || String(object["type"]).startsWith("kubernetes.io/docker")
+
 export class RandomValues {
   readonly #patterns = new Map<string, Array<Pattern>>()
   readonly #stable = new Set<string>()
   readonly #standIns = new Map<string, string>()
 
-  /** Compares two renderings of one chart. Definitions and Docker configurations must keep their form. */
+  /**
+   * Compares two renderings of one chart. A word is random if the second has it nowhere, because a loop over Sprig's
+   * `keys` gives objects and items another order each time.
+   */
   learn(first: ReadonlyArray<ManifestObject>, second: ReadonlyArray<ManifestObject>): void {
-    for (const [index, object] of first.entries()) {
-      const isKept = isDefinition(object) || String(object["type"]).startsWith("kubernetes.io/docker")
-      if (!isKept && object.kind === second[index]?.kind) this.#compare(object, second[index], "")
+    const others = textsIn(second)
+    const otherWords = new Set(others.flatMap(({ text }) => wordsOf(text)))
+    for (const { key, text } of textsIn(first.filter((object) => !mustKeepForm(object)))) {
+      const pattern = wordsOf(text).map((word) => (otherWords.has(word) ? word : undefined))
+      if (!pattern.includes(undefined)) {
+        this.#stable.add(text)
+        continue
+      }
+      const recurs = others.some((other) => other.key === key && matches(pattern, wordsOf(other.text)))
+      this.#patterns.set(key, [...(this.#patterns.get(key) ?? []), recurs ? pattern : []])
     }
   }
 
@@ -40,27 +62,11 @@ export class RandomValues {
     return Object.fromEntries(entries)
   }
 
-  #compare(first: unknown, second: unknown, key: string): void {
-    if (Array.isArray(first) && Array.isArray(second)) {
-      for (const [index, item] of first.entries()) this.#compare(item, second[index], key)
-    } else if (isMapping(first) && isMapping(second)) {
-      for (const [name, child] of Object.entries(first)) this.#compare(child, second[name], keyIn(first, name))
-    } else if (typeof first === "string" && typeof second === "string") {
-      if (first === second) return void this.#stable.add(first)
-      const words = wordsOf(first)
-      const others = wordsOf(second)
-      const pattern = words.map((word, index) => (word === others[index] ? word : undefined))
-      this.#patterns.set(key, [...(this.#patterns.get(key) ?? []), words.length === others.length ? pattern : []])
-    }
-  }
-
   #inText(text: string, key: string): string {
     const patterns = this.#patterns.get(key)
     if (patterns === undefined || this.#stable.has(text)) return text
     const words = wordsOf(text)
-    const pattern = patterns.find(
-      (one) => one.length === words.length && one.every((word, index) => (word ?? words[index]) === words[index])
-    )
+    const pattern = patterns.find((one) => matches(one, words))
     if (pattern !== undefined) return words.map((word, index) => pattern[index] ?? this.#standInFor(word)).join("")
     return patterns.some(({ length }) => length === 0) ? this.#standInFor(text) : text
   }
