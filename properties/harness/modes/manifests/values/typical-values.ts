@@ -73,10 +73,11 @@ const scalars: ReadonlyArray<Entry> = [
   [/^sessionAffinity$/, () => "ClientIP", "example"],
   [/(?:digest|sha)$/i, () => `sha256:${"a".repeat(64)}`, "example"],
   [/(?:url|endpoint)$/i, (word) => `https://${word}.example.com`, "example"],
+  [/tag$/i, () => "99.0.0", "example"],
   [/subPath$/i, (word) => word, "example"],
   [/(?:path|dir)$/i, (word) => `/${word}`, "example"],
   [
-    /(?:name|namespace|secret|claim|class|configMap|host|domain|key|password|user|account|token|tag|registry)$/i,
+    /(?:name|namespace|secret|claim|class|configMap|host|domain|key|password|user|account|token|registry)$/i,
     (word) => word,
     "example"
   ]

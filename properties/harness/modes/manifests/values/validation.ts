@@ -50,7 +50,9 @@ export const crashProblem = (chart: string, message: string): Problem => {
     ) ?? []
   const source = { file: join(chart, file ?? "Chart.yaml"), line: Number(line) }
   const key = message.includes("executing") ? `${file}:${line}` : `${file} ${essenceOf(message)}`
-  return { key, id: "values.renders", message, source, blame: "always" }
+  // A function got null for an argument, so a switch may need a further value that is left to the user.
+  const lacksValue = /invalid value; expected |wrong type for value; expected \S+ got interface \{\}/.test(message)
+  return { key, id: "values.renders", message, source, blame: lacksValue ? "never" : "always" }
 }
 
 const refusalProblem = (manifest: Manifest, status: Status): Problem | undefined => {

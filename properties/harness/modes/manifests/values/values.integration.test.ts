@@ -166,3 +166,9 @@ it("the chart is not to blame for a value whose type it does not give", async ()
   edit("web.yaml", "image: shop", `image: shop\n          ${fields}`)
   expect((await vary()).findings).toMatchObject([{ id: "values.accepted", isViolation: false }])
 })
+
+it("a switch that needs a further value is a warning", async () => {
+  enterFileTree(files)
+  edit("web.yaml", "[secure]", "[{{ b64enc .Values.metrics.certificate }}]")
+  expect((await vary()).findings).toMatchObject([{ id: "values.renders", isViolation: false }])
+})
