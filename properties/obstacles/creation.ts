@@ -11,7 +11,7 @@ import type { Stored } from "#properties/history/store.ts"
 import { createsInvalidPods } from "#properties/obstacles/invalid-pods.ts"
 import type { Obstacle } from "#properties/obstacles/obstacle.ts"
 
-interface Workload {
+export interface Workload {
   readonly kind?: string
   readonly metadata: { readonly namespace: string }
   readonly spec?: { readonly template?: Partial<Pick<Pod, "metadata" | "spec">> }
