@@ -40,7 +40,7 @@ import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { Coverage } from "#properties/harness/go/coverage.ts"
 import type { SourceHints } from "#properties/harness/go/source-hints.ts"
 import { withTimeLimit } from "#properties/harness/processes/signals.ts"
-import { groupSequences } from "#properties/harness/operator/sequences/groups.ts"
+import { groupSequences, withLoneFieldsEarly } from "#properties/harness/operator/sequences/groups.ts"
 import { objectFor, selectedBy } from "#properties/harness/operator/sequences/sought-objects.ts"
 import { hasCalled, resourcesIn } from "#properties/harness/operator/surroundings.ts"
 import { outsideKind } from "#properties/harness/operator/state.ts"
@@ -157,9 +157,11 @@ export class Exploration {
       this.#queue.push(...baseline.sought.flatMap((object) => soughtSequences(material, subject, object)))
     }
     // A sample that fails needs the one edit with which it works.
-    if (!this.failsOnSamples) this.#queue.push(...editables.flatMap((own) => groupSequences(material, own)))
+    const groups = this.failsOnSamples ? [] : editables.flatMap((own) => groupSequences(material, own))
     const { count, index } = session.shard
-    this.#queue = [...this.#queue, ...listed].filter((_, position) => position % count === index - 1)
+    this.#queue = [...this.#queue, ...groups, ...withLoneFieldsEarly(listed, groups)].filter(
+      (_, position) => position % count === index - 1
+    )
   }
 
   get pending(): number {

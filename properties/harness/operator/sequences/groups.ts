@@ -60,3 +60,20 @@ export const groupSequences = (material: Material, editables: ReadonlyArray<Edit
   const sorted = groups.map((group) => group.toSorted((a, b) => (a.field.path < b.field.path ? -1 : 1)))
   return sorted.flatMap((group, index) => groupSequence(material, group, (index - firstGroups) / 2))
 }
+
+/** A field that fits into no group gets its first sequence right after the groups. */
+export const withLoneFieldsEarly = (
+  listed: ReadonlyArray<Sequence>,
+  groups: ReadonlyArray<Sequence>
+): ReadonlyArray<Sequence> => {
+  const fieldsOf = ({ edit, sample }: Sequence): ReadonlyArray<string> =>
+    edit!.paths.map((path) => `${sample.kind} ${path}`)
+  const early = new Set(groups.flatMap(fieldsOf))
+  const rank = Math.max(0, ...groups.map((group) => group.rank)) + 1
+  return listed.map((sequence) => {
+    const field = fieldsOf(sequence)[0]!
+    if (groups.length === 0 || early.has(field)) return sequence
+    early.add(field)
+    return { ...sequence, rank: Math.min(sequence.rank, rank) }
+  })
+}

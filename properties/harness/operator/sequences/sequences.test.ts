@@ -4,7 +4,7 @@ import { withRequiredFields } from "#properties/harness/operator/samples.ts"
 import { combinedSequences, editablesOf, fieldSequences } from "#properties/harness/operator/sequences/edits.ts"
 import { referencedBy, withChangedData } from "#properties/harness/operator/sequences/references.ts"
 import { neighbourSequences, takenNameSequences } from "#properties/harness/operator/sequences/situations.ts"
-import { groupSequences } from "#properties/harness/operator/sequences/groups.ts"
+import { groupSequences, withLoneFieldsEarly } from "#properties/harness/operator/sequences/groups.ts"
 import { objectFor, selectedBy } from "#properties/harness/operator/sequences/sought-objects.ts"
 import { soughtIn } from "#properties/harness/operator/sought.ts"
 
@@ -127,6 +127,14 @@ it("edits every field in a few groups, none with a field and its parent", () => 
   expect(paths.filter((own) => own.includes("spec.backup") && own.includes("spec.backup.bucket"))).toEqual([])
   expect(groups[0].halves().flatMap(({ edit }) => edit.paths)).toEqual(paths[0])
   expect(versionsIn(groups).flatMap((version) => validateValue(spec, version.spec))).toEqual([])
+})
+
+it("plays a field that is in no group right after the groups", () => {
+  const [group] = groupSequences(material, editables)
+  const listed = editables.flatMap((editable) => fieldSequences(material, editable, 50))
+  const early = withLoneFieldsEarly(listed, [group]).filter(({ rank }) => rank < 50)
+  const paths = [group, ...early].flatMap(({ edit }) => edit.paths)
+  expect(paths.toSorted()).toEqual([...new Set(listed.map(({ edit }) => edit.paths[0]))].toSorted())
 })
 
 it("tries the annotations and the constants of the source", () => {
