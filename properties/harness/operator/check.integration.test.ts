@@ -102,6 +102,17 @@ it("is inconclusive if the controller writes nothing, and refuses a command that
     .toMatchObject({ status: 64, stderr: expect.stringContaining("cannot run") })
 })
 
+it("waits longer if two trials disagree on every child, and is inconclusive if they still do", async () => {
+  const flag = JSON.stringify(join(out, "odd"))
+  const body = `const fs = require("fs")
+    if (fs.existsSync(${flag})) return fs.rmSync(${flag})
+    fs.writeFileSync(${flag}, "")
+    await send("POST", "/api/v1/namespaces/default/secrets", { metadata: { name: "copy" } })`
+  const { quiet_ms, undecided } = await check("--jobs=1", "--faults=none", ...program("uneven", body))
+  expect(undecided).toContainEqual(expect.stringContaining("nothing that the controller creates could be compared"))
+  expect(quiet_ms).toBeCloseTo(900)
+})
+
 it("gives a set-up error with the log and a remedy for a process that does not start", async () => {
   const { status, stderr } = await check(...program("unstarted",
     'console.error("unable to find leader election namespace: not running in-cluster"); process.exit(1)'))

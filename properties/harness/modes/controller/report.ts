@@ -286,6 +286,7 @@ const jsonOf = (checked: Checked): object => {
     notCompared,
     clock: clockOf(program),
     whyRealTime: program.whyReal,
+    quiet_ms: baseline.workload.virtual === undefined ? baseline.workload.quiet_ms : undefined,
     horizon_ms: baseline.workload.virtual?.horizon_ms,
     selfCheck: flags.selfCheck ? campaign.selfCheck : undefined
   }
