@@ -25,6 +25,8 @@ interface Informer {
   /** The reflector's entity: the resource, with its selectors after a "?". */
   readonly entity: string
   readonly reports: Array<Report>
+  /** For each report: the highest revision up to it. A list from a stale server lowers the revision. */
+  readonly highest: Array<number>
   readonly withoutWatch: Array<Period>
   /** From a commit until the informer reported it, where that took longer than a report may. */
   readonly stale: Array<Period>
@@ -77,7 +79,7 @@ export class Informers {
     const own = values.newest
     let informer = own.get(entity)
     if (informer?.entity === entity) return informer
-    own.set(entity, informer = { entity, reports: [], withoutWatch: [], stale: [] })
+    own.set(entity, informer = { entity, reports: [], highest: [], withoutWatch: [], stale: [] })
     const [resource] = entity.split("?") as [string]
     if (!own.has(resource)) own.set(resource, informer)
     return informer
@@ -87,6 +89,7 @@ export class Informers {
     const from_ms = this.#overdueSince_ms(informer, informer.reports.at(-1), report.at_ms)
     if (from_ms !== undefined) informer.stale.push({ from_ms, to_ms: report.at_ms })
     informer.reports.push(report)
+    informer.highest.push(Math.max(report.revision, informer.highest.at(-1) ?? 0))
   }
 
   /** When the first change after that report was committed, if the informer should have reported it by `at_ms`. */
@@ -111,7 +114,14 @@ export class Informers {
 
   /** The report with which the process first showed that it had observed this revision, if it has. */
   observed(actor: string, resource: string, revision: number): Report | undefined {
-    const first = this.#get(actor, resource)?.reports.find((report) => report.revision >= revision)
+    const { highest = [], reports = [] } = this.#get(actor, resource) ?? {}
+    let [low, high] = [0, highest.length]
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (highest[middle]! < revision) low = middle + 1
+      else high = middle
+    }
+    const first = reports[low]
     return first !== undefined && first.seq <= this.#moment.seq ? first : undefined
   }
 

@@ -34,6 +34,8 @@ export const asUnobserved = ({ write }: OwnWrite, isOfEarlierSync: boolean, age_
     ? { type: write.type, pod: write.pod, isOfEarlierSync, age_ms }
     : []
 
+const isCounted = ({ write }: OwnWrite): boolean => write.type === "pod.created" || write.type === "pod.deleted"
+
 /** The latest writes for each workload. */
 export class OwnWrites {
   readonly #history: History
@@ -66,11 +68,15 @@ export class OwnWrites {
    * because they replace the expectations.
    */
   awaitedUntil_ms(owner: string): number {
-    const podWrites = this.of(owner).filter(({ write }) => write.type === "pod.created" || write.type === "pod.deleted")
-    const sync = podWrites.at(-1)?.request?.sync
-    const latest = sync === undefined ? podWrites : podWrites.filter(({ request }) => request?.sync === sync)
-    const missed = latest.findLast((own) => this.#mayBeMissed(owner, own))
-    return missed === undefined ? -Infinity : missed.at_ms + slow(expectationsTimeout_ms)
+    const writes = this.of(owner)
+    const sync = writes.findLast(isCounted)?.request?.sync
+    for (let index = writes.length - 1; index >= 0; index--) {
+      const own = writes[index]!
+      if (!isCounted(own)) continue
+      if (own.request?.sync !== sync) break
+      if (this.#mayBeMissed(owner, own)) return own.at_ms + slow(expectationsTimeout_ms)
+    }
+    return -Infinity
   }
 
   #mayBeMissed(owner: string, { at_ms, request, revision, write }: OwnWrite): boolean {

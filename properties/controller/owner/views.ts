@@ -83,8 +83,8 @@ export class ExactSync {
     this.#isBehind = lacking.some(({ write }) => ["pod.created", "pod.adopted", "status.written"].includes(write.type))
     this.#mayAwait =
       this.#unobserved.length > 0 ||
-      ownWrites.awaitedUntil_ms(uid) > sync.at_ms - requestTimeout_ms ||
-      isNamespaceTerminating(history, namespace)
+      isNamespaceTerminating(history, namespace) ||
+      ownWrites.awaitedUntil_ms(uid) > sync.at_ms - requestTimeout_ms
   }
 
   viewFor(request: Request): Timeless {
