@@ -155,11 +155,12 @@ describe("check --bug", () => {
 })
 
 describe("an input without lines", () => {
-  it("is recorded by replay --to, and only so", async () => {
+  it("is run by replay, and recorded by replay --to", async () => {
     const whole = readFileSync(golden, "utf8")
     const file = join(directory, "no-lines.ndjson")
     writeFileSync(file, `${whole.split("\n")[0]!}\n{"plimsoll":"end","lines":0}\n`)
-    expect(await inProcess("replay", file)).toMatchObject({ status: 64, stderr: expect.stringContaining("--to FILE") })
+    expect(await inProcess("replay", file))
+      .toMatchObject({ status: 0, stdout: expect.stringContaining("violated informer.initial-list-fresh") })
     expect(await inProcess("replay", file, "--to", file)).toMatchObject({ status: 0 })
     expect(readFileSync(file, "utf8")).toBe(whole)
   })

@@ -134,16 +134,29 @@ const compareDigests = (trace: StoredTrace, flags: ReplayFlags): number => {
   return same ? 0 : exitCodes.crash
 }
 
+/** For a file that has only an input. The exit code is 0 if the verdict is the one that the file expects. */
+const runInput = (source: Source, expected: Violation | undefined, flags: ReplayFlags): number => {
+  const first = rerun(source, expected, flags).result
+  const { broken, counts, undecided, verdict } = expected === undefined || first.broken !== undefined ? first
+    : rerun(source, undefined, flags).result
+  const sameVerdict = broken?.id === expected?.id && verdict !== "unknown"
+  const outcome = `${outcomeText(broken, verdict)}: ran the input for ${plural(counts.lines, "event")}`
+  const details = broken === undefined ? undecided : [knownSecrets.mask(broken.message)]
+  const note = sameVerdict || expected === undefined ? [] : [`the file expects a violation of ${expected.id}`]
+  console.log(flags.json ? JSON.stringify({ lines: counts.lines, sameVerdict, verdict, id: broken?.id, undecided })
+    : [outcome, ...details, ...note].join("\n  "))
+  return sameVerdict ? 0 : exitCodes[broken?.kind ?? "unknown"]
+}
+
 /** Returns the exit code. */
 export const replay = (flags: ReplayFlags): number => {
   const { file, json, to } = flags
   if (to !== undefined) return writeTrace(flags, to)
   const trace = readStored(file)
-  if (!("header" in trace)) throw new BadInput({ message: `${file} is a saved input: give --to FILE for its trace` })
+  if (!("header" in trace)) return runInput(trace, trace.bug === undefined ? undefined : trace.broke, flags)
   if (trace.header.omittedEvents !== undefined) return compareDigests(trace, flags)
-  if (trace.text.length === 0 && trace.header.input !== undefined) {
-    throw new BadInput({ message: `${file} has an input but no events: add --to FILE to write them` })
-  }
+  const { header } = trace
+  if (trace.text.length === 0 && header.input !== undefined) return runInput(header, header.broke, flags)
   const { result, text } = rerun(trace.header, trace.header.broke, flags)
   const outcome = withoutSecrets(compare(trace, () => text.split("\n").slice(1, -2)))
   const isSameSimulator = trace.header.simulator === simulatorVersion

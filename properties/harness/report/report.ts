@@ -77,6 +77,8 @@ export interface Warning {
 
 /** A defect of Kubernetes that occurred. It does not change the verdict. */
 export interface MetDefect {
+  /** Absent for a defect that a step has worked around. */
+  readonly name?: string
   readonly source: string
   readonly says: string
   readonly count: number

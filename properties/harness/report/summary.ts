@@ -54,13 +54,21 @@ const checkedLines = ({ claims, findings, statistics }: Report, isVerbose: boole
   return [heading, ...named.filter(({ premises = 0 }) => premises > 0).map(casesText)]
 }
 
+/** The components with the most claims: "of storage, kubelet, job and 4 other components". */
+const componentsOf = (claims: ReadonlyArray<Claim>): string => {
+  const groups = [...groupBy(claims, ({ id }) => id.split(".")[0]!)].toSorted((a, b) => b[1].length - a[1].length)
+  const names = groups.slice(0, named_max).map(([name]) => name)
+  const others = groups.length - names.length
+  return `of ${names.join(", ")}${others > 0 ? ` and ${plural(others, "other component")}` : ""}`
+}
+
 /** Groups claims that were not exercised by their reason, the most common first. */
 const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyArray<string> => {
   const groups = [...groupBy(claims, reasonOf)].toSorted((a, b) => b[1].length - a[1].length)
   const lines = groups.map(([reason, group]) => {
     if (group.length <= named_max) return `${group.map(({ id }) => id).join(", ")}: ${reason}`
-    const members = isVerbose ? group.map(({ id, says }) => `  ${id}: ${says}`) : []
-    return [`${amountOf(group)}: ${reason}`, ...members].join("\n")
+    if (!isVerbose) return `${amountOf(group)} (${componentsOf(group)}): ${reason}`
+    return [`${amountOf(group)}: ${reason}`, ...group.map(({ id, says }) => `  ${id}: ${says}`)].join("\n")
   })
   return limited(lines, rows_max, isVerbose)
 }
@@ -75,6 +83,7 @@ export const summaryRows = (
   const { claims, facts, findings, knownDefects = [], notChecked = [], warnings = [] } = report
   const explained = new Set(conclusion.reasons.map(({ claim }) => claim))
   const idle = claims.filter((claim) => !explained.has(claim.id) && statusOf(claim, findings) === "not exercised")
+  const situations = idle.filter(({ kind }) => kind === "sometimes")
   const warningLines = warnings.map(({ message, source }) => (source ? `${sourceText(source)}: ${message}` : message))
   const waived = findings.filter(({ waiver }) => waiver !== undefined)
   const reasons = reasonsOf(conclusion).filter((reason) => reason !== conclusion.sentence)
@@ -88,16 +97,13 @@ export const summaryRows = (
       ),
       ...notChecked
     ]),
-    ...listed(
-      "Not reached",
-      idleLines(
-        idle.filter(({ kind }) => kind === "sometimes"),
-        isVerbose
-      )
-    ),
+    ...listed("Not reached", isVerbose ? idleLines(situations, isVerbose) : []),
     ...listed(
       "Known defect",
-      knownDefects.map((met) => `${met.source}, ${plural(met.count, "time")}: ${met.says}`)
+      knownDefects.map(
+        (met) =>
+          `${met.name ?? met.source}, ${plural(met.count, "time")}: ${met.says}${isVerbose && met.name ? ` (${met.source})` : ""}`
+      )
     ),
     ...listed("Allowed", limited(waived.map(waivedLine), rows_max, isVerbose)),
     ...listed("Warning", limited(warningLines, rows_max, isVerbose)),

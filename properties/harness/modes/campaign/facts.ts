@@ -58,14 +58,13 @@ const uncoveredLine = (transition: string): string => {
 export const coverageFacts = (coverage: Coverage, isVerbose: boolean): ReadonlyArray<Fact> => {
   const { reachable, reached, transitions } = coverage
   const uncovered = coverage.untaken()
-  const amount = plural(uncovered.length, "transition")
-  const lines = isVerbose ? [`${amount}:`, ...uncovered.map(uncoveredLine)] : [`${amount} (see --verbose)`]
+  const lines = [`${plural(uncovered.length, "chart transition")} that no run took:`, ...uncovered.map(uncoveredLine)]
   return [
     [
       "Coverage",
       `${transitions.reached} of ${transitions.reachable} chart transitions; ` +
         `${reached} of ${reachable} state/event pairs`
     ],
-    ...listed("Not covered", uncovered.length === 0 ? [] : lines)
+    ...listed("Not covered", uncovered.length === 0 || !isVerbose ? [] : lines)
   ]
 }

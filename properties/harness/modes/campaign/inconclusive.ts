@@ -27,6 +27,6 @@ export const saveInconclusive = ({ bug, selected, summary }: Campaign, out: Outp
     const file = out.pathsFor(`inconclusive-${name.replaceAll(" ", "-")}`).trace
     const trace = writtenIfPossible(file, () => writeText(file, text))
     if (trace === undefined) return { name, reasons }
-    const replay = commandText(["replay", trace], { properties: selected?.properties, to: trace })
+    const replay = commandText(["replay", trace], { properties: selected?.properties })
     return { name, reasons, trace, replay }
   })
