@@ -32,11 +32,14 @@ export interface Work<Write extends AnyWrite = AnyWrite> {
   readonly detail: string
 }
 
-export interface Specification<View, Write extends AnyWrite> {
-  /** Its context is the view. */
-  readonly chart: AnyStateMachine
+export interface Duties<View, Write extends AnyWrite> {
   /** The work that the component owes in this view. It does not read the view's clock. */
   readonly due: (view: View) => Iterable<Work<Write>>
+}
+
+export interface Specification<View, Write extends AnyWrite> extends Duties<View, Write> {
+  /** Its context is the view. */
+  readonly chart: AnyStateMachine
 }
 
 /** A condition that a write does not meet. */
@@ -49,7 +52,7 @@ export interface Unmet {
 /** The name under which `unmetBy` reports a write that the chart's state does not allow at all. */
 export const stateCondition = "isAllowedInState"
 
-interface Transition {
+export interface Transition {
   readonly guard?: string
   readonly target?: string
 }
@@ -107,15 +110,29 @@ export const unmetBy = <View>(chart: AnyStateMachine, view: View, write: AnyWrit
   ]
 }
 
+/** The rules of each state, by the type of the event. The chart takes the first transition whose rule holds. */
+export const rulesOf = (
+  chart: AnyStateMachine
+): ReadonlyArray<{
+  readonly state: string
+  readonly description: string
+  readonly on: ReadonlyArray<Transition & { readonly type: string; readonly rule: Rule<unknown, unknown> }>
+}> =>
+  Object.entries(statesOf(chart)).map(([state, { description = "", on = {} }]) => ({
+    state,
+    description,
+    on: Object.keys(on).flatMap((type) =>
+      transitionsOf(chart, state, type).map((transition) => ({ ...transition, type, rule: ruleOf(chart, transition) }))
+    )
+  }))
+
 /** The names of the conditions for each type of write, in any state. */
 export const conditionsOf = (chart: AnyStateMachine): ReadonlyMap<string, ReadonlySet<string>> => {
   const byWrite = new Map<string, Set<string>>()
-  for (const [state, { on = {} }] of Object.entries(statesOf(chart))) {
-    for (const type of Object.keys(on).filter((name) => !name.startsWith("view."))) {
-      const names = transitionsOf(chart, state, type).flatMap((transition) => Object.keys(ruleOf(chart, transition)))
-      byWrite.set(type, new Set([stateCondition, ...(byWrite.get(type) ?? []), ...names]))
-      byWrite.get(type)!.delete("applies")
-    }
+  for (const { rule, type } of rulesOf(chart).flatMap(({ on }) => on)) {
+    if (type.startsWith("view.")) continue
+    const names = Object.keys(rule).filter((name) => name !== "applies")
+    byWrite.set(type, new Set([stateCondition, ...(byWrite.get(type) ?? []), ...names]))
   }
   return byWrite
 }

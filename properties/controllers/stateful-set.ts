@@ -20,6 +20,7 @@ import { historyLimited, revisionMatchesTemplate } from "#properties/controller/
 import { unlessStale } from "#properties/controller/staleness.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
 import { claimProperties } from "#properties/controllers/stateful-set/claims.ts"
+import { deadlines } from "#properties/controllers/stateful-set/deadlines.ts"
 import { respectsMinReady } from "#properties/controllers/stateful-set/min-ready.ts"
 import { outcomes } from "#properties/controllers/stateful-set/outcomes.ts"
 import { decisions } from "#properties/controllers/stateful-set/decisions.ts"
@@ -177,7 +178,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   mountsOwnClaims, statusMatchesRecentPods, generationNeverDecreases("stateful-set", "statefulsets"),
   generationObserved("stateful-set", "statefulsets", "statefulset"), converges, ...updateProperties,
   historyLimited("stateful-set", "statefulsets"), revisionMatchesTemplate("stateful-set", "statefulsets"), ...outcomes,
-  ...claimProperties, ...decisions
+  ...claimProperties, ...decisions, ...deadlines
 ])
 
 export const situations: ReadonlyArray<Property> = [

@@ -43,6 +43,8 @@ export interface Named extends Traits {
   /** For a check that follows from a specification: the conditions, by the type of the write, or the work. */
   readonly conditions?: Readonly<Record<string, ReadonlyArray<string> | "all" | undefined>>
   readonly work?: ReadonlyArray<string>
+  /** For the check "prompt": its deadline on the running clock. */
+  readonly deadline_ms?: number
 }
 
 /** A reason for which a case is not checked, although the premise is true. Reports count the cases by this name. */

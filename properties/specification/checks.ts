@@ -26,7 +26,7 @@ import { nameOf } from "#properties/property/declaration.ts"
 import type { Need } from "#properties/required-events.ts"
 import type { AnyComponent, Component } from "#properties/specification/component.ts"
 import type { Deadlines, Item } from "#properties/specification/deadlines.ts"
-import { type Verdict, type Watch, watchOf } from "#properties/specification/watch.ts"
+import { deadlineOf_ms, type Verdict, type Watch, watchOf } from "#properties/specification/watch.ts"
 
 export interface Claim {
   readonly id: string
@@ -65,7 +65,7 @@ export const allowed = <View, Write extends AnyWrite>(
 ): Always => {
   const component = erased(typed)
   const conditions = claim.conditions as Conditions<AnyWrite>
-  const known = conditionsOf(component.specification.chart)
+  const known = conditionsOf(component.specification.chart!)
   for (const [type, names = []] of Object.entries(conditions)) {
     const unknown = names === "all" ? undefined : names.find((name) => known.get(type)?.has(name) !== true)
     if (unknown !== undefined && unknown !== "hasSubject") throw new TypeError(`${type} has no condition ${unknown}`)
@@ -130,7 +130,7 @@ export const prompt = <View, Write extends AnyWrite>(
     ({ prompt: due }) => due,
     includes
   )
-  return { ...property, work: Object.keys(claim.work) }
+  return { ...property, work: Object.keys(claim.work), deadline_ms: deadlineOf_ms(component) }
 }
 
 /** A refusal excuses a component only if an obstacle may have caused it, and `item` began when the last one ended. */

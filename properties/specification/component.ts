@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
-import type { AnyWrite, Specification, Work } from "#model/specification.ts"
+import type { AnyWrite, Duties, Specification, Work } from "#model/specification.ts"
 import type { History } from "#properties/history.ts"
 import type { Component as Process } from "#properties/history/clients.ts"
 import type { Request } from "#properties/history/requests.ts"
@@ -56,7 +56,8 @@ export interface Component<View, Write extends AnyWrite> {
   readonly of: Resource
   /** The resources whose informers it needs. It writes no others. */
   readonly reads: ReadonlyArray<Resource>
-  readonly specification: Specification<View, Write>
+  /** Without a chart, only the checks "prompt" and "settled" apply. */
+  readonly specification: Duties<View, Write> & Partial<Specification<View, Write>>
   /** The time from a change until the component acts on it, if it has nothing else to do. */
   readonly reaction_ms: number
   /** The delay before it tries again after that many failed attempts in a row. */

@@ -13,10 +13,10 @@ type Described<View, Write extends AnyWrite> = Omit<Component<View, Write>, "bac
 
 export interface StatelessController<View, Write extends AnyWrite> extends Described<View, Write> {
   readonly viewOf: (caches: Stored, subject: never) => View
-  /** The key of the subject that an object of one of its resources concerns. */
-  readonly subjectKeyOf: (resource: string, key: string) => string
+  /** The key of the subject that an object of one of its resources concerns. Undefined if the key does not tell. */
+  readonly subjectKeyOf: (resource: string, key: string) => string | undefined
   /** Reads a commit as its write. Undefined for a commit that no decision of it causes. */
-  readonly writeAt: (line: Line) => Write | undefined
+  readonly writeAt: (history: History, line: Line) => Write | undefined
   /** For a commit that names no sync: true if no other controller makes such a write. */
   readonly isOwn: (write: Write) => boolean
   readonly waits?: (history: History) => NonNullable<Observer<View, Write>["waits"]>
@@ -32,7 +32,7 @@ const decisionAt = <View, Write extends AnyWrite>(
   const { now, requests, views } = history
   const sync = requests.at(line)?.sync
   if (sync === undefined ? requests.wouldNameSync(line) : !queues.includes(sync.queue)) return undefined
-  const write = writeAt(line)
+  const write = writeAt(history, line)
   if (write === undefined) return undefined
   const { object } = line.event as { readonly object: ApiObject }
   const allowsIn = (caches: Stored, allows: (view: View) => boolean): boolean => {
@@ -74,7 +74,10 @@ export const statelessComponent = <View, Write extends AnyWrite>(
       return [history.now[of].named(key)?.metadata.uid ?? []].flat()
     },
     viewOf: (store, subject) => viewOf(store, subject as never),
-    keysOf: ({ event }) => [subjectKeyOf(event.resource, event.key)],
+    keysOf: ({ event }) => {
+      const key = subjectKeyOf(event.resource, event.key)
+      return key === undefined ? history.now[of].by("namespace", event.key.split("/")[0]!).map(keyOf) : [key]
+    },
     ...(waits && { waits: waits(history) })
   })
   return {

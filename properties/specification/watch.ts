@@ -32,6 +32,10 @@ const noView: ReadonlyArray<Unmet> = [
 const margin_ms = viewLag_ms + 2_000
 const shareSample_ms = 5_000
 
+/** The time on the running clock within which the component must attempt work that is due. */
+export const deadlineOf_ms = ({ reaction_ms }: Pick<AnyComponent, "reaction_ms">): number =>
+  slow(reaction_ms) + margin_ms
+
 export class Watch implements Part {
   readonly hears = [
     "run.started",
@@ -150,9 +154,11 @@ export class Watch implements Part {
   }
 
   #unmetBy({ someView, write }: Decision<never, AnyWrite>): ReadonlyArray<Unmet> | Exemption {
+    const { chart } = this.#component.specification
+    if (chart === undefined) return []
     let closest: ReadonlyArray<Unmet> | undefined
     const isAllowed = someView((view) => {
-      const unmet = unmetBy(this.#component.specification.chart, view, write)
+      const unmet = unmetBy(chart, view, write)
       if (closest === undefined || unmet.length < closest.length) closest = unmet
       return unmet.length === 0
     })
@@ -188,10 +194,10 @@ export class Watch implements Part {
    */
   obligationOf(subject: ApiObject, item: Item, excuses: (failure: Failure) => boolean, more_ms = 0): Obligation {
     const { able, requests } = this.#history
-    const { process, reaction_ms, reads } = this.#component
+    const { process, reads } = this.#component
     const { since, verified, work } = item
     const since_ms = Math.max(since.line.at_ms, this.written_ms(subject, work.write), this.timer_ms(work))
-    const within_ms = slow(reaction_ms) + margin_ms + more_ms
+    const within_ms = deadlineOf_ms(this.#component) + more_ms
     const failures = this.attempts.failuresOf(keyOf(subject))
     const exempt: Array<Postponement> = []
     if (work.obstacle !== undefined) exempt.push({ exemption: work.obstacle, until_ms: Infinity })

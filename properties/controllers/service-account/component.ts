@@ -37,7 +37,7 @@ export const serviceAccountController: Component<View, Write> = statelessCompone
     hasDefaultAccount: serviceaccounts.named(`${namespace.metadata.name}/${defaultAccount}`) !== undefined
   }),
   subjectKeyOf: (_, key) => key.split("/")[0]!,
-  writeAt: (line) => {
+  writeAt: (_, line) => {
     const change = committed(line, "serviceaccounts")
     if (change === undefined || change.type === "object.seen") return undefined
     return change.type === "object.created"

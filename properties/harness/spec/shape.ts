@@ -27,7 +27,30 @@ export interface HeaderSpec {
   readonly source: string
 }
 
+/** A decision chart. */
+export interface DecisionSpec {
+  /** The first whose `when` all hold applies. It allows a write if one of its rules for that write does. */
+  readonly states: ReadonlyArray<{
+    readonly name: string
+    readonly description: string
+    readonly when: ReadonlyArray<string>
+    readonly allows: ReadonlyArray<{ readonly write: string; readonly rule?: string }>
+  }>
+  readonly rules: ReadonlyArray<{
+    readonly name: string
+    readonly write: string
+    readonly conditions: ReadonlyArray<{
+      readonly name: string
+      readonly requires: string
+      /** The ids of the properties that check it. */
+      readonly properties: ReadonlyArray<string>
+    }>
+  }>
+  readonly terms: Readonly<Record<string, string>>
+}
+
 export interface ComponentSpec {
+  readonly decisions?: DecisionSpec
   /** "leader-election". It is the first part of the names of its charts and of the ids of its properties. */
   readonly name: string
   /** "Client libraries". */
@@ -156,6 +179,8 @@ export interface LimitSpec {
 }
 
 export interface PropertySpec {
+  /** The deadline of a property with a running clock. */
+  readonly deadline_ms?: number
   readonly id: string
   readonly component: string
   readonly says: string

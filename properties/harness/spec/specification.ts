@@ -5,6 +5,7 @@ import { properties as allProperties } from "#properties/all.ts"
 import { version } from "#properties/harness/package-files.ts"
 import { chartSpec } from "#properties/harness/spec/charts.ts"
 import { componentOfFile, listedComponents } from "#properties/harness/spec/components.ts"
+import { decisionSpec } from "#properties/harness/spec/decisions.ts"
 import { eventSpecs } from "#properties/harness/spec/events.ts"
 import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
 import { headerOf, limitId, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
@@ -32,7 +33,8 @@ const propertySpec = (property: Property): PropertySpec => ({
   exemptions: [...property.exemptions ?? [], ...defectsOf(property.id)].map(({ atMost_ms, name }) =>
     ({ name, ...atMost_ms !== undefined && { atMost_ms } })),
   aliases: property.aliases ?? [], isSimulatorOnly: property.isOurs === true,
-  isJudgeOnly: recordedOnly.includes(property)
+  isJudgeOnly: recordedOnly.includes(property),
+  ...property.deadline_ms !== undefined && { deadline_ms: Math.ceil(property.deadline_ms) }
 })
 
 const invariantSpecs = (properties: ReadonlyArray<PropertySpec>): ReadonlyArray<InvariantSpec> =>
@@ -55,8 +57,10 @@ export const specification = (): Specification => {
   const components = listed.map((component) => {
     const isOwn = (one: { readonly component: string }): boolean => one.component === component.name
     const ownCharts = charts.filter(isOwn).map(({ name }) => name)
+    const own = allProperties.filter(({ id }) => id.startsWith(`${component.name}.`))
+    const decisions = decisionSpec(component.name, own)
     return {
-      ...component, header: headerOf(notes.headers[component.file]!), charts: ownCharts,
+      ...component, ...decisions && { decisions }, header: headerOf(notes.headers[component.file]!), charts: ownCharts,
       events: events.filter((event) => isOwn(event) || event.charts.some((chart) => ownCharts.includes(chart)))
         .map(({ type }) => type),
       limits: limits.filter((_, i) => limitUsers[i]!.includes(component.name)).map(({ id }) => id),

@@ -21,5 +21,5 @@ it("an inconclusive run is saved by check and by merge, and the reported command
   const { inconclusive } = JSON.parse(merged.stdout)
   expect(inconclusive).toMatchObject([{ name: "run 1", reasons: ["test.gives-up: it gave up"] }])
   const replayed = await inProcess(...inconclusive[0].replay.split(" ").slice(2))
-  expect(replayed.stdout).toMatch(/^inconclusive: wrote .*\n +test.gives-up: it gave up/)
+  expect(replayed.stdout).toMatch(/^inconclusive: ran .*\n +test.gives-up: it gave up/)
 })

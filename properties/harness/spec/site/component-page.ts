@@ -2,6 +2,7 @@
 import type { ComponentSpec, EventSpec, LimitSpec, PropertySpec } from "#properties/harness/spec/shape.ts"
 import { chartSection, headerFacts } from "#properties/harness/spec/site/chart-section.ts"
 import { limitsOf } from "#properties/harness/spec/site/conditions.ts"
+import { decisionSection } from "#properties/harness/spec/site/decision-section.ts"
 import { framed, permalink, type Section } from "#properties/harness/spec/site/frame.ts"
 import { invariantTable } from "#properties/harness/spec/site/invariants-page.ts"
 import { anchors, dataFiles, type Links, pageOf, shortName } from "#properties/harness/spec/site/links.ts"
@@ -91,6 +92,7 @@ const propertyRow = (links: Links, property: PropertySpec): Markup => {
   return html`<tr id="${id}"><th scope="row">${permalink(id, html`<code>${property.id}</code>`)}</th><td>
     <p>${sentence(says)} ${isSimulatorOnly && html`<span class="badge">simulator only</span>`}${
       isJudgeOnly && html`<span class="badge">judge only</span>`}</p>
+    ${property.deadline_ms !== undefined && html`<p>Deadline: ${property.deadline_ms} ms on a running clock.</p>`}
     ${exemptions.length > 0 && html`<p>Exemptions: ${joined(exemptions.map(({ atMost_ms, name }) =>
       [prose(name), atMost_ms !== undefined && ` (at most ${atMost_ms} ms)`]), "; ")}.</p>`}
     ${related("Checks", invariants.map((number) => links.invariant(number)))}
@@ -109,7 +111,7 @@ const propertyTable = (links: Links, properties: ReadonlyArray<PropertySpec>): M
 
 export const componentPage = (links: Links, component: ComponentSpec): string => {
   const { catalogue } = links
-  const { charts, deviations, events, file, header, invariants, limits, name, properties } = component
+  const { charts, decisions, deviations, events, file, header, invariants, limits, name, properties } = component
   const section = (title: string, { length }: ReadonlyArray<unknown>, body: Content): ReadonlyArray<Section> =>
     length === 0 ? [] : [{ id: title.toLowerCase(), title: `${title} (${length})`, body }]
   const opening = html`<p class="lead">${prose(header.summary)}</p>
@@ -117,6 +119,7 @@ export const componentPage = (links: Links, component: ComponentSpec): string =>
       ["Model", html`<code>${file}</code>`]])}`
   const parts = charts.map((chart) => ({ id: anchors.chart(chart), title: shortName(chart) }))
   return framed(links, name, opening, [
+    ...decisions === undefined ? [] : section("Decisions", decisions.rules, decisionSection(links, decisions)),
     ...section("Charts", charts, charts.map((chart) => chartSection(links, catalogue.charts.get(chart)!)))
       .map((one) => ({ ...one, parts })),
     ...section("Events", events, eventTable(links, component)),
