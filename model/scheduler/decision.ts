@@ -55,10 +55,10 @@ const chart = setup({
     scheduling: {
       description: "The cycle binds the pod to a feasible node. If there is none, it reports that, and may preempt.",
       on: {
-        "node.preferred": { guard: "prefersBestNode" },
-        "pod.bound": { guard: "passesFilters" },
-        "status.written": { guard: "reportsTruly" },
-        "victim.deleted": { guard: "preemptsCheaply" },
+        "node.preferred": { guard: "prefersBestNode", target: "scheduling" },
+        "pod.bound": { guard: "passesFilters", target: "scheduling" },
+        "status.written": { guard: "reportsTruly", target: "scheduling" },
+        "victim.deleted": { guard: "preemptsCheaply", target: "scheduling" },
         "view.dropped": { target: "idle" }
       }
     },

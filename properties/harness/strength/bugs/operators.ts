@@ -123,7 +123,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "instaclustr/cassandra-operator#400 (Sieve)",
   mechanism: "the order of the listed pods is taken for their ordinals, so a scale-down picks the wrong pod and blocks",
   violates: ["L-ESR"],
-  names: ["stateful-set.converges"],
+  names: ["stateful-set.pods-managed-promptly", "stateful-set.converges"],
   parts: { statefulSet: { condemned: (set, owned) =>
     owned.slice(set.spec.replicas).filter((pod) => !isDesired(set, ordinalOf(pod))) } }
 }, {
@@ -142,6 +142,6 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "even a Parallel StatefulSet replaces a pod only while all are Ready, so it never recovers from a wrong "
     + "template that has been corrected",
   violates: ["L-ESR"],
-  names: ["stateful-set.outdated-pod-replaced"],
+  names: ["stateful-set.pods-managed-promptly", "stateful-set.outdated-pod-replaced"],
   parts: { statefulSet: { mayRoll: (owned) => owned.every(isReady) } }
 }]
