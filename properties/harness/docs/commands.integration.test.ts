@@ -78,6 +78,9 @@ const runBlock = async ({ lang, text }, cwd: string) => {
     writeFileSync(join(cwd, first.slice("# ".length)), text)
   } else if (!lang) {
     expect(firstMissing([first, ...rest], violationOutput), violationOutput).toBeUndefined()
+  } else if (lang === "typescript") {
+    // pages.test.ts compares such an excerpt with the file that it names.
+    expect(existsSync(packageFile(first.slice("// ".length)))).toBe(true)
   } else if (lang === "console") {
     const { output, status } = await shell(first.replace(/^\$ /, ""), cwd)
     expect([0, 1, 2, 3], `${first}\n${output}`).toContain(status)

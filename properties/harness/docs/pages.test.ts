@@ -48,6 +48,15 @@ describe("links", () => {
   })
 })
 
+it("the README's excerpts stand in the files that they name", () => {
+  const excerpts = tokens(read("README.md"), "code").filter(({ lang }) => lang === "typescript")
+  const flat = (text: string) => text.replace(/\s+/g, " ")
+  expect(excerpts).toHaveLength(2)
+  for (const [first, ...code] of excerpts.map(({ text }) => text.split("\n"))) {
+    expect(flat(read(first.slice("// ".length)))).toContain(flat(code.join("\n")))
+  }
+})
+
 describe("the manual", () => {
   it.each([
     ["fault", "simulator", Fault.members.map(({ fields }) => fields.type.schema.literal)],
