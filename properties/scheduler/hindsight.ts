@@ -109,9 +109,13 @@ export class Hindsight {
     })
   }
 
-  /** True if the pod's status may have differed from what the scheduler knew, because a write of it failed. */
+  /** True if the pod's status may have differed from what the scheduler knew, because a write of it was lost. */
   hasLostStatus(pod: Pod): boolean {
     const requests = this.#requests.of(keyOf(pod), "status")
+    // A write to a pod whose grace period is over removes the pod, and succeeds without being stored.
+    const last = this.#history.now.pods.versions(pod.metadata.uid).at(-1)
+    const removed = last !== undefined && last.object === undefined ? last.seq : -1
+    if (requests.some(({ end, seq }) => seq < removed && removed < (end?.seq ?? Infinity))) return true
     const first = requests.findLastIndex(({ at_ms }) => at_ms < this.#since_ms)
     // A successful write may be older than a failed one that was sent just before it.
     const from_ms = (requests[first]?.at_ms ?? this.#since_ms) - request_ms

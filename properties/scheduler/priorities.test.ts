@@ -57,6 +57,15 @@ describe("a victim", () => {
     expect(preemptor(guarded()).preempt("db").check("cheapest-victims-chosen")).toContain("on b violates no")
   })
 
+  it("may be dearer if a write that removed its pod may have nominated the cheaper node", () => {
+    const rivals = () => preemptor(full(5).pod("q", { cpu: 4, priority: 10, preemptionPolicy: "Never" }))
+    const patch = { verb: "patch", resource: "pods", subresource: "status", key: "default/q" }
+    const patched = rivals()
+    patched.request(patch, () => patched.remove("q"))
+    expect(patched.preempt("other").check("cheapest-victims-chosen")).toBe("held")
+    expect(rivals().remove("q").preempt("other").check("cheapest-victims-chosen")).toContain("on a needs only")
+  })
+
   it("is marked before its deletion", () => {
     expect(preemptor(full()).preempt("low").check("victim-marked-first")).toBe("held")
     expect(preemptor(full()).preempt("low", { marks: false }).check("victim-marked-first")).toContain("without a")

@@ -46,8 +46,9 @@ export const decisionSection = (links: Links, { rules, states, terms }: Decision
       </tr> `
   )
   return html`<p>
-      A sync or a scheduling cycle is in the first state that its view calls for. It may make a write if that state lists it, and every
-      condition of the rule holds. <code>context</code> is the view, and <code>event</code> is the write.
+      A sync or a scheduling cycle is in the first state that its view calls for. It may make a write if that state
+      lists it, and every condition of the rule holds. <code>context</code> is the view, and <code>event</code> is the
+      write.
     </p>
     ${table("decisions", ["State", "When", "Allows"], states.map(stateRow))}
     <h4>Rules</h4>
