@@ -223,9 +223,15 @@ export class Stage {
     return (this.world?.calls.failures.size ?? 0) > 0
   }
 
+  /** True if the controller's last error followed a default answer at once, so that it probably cannot read that. */
+  get #rejectsGuess(): boolean {
+    const at_ms = this.world?.lastGuess_ms
+    return at_ms !== undefined && this.log.hasErrorSince(at_ms) && !this.log.hasErrorSince(at_ms + reaction_ms)
+  }
+
   /** The terminating objects whose finalizers may wait for a server. */
   get waitingForServer(): State {
-    if (!this.isCutOff && !this.lacksServer) return []
+    if (!this.isCutOff && !this.lacksServer && !this.#rejectsGuess) return []
     return this.observer.tracker.state.filter(({ blockedBy }) => blockedBy.length > 0)
   }
 

@@ -91,6 +91,12 @@ it("compares the children although every server refuses, and lets a finalizer wa
   expect({ ids: idsOf(correct), releases: correct.releases }).toEqual({ ids: [], releases: 1 })
 })
 
+it("lets a finalizer wait if the controller cannot read the default answer", async () => {
+  const world = { ...defaultWorld, name: "answers-wrapped", hinders: false }
+  const trial = await trialOf("", [apply(queue), remove], { examined }, { world })
+  expect({ ids: idsOf(trial), releases: trial.releases }).toEqual({ ids: [], releases: 1 })
+})
+
 it.each([
   ["create-again", "call-lose-answer", "operator.nothing-created-twice"],
   ["no-timeout", "call-silence", "operator.end-state-matches"],

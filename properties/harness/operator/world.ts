@@ -63,6 +63,8 @@ const injectedError: Answer = { status: 503, body: { message: "a fault that Plim
 export class World implements Network {
   /** Those of the current step. */
   calls = new Calls()
+  /** When the last request of this step came, if it got a default success. */
+  lastGuess_ms: number | undefined
   readonly #options: WorldOptions
   readonly #simulation: Simulation
   readonly #addresses: Addresses
@@ -90,6 +92,7 @@ export class World implements Network {
 
   beginStep(): void {
     this.calls = new Calls()
+    this.lastGuess_ms = undefined
   }
 
   resolve(name: string): string | undefined {
@@ -175,6 +178,7 @@ export class World implements Network {
       request,
       partsOf(outgoing).map((part) => this.#plain(part))
     )
+    this.lastGuess_ms = undefined
     if (fault === "call-silence") return
     const last = this.#lastAnswer
     const isLongPoll =
@@ -193,7 +197,9 @@ export class World implements Network {
     if (response !== undefined) return onAnswer({ status: 200, ...response })
     if (target.connect !== undefined) return this.#forward(outgoing, target.connect(), onAnswer)
     this.calls.guessed.add(request)
-    onAnswer(this.#collectionsOf(target.destination).answer(outgoing))
+    const guess = this.#collectionsOf(target.destination).answer(outgoing)
+    if (guess.status < 300) this.lastGuess_ms = clock.now_ms()
+    onAnswer(guess)
   }
 
   #forward(
@@ -218,7 +224,10 @@ export class World implements Network {
         ...dialectOf(plan.name),
         newId: () => this.#newId(),
         onChange: ({ content, generated, path }, isDeleted) => {
-          const own = Object.fromEntries(Object.entries(content).filter(([field]) => !(field in generated)))
+          // A client may send back what a server has generated, or leave it out.
+          const isOwn = ([field, value]: [string, unknown]): boolean =>
+            !(field in generated) && !this.#generatedIds.has(String(value))
+          const own = Object.fromEntries(Object.entries(content).filter(isOwn))
           const resource = {
             host,
             uid: host + path,
