@@ -120,7 +120,7 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "replica-set.converges": [
     [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })),
       /status.readyReplicas 1, expected 2/],
-    [without(ofPod), /has 1 active pods, expected 2/]],
+    [without(ofPod), /status.replicas 2, expected 1/]],
   "node-lifecycle.node-view-converges": [
     [without(of("nodeHealth.", "worker-2")), /worker-2 is Ready=True, but .* has recorded no such node/],
     [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })),

@@ -102,8 +102,9 @@ export class Attempts {
     const code = event.type === "request.answered" ? event.code : 0
     if (code > 0 && code < 300) return
     const isDelayed = this.#history.able.wasDelayed(kindOfProcess(actor), at_ms, at_ms + 1)
-    const isRefusal = code >= 400 && code < 500 && !transientCodes.includes(code) && !isDelayed
     const request = this.#history.requests.at(line)
+    const isNameTaken = code === 409 && request?.event.verb === "create" && request.event.subresource === undefined
+    const isRefusal = (isNameTaken || (code >= 400 && code < 500 && !transientCodes.includes(code))) && !isDelayed
     const keys = request === undefined ? this.#allKeys() : this.#keysOf(request)
     for (const key of sync === undefined ? keys : [sync.key]) this.#fail(key, sync, isRefusal)
   }
@@ -114,11 +115,14 @@ export class Attempts {
     return subjects.map(({ metadata }) => [metadata["namespace"] ?? [], metadata["name"]].flat().join("/"))
   }
 
-  /** A sync that waits for its caches counts as failed. The informer's own revision must confirm that it had to. */
+  /**
+   * A sync that waits for its caches has failed. The write that it awaits may be one for an earlier object of that
+   * name, whose event triggers no sync. The informer's own revision must confirm that it had to wait.
+   */
   #notePostponement({ actor, entity }: Line, { resource, wrote }: { resource: string; wrote: number }): void {
     const queue = `${this.#component.queues[0]}:`
     if (!entity.startsWith(queue) || this.#history.informers.revision(actor, resource) >= wrote) return
-    this.notePossibleFailure(entity.slice(queue.length))
+    this.#fail(entity.slice(queue.length), undefined, false)
   }
 
   /** Lengthens the key's next back-off, and starts none. */

@@ -12,7 +12,14 @@ import { adoption, release as disowning } from "#model/controller/claims.ts"
 import { due } from "#model/controllers/job/due.ts"
 import { isFinished } from "#model/controllers/job/laws.ts"
 import { decidedOutcome } from "#model/controllers/job/outcome.ts"
-import { creation, release, scaleDown, termination, untracking } from "#model/controllers/job/pod-rules.ts"
+import {
+  creation,
+  release,
+  removingRelease,
+  scaleDown,
+  termination,
+  untracking
+} from "#model/controllers/job/pod-rules.ts"
 import { isExternallyManaged } from "#model/controllers/job/pods.ts"
 import { statusWrite } from "#model/controllers/job/status-rules.ts"
 import { claiming, terms, type View, type Write } from "#model/controllers/job/view.ts"
@@ -45,6 +52,7 @@ const chart = setup({
     deletesSurplusPod: guard(scaleDown),
     deletesActivePod: guard(termination),
     untracksRecordedPod: guard(release),
+    releasesTerminatingPod: guard(removingRelease),
     reportsPods: guard(statusWrite)
   },
   actions: {
@@ -82,7 +90,10 @@ const chart = setup({
         "pod.adopted": { guard: "adoptsOrphan", target: "finishing" },
         "pod.released": { guard: "releasesPod", target: "finishing" },
         "pod.deleted": { guard: "deletesActivePod", target: "finishing" },
-        "finalizer.removed": { guard: "untracksRecordedPod", target: "finishing" },
+        "finalizer.removed": [
+          { guard: "untracksRecordedPod", target: "finishing" },
+          { guard: "releasesTerminatingPod", target: "finishing" }
+        ],
         "status.written": { guard: "reportsPods", target: "finishing" },
         "view.dropped": { target: "idle" }
       }
@@ -104,7 +115,8 @@ const chart = setup({
         "pod.deleted": { guard: "deletesSurplusPod", target: "running" },
         "finalizer.removed": [
           { guard: "untracksSurplusPod", target: "running" },
-          { guard: "untracksRecordedPod", target: "running" }
+          { guard: "untracksRecordedPod", target: "running" },
+          { guard: "releasesTerminatingPod", target: "running" }
         ],
         "status.written": { guard: "reportsPods", target: "running" },
         "view.dropped": { target: "idle" }

@@ -187,3 +187,11 @@ export const release: Rule<View, OfPod> = {
     holds: ({ cached, sync }, { pod }) => isRecorded(sync.written ?? cached.owner, cachedPod(cached.pods, pod) ?? pod)
   }
 }
+
+/** The commit of a write that removes the pod has the pod's last state, and so does not show its release. */
+export const removingRelease: Rule<View, OfPod> = {
+  applies: {
+    requires: "the Job controls the pod and does not select it, and the pod is terminating",
+    holds: ({ cached }, { pod }) => cachedPod(cached.unselected, pod) !== undefined && hasDeletionTimestamp(pod)
+  }
+}
