@@ -1,10 +1,12 @@
 /** Saves the inputs of a campaign's inconclusive runs, as traces without events. */
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Campaign } from "#properties/harness/modes/campaign/results.ts"
 import { traceOf } from "#properties/harness/modes/checks.ts"
 import { runInputOf } from "#properties/harness/modes/stored.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
 import { writeText } from "#properties/harness/report/outcome.ts"
 import { type OutputDirectory, writtenIfPossible } from "#properties/harness/report/output-directory.ts"
+import type { Header } from "#traces/format.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
 
 export interface SavedRun {
@@ -15,17 +17,23 @@ export interface SavedRun {
   readonly replay?: string
 }
 
+/** Returns the file, or undefined if it could not be written. */
+export const saveInput = (
+  input: RunInput,
+  name: string,
+  about: Pick<Header, "bug" | "why">,
+  out: OutputDirectory
+): string | undefined => {
+  const file = out.pathsFor(`inconclusive-${name.replaceAll(" ", "-")}`).trace
+  return writtenIfPossible(file, () => writeText(file, traceOf(makeRecorder(), input, undefined, about)))
+}
+
 /** Throws BadInput if a stored input is invalid. */
 export const saveInconclusive = ({ bug, selected, summary }: Campaign, out: OutputDirectory): ReadonlyArray<SavedRun> =>
   summary.inconclusive.map(({ input, name, reasons }) => {
     if (input === undefined) return { name, reasons }
     const why = `${name} of plimsoll check --seed ${summary.seed} was inconclusive`
-    const text = traceOf(makeRecorder(), runInputOf(input, `the result of ${name}`), undefined, {
-      why,
-      ...(bug && { bug })
-    })
-    const file = out.pathsFor(`inconclusive-${name.replaceAll(" ", "-")}`).trace
-    const trace = writtenIfPossible(file, () => writeText(file, text))
+    const trace = saveInput(runInputOf(input, `the result of ${name}`), name, { why, ...(bug && { bug }) }, out)
     if (trace === undefined) return { name, reasons }
     const replay = commandText(["replay", trace], { properties: selected?.properties })
     return { name, reasons, trace, replay }

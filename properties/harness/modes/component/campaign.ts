@@ -3,6 +3,7 @@ import { basename } from "node:path"
 import { Effect } from "effect"
 import { plural } from "#properties/harness/counts.ts"
 import { areasOf } from "#properties/harness/generators/component-runs.ts"
+import { saveInput } from "#properties/harness/modes/campaign/inconclusive.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
 import type { GivenRun } from "#properties/harness/modes/component/given.ts"
 import type { Cast, Outcome, Play, Task } from "#properties/harness/modes/component/player.ts"
@@ -38,6 +39,7 @@ const stagger_ms = 5_000
 /** A run in real time is planned to end this long before the time limit. Any run is stopped this long after it. */
 const margin_ms = 1_000
 const progressInterval_ms = 250
+const savedInputs_max = 5
 
 const runsOf = ({ cast, flags, given }: Plan): number => {
   if (flags.runs !== undefined) return flags.runs
@@ -117,11 +119,21 @@ export class ComponentCampaign {
     const { about, ...task } = this.#taskOf(index)
     const outcome = await this.#play(task, signal).catch((error: unknown) => this.#noteStall(index, error))
     if (outcome === undefined) return
-    for (const { id } of this.#tally.add(index, about, this.#completed(outcome))) {
+    const completed = this.#completed(outcome)
+    this.#saveIfInconclusive(index, completed)
+    for (const { id } of this.#tally.add(index, about, completed)) {
       if (this.#plan.optional.has(id)) continue
       this.#context.say(`run ${index} violated ${id}`)
       if (this.#plan.flags.failFast) this.#failedFast.abort()
     }
+  }
+
+  #saveIfInconclusive(index: number, { input, isInterrupted, trace, undecided }: Outcome): void {
+    const { savedInputs } = this.#tally
+    if (undecided.length === 0 || isInterrupted || trace !== undefined || savedInputs.size >= savedInputs_max) return
+    const why = `run ${index} of plimsoll check --without ${this.#plan.cast.replaced} was inconclusive`
+    const file = saveInput(input, `run ${index}`, { why }, this.#context.out)
+    if (file !== undefined) savedInputs.set(index, file)
   }
 
   /** A stall in the first run means that the program needs real time. A later one must not discard the other runs. */

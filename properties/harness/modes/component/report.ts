@@ -10,7 +10,7 @@ import { violationJson } from "#properties/harness/modes/serve/report.ts"
 import { addedCases, claimsOf, requestedIn } from "#properties/harness/report/claims.ts"
 import { commandText } from "#properties/harness/report/command-text.ts"
 import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
-import { campaignCase, type Finding, optionalRow, type Report } from "#properties/harness/report/report.ts"
+import { campaignCase, type Finding, listed, optionalRow, type Report } from "#properties/harness/report/report.ts"
 import { secretWarnings } from "#properties/harness/report/secret-values.ts"
 import { duration } from "#properties/harness/report/terminal.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
@@ -69,7 +69,11 @@ const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArra
     ],
     ["Requests", `${count(sumOf(runs, (run) => run.requests))} of ${processes}`],
     ["Faults", `${count(clusterFaults)} in the cluster; ${count(processFaults)} aimed at ${processes}`],
-    ...optionalRow("Replay", trace && commandText(["replay", trace], { properties: flags.properties }))
+    ...optionalRow("Replay", trace && commandText(["replay", trace], { properties: flags.properties })),
+    ...listed(
+      "Saved inputs",
+      Array.from(checked.tally.savedInputs, ([index, file]) => `run ${index}: -f ${file}`)
+    )
   ]
 }
 

@@ -26,6 +26,8 @@ export class Tally {
   readonly cases = new Cases()
   /** By index: why a run could not go on. */
   readonly stalls = new Map<number, string>()
+  /** By index: the file with the input of an inconclusive run. */
+  readonly savedInputs = new Map<number, string>()
   readonly #runs: Array<RunRecord> = []
   readonly #charts = new Map<string, Claim>()
   readonly #failures = new Map<string, Failure>()
