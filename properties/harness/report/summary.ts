@@ -8,6 +8,7 @@ import {
   type Concluded,
   type Finding,
   listed,
+  type MetDefect,
   optionalRow,
   type Report,
   sourceText
@@ -73,6 +74,11 @@ const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyAr
   return limited(lines, rows_max, isVerbose)
 }
 
+const defectLine = ({ count: times, name, says, source }: MetDefect, isVerbose: boolean): string => {
+  const line = `${name ?? source}, ${plural(times, "time")}: ${says}`
+  return isVerbose && name !== undefined ? `${line} (${source})` : line
+}
+
 const waivedLine = ({ objects: [object], property, waiver }: Finding): string =>
   `${property}${object === undefined ? "" : ` on ${refText(object)}`}: ${waiver}`
 
@@ -100,10 +106,7 @@ export const summaryRows = (
     ...listed("Not reached", isVerbose ? idleLines(situations, isVerbose) : []),
     ...listed(
       "Known defect",
-      knownDefects.map(
-        (met) =>
-          `${met.name ?? met.source}, ${plural(met.count, "time")}: ${met.says}${isVerbose && met.name ? ` (${met.source})` : ""}`
-      )
+      knownDefects.map((met) => defectLine(met, isVerbose))
     ),
     ...listed("Allowed", limited(waived.map(waivedLine), rows_max, isVerbose)),
     ...listed("Warning", limited(warningLines, rows_max, isVerbose)),
