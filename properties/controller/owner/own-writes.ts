@@ -91,9 +91,9 @@ export class OwnWrites {
 export const soFarIn = (
   history: History,
   { sync, seq }: Request & { readonly sync: Sync<Request> },
-  subject: { readonly of: Resource; readonly owner: ApiObject; readonly pods: ReadonlyMap<string, Pod> }
+  subject: { readonly of: Resource; readonly owner: ApiObject; readonly podNamed: (key: string) => Pod | undefined }
 ): SyncSoFar<ApiObject> => {
-  const { of, owner, pods } = subject
+  const { of, owner, podNamed } = subject
   // A refusal by a terminating namespace is no failure, and its response differs from others only in a cause.
   const mayBeTerminating = isNamespaceTerminating(history, owner.metadata.namespace)
   const created = { surely: 0, possibly: 0 }
@@ -110,7 +110,7 @@ export const soFarIn = (
       if (isDone) written = history.now[of].written(owner.metadata.uid, response!.revision ?? 0)?.object ?? written
       continue
     }
-    const uid = pods.get(event.key)?.metadata.uid ?? ""
+    const uid = event.verb === "create" ? "" : (podNamed(event.key)?.metadata.uid ?? "")
     const isGone = code === 404 && event.verb !== "create"
     const isRefusedByNamespace = event.verb === "create" && code === 403 && mayBeTerminating
     if (event.verb === "create") {

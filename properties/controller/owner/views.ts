@@ -59,7 +59,7 @@ export class ExactSync {
   readonly #sources: Sources
   readonly #sync: Sync<Request>
   #cached: Cached<Workload>
-  readonly #byKey: Map<string, Pod>
+  #byKey: Map<string, Pod> | undefined
   readonly #unobserved: Array<UnobservedWrite>
   readonly #isBehind: boolean
   readonly #mayAwait: boolean
@@ -72,7 +72,6 @@ export class ExactSync {
     this.#sources = sources
     this.#sync = sync
     this.#cached = cached
-    this.#byKey = new Map(cached.pods.map((pod) => [keyOf(pod), pod]))
     const cacheOf = ({ write }: OwnWrite): number =>
       sync.caches[write.type === "status.written" ? workloads.of : "pods"]!
     const lacking = ownWrites
@@ -87,9 +86,12 @@ export class ExactSync {
       ownWrites.awaitedUntil_ms(uid) > sync.at_ms - requestTimeout_ms
   }
 
+  readonly #podNamed = (key: string): Pod | undefined =>
+    (this.#byKey ??= new Map(this.#cached.pods.map((pod) => [keyOf(pod), pod]))).get(key)
+
   viewFor(request: Request): Timeless {
     const { history, workloads } = this.#sources
-    const subject = { of: workloads.of, owner: this.#cached.owner, pods: this.#byKey }
+    const subject = { of: workloads.of, owner: this.#cached.owner, podNamed: this.#podNamed }
     this.hasClaimed ||= this.#cached.unselected.length + this.#cached.orphans.length > 0
     return {
       cached: this.#cached,
@@ -105,7 +107,7 @@ export class ExactSync {
     this.#unobserved.push(...[asUnobserved(own, false, 0)].flat())
     if (own.write.type !== "pod.adopted") return
     this.#cached = withAdopted(this.#cached, [own.write.pod])
-    this.#byKey.set(keyOf(own.write.pod), own.write.pod)
+    this.#byKey?.set(keyOf(own.write.pod), own.write.pod)
   }
 }
 
