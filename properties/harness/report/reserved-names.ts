@@ -3,7 +3,7 @@
  * reservations to the directory's list of files, and the earliest one of a command that is still running wins.
  */
 import { randomUUID } from "node:crypto"
-import { appendFileSync, mkdirSync } from "node:fs"
+import { appendFileSync, mkdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { Option, Schema } from "effect"
 import { errorCode } from "#properties/harness/read/files/bad-input.ts"
@@ -37,7 +37,12 @@ export class ReservedNames {
   }
 
   release(): void {
-    if (this.#hasReserved) this.#append(undefined)
+    if (!this.#hasReserved) return
+    // A command that has written nothing leaves nothing.
+    const isOwn = (line: string): boolean =>
+      line === "" || Option.getOrUndefined(decodeEntry(line))?.command === this.#command
+    if (listedLines(this.#directory).every(isOwn)) rmSync(join(this.#directory, listName), { force: true })
+    else this.#append(undefined)
   }
 
   #ownerOf(stem: string): string | undefined {
