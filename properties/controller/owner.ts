@@ -80,7 +80,7 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
     this.#clocks = history.part(Clocks)
     this.#memory = controller.memory(history)
     const ownerOf = (object: ApiObject): Workload => (controller.ownerOf?.(object as never) ?? object) as Workload
-    this.#sources = { history, workloads: controller, ownWrites: new OwnWrites(history), ownerOf }
+    this.#sources = { history, workloads: controller, ownWrites: new OwnWrites(history, controller.of), ownerOf }
   }
 
   readonly decisionAt = (line: Line): Decision<View, OwnerWrite<Owner>> | Exemption | undefined => {
@@ -126,7 +126,7 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
       const clock = state.hasClaimed ? later : { from_ms: sync.wall_ms, to_ms: sync.wall_ms }
       const isAllowed = this.#atSomeTime(view, clock, origin, own, allows)
       state.add(own)
-      if (isOwnQueue) this.#sources.ownWrites.add(object.metadata.uid, own)
+      if (isOwnQueue) this.#sources.ownWrites.add(object, own)
       return isAllowed
     }
     return { write: this.#typed(own.write), subject, isExact: true, someView }
@@ -149,7 +149,7 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
       return { write, subject: (own.write as { pod: Pod }).pod, isExact: false, someView: () => false }
     const someView = (allows: Allows<View>): boolean | Exemption => {
       const result = this.#somePossibleView(line, own, subject, allows)
-      this.#sources.ownWrites.add(subject.metadata.uid, own)
+      this.#sources.ownWrites.add(subject, own)
       if (result !== false || writerOf(line) !== undefined) return result
       // A recording does not show what came before it, nor which leader wrote.
       return (
@@ -253,12 +253,12 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
   }
 
   /** A controller takes a creation that a terminating namespace refuses for done, and waits for it. */
-  readonly waits = ({ metadata }: ApiObject, { name }: Work): ReadonlyArray<Postponement> => {
+  readonly waits = (owner: ApiObject, { name }: Work): ReadonlyArray<Postponement> => {
     if (unconditional.includes(name)) return []
-    if (isNamespaceTerminating(this.#history, metadata.namespace)) {
+    if (isNamespaceTerminating(this.#history, owner.metadata.namespace)) {
       return [{ exemption: namespaceTerminating, until_ms: Infinity }]
     }
-    return [{ exemption: unobservedWrite, until_ms: this.#sources.ownWrites.awaitedUntil_ms(metadata.uid) }]
+    return [{ exemption: unobservedWrite, until_ms: this.#sources.ownWrites.awaitedUntil_ms(owner) }]
   }
 }
 

@@ -39,17 +39,25 @@ const isCounted = ({ write }: OwnWrite): boolean => write.type === "pod.created"
 /** The latest writes for each workload. */
 export class OwnWrites {
   readonly #history: History
+  readonly #of: Resource
   readonly #byOwner = new Map<string, Array<OwnWrite>>()
+  /** By key: when the controller last created or deleted a pod, if that was for an owner that was already gone. */
+  readonly #forDeleted_ms = new Map<string, number>()
 
-  constructor(history: History) {
+  constructor(history: History, of: Resource) {
     this.#history = history
+    this.#of = of
   }
 
   of(owner: string): ReadonlyArray<OwnWrite> {
     return this.#byOwner.get(owner) ?? []
   }
 
-  add(owner: string, write: OwnWrite): void {
+  add(object: ApiObject, write: OwnWrite): void {
+    const owner = object.metadata.uid
+    if (isCounted(write) && this.#history.now[this.#of].get(owner) === undefined) {
+      this.#forDeleted_ms.set(keyOf(object), write.at_ms)
+    } else if (isCounted(write)) this.#forDeleted_ms.delete(keyOf(object))
     const writes = this.#byOwner.get(owner) ?? []
     this.#byOwner.set(owner, writes)
     writes.push(write)
@@ -65,9 +73,13 @@ export class OwnWrites {
   /**
    * Until when the controller may wait for a creation or deletion that it never observes: a new list shows no change
    * of a pod that is gone again, and a pod that has lost its owner triggers no handler. Only the latest writes count,
-   * because they replace the expectations.
+   * because they replace the expectations. Those are kept by name, so the writes may be for an earlier owner.
+   * Source: pkg/controller/replicaset/replica_set.go addPod, deletePod, manageReplicas, v1.36.
    */
-  awaitedUntil_ms(owner: string): number {
+  awaitedUntil_ms(object: ApiObject): number {
+    const inherited_ms = this.#forDeleted_ms.get(keyOf(object))
+    if (inherited_ms !== undefined) return inherited_ms + slow(expectationsTimeout_ms)
+    const owner = object.metadata.uid
     const writes = this.of(owner)
     const sync = writes.findLast(isCounted)?.request?.sync
     for (let index = writes.length - 1; index >= 0; index--) {

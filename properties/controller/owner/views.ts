@@ -83,7 +83,7 @@ export class ExactSync {
     this.#mayAwait =
       this.#unobserved.length > 0 ||
       isNamespaceTerminating(history, namespace) ||
-      ownWrites.awaitedUntil_ms(uid) > sync.at_ms - requestTimeout_ms
+      ownWrites.awaitedUntil_ms(cached.owner) > sync.at_ms - requestTimeout_ms
   }
 
   readonly #podNamed = (key: string): Pod | undefined =>
@@ -164,7 +164,7 @@ export const possibleViewsOf = (
   const isLive = now[of].get(uid) !== undefined && !hasDeletionTimestamp(latest)
   const hasConfirmedOwner = isLive || isRace(history, gone_ms ?? now[of].versions(uid).at(-1)!.at_ms, at_ms)
   const mayAwaitWrites =
-    creations.length + terminations.length > 0 || isTerminating || ownWrites.awaitedUntil_ms(uid) > at_ms
+    creations.length + terminations.length > 0 || isTerminating || ownWrites.awaitedUntil_ms(latest) > at_ms
   const unobservedOf = (type: UnobservedWrite["type"], commit: Commit<Pod>): UnobservedWrite => ({
     type,
     pod: commit.object,
