@@ -19,7 +19,6 @@ import { refOfKey } from "#properties/object-ref.ts"
 import {
   about, always, type Context, eventually, type LineOf, type MonitorResult, type Property, satisfied, withTraits
 } from "#properties/property.ts"
-import { volumesOf } from "#properties/storage/attachments.ts"
 import { attachmentOf } from "#properties/storage/attachment-of.ts"
 
 type Files = Readonly<Record<string, string>>
@@ -220,15 +219,21 @@ class Waiting {
 const mountsAtOnce = (history: History, deadlines: Deadlines) => {
   const { containers, now } = history
   const waiting = new Waiting(history)
+  /** The uids of the pods that have a network volume mounted. */
+  const mounted = new Set<string>()
   return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
     waiting.onEvent(line)
-    if (event.type === "volume.mounted") deadlines.close(event.podUid, "mount")
-    else if (event.type === "volume.unmounted") deadlines.close(event.podUid, "unmount")
-    else if (event.type === "container.exited") {
+    if (event.type === "volume.mounted") {
+      mounted.add(event.podUid)
+      deadlines.close(event.podUid, "mount")
+    } else if (event.type === "volume.unmounted") {
+      mounted.delete(event.podUid)
+      deadlines.close(event.podUid, "unmount")
+    } else if (event.type === "container.exited") {
       const pod = now.pods.get(event.podUid)
       const hasStopped = pod?.metadata.deletionTimestamp !== undefined && containers.ofUid(event.podUid).length === 0
-      if (hasStopped && claimsOf(pod).length === 1 && volumesOf(history, pod).every(({ spec }) => spec.csi)) {
+      if (hasStopped && claimsOf(pod).length === 1 && mounted.has(event.podUid)) {
         deadlines.open(pod, "unmount", "has stopped but is not unmounted")
       }
     } else if (event.type === "container.started") deadlines.close(event.podUid, "unmount")
