@@ -9,9 +9,12 @@ import { type Finding, type KnownDefect, resourceWithUid } from "#properties/pro
 
 /** True if the collector has stopped waiting, and a fault may still delay its first list of each dependent. */
 const cause = ({ line, objects: [, ...dependents] }: Finding, history: History): boolean => {
-  const { at_ms, holders, now } = history
+  const { at_ms, holders, now, processes } = history
   const leader = holders.of("kube-controller-manager", at_ms)
-  if (line === undefined || leader === undefined || at_ms - leader.since_ms < initialSync_ms) return false
+  if (line === undefined || leader === undefined) return false
+  // Without an election the wait begins with the process, which counts as the holder only from its first list.
+  const started_ms = processes.isUnelected(leader.identity) ? processes.get(leader.identity)?.started_ms : undefined
+  if (at_ms - (started_ms ?? leader.since_ms) < initialSync_ms) return false
   const views = history.views.of(line, { decidedSince_ms: at_ms - sync_ms })
   const resources = dependents.flatMap(({ uid = "" }) => resourceWithUid(now, uid) ?? [])
   return resources.length > 0 && resources.every((resource) => views.observedUntil_ms(resource) <= leader.since_ms)
