@@ -1,6 +1,6 @@
 /**
  * What can keep an object from its goal although every component works. An obstacle follows from the committed state,
- * and its cause is outside the component that it excuses: one that follows from what the component itself has sent,
+ * and its cause is outside the component that it exempts: one that follows from what the component itself has sent,
  * such as a malformed pod, is none. Each use is counted under the obstacle's name.
  */
 import type { ApiObject } from "#model/kinds.ts"

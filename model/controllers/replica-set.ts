@@ -16,7 +16,7 @@ import { isSelected } from "#model/controller.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 
-export { lawful } from "#model/controllers/replica-set/lawful.ts"
+export { whyInvalid as lawful } from "#model/controllers/replica-set/invalid-write.ts"
 
 /** The replica counts in the status are consistent with each other. */
 const addsUp = ({ status }: ReplicaSet): boolean => {

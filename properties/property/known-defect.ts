@@ -34,7 +34,7 @@ export interface KnownDefect extends Exemption {
   readonly scenario: string
   /** Whether the real binaries show the symptom in that scenario, and which version of a real control plane did. */
   readonly shownBy: { readonly binaries: string; readonly controlPlane?: string }
-  /** True exactly if the scenario reproduces in the simulator. Otherwise it excuses nothing in a simulated run. */
+  /** True exactly if the scenario reproduces in the simulator. Otherwise it exempts nothing in a simulated run. */
   readonly isSimulated: boolean
   /** The ids of the properties that it violates. */
   readonly breaks: ReadonlyArray<string>

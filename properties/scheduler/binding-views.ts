@@ -20,7 +20,7 @@ type ProblemIn = (view: View, write: Write) => string | undefined
 /** Searches, in one run, for a view in which a write has no problem. */
 export type Searcher = (history: History) => {
   readonly find: (decision: Decision, hindsight: Hindsight | undefined, problemIn: ProblemIn) => Result
-  /** True if hindsight can excuse nothing. */
+  /** True if hindsight can exempt nothing. */
   readonly isFinal: boolean
   /** Receives each change of a pod, with its decision if the property applies to that. */
   readonly onDecision?: (line: Line, decision: Decision | undefined) => void

@@ -33,7 +33,7 @@ it("a cycle counts the pod of an earlier cycle", () => {
   ).toContain("6000 cpu of 4000")
 })
 
-it("a stale view that an external scheduler could have had excuses nothing", () => {
+it("a stale view that an external scheduler could have had exempts nothing", () => {
   const operations = [pod(1, 20_000, { nodeName: "worker-1" }), pod(2, 20_100)]
   const blind = withFit(() => [])
   expect(brokenBy("no-overcommit", operations, blind)).toContain("6000 cpu of 4000")

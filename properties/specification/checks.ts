@@ -133,7 +133,7 @@ export const prompt = <View, Write extends AnyWrite>(
   return { ...property, work: Object.keys(claim.work), deadline_ms: deadlineOf_ms(component) }
 }
 
-/** A refusal excuses a component only if an obstacle may have caused it, and `item` began when the last one ended. */
+/** A refusal exempts a component only if an obstacle may have caused it, and `item` began when the last one ended. */
 export const obligationDespiteRefusals = (
   watch: Watch,
   subject: ApiObject,
@@ -167,7 +167,7 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
       holds: () => {
         watch.rethrow()
         const listed = new Set<ApiObject>(history.now[component.of].all())
-        // A known defect that excuses a subject's other work hides the subject, so its wrong fields come first.
+        // A known defect that exempts a subject's other work hides the subject, so its wrong fields come first.
         const open = [...watch.prompt.open()]
         for (const { item, subject } of [...open.filter(hasField), ...open.filter((due) => !hasField(due))]) {
           if (!listed.has(subject) || watch.timer_ms(item.work) > (history.end_ms ?? history.at_ms)) continue

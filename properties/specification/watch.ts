@@ -189,10 +189,10 @@ export class Watch implements Part {
 
   /**
    * The deadline is the component's reaction time and a margin. It starts again at each write that does the work, and
-   * after the back-off of each failed attempt that `excuses` accepts. A recording shows no faults, so there it counts
+   * after the back-off of each failed attempt that `isExempt` accepts. A recording shows no faults, so there it counts
    * from the end of the faults that the user declares, and allows for the recovery from them.
    */
-  obligationOf(subject: ApiObject, item: Item, excuses: (failure: Failure) => boolean, more_ms = 0): Obligation {
+  obligationOf(subject: ApiObject, item: Item, isExempt: (failure: Failure) => boolean, more_ms = 0): Obligation {
     const { able, requests } = this.#history
     const { process, reads } = this.#component
     const { since, verified, work } = item
@@ -204,7 +204,7 @@ export class Watch implements Part {
     const now_ms = this.#history.end_ms ?? this.#history.at_ms
     if (now_ms - since_ms >= within_ms || work.obstacle !== undefined || failures.length > 0) {
       exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since) ?? []))
-      const retry_ms = failures.findLast(excuses)?.retry_ms
+      const retry_ms = failures.findLast(isExempt)?.retry_ms
       if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })
     }
     // Only work that has been overdue is verified, and only such work is reported.

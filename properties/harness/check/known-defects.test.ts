@@ -7,7 +7,7 @@ import { objectOf, ownedBy } from "#properties/testing/outcomes.ts"
 
 const started = [0, "world", { type: "run.started", workers: [] }]
 
-it("a defect excuses one violation at an event, and not the next one", () => {
+it("a defect exempts one violation at an event, and not the next one", () => {
   const pods = [
     objectOf("Pod", "of-set", {}, ownedBy("ReplicaSet", "web")),
     objectOf("Pod", "of-daemon", {}, ownedBy("DaemonSet", "agent"))
@@ -23,7 +23,7 @@ it("a defect excuses one violation at an event, and not the next one", () => {
   expect(check("test.not-listed")).toEqual([["first"], {}])
 })
 
-it("at quiescence each excused object counts once, and the other objects are still checked", () => {
+it("at quiescence each exempted object counts once, and the other objects are still checked", () => {
   const id = "endpoint-slice.visible-to-proxies"
   const check = (...clusterIPs: ReadonlyArray<string>) => {
     const monitors = new Monitors([eventually({ id, says: "never holds", each: "services", check: () => false })])

@@ -30,8 +30,8 @@ export interface Monitor {
   /** For a built-in `leadsTo`: when its obligations were open. */
   readonly openings?: Openings
   readonly defects: ReadonlyArray<KnownDefect>
-  /** By obligation: the defect that has excused it, and when its cause was last shown. */
-  readonly excused: Map<string, { readonly exemption: KnownDefect; readonly until_ms: number }>
+  /** By obligation: the defect that has exempted it, and when its cause was last shown. */
+  readonly byDefect: Map<string, { readonly exemption: KnownDefect; readonly until_ms: number }>
 }
 
 export const countExemption = ({ exempted }: Monitor, { name }: Exemption): void =>
@@ -39,7 +39,7 @@ export const countExemption = ({ exempted }: Monitor, { name }: Exemption): void
 
 export const keyOfObligation = ({ entity, seq, since_ms }: Obligation): string => `${entity} ${seq ?? since_ms}`
 
-/** An obligation counts once: under a known defect if one excuses it, or else under its first exemption. */
+/** An obligation counts once: under a known defect if one exempts it, or else under its first exemption. */
 export const countOnce = (monitor: Monitor, obligation: Obligation, exemption: Exemption): void => {
   const { counted, defects, exempted } = monitor
   const key = keyOfObligation(obligation)

@@ -68,7 +68,7 @@ export class Monitors {
   #make(property: Property, index: number): Monitor {
     const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
       isDone: false, cases: 0, exempted: new Map(), counted: new Map(), defects: defectsOf(property.id),
-      excused: new Map(), ...property.kind === "leadsTo" && isBuiltIn(property) && { openings: new Openings() } }
+      byDefect: new Map(), ...property.kind === "leadsTo" && isBuiltIn(property) && { openings: new Openings() } }
     for (const part of monitor.defects.flatMap(({ uses = [] }) => uses)) this.#history.part(part)
     const instance = property.make(this.#history, (cause) => this.givenUp.push({ id: property.id, cause }),
       (exemption) => countExemption(monitor, exemption))
@@ -234,17 +234,17 @@ export class Monitors {
 
   /** A known defect suspends the deadline while its cause is shown, and the deadline then starts again. */
   #deadlineOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
-    const { defects, excused, property } = monitor
+    const { byDefect, defects, property } = monitor
     const { exempt = [], field, objects = [] } = obligation
     if (this.released.covers(property, objects, this.store)) return { state: "exempt", exemptions: [foreignWrite] }
     const deadline = deadlineOf(this.#history, obligation, healed_ms, now_ms)
     if (deadline.state === "exempt" || defects.length === 0) return deadline
     const defect = this.#defectOf(monitor, { id: property.id, objects: refsOf(objects), field, obligation })
     if (defect !== undefined) {
-      excused.set(keyOfObligation(obligation), { exemption: defect, until_ms: now_ms })
+      byDefect.set(keyOfObligation(obligation), { exemption: defect, until_ms: now_ms })
       return { state: "exempt", exemptions: [defect] }
     }
-    const ended = excused.size === 0 ? undefined : excused.get(keyOfObligation(obligation))
+    const ended = byDefect.size === 0 ? undefined : byDefect.get(keyOfObligation(obligation))
     if (ended === undefined) return deadline
     return deadlineOf(this.#history, { ...obligation, exempt: [ended, ...exempt] }, healed_ms, now_ms)
   }

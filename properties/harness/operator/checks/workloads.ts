@@ -79,7 +79,7 @@ const obstaclesOf = ({ cluster }: Stage, state: State, { ref, resource }: Entry)
 }
 
 /** True if the user's spec gave the value, or something that does not run here may create the object. */
-const isExcused = ({ after, intent }: Transition, owner: string, { isAbsent, value }: Obstacle): boolean => {
+const isExempt = ({ after, intent }: Transition, owner: string, { isAbsent, value }: Obstacle): boolean => {
   const given = objectsOf(intent).flatMap((object) => leavesOf(contentOf(object)).map((leaf) => leaf.value))
   const { name } = refOfText(owner)
   const isGiven = (text: unknown): boolean =>
@@ -129,7 +129,7 @@ export const hopelessWorkloads = (stage: Stage, transition: Transition): Readonl
     .flatMap((entry) => {
       const owner = transition.ownerOf(entry)!
       const obstacle = obstaclesOf(stage, transition.after.state, entry).find(
-        (found) => !isExcused(transition, owner, found) && !isAskedFor(stage, owner, found)
+        (found) => !isExempt(transition, owner, found) && !isAskedFor(stage, owner, found)
       )
       if (obstacle === undefined) return []
       const message = `${refText(entry.ref)} of ${owner} can never become ready: ${obstacle.text}`

@@ -1,4 +1,4 @@
-/** The rules of a ReplicaSet's controller, behind the function that release 0.3.0 exported. */
+/** Applies the rules of a ReplicaSet's controller to a `Written`, for the deprecated export `lawful`. */
 import { controllerOf, isSelected, type Written } from "#model/controller.ts"
 import { idleView } from "#model/controller/owner-view.ts"
 import { specification } from "#model/controllers/replica-set/decision.ts"
@@ -62,7 +62,7 @@ const wrongCount = (view: View, { creations, deletions, last }: Written<Pod>): s
  * selects, and those adopted in this sync.
  * @deprecated Use `unmetBy` with the specification in decision.ts.
  */
-export const lawful = (
+export const whyInvalid = (
   set: ReplicaSet,
   pods: ReadonlyArray<Pod>,
   written: Written<Pod>,
