@@ -9,7 +9,8 @@
  *         only if the server asked for that.
  * Source: client-go rest/request.go, rest/with_retry.go v0.37.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 
@@ -26,22 +27,43 @@ const timeoutOf = (event: RequestEvent): number => event.type === "request.sent"
 const chart = setup({
   types: { context: {} as Context, events: {} as RequestEvent },
   guards: {
-    isSuccess: ({ event }) => event.type === "request.answered" && event.code < 300 && event.reason === undefined,
-    isRefusal: ({ event }) => event.type === "request.answered" && event.code >= 400 && event.code !== 504,
-    maySendAgain: ({ context, event }) => event.clock_ms + clockGrain_ms >= context.waitUntil_ms,
-    asksToRetry: ({ event }) => event.type === "request.postponed" && (event.code === 429 || event.code >= 500),
-    isTimeForUnknown: ({ context, event }) => event.type === "request.outcomeUnknown"
-      && (event.reason !== "timeout" || event.clock_ms + clockGrain_ms >= context.sentAt_ms + context.timeout_ms)
+    isSuccess: described(
+      "event.code is below 300, and event.reason is absent.",
+      ({ event }) => event.type === "request.answered" && event.code < 300 && event.reason === undefined
+    ),
+    isRefusal: described(
+      "event.code is at least 400, and is not 504.",
+      ({ event }) => event.type === "request.answered" && event.code >= 400 && event.code !== 504
+    ),
+    maySendAgain: described(
+      "The server's Retry-After is over: event.clock_ms + clockGrain_ms ≥ context.waitUntil_ms.",
+      ({ context, event }) => event.clock_ms + clockGrain_ms >= context.waitUntil_ms
+    ),
+    asksToRetry: described(
+      "event.code is 429, or at least 500.",
+      ({ event }) => event.type === "request.postponed" && (event.code === 429 || event.code >= 500)
+    ),
+    isTimeForUnknown: described(
+      `If event.reason is "timeout", event.clock_ms + clockGrain_ms ≥ context.sentAt_ms + context.timeout_ms.`,
+      ({ context, event }) => event.type === "request.outcomeUnknown"
+        && (event.reason !== "timeout" || event.clock_ms + clockGrain_ms >= context.sentAt_ms + context.timeout_ms)
+    )
   },
   actions: {
-    rememberSending: assign({
-      sentAt_ms: ({ event }) => event.clock_ms,
-      timeout_ms: ({ event }) => timeoutOf(event)
-    }),
-    rememberWait: assign({
-      waitUntil_ms: ({ event }) =>
-        event.type === "request.postponed" ? event.clock_ms + event.retryAfter_s * 1000 : event.clock_ms
-    })
+    rememberSending: assigning(
+      "Sets context.sentAt_ms to event.clock_ms. Sets context.timeout_ms to event.timeout_ms.",
+      {
+        sentAt_ms: ({ event }) => event.clock_ms,
+        timeout_ms: ({ event }) => timeoutOf(event)
+      }
+    ),
+    rememberWait: assigning(
+      "Sets context.waitUntil_ms to event.clock_ms + event.retryAfter_s × 1,000.",
+      {
+        waitUntil_ms: ({ event }) =>
+          event.type === "request.postponed" ? event.clock_ms + event.retryAfter_s * 1000 : event.clock_ms
+      }
+    )
   }
 }).createMachine({
   id: "request",

@@ -9,6 +9,7 @@
  * Source: staging/src/k8s.io/cloud-provider/app/controllermanager.go Run, v0.36.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -22,12 +23,18 @@ const ends = { "process.crashed": "ended", "process.stopped": "ended" } as const
 const process = setup({
   types: { context: {} as Context, events: {} as ProcessEvent },
   guards: {
-    isFirst: when("cloudManager.controllerStarted", ({ running }, { controller }) => !running.includes(controller))
+    isFirst: described(
+      "The controller starts once: context.running does not contain event.controller.",
+      when("cloudManager.controllerStarted", ({ running }, { controller }) => !running.includes(controller))
+    )
   },
   actions: {
     begin: assign({ running: [] }),
-    run: assign(take("cloudManager.controllerStarted", ({ running }, { controller }) =>
-      ({ running: [...running, controller] }))),
+    run: assigning(
+      "Appends event.controller to context.running.",
+      take("cloudManager.controllerStarted", ({ running }, { controller }) =>
+        ({ running: [...running, controller] }))
+    ),
     wait: () => {}
   }
 }).createMachine({

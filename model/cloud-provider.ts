@@ -9,6 +9,7 @@
  * Source: cloud-provider cloud.go, v0.36; Amazon EC2 "Instance lifecycle", "Auto Scaling groups"; times ASSUMED.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
 import { typed } from "#model/typed.ts"
@@ -22,12 +23,20 @@ const slack_ms = 2 // Tolerance for rounding two clock readings to whole ms.
 const instance = setup({
   types: { context: {} as Asked, events: {} as InstanceEvent },
   guards: {
-    tookItsTime: ({ context, event }) => {
-      const elapsed_ms = event.clock_ms - context.requested_ms
-      return elapsed_ms >= limits.provision_ms_min - slack_ms && elapsed_ms <= limits.provision_ms_max + slack_ms
-    }
+    tookItsTime: described(
+      "event.clock_ms − context.requested_ms is between provision_ms_min − 2 and provision_ms_max + 2.",
+      ({ context, event }) => {
+        const elapsed_ms = event.clock_ms - context.requested_ms
+        return elapsed_ms >= limits.provision_ms_min - slack_ms && elapsed_ms <= limits.provision_ms_max + slack_ms
+      }
+    )
   },
-  actions: { noteRequest: assign(({ event }) => ({ requested_ms: event.clock_ms })) }
+  actions: {
+    noteRequest: assigning(
+      "Sets context.requested_ms to event.clock_ms.",
+      ({ event }) => ({ requested_ms: event.clock_ms })
+    )
+  }
 }).createMachine({
   id: "instance",
   context: { requested_ms: 0 },
@@ -72,18 +81,39 @@ const { take, when } = typed<Sized, GroupEvent>()
 const group = setup({
   types: { context: {} as Sized, events: {} as GroupEvent },
   guards: {
-    fits: when("instanceGroup.joined", (_context, { size, size_max }) => size <= size_max),
+    fits: described(
+      "event.size is at most event.size_max.",
+      when("instanceGroup.joined", (_context, { size, size_max }) => size <= size_max)
+    ),
     /** Scaling down names the instances to delete; a smaller size alone removes none. */
-    asksForMore: when("instanceGroup.resized", ({ members, size_max }, { size }) => size > members && size <= size_max),
-    asksForNoMore: when("instanceGroup.resized", ({ members }, { size }) => size === members),
-    isTheLast: ({ context }) => context.members === context.size - 1
+    asksForMore: described(
+      "event.size exceeds context.members, and is at most context.size_max.",
+      when("instanceGroup.resized", ({ members, size_max }, { size }) => size > members && size <= size_max)
+    ),
+    asksForNoMore: described(
+      "event.size equals context.members.",
+      when("instanceGroup.resized", ({ members }, { size }) => size === members)
+    ),
+    isTheLast: described(
+      "One instance is missing: context.members is context.size − 1.",
+      ({ context }) => context.members === context.size - 1
+    )
   },
   actions: {
-    begin: assign(take("instanceGroup.joined", (_context, { size, size_max }) => ({ size, size_max, members: size }))),
-    resize: assign(take("instanceGroup.resized", (_context, { size }) => ({ size }))),
-    grow: assign(({ context }) => ({ members: context.members + 1 })),
-    lose: assign(({ context }) => ({ members: context.members - 1 })),
-    shrink: assign(({ context }) => ({ members: context.members - 1, size: context.size - 1 }))
+    begin: assigning(
+      "Sets context.size and context.members to event.size, and context.size_max to event.size_max.",
+      take("instanceGroup.joined", (_context, { size, size_max }) => ({ size, size_max, members: size }))
+    ),
+    resize: assigning(
+      "Sets context.size to event.size.",
+      take("instanceGroup.resized", (_context, { size }) => ({ size }))
+    ),
+    grow: assigning("Adds 1 to context.members.", ({ context }) => ({ members: context.members + 1 })),
+    lose: assigning("Subtracts 1 from context.members.", ({ context }) => ({ members: context.members - 1 })),
+    shrink: assigning(
+      "Subtracts 1 from context.members and from context.size.",
+      ({ context }) => ({ members: context.members - 1, size: context.size - 1 })
+    )
   }
 }).createMachine({
   id: "group",
@@ -121,8 +151,18 @@ const group = setup({
 type BalancerEvent = Judged<EventOf<"balancer">>
 const balancer = setup({
   types: { context: {} as { readonly ip: string }, events: {} as BalancerEvent },
-  guards: { keepsItsAddress: ({ context, event }) => event.type === "balancer.ensured" && event.ip === context.ip },
-  actions: { noteAddress: assign(({ event }) => (event.type === "balancer.ensured" ? { ip: event.ip } : {})) }
+  guards: {
+    keepsItsAddress: described(
+      "event.ip equals context.ip.",
+      ({ context, event }) => event.type === "balancer.ensured" && event.ip === context.ip
+    )
+  },
+  actions: {
+    noteAddress: assigning(
+      "Sets context.ip to event.ip.",
+      ({ event }) => (event.type === "balancer.ensured" ? { ip: event.ip } : {})
+    )
+  }
 }).createMachine({
   id: "balancer",
   context: { ip: "" },
@@ -146,14 +186,29 @@ type HostEvent = Judged<EventOf<"balancerHost">>
 const balancerHost = setup({
   types: { context: {} as { readonly contrary: number }, events: {} as HostEvent },
   guards: {
-    passed: ({ event }) => event.type === "balancerHost.checked" && event.passed,
-    isUp: ({ context, event }) => event.type === "balancerHost.checked" && event.passed
-      && context.contrary + 1 === limits.healthyThreshold,
-    isDown: ({ context, event }) => event.type === "balancerHost.checked" && !event.passed
-      && context.contrary + 1 === limits.unhealthyThreshold
+    passed: described(
+      "The health check passed: event.passed is true.",
+      ({ event }) => event.type === "balancerHost.checked" && event.passed
+    ),
+    isUp: described(
+      "event.passed is true, and context.contrary + 1 equals healthyThreshold.",
+      ({ context, event }) => event.type === "balancerHost.checked" && event.passed
+        && context.contrary + 1 === limits.healthyThreshold
+    ),
+    isDown: described(
+      "event.passed is false, and context.contrary + 1 equals unhealthyThreshold.",
+      ({ context, event }) => event.type === "balancerHost.checked" && !event.passed
+        && context.contrary + 1 === limits.unhealthyThreshold
+    )
   },
   /** `contrary` counts consecutive health checks that contradict the current state. */
-  actions: { count: assign({ contrary: ({ context }) => context.contrary + 1 }), forget: assign({ contrary: 0 }) }
+  actions: {
+    count: assigning(
+      "Adds 1 to context.contrary, the number of consecutive checks that contradict the state.",
+      { contrary: ({ context }) => context.contrary + 1 }
+    ),
+    forget: assign({ contrary: 0 })
+  }
 }).createMachine({
   id: "balancerHost",
   context: { contrary: 0 },

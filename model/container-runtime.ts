@@ -8,7 +8,8 @@
  *         "unknown".
  * Source: CRI v1 api.proto; containerd v2 internal/cri/server (container_stop.go, sandbox_stop.go, restart.go).
  */
-import { assign, emit, setup } from "xstate"
+import { emit, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as limitsOfKubelet from "#model/limits/kubelet.ts"
 import * as defaults from "#model/limits/container-runtime.ts"
@@ -38,7 +39,10 @@ const sandbox = setup({
   types: {} as { events: SandboxEvent; input: ChartInput | undefined },
   guards: {
     /** The stop was not persisted: the record still says ready, but the sandbox no longer exists on the machine. */
-    stopWasForgotten: ({ event }) => event.type === "sandbox.stopped" && event.lost
+    stopWasForgotten: described(
+      "The sandbox was found stopped after a reboot: event.lost is true.",
+      ({ event }: { readonly event: SandboxEvent }) => event.type === "sandbox.stopped" && event.lost
+    )
   },
   actions: {
     /** The sandbox outlives the runtime's process. */
@@ -130,47 +134,88 @@ const container = setup({
     emitted: { type: "container.exited"; entity: string; chart: string; within_ms: number }
   },
   guards: {
-    graceIsLawful: ({ context, event }) =>
-      event.type === "container.stopping" && event.grace_ms >= context.limits.stopGrace_min_ms,
-    graceIsOver: ({ context, event }) => event.clock_ms >= context.killNotBefore_ms - clockTolerance_ms,
+    graceIsLawful: described(
+      "event.grace_ms is at least context.limits.stopGrace_min_ms.",
+      ({ context, event }) => event.type === "container.stopping" && event.grace_ms >= context.limits.stopGrace_min_ms
+    ),
+    graceIsOver: described(
+      "The grace period is over: event.clock_ms ≥ context.killNotBefore_ms − 1.",
+      ({ context, event }) => event.clock_ms >= context.killNotBefore_ms - clockTolerance_ms
+    ),
     /** The container exited as its program specifies, or was killed by the kernel or by the stop of its sandbox. */
-    endIsLawfulRunning: ({ context, event }) => event.type === "container.exited"
-      && event.finished_ms <= event.clock_ms + clockTolerance_ms
-      && (event.reason === "exited" ? endsByItself(context, event.exitCode, event.finished_ms)
-        : endsByForce(context, event)),
-    endIsLawfulStopping: ({ context, event }) => event.type === "container.exited" && endsWhileStopping(context, event),
+    endIsLawfulRunning: described(
+      "The container ends by itself or ends by force, and event.finished_ms ≤ event.clock_ms + 1.",
+      ({ context, event }) => event.type === "container.exited"
+        && event.finished_ms <= event.clock_ms + clockTolerance_ms
+        && (event.reason === "exited" ? endsByItself(context, event.exitCode, event.finished_ms)
+          : endsByForce(context, event))
+    ),
+    endIsLawfulStopping: described(
+      "The container ends by SIGTERM, ends by itself or ends by force, and event.finished_ms ≤ event.clock_ms + 1.",
+      ({ context, event }) => event.type === "container.exited" && endsWhileStopping(context, event)
+    ),
     /** The container exited for another valid reason before SIGKILL reached it. containerd reports that exit. */
-    endPrecedesKill: ({ context, event }) =>
-      event.type === "container.exited" && event.reason !== "killed" && endsWhileStopping(context, event),
-    endIsByKill: ({ event }) => event.type === "container.exited" && event.reason === "killed"
-      && event.exitCode === defaults.sigkillExitCode && event.signal === 9,
-    endIsUnknown: ({ event }) => event.type === "container.exited" && isUnknown(event),
+    endPrecedesKill: described(
+      `The container exited before SIGKILL reached it: event.reason is not "killed", it ends by SIGTERM, ends by itself
+        or ends by force, and event.finished_ms ≤ event.clock_ms + 1.`,
+      ({ context, event }) =>
+        event.type === "container.exited" && event.reason !== "killed" && endsWhileStopping(context, event)
+    ),
+    endIsByKill: described(
+      `event.reason is "killed", event.exitCode is sigkillExitCode, and event.signal is 9.`,
+      ({ event }) => event.type === "container.exited" && event.reason === "killed"
+        && event.exitCode === defaults.sigkillExitCode && event.signal === 9
+    ),
+    endIsUnknown: described(
+      `event.reason is "unknown", and event.exitCode is unknownExitCode.`,
+      ({ event }) => event.type === "container.exited" && isUnknown(event)
+    ),
     /** The start failed (StartError), or the machine went down while it was being recorded. */
-    endsUnstarted: ({ event }) => event.type === "container.exited"
-      && (isUnknown(event) || (event.reason === "exited" && event.exitCode === defaults.startErrorExitCode))
+    endsUnstarted: described(
+      `event.reason is "unknown" and event.exitCode is unknownExitCode; or the start failed: event.reason is "exited"
+        and event.exitCode is startErrorExitCode.`,
+      ({ event }) => event.type === "container.exited"
+        && (isUnknown(event) || (event.reason === "exited" && event.exitCode === defaults.startErrorExitCode))
+    )
   },
   actions: {
-    rememberProgram: assign({
-      program: ({ context, event }) => event.type === "container.created" ? event.program : context.program,
-      memoryLimit: ({ context, event }) =>
-        event.type === "container.created" ? event.memoryLimit ?? Infinity : context.memoryLimit
-    }),
+    rememberProgram: assigning(
+      "Sets context.program to event.program, context.memoryLimit to event.memoryLimit. An absent limit is Infinity.",
+      {
+        program: ({ context, event }) => event.type === "container.created" ? event.program : context.program,
+        memoryLimit: ({ context, event }) =>
+          event.type === "container.created" ? event.memoryLimit ?? Infinity : context.memoryLimit
+      }
+    ),
     /** A program whose port is taken exits at once with code 1. */
-    rememberStart: assign({
-      started_ms: ({ event }) => event.clock_ms,
-      program: ({ context, event }) => event.type === "container.started" && event.portTaken !== undefined
-        ? { kind: "job" as const, exitCode: 1 } : context.program
-    }),
-    rememberFirstStop: assign({ sigterm_ms: ({ event }) => event.clock_ms }),
-    rememberGrace: assign({
-      killNotBefore_ms: ({ context, event }) =>
-        event.type === "container.stopping" ? event.clock_ms + event.grace_ms : context.killNotBefore_ms
-    }),
+    rememberStart: assigning(
+      `Sets context.started_ms to event.clock_ms. If event.portTaken is present, sets context.program to one of kind
+        "job" with exitCode 1.`,
+      {
+        started_ms: ({ event }) => event.clock_ms,
+        program: ({ context, event }) => event.type === "container.started" && event.portTaken !== undefined
+          ? { kind: "job" as const, exitCode: 1 } : context.program
+      }
+    ),
+    rememberFirstStop: assigning(
+      "Sets context.sigterm_ms to event.clock_ms.",
+      { sigterm_ms: ({ event }) => event.clock_ms }
+    ),
+    rememberGrace: assigning(
+      "Sets context.killNotBefore_ms to event.clock_ms + event.grace_ms.",
+      {
+        killNotBefore_ms: ({ context, event }) =>
+          event.type === "container.stopping" ? event.clock_ms + event.grace_ms : context.killNotBefore_ms
+      }
+    ),
     /** A repeated stop may grant a longer grace period, but the earlier deadline still applies. */
-    rememberShorterGrace: assign({
-      killNotBefore_ms: ({ context, event }) => event.type === "container.stopping"
-        ? Math.min(context.killNotBefore_ms, event.clock_ms + event.grace_ms) : context.killNotBefore_ms
-    }),
+    rememberShorterGrace: assigning(
+      "Lowers context.killNotBefore_ms to event.clock_ms + event.grace_ms, if that is earlier.",
+      {
+        killNotBefore_ms: ({ context, event }) => event.type === "container.stopping"
+          ? Math.min(context.killNotBefore_ms, event.clock_ms + event.grace_ms) : context.killNotBefore_ms
+      }
+    ),
     /** SIGKILL cannot be caught. */
     exited: emit(({ event: { entity } }) =>
       ({ type: "container.exited" as const, entity, chart: "container-runtime.container", within_ms: 1 })),
@@ -178,6 +223,21 @@ const container = setup({
   }
 }).createMachine({
   id: "container-runtime.container",
+  meta: {
+    terms: {
+      "ends by itself": `event.reason is "exited", and the kind of context.program is neither "server" nor "stubborn".
+        event.exitCode is 1 for a "crasher", and otherwise the program's exitCode (default 0). event.finished_ms ≥
+        context.started_ms + the program's run_ms (default 0) − 1.`,
+      "ends by SIGTERM": `event.reason is "exited", and the kind of context.program is not "stubborn". For a "server",
+        event.exitCode is the program's exitCode (default 0), and event.finished_ms ≥ context.sigterm_ms − 1 + the
+        program's stop_ms (default context.limits.serverStop_ms). For any other kind, event.exitCode is sigtermExitCode,
+        and event.finished_ms ≥ context.sigterm_ms − 1.`,
+      "ends by force": `event.reason is "unknown" and event.exitCode is unknownExitCode; or event.reason is "killed" and
+        event.exitCode is sigkillExitCode; or event.reason is "oomKilled", event.exitCode is sigkillExitCode, the
+        program holds some memory, and either event.byNode is true or that memory reaches context.memoryLimit. In MiB,
+        context.program holds memory_mib + leaks_mib × (event.finished_ms − context.started_ms + 1) / 60,000.`
+    }
+  },
   context: ({ input }) => ({
     limits: limitsOf(input), program: undefined, memoryLimit: Infinity, started_ms: 0, sigterm_ms: 0,
     killNotBefore_ms: 0

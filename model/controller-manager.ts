@@ -7,7 +7,8 @@
  * Errors: a failed lease renewal ends the process (`process.crashed`), which restarts on standby.
  * Source: cmd/kube-controller-manager/app/controllermanager.go Run, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -22,18 +23,34 @@ const { take, when } = typed<Context, ProcessEvent>()
 const machine = setup({
   types: { context: {} as Context, events: {} as ProcessEvent },
   guards: {
-    isNewer: when("process.started", (context, { incarnation }) => incarnation > context.incarnation),
-    isSameIncarnation: when("controllerManager.started", (context, { incarnation }) =>
-      incarnation === context.incarnation),
+    isNewer: described(
+      "event.incarnation exceeds context.incarnation.",
+      when("process.started", (context, { incarnation }) => incarnation > context.incarnation)
+    ),
+    isSameIncarnation: described(
+      "event.incarnation equals context.incarnation.",
+      when("controllerManager.started", (context, { incarnation }) => incarnation === context.incarnation)
+    ),
     /** Controllers start in any order: each has its own goroutine and its own jitter. */
-    isFirst: when("controllerManager.controllerStarted", (context, { controller }) =>
-      !context.running.includes(controller))
+    isFirst: described(
+      "The controller starts once: context.running does not contain event.controller.",
+      when("controllerManager.controllerStarted", (context, { controller }) => !context.running.includes(controller))
+    )
   },
   actions: {
-    start: assign(take("process.started", (_context, { incarnation }) => ({ incarnation, running: [] }))),
-    recordIncarnation: assign(take("controllerManager.started", (_context, { incarnation }) => ({ incarnation }))),
-    run: assign(take("controllerManager.controllerStarted", (context, { controller }) =>
-      ({ running: [...context.running, controller] })))
+    start: assigning(
+      "Sets context.incarnation to event.incarnation. Empties context.running.",
+      take("process.started", (_context, { incarnation }) => ({ incarnation, running: [] }))
+    ),
+    recordIncarnation: assigning(
+      "Sets context.incarnation to event.incarnation.",
+      take("controllerManager.started", (_context, { incarnation }) => ({ incarnation }))
+    ),
+    run: assigning(
+      "Appends event.controller to context.running.",
+      take("controllerManager.controllerStarted", (context, { controller }) =>
+        ({ running: [...context.running, controller] }))
+    )
   }
 })
 

@@ -10,6 +10,7 @@
  *         replicaset/replica_set.go slowStartBatch and updateReplicaSetStatus, v1.36.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { LabelSelector, OwnerReference } from "#model/objects/metadata.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -69,60 +70,136 @@ const nothingYet: Omit<Sync, "limits"> =
 const sync = setup({
   types: { context: {} as Sync, events: {} as SyncEvent, input: {} as Input },
   guards: {
-    isBehind: ({ event }) => event.type === "sync.stale" && event.wrote > event.shown,
-    isClaim: ({ event }) => isAnswer(event) && event.verb === "patch" && event.uid !== undefined && !isStatus(event),
-    actsItself: ({ event }) => event.type === "sync.planned" && event.acts,
-    onlyReports: ({ event }) => event.type === "sync.planned" && event.reports && !event.acts
-      && new Set(event.deletes).size === event.deletes.length,
-    onlyWorks: ({ event }) => event.type === "sync.planned" && !event.reports && !event.acts
-      && event.creates + event.deletes.length > 0 && new Set(event.deletes).size === event.deletes.length,
-    startsSlowly: ({ context, event }) => event.type === "sync.batchStarted" && context.inBatch === 0
-      && context.victims.length === 0 && context.refused === 0 && event.size === Math.min(context.remaining,
-      context.batchSize === 0 ? context.limits.slowStartInitialBatch : context.batchSize * 2),
-    isCreation: ({ context, event }) => isAnswer(event) && event.verb === "create" && context.inBatch > 0,
-    isDeletion: ({ context, event }) => isAnswer(event) && event.verb === "delete"
-      && context.victims.includes(event.uid ?? ""),
-    isReport: ({ context, event }) => isStatus(event) && isFinished(context),
-    triesAgain: ({ context, event }) => isStatus(event) && context.tries <= context.limits.statusUpdateRetries,
-    outcomeMatchesResponses: ({ context, event }) => event.type === "sync.ended" && isFinished(context)
-      && (event.outcome === "done" ? context.failures === 0 : context.failures + context.tolerated > 0),
-    reportsFailures: ({ context, event }) => isStatus(event) && isFinished(context) && context.failures > 0,
-    needsNoReport: ({ context, event }) => event.type === "sync.ended" && event.outcome === "failed"
-      && isFinished(context) && context.failures > 0,
-    isFailed: ({ event }) => event.type === "sync.ended" && event.outcome === "failed",
+    isBehind: described(
+      "The cache is behind an earlier write: event.wrote exceeds event.shown.",
+      ({ event }) => event.type === "sync.stale" && event.wrote > event.shown
+    ),
+    isClaim: described(
+      `The write adopts or releases an object: event.verb is "patch", event.uid is present, and event.subresource is not
+        "status".`,
+      ({ event }) => isAnswer(event) && event.verb === "patch" && event.uid !== undefined && !isStatus(event)
+    ),
+    actsItself: described("event.acts is true.", ({ event }) => event.type === "sync.planned" && event.acts),
+    onlyReports: described(
+      "event.reports is true, event.acts is false, and event.deletes has no duplicates.",
+      ({ event }) => event.type === "sync.planned" && event.reports && !event.acts
+        && new Set(event.deletes).size === event.deletes.length
+    ),
+    onlyWorks: described(
+      `event.reports and event.acts are false, event.creates plus the length of event.deletes is positive, and
+        event.deletes has no duplicates.`,
+      ({ event }) => event.type === "sync.planned" && !event.reports && !event.acts
+        && event.creates + event.deletes.length > 0 && new Set(event.deletes).size === event.deletes.length
+    ),
+    startsSlowly: described(
+      `context.inBatch and context.refused are 0, and context.victims is empty. event.size is twice context.batchSize,
+        or context.limits.slowStartInitialBatch if that is 0, up to context.remaining.`,
+      ({ context, event }) => event.type === "sync.batchStarted" && context.inBatch === 0
+        && context.victims.length === 0 && context.refused === 0 && event.size === Math.min(context.remaining,
+        context.batchSize === 0 ? context.limits.slowStartInitialBatch : context.batchSize * 2)
+    ),
+    isCreation: described(
+      `event.verb is "create", and context.inBatch is positive.`,
+      ({ context, event }) => isAnswer(event) && event.verb === "create" && context.inBatch > 0
+    ),
+    isDeletion: described(
+      `event.verb is "delete", and context.victims contains event.uid.`,
+      ({ context, event }) => isAnswer(event) && event.verb === "delete" && context.victims.includes(event.uid ?? "")
+    ),
+    isReport: described(
+      `event.subresource is "status", and the planned work is over.`,
+      ({ context, event }) => isStatus(event) && isFinished(context)
+    ),
+    triesAgain: described(
+      `event.subresource is "status", and context.tries ≤ context.limits.statusUpdateRetries.`,
+      ({ context, event }) => isStatus(event) && context.tries <= context.limits.statusUpdateRetries
+    ),
+    outcomeMatchesResponses: described(
+      `The planned work is over. If event.outcome is "done", context.failures is 0. Otherwise context.failures +
+        context.tolerated is positive.`,
+      ({ context, event }) => event.type === "sync.ended" && isFinished(context)
+        && (event.outcome === "done" ? context.failures === 0 : context.failures + context.tolerated > 0)
+    ),
+    reportsFailures: described(
+      `event.subresource is "status", the planned work is over, and context.failures is positive.`,
+      ({ context, event }) => isStatus(event) && isFinished(context) && context.failures > 0
+    ),
+    needsNoReport: described(
+      `event.outcome is "failed", the planned work is over, and context.failures is positive.`,
+      ({ context, event }) => event.type === "sync.ended" && event.outcome === "failed"
+        && isFinished(context) && context.failures > 0
+    ),
+    isFailed: described(
+      `event.outcome is "failed".`,
+      ({ event }) => event.type === "sync.ended" && event.outcome === "failed"
+    ),
     /** A sync may fail without a failed write, because a read may have failed. */
-    failsIfAWriteFailed: ({ context, event }) => event.type === "sync.ended"
-      && (event.outcome === "failed" || context.failures === 0)
+    failsIfAWriteFailed: described(
+      `event.outcome is "failed", or context.failures is 0.`,
+      ({ context, event }) => event.type === "sync.ended" && (event.outcome === "failed" || context.failures === 0)
+    )
   },
   actions: {
     begin: assign(nothingYet),
-    plan: assign(({ context, event }) => event.type !== "sync.planned" ? context
-      : { ...context, remaining: event.creates, victims: event.deletes }),
-    startBatch: assign(({ context, event }) => event.type !== "sync.batchStarted" ? context : {
-      ...context, inBatch: event.size, batchSize: event.size, remaining: context.remaining - event.size
-    }),
-    answerCreation: assign(({ context, event }) => ({
-      inBatch: context.inBatch - 1, failures: context.failures + Number(isFailure(event)),
-      tolerated: context.tolerated + Number(isTolerated(event)),
-      refused: context.refused + Number(event.type === "sync.failed" && event.reason !== "NamespaceTerminating")
-    })),
-    answerDeletion: assign(({ context, event }) => ({
-      victims: context.victims.filter((uid) => !isAnswer(event) || uid !== event.uid),
-      failures: context.failures + Number(isFailure(event))
-    })),
-    answer: assign({ failures: ({ context, event }) => context.failures + Number(isFailure(event)) }),
-    tryStatus: assign({ tries: ({ context }) => context.tries + 1 }),
+    plan: assigning(
+      "Sets context.remaining to event.creates, and context.victims to event.deletes.",
+      ({ context, event }) => event.type !== "sync.planned" ? context
+        : { ...context, remaining: event.creates, victims: event.deletes }
+    ),
+    startBatch: assigning(
+      "Sets context.inBatch and context.batchSize to event.size, and subtracts it from context.remaining.",
+      ({ context, event }) => event.type !== "sync.batchStarted" ? context : {
+        ...context, inBatch: event.size, batchSize: event.size, remaining: context.remaining - event.size
+      }
+    ),
+    answerCreation: assigning(
+      `Subtracts 1 from context.inBatch. Adds 1 to context.failures for a counted failure, to context.tolerated for a
+        tolerated failure, and to context.refused for any sync.failed whose event.reason is not
+        "NamespaceTerminating".`,
+      ({ context, event }) => ({
+        inBatch: context.inBatch - 1, failures: context.failures + Number(isFailure(event)),
+        tolerated: context.tolerated + Number(isTolerated(event)),
+        refused: context.refused + Number(event.type === "sync.failed" && event.reason !== "NamespaceTerminating")
+      })
+    ),
+    answerDeletion: assigning(
+      "Removes event.uid from context.victims. Adds 1 to context.failures for a counted failure.",
+      ({ context, event }) => ({
+        victims: context.victims.filter((uid) => !isAnswer(event) || uid !== event.uid),
+        failures: context.failures + Number(isFailure(event))
+      })
+    ),
+    answer: assigning(
+      "Adds 1 to context.failures for a counted failure.",
+      { failures: ({ context, event }) => context.failures + Number(isFailure(event)) }
+    ),
+    tryStatus: assigning("Adds 1 to context.tries.", { tries: ({ context }) => context.tries + 1 }),
     /**
      * Does not count a failed status write, a Conflict (which is retried), or AlreadyExists (the existing object may be
      * the intended one).
      */
-    answerAct: assign({ failures: ({ context, event }) => context.failures + Number(isFailure(event)
-      && !isStatus(event)
-      && !(event.type === "sync.failed" && (event.reason === "Conflict" || event.reason === "AlreadyExists"))) }),
+    answerAct: assigning(
+      `Adds 1 to context.failures for a counted failure, unless event.subresource is "status" or event.reason is
+        "Conflict" or "AlreadyExists".`,
+      { failures: ({ context, event }) => context.failures + Number(isFailure(event)
+        && !isStatus(event)
+        && !(event.type === "sync.failed" && (event.reason === "Conflict" || event.reason === "AlreadyExists"))) }
+    ),
     postpone: () => {}
   }
 }).createMachine({
   id: "sync",
+  meta: {
+    terms: {
+      "the planned work is over": `context.inBatch is 0, context.victims is empty, and either context.remaining is 0 or
+        context.refused is positive.`,
+      "a tolerated failure": `A sync.failed without event.subresource, whose event.verb is "create" with event.resource
+        "serviceaccounts" and event.reason "AlreadyExists"; or "patch" with the reason "Invalid"; or "update" with the
+        resource "replicasets".`,
+      "a counted failure": `A sync.failed that is not a tolerated failure. Also excepted: event.reason "NotFound",
+        unless event.verb is "create" or event.subresource is "status"; and "NamespaceTerminating" for a "create".`
+    }
+  },
   context: ({ input }) => ({ limits: { ...defaults, ...input?.limits }, ...nothingYet }),
   initial: "idle",
   states: {
@@ -221,10 +298,18 @@ const expectations = setup({
     events: {} as ExpectationsEvent, input: {} as Input
   },
   guards: {
-    expectsSomething: ({ event }) => event.type === "expectations.set" && event.creates + event.deletes > 0,
-    waitedLong: ({ context, event }) => event.clock_ms - context.since_ms >= context.limits.expectationsTimeout_ms
+    expectsSomething: described(
+      "event.creates + event.deletes is positive.",
+      ({ event }) => event.type === "expectations.set" && event.creates + event.deletes > 0
+    ),
+    waitedLong: described(
+      "event.clock_ms − context.since_ms ≥ context.limits.expectationsTimeout_ms.",
+      ({ context, event }) => event.clock_ms - context.since_ms >= context.limits.expectationsTimeout_ms
+    )
   },
-  actions: { begin: assign({ since_ms: ({ event }) => event.clock_ms }) }
+  actions: {
+    begin: assigning("Sets context.since_ms to event.clock_ms.", { since_ms: ({ event }) => event.clock_ms })
+  }
 }).createMachine({
   id: "expectations",
   context: ({ input }) => ({ limits: { ...defaults, ...input?.limits }, since_ms: 0 }),

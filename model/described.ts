@@ -2,7 +2,19 @@
  * Guards and actions that carry their own descriptions. A guard is a rule: a set of named conditions, each with the one
  * sentence that the exported specification and the failure messages use.
  */
-import { type AnyStateMachine, assign, type EventObject, type MachineContext } from "xstate"
+import {
+  type ActionFunction,
+  type AnyEventObject,
+  type AnyStateMachine,
+  assign,
+  type Assigner,
+  type EventObject,
+  type LowInfer,
+  type MachineContext,
+  type ParameterizedObject,
+  type PropertyAssigner,
+  type ProvidedActor
+} from "xstate"
 import type { Args } from "#model/typed.ts"
 
 export interface Condition<Context, Event> {
@@ -17,6 +29,35 @@ export interface Condition<Context, Event> {
  * failure.
  */
 export type Rule<Context, Event> = Readonly<Record<string, Condition<Context, Event>>>
+
+/** Several charts may share the function, so the description goes on a copy. */
+const withDescription = <Code>(description: string, code: Code): Code =>
+  Object.assign((code as () => unknown).bind(undefined), code, { description: description.replace(/\s+/g, " ") })
+
+/**
+ * A guard with the text that the exported specification and the failure messages give for it. The text names each field
+ * that the code reads: context.FIELD, event.FIELD (which includes the line's clock_ms, actor and entity), or a limit.
+ * It omits the event's type, and may use the terms in the chart's `meta.terms`.
+ */
+export const described = <Arguments>(
+  description: string,
+  guard: (args: Arguments) => boolean
+): ((args: Arguments) => boolean) => withDescription(description, guard)
+
+/** XState's `assign` with a description. It has the same type parameters, so that `setup` infers them. */
+export const assigning = <
+  Context extends MachineContext,
+  Event extends AnyEventObject,
+  Params extends ParameterizedObject["params"] | undefined,
+  AnyEvent extends EventObject,
+  Actor extends ProvidedActor
+>(
+  description: string,
+  assignment:
+    | Assigner<LowInfer<Context>, Event, Params, AnyEvent, Actor>
+    | PropertyAssigner<LowInfer<Context>, Event, Params, AnyEvent, Actor>
+): ActionFunction<Context, Event, AnyEvent, Params, Actor, never, never, never, never> =>
+  withDescription(description, assign<Context, Event, Params, AnyEvent, Actor>(assignment))
 
 const firstUnmet = <Context, Event>(rule: Rule<Context, Event>, context: Context, event: Event): string | undefined => {
   for (const name in rule) if (!rule[name]!.holds(context, event)) return name
@@ -50,17 +91,21 @@ export interface DescribedGuard<Context, Event> {
 const sentence = (text: string): string =>
   /^[a-z]+ /.test(text) ? `${text[0]!.toUpperCase()}${text.slice(1)}.` : `${text}.`
 
+/** What a failure message says of a condition that does not hold. */
+export const reasonFor = ({ requires }: { readonly requires: string }): string =>
+  `it requires that ${requires.replace(/\s+/g, " ")}`
+
 /** A guard for the events of one type. The chart's transitions give that type. */
 export const guardOf = <Context, Event>(rule: Rule<Context, never>): DescribedGuard<Context, Event> => {
   const typed = rule as Rule<Context, Event>
   return Object.assign(({ context, event }: Args<Context, Event>) => allows(typed, context, event), {
     rule,
     description: Object.values(rule)
-      .map(({ requires }) => sentence(requires))
+      .map(({ requires }) => sentence(requires.replace(/\s+/g, " ")))
       .join(" "),
     why: ({ context, event }: Args<Context, Event>) => {
       const name = firstUnmet(typed, context, event)
-      return name === undefined || name === "applies" ? undefined : `it requires that ${rule[name]!.requires}`
+      return name === undefined || name === "applies" ? undefined : reasonFor(rule[name]!)
     }
   })
 }

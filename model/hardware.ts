@@ -8,7 +8,8 @@
  * Errors: power loss, a panic and a lost disk are events; process.crashed reports each process that they end.
  * Source: kernel.org admin-guide/sysctl/kernel (panic), systemd-system.conf(5); stage times ASSUMED.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import * as components from "#model/hardware/components.ts"
 import type { MachineEvent } from "#model/hardware/components.ts"
 import { process } from "#model/hardware/process.ts"
@@ -68,49 +69,130 @@ export const machine = setup({
     input: {} as { readonly limits?: Partial<MachineLimits> }
   },
   guards: {
-    isNew: ({ context }) => context.bootId === "",
-    bmcHadTimeToStart: ({ context, event }) =>
-      event.clock_ms - context.bmc_ms >= context.limits.bmcStart_ms_min - slack_ms,
-    bmcResetLasted: ({ context, event }) => within(event.clock_ms - context.bmc_ms, context.limits.bmcReset_ms),
-    bmcSwitchesOn: ({ context, event }) => context.hot_ms === Infinity && bmcActs(context, event),
-    bmcResets: ({ context, event }) => event.type === "machine.reset" && event.by === "bmc" && bmcActs(context, event),
-    watchdogTimedOut: ({ context, event }) => event.type === "machine.reset" && event.by === "watchdog"
-      && lasted(context, event, [context.limits.watchdogTimeout_ms, context.limits.watchdogTimeout_ms]),
-    isOfTheMains: ({ event }) => event.type === "machine.powerLost" && event.by === undefined,
-    isLawfulLoss: ({ context, event }) => event.type === "machine.powerLost" && (event.by === undefined
-      || event.by === "host"
-      || (event.by === "heat" && event.clock_ms - context.hot_ms >= context.limits.trip_ms_min - slack_ms)
-      || (event.by === "bmc" && context.bmcAnswers
-        && event.clock_ms - context.asked_ms >= context.limits.softOffTimeout_ms - slack_ms)),
-    wasAskedToStop: ({ context, event }) => context.asked_ms !== Infinity
-      && lasted(context, event, [0, context.limits.shutdown_ms_max]),
-    oneIsLeft: ({ event }) => event.type === "machine.supplyChanged" && event.delivering === 1,
-    bothDeliver: ({ event }) => event.type === "machine.supplyChanged" && event.delivering === 2,
-    postLasted: ({ context, event }) => lasted(context, event, context.limits.post_ms),
-    bootLoaderLastedAndBootIdIsNew: ({ context, event }) => event.type === "machine.kernelLoaded"
-      && event.bootId !== "" && event.bootId !== context.bootId && event.machineId !== ""
-      && (context.machineId === "" || event.machineId === context.machineId)
-      && lasted(context, event, context.limits.bootLoader_ms),
-    kernelLasted: ({ context, event }) => lasted(context, event, context.limits.kernel_ms),
-    unitsLasted: ({ context, event }) => lasted(context, event, context.limits.units_ms),
-    panicTimedOut: ({ context, event }) =>
-      lasted(context, event, [context.limits.panicTimeout_ms, context.limits.panicTimeout_ms]),
-    unitsStoppedInTime: ({ context, event }) => event.type === "machine.reset" && event.by === undefined
-      && lasted(context, event, [0, context.limits.shutdown_ms_max]),
-    becameTooWarm: ({ event }) => event.type === "machine.cpuChanged" && event.cpu === "throttled",
-    cooledDown: ({ event }) => event.type === "machine.cpuChanged" && event.cpu === "ok",
+    isNew: described("The machine has never booted: context.bootId is empty.", ({ context }) => context.bootId === ""),
+    bmcHadTimeToStart: described(
+      "The BMC had time to start: event.clock_ms − context.bmc_ms ≥ context.limits.bmcStart_ms_min − 2.",
+      ({ context, event }) => event.clock_ms - context.bmc_ms >= context.limits.bmcStart_ms_min - slack_ms
+    ),
+    bmcResetLasted: described(
+      "event.clock_ms − context.bmc_ms is within the bounds context.limits.bmcReset_ms, with a tolerance of 2 ms.",
+      ({ context, event }) => within(event.clock_ms - context.bmc_ms, context.limits.bmcReset_ms)
+    ),
+    bmcSwitchesOn: described(
+      `The machine is cool (context.hot_ms is Infinity), the BMC responds (context.bmcAnswers), and event.clock_ms −
+        context.since_ms ≥ context.limits.bmcCommand_ms_min − 2.`,
+      ({ context, event }) => context.hot_ms === Infinity && bmcActs(context, event)
+    ),
+    bmcResets: described(
+      `event.by is "bmc", the BMC responds (context.bmcAnswers), and event.clock_ms − context.since_ms ≥
+        context.limits.bmcCommand_ms_min − 2.`,
+      ({ context, event }) => event.type === "machine.reset" && event.by === "bmc" && bmcActs(context, event)
+    ),
+    watchdogTimedOut: described(
+      `event.by is "watchdog", and event.clock_ms − context.since_ms equals context.limits.watchdogTimeout_ms, with a
+        tolerance of 2 ms.`,
+      ({ context, event }) => event.type === "machine.reset" && event.by === "watchdog"
+        && lasted(context, event, [context.limits.watchdogTimeout_ms, context.limits.watchdogTimeout_ms])
+    ),
+    isOfTheMains: described(
+      "The mains failed: event.by is absent.",
+      ({ event }) => event.type === "machine.powerLost" && event.by === undefined
+    ),
+    isLawfulLoss: described(
+      `event.by is absent or "host"; or it is "heat", and event.clock_ms − context.hot_ms ≥ context.limits.trip_ms_min −
+        2; or it is "bmc", context.bmcAnswers is true, and event.clock_ms − context.asked_ms ≥
+        context.limits.softOffTimeout_ms − 2.`,
+      ({ context, event }) => event.type === "machine.powerLost" && (event.by === undefined
+        || event.by === "host"
+        || (event.by === "heat" && event.clock_ms - context.hot_ms >= context.limits.trip_ms_min - slack_ms)
+        || (event.by === "bmc" && context.bmcAnswers
+          && event.clock_ms - context.asked_ms >= context.limits.softOffTimeout_ms - slack_ms))
+    ),
+    wasAskedToStop: described(
+      `A soft power-off was requested (context.asked_ms is not Infinity), and event.clock_ms − context.since_ms is
+        between −2 and context.limits.shutdown_ms_max + 2.`,
+      ({ context, event }) => context.asked_ms !== Infinity
+        && lasted(context, event, [0, context.limits.shutdown_ms_max])
+    ),
+    oneIsLeft: described(
+      "One power supply works: event.delivering is 1.",
+      ({ event }) => event.type === "machine.supplyChanged" && event.delivering === 1
+    ),
+    bothDeliver: described(
+      "Both power supplies work: event.delivering is 2.",
+      ({ event }) => event.type === "machine.supplyChanged" && event.delivering === 2
+    ),
+    postLasted: described(
+      `The self-test took its time: event.clock_ms − context.since_ms is within the bounds context.limits.post_ms, with
+        a tolerance of 2 ms.`,
+      ({ context, event }) => lasted(context, event, context.limits.post_ms)
+    ),
+    bootLoaderLastedAndBootIdIsNew: described(
+      `event.bootId is not empty and differs from context.bootId. event.machineId is not empty, and equals
+        context.machineId unless that is empty. event.clock_ms − context.since_ms is within the bounds
+        context.limits.bootLoader_ms, with a tolerance of 2 ms.`,
+      ({ context, event }) => event.type === "machine.kernelLoaded"
+        && event.bootId !== "" && event.bootId !== context.bootId && event.machineId !== ""
+        && (context.machineId === "" || event.machineId === context.machineId)
+        && lasted(context, event, context.limits.bootLoader_ms)
+    ),
+    kernelLasted: described(
+      `The kernel's startup took its time: event.clock_ms − context.since_ms is within the bounds
+        context.limits.kernel_ms, with a tolerance of 2 ms.`,
+      ({ context, event }) => lasted(context, event, context.limits.kernel_ms)
+    ),
+    unitsLasted: described(
+      `The units' startup took its time: event.clock_ms − context.since_ms is within the bounds context.limits.units_ms,
+        with a tolerance of 2 ms.`,
+      ({ context, event }) => lasted(context, event, context.limits.units_ms)
+    ),
+    panicTimedOut: described(
+      `The panic timeout is over: event.clock_ms − context.since_ms equals context.limits.panicTimeout_ms, with a
+        tolerance of 2 ms.`,
+      ({ context, event }) => lasted(context, event, [context.limits.panicTimeout_ms, context.limits.panicTimeout_ms])
+    ),
+    unitsStoppedInTime: described(
+      `The host reset itself (event.by is absent), and event.clock_ms − context.since_ms is between −2 and
+        context.limits.shutdown_ms_max + 2.`,
+      ({ context, event }) => event.type === "machine.reset" && event.by === undefined
+        && lasted(context, event, [0, context.limits.shutdown_ms_max])
+    ),
+    becameTooWarm: described(
+      `event.cpu is "throttled".`,
+      ({ event }) => event.type === "machine.cpuChanged" && event.cpu === "throttled"
+    ),
+    cooledDown: described(
+      `event.cpu is "ok".`,
+      ({ event }) => event.type === "machine.cpuChanged" && event.cpu === "ok"
+    ),
     ...components.guards
   },
   actions: {
-    noteTime: assign(({ event }) => ({ since_ms: event.clock_ms })),
-    noteBoot: assign(({ event }) => ("bootId" in event
-      ? { bootId: event.bootId, machineId: event.machineId, since_ms: event.clock_ms } : {})),
-    noteStart: assign(({ event }) => ({ since_ms: event.clock_ms, asked_ms: Infinity })),
-    noteBmc: assign(({ event }) => ({ bmc_ms: event.clock_ms, bmcAnswers: event.type === "machine.bmcStarted" })),
-    noteAsked: assign(({ event }) => ({ asked_ms: event.clock_ms })),
-    noteWarmth: assign(({ event }) => ({ hot_ms: "cpu" in event && event.cpu === "ok" ? Infinity : event.clock_ms })),
-    noteRate: assign(({ event }) => ("rate" in event ? { rate: event.rate } : {})),
-    replaceDisk: assign(() => ({ machineId: "" })),
+    noteTime: assigning("Sets context.since_ms to event.clock_ms.", ({ event }) => ({ since_ms: event.clock_ms })),
+    noteBoot: assigning(
+      `Sets context.bootId to event.bootId, context.machineId to event.machineId. Sets context.since_ms to
+        event.clock_ms.`,
+      ({ event }) => ("bootId" in event
+        ? { bootId: event.bootId, machineId: event.machineId, since_ms: event.clock_ms } : {})
+    ),
+    noteStart: assigning(
+      "Sets context.since_ms to event.clock_ms, and context.asked_ms to Infinity.",
+      ({ event }) => ({ since_ms: event.clock_ms, asked_ms: Infinity })
+    ),
+    noteBmc: assigning(
+      "Sets context.bmc_ms to event.clock_ms, and context.bmcAnswers to whether the event is machine.bmcStarted.",
+      ({ event }) => ({ bmc_ms: event.clock_ms, bmcAnswers: event.type === "machine.bmcStarted" })
+    ),
+    noteAsked: assigning("Sets context.asked_ms to event.clock_ms.", ({ event }) => ({ asked_ms: event.clock_ms })),
+    noteWarmth: assigning(
+      `Sets context.hot_ms to Infinity if event.cpu is "ok", and otherwise to event.clock_ms.`,
+      ({ event }) => ({ hot_ms: "cpu" in event && event.cpu === "ok" ? Infinity : event.clock_ms })
+    ),
+    noteRate: assigning(
+      "Sets context.rate to event.rate.",
+      ({ event }) => ("rate" in event ? { rate: event.rate } : {})
+    ),
+    replaceDisk: assigning(`Sets context.machineId to "".`, () => ({ machineId: "" })),
     setWallClock: () => {}
   }
 }).createMachine({

@@ -8,8 +8,9 @@
  *         server does not have may be repeated at once, as a consistent read.
  * Source: client-go tools/cache/reflector.go v0.37.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
 import { nextBackoff_ms } from "#model/backoff.ts"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import {
   clockGrain_ms, reflectorBackoff_max_ms, reflectorBackoff_ms, reflectorBackoffReset_ms
@@ -47,51 +48,111 @@ const chart = setup({
     events: {} as ReflectorEvent
   },
   guards: {
-    isInitialList: ({ event }) => event.type === "reflector.listStarted" && event.atLeast === 0,
-    relistsInTime: ({ context, event }) => event.type === "reflector.listStarted"
-      && event.clock_ms + clockGrain_ms >= context.notBefore_ms
-      && (event.atLeast === 0 ? context.resourceVersion === 0 : event.atLeast >= context.resourceVersion),
-    isStreamedList: ({ context, event }) => event.type === "reflector.listed" && event.isStreamed
-      && event.resourceVersion >= context.resourceVersion,
-    isNotOlder: ({ context, event }) => versionOf(event) >= context.resourceVersion,
-    isNewer: ({ context, event }) => versionOf(event) >= context.resourceVersion && versionOf(event) > context.reported,
-    watchesAgainInTime: ({ context, event }) => versionOf(event) >= context.resourceVersion
-      && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
-    needsList: ({ event }) => event.type === "reflector.failed" && event.step === "list",
-    retriesWatchInTime: ({ context, event }) => event.type === "reflector.failed" && event.step === "watch"
-      && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
-    givesUpWatchInTime: ({ context, event }) => event.type === "reflector.failed" && event.step === "list"
-      && event.clock_ms + clockGrain_ms >= context.notBefore_ms,
-    lostHistory: ({ context, event }) =>
-      context.listsFromVersion && event.type === "reflector.failed" && event.step === "list" && hasLostHistory(event),
-    canResume: ({ event }) => event.type === "reflector.failed" && event.step === "watch"
+    isInitialList: described(
+      "The list is a consistent read: event.atLeast is 0.",
+      ({ event }) => event.type === "reflector.listStarted" && event.atLeast === 0
+    ),
+    relistsInTime: described(
+      `If event.atLeast is 0, so is context.resourceVersion; otherwise event.atLeast ≥ context.resourceVersion. Also the
+        back-off is over: event.clock_ms + clockGrain_ms ≥ context.notBefore_ms.`,
+      ({ context, event }) => event.type === "reflector.listStarted"
+        && event.clock_ms + clockGrain_ms >= context.notBefore_ms
+        && (event.atLeast === 0 ? context.resourceVersion === 0 : event.atLeast >= context.resourceVersion)
+    ),
+    isStreamedList: described(
+      "event.isStreamed is true, and event.resourceVersion ≥ context.resourceVersion.",
+      ({ context, event }) => event.type === "reflector.listed" && event.isStreamed
+        && event.resourceVersion >= context.resourceVersion
+    ),
+    isNotOlder: described(
+      "event.resourceVersion ≥ context.resourceVersion.",
+      ({ context, event }) => versionOf(event) >= context.resourceVersion
+    ),
+    isNewer: described(
+      "event.resourceVersion ≥ context.resourceVersion, and it exceeds context.reported.",
+      ({ context, event }) => versionOf(event) >= context.resourceVersion && versionOf(event) > context.reported
+    ),
+    watchesAgainInTime: described(
+      `event.resourceVersion ≥ context.resourceVersion, and the back-off is over: event.clock_ms + clockGrain_ms ≥
+        context.notBefore_ms.`,
+      ({ context, event }) => versionOf(event) >= context.resourceVersion
+        && event.clock_ms + clockGrain_ms >= context.notBefore_ms
+    ),
+    needsList: described(
+      `event.step is "list".`,
+      ({ event }) => event.type === "reflector.failed" && event.step === "list"
+    ),
+    retriesWatchInTime: described(
+      `event.step is "watch", and the back-off is over: event.clock_ms + clockGrain_ms ≥ context.notBefore_ms.`,
+      ({ context, event }) => event.type === "reflector.failed" && event.step === "watch"
+        && event.clock_ms + clockGrain_ms >= context.notBefore_ms
+    ),
+    givesUpWatchInTime: described(
+      `event.step is "list", and the back-off is over: event.clock_ms + clockGrain_ms ≥ context.notBefore_ms.`,
+      ({ context, event }) => event.type === "reflector.failed" && event.step === "list"
+        && event.clock_ms + clockGrain_ms >= context.notBefore_ms
+    ),
+    lostHistory: described(
+      `context.listsFromVersion is true, event.step is "list", and the history is lost.`,
+      ({ context, event }) =>
+        context.listsFromVersion && event.type === "reflector.failed" && event.step === "list" && hasLostHistory(event)
+    ),
+    canResume: described(
+      `event.step is "watch".`,
+      ({ event }) => event.type === "reflector.failed" && event.step === "watch"
+    )
   },
   actions: {
-    noteList: assign({ listsFromVersion: ({ event }) => event.type === "reflector.listStarted" && event.atLeast > 0 }),
-    start: assign({ resetAt_ms: ({ event }) => event.clock_ms }),
+    noteList: assigning(
+      "Sets context.listsFromVersion to whether event.atLeast is positive.",
+      { listsFromVersion: ({ event }) => event.type === "reflector.listStarted" && event.atLeast > 0 }
+    ),
+    start: assigning("Sets context.resetAt_ms to event.clock_ms.", { resetAt_ms: ({ event }) => event.clock_ms }),
     /** Leaves `resourceVersion` alone: a watch cannot resume from the store's version once its history has expired. */
-    noteReport: assign({ reported: ({ event }) => versionOf(event) }),
-    remember: assign(({ context, event }) => ({
-      resourceVersion: versionOf(event),
-      reported: event.type === "reflector.listed" || event.type === "reflector.reported" ? versionOf(event)
-        : context.reported
-    })),
+    noteReport: assigning(
+      "Sets context.reported to event.resourceVersion.",
+      { reported: ({ event }) => versionOf(event) }
+    ),
+    remember: assigning(
+      `Sets context.resourceVersion to event.resourceVersion. For reflector.listed and reflector.reported, also sets
+        context.reported to it.`,
+      ({ context, event }) => ({
+        resourceVersion: versionOf(event),
+        reported: event.type === "reflector.listed" || event.type === "reflector.reported" ? versionOf(event)
+          : context.reported
+      })
+    ),
     /** client-go retries without touching its back-off. */
-    forgetVersion: assign(({ event }) => ({ resourceVersion: 0, notBefore_ms: event.clock_ms })),
-    backOff: assign(({ context, event }) => {
-      const { limits, resetAt_ms } = context
-      const isReset = event.clock_ms - resetAt_ms > limits.reflectorBackoffReset_ms
-      const wait_ms = isReset ? limits.reflectorBackoff_ms : context.backoff_ms
-      return {
-        resetAt_ms: isReset ? event.clock_ms : resetAt_ms,
-        notBefore_ms: event.clock_ms + wait_ms,
-        backoff_ms: nextBackoff_ms(wait_ms, limits.reflectorBackoff_max_ms),
-        ...(hasLostHistory(event) ? { resourceVersion: 0 } : {})
+    forgetVersion: assigning(
+      "Sets context.resourceVersion to 0, and context.notBefore_ms to event.clock_ms.",
+      ({ event }) => ({ resourceVersion: 0, notBefore_ms: event.clock_ms })
+    ),
+    backOff: assigning(
+      `If event.clock_ms − context.resetAt_ms exceeds context.limits.reflectorBackoffReset_ms, first sets
+        context.resetAt_ms to event.clock_ms and context.backoff_ms to context.limits.reflectorBackoff_ms. Sets
+        context.notBefore_ms to event.clock_ms + context.backoff_ms, then doubles context.backoff_ms, up to
+        context.limits.reflectorBackoff_max_ms. If the history is lost, sets context.resourceVersion to 0.`,
+      ({ context, event }) => {
+        const { limits, resetAt_ms } = context
+        const isReset = event.clock_ms - resetAt_ms > limits.reflectorBackoffReset_ms
+        const wait_ms = isReset ? limits.reflectorBackoff_ms : context.backoff_ms
+        return {
+          resetAt_ms: isReset ? event.clock_ms : resetAt_ms,
+          notBefore_ms: event.clock_ms + wait_ms,
+          backoff_ms: nextBackoff_ms(wait_ms, limits.reflectorBackoff_max_ms),
+          ...(hasLostHistory(event) ? { resourceVersion: 0 } : {})
+        }
       }
-    })
+    )
   }
 }).createMachine({
   id: "reflector",
+  meta: {
+    terms: {
+      "the history is lost": `The event is reflector.failed, and event.reason is "Expired" or "Gone", or it is "Timeout"
+        and event.step is "list".`
+    }
+  },
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits },
     resourceVersion: 0, reported: 0, backoff_ms: input?.limits?.reflectorBackoff_ms ?? reflectorBackoff_ms,

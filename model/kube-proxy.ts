@@ -9,7 +9,8 @@
  * Errors: the kernel applies the whole table or nothing; after a failure the next sync is a full one.
  * Source: pkg/proxy/iptables/proxier.go, pkg/proxy/runner, pkg/proxy/healthcheck/proxy_health.go, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { fullSyncPeriod_ms, healthTimeout_ms, minSyncPeriod_ms, syncPeriod_ms } from "#model/limits/kube-proxy.ts"
@@ -49,26 +50,62 @@ const began = (period: keyof Limits) => when("proxier.syncBegan", (context, even
 const proxier = setup({
   types: {} as { context: Context; events: ProxierEvent; input: { readonly limits?: Partial<Limits> } | undefined },
   guards: {
-    hasPaused: began("minSyncPeriod_ms"),
-    isRetry: began("syncPeriod_ms"),
-    isHourly: began("fullSyncPeriod_ms"),
-    hasWaitedTooLong: when("proxier.becameUnhealthy", ({ limits, waits_ms }, event) =>
-      hasPassed(waits_ms, limits.healthTimeout_ms, event))
+    hasPaused: described(
+      `If event.forced is true, event.full is true. Otherwise the sync is of the right kind, and either
+        context.isRateLimited is false or event.clock_ms + clockGrain_ms ≥ context.ended_ms +
+        context.limits.minSyncPeriod_ms.`,
+      began("minSyncPeriod_ms")
+    ),
+    isRetry: described(
+      `If event.forced is true, event.full is true. Otherwise the sync is of the right kind, and event.clock_ms +
+        clockGrain_ms ≥ context.ended_ms + context.limits.syncPeriod_ms.`,
+      began("syncPeriod_ms")
+    ),
+    isHourly: described(
+      `If event.forced is true, event.full is true. Otherwise the sync is of the right kind, and event.clock_ms +
+        clockGrain_ms ≥ context.ended_ms + context.limits.fullSyncPeriod_ms.`,
+      began("fullSyncPeriod_ms")
+    ),
+    hasWaitedTooLong: described(
+      `A change has waited too long: event.clock_ms + clockGrain_ms ≥ context.waits_ms +
+        context.limits.healthTimeout_ms.`,
+      when("proxier.becameUnhealthy", ({ limits, waits_ms }, event) =>
+        hasPassed(waits_ms, limits.healthTimeout_ms, event))
+    )
   },
   actions: {
-    noteChange: assign(take("proxier.changed", ({ waits_ms }, { clock_ms }) =>
-      ({ waits_ms: Math.min(waits_ms, clock_ms) }))),
-    noteKind: assign(take("proxier.syncBegan", ({ ended_ms, full_ms }, { clock_ms, forced, full }) =>
-      ({ full_ms: full ? clock_ms : full_ms, isRateLimited: ended_ms > -Infinity && forced !== true }))),
-    noteSuccess: assign(take("proxier.synced", (_context, { clock_ms }) =>
-      ({ ended_ms: clock_ms, waits_ms: Infinity }))),
-    noteOvertaken: assign(take("proxier.synced", (_context, { clock_ms }) =>
-      ({ ended_ms: clock_ms, waits_ms: clock_ms }))),
-    noteFailure: assign(take("proxier.syncFailed", (_context, { clock_ms }) =>
-      ({ ended_ms: clock_ms, full_ms: -Infinity })))
+    noteChange: assigning(
+      "Lowers context.waits_ms to event.clock_ms, if that is earlier.",
+      take("proxier.changed", ({ waits_ms }, { clock_ms }) => ({ waits_ms: Math.min(waits_ms, clock_ms) }))
+    ),
+    noteKind: assigning(
+      `If event.full is true, sets context.full_ms to event.clock_ms. Sets context.isRateLimited to whether
+        context.ended_ms is not −Infinity and event.forced is not true.`,
+      take("proxier.syncBegan", ({ ended_ms, full_ms }, { clock_ms, forced, full }) =>
+        ({ full_ms: full ? clock_ms : full_ms, isRateLimited: ended_ms > -Infinity && forced !== true }))
+    ),
+    noteSuccess: assigning(
+      "Sets context.ended_ms to event.clock_ms, and context.waits_ms to Infinity.",
+      take("proxier.synced", (_context, { clock_ms }) => ({ ended_ms: clock_ms, waits_ms: Infinity }))
+    ),
+    noteOvertaken: assigning(
+      "Sets context.ended_ms and context.waits_ms to event.clock_ms.",
+      take("proxier.synced", (_context, { clock_ms }) => ({ ended_ms: clock_ms, waits_ms: clock_ms }))
+    ),
+    noteFailure: assigning(
+      "Sets context.ended_ms to event.clock_ms, and context.full_ms to −Infinity.",
+      take("proxier.syncFailed", (_context, { clock_ms }) => ({ ended_ms: clock_ms, full_ms: -Infinity }))
+    )
   }
 }).createMachine({
   id: "kube-proxy.proxier",
+  meta: {
+    terms: {
+      "of the right kind": `If event.full is true, a full sync is due: event.clock_ms + clockGrain_ms ≥ context.full_ms
+        + context.limits.fullSyncPeriod_ms. Otherwise event.clock_ms − clockGrain_ms is less than that sum, or
+        event.largeCluster is true and context.full_ms is not −Infinity.`
+    }
+  },
   type: "parallel",
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits }, ended_ms: -Infinity, full_ms: -Infinity, waits_ms: Infinity,

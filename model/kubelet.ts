@@ -8,7 +8,8 @@
  * Errors: registration and status updates are retried forever; only writes that the API server accepted are journalled.
  * Source: pkg/kubelet/kubelet.go, kubelet_node_status.go, v1.36. Charts of pods: kubelet/*.ts.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { container } from "#model/kubelet/container.ts"
 import { initialisation } from "#model/kubelet/initialisation.ts"
@@ -70,13 +71,21 @@ const nodeStatus = setup({
     input: { readonly limits?: Partial<StatusLimits> } | undefined
   },
   guards: {
-    isReady: ({ event }) => event.ready,
-    isNotReady: ({ event }) => !event.ready,
-    isReadyAndDue: ({ context, event }) => event.ready && isDue(context, event),
-    isNotReadyAndDue: ({ context, event }) => !event.ready && isDue(context, event)
+    isReady: described("event.ready is true.", ({ event }) => event.ready),
+    isNotReady: described("event.ready is false.", ({ event }) => !event.ready),
+    isReadyAndDue: described(
+      `event.ready is true, and either event.changed is true or the periodic report may be due: event.clock_ms ≥
+        context.posted_ms + context.limits.nodeStatusReportFrequency_ms × (1 − nodeStatusReportJitter) − 1.`,
+      ({ context, event }) => event.ready && isDue(context, event)
+    ),
+    isNotReadyAndDue: described(
+      `event.ready is false, and either event.changed is true or the periodic report may be due: event.clock_ms ≥
+        context.posted_ms + context.limits.nodeStatusReportFrequency_ms × (1 − nodeStatusReportJitter) − 1.`,
+      ({ context, event }) => !event.ready && isDue(context, event)
+    )
   },
   actions: {
-    rememberPost: assign({ posted_ms: ({ event }) => event.clock_ms })
+    rememberPost: assigning("Sets context.posted_ms to event.clock_ms.", { posted_ms: ({ event }) => event.clock_ms })
   }
 }).createMachine({
   id: "kubelet.nodeStatus",

@@ -15,7 +15,8 @@
  * Errors: a failed renewal is `elector.renewFailed`; losing the lease ends the process.
  * Source: client-go tools/leaderelection/leaderelection.go v0.37.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { leaseDuration_ms, renewDeadline_ms } from "#model/limits.ts"
@@ -41,23 +42,45 @@ const elector = setup({
   },
   guards: {
     /** A lease held by another instance must be observed unchanged for the whole leaseDuration. */
-    mayAcquire: ({ context, event }) => event.type === "elector.acquired" && event.identity === context.identity
-      && (event.how !== "expired"
-        || event.clock_ms + clockGrain_ms >= context.startedAt_ms + context.limits.leaseDuration_ms),
+    mayAcquire: described(
+      `event.identity equals context.identity. If event.how is "expired", the instance has run for a whole lease
+        duration: event.clock_ms + clockGrain_ms ≥ context.startedAt_ms + context.limits.leaseDuration_ms. This chart
+        does not see the Lease, so the Lease's chart and the properties check the time since its last change.`,
+      ({ context, event }) => event.type === "elector.acquired" && event.identity === context.identity
+        && (event.how !== "expired"
+          || event.clock_ms + clockGrain_ms >= context.startedAt_ms + context.limits.leaseDuration_ms)
+    ),
     /** Renewals are sequential: each begins after the last success. */
-    followsLastSuccess: ({ context, event }) => event.type === "elector.renewed"
-      && event.clock_ms - event.took_ms + clockGrain_ms >= context.succeededAt_ms,
-    isOverdue: ({ context, event }) => (event.type === "elector.lost" || event.type === "elector.gaveUp")
-      && event.identity === context.identity
-      && event.clock_ms + clockGrain_ms >= context.succeededAt_ms + context.limits.renewDeadline_ms,
-    isOwn: ({ context, event }) => event.type === "elector.stopped" && event.identity === context.identity
+    followsLastSuccess: described(
+      `The renewal began after the last success: event.clock_ms − event.took_ms + clockGrain_ms ≥
+        context.succeededAt_ms.`,
+      ({ context, event }) => event.type === "elector.renewed"
+        && event.clock_ms - event.took_ms + clockGrain_ms >= context.succeededAt_ms
+    ),
+    isOverdue: described(
+      `event.identity equals context.identity, and the renew deadline has passed: event.clock_ms + clockGrain_ms ≥
+        context.succeededAt_ms + context.limits.renewDeadline_ms.`,
+      ({ context, event }) => (event.type === "elector.lost" || event.type === "elector.gaveUp")
+        && event.identity === context.identity
+        && event.clock_ms + clockGrain_ms >= context.succeededAt_ms + context.limits.renewDeadline_ms
+    ),
+    isOwn: described(
+      "event.identity equals context.identity.",
+      ({ context, event }) => event.type === "elector.stopped" && event.identity === context.identity
+    )
   },
   actions: {
-    begin: assign({
-      identity: ({ context, event }) => event.type === "elector.started" ? event.identity : context.identity,
-      startedAt_ms: ({ event }) => event.clock_ms
-    }),
-    rememberSuccess: assign({ succeededAt_ms: ({ event }) => event.clock_ms })
+    begin: assigning(
+      "Sets context.identity to event.identity, and context.startedAt_ms to event.clock_ms.",
+      {
+        identity: ({ context, event }) => event.type === "elector.started" ? event.identity : context.identity,
+        startedAt_ms: ({ event }) => event.clock_ms
+      }
+    ),
+    rememberSuccess: assigning(
+      "Sets context.succeededAt_ms to event.clock_ms.",
+      { succeededAt_ms: ({ event }) => event.clock_ms }
+    )
   }
 }).createMachine({
   id: "elector",
@@ -149,36 +172,84 @@ const lease = setup({
     events: {} as LeaseEvent
   },
   guards: {
-    isCreatedHeld: ({ event }) => holderOf(leaseOf(event).spec) !== ""
-      && Number(leaseOf(event).metadata.resourceVersion) === event.revision,
-    isCreatedFree: ({ event }) => holderOf(leaseOf(event).spec) === ""
-      && Number(leaseOf(event).metadata.resourceVersion) === event.revision,
-    isSeenHeld: ({ event }) => holderOf(leaseOf(event).spec) !== "",
-    isSeenFree: ({ event }) => holderOf(leaseOf(event).spec) === "",
-    isRemoved: ({ context, event }) => isNext(context, event),
-    isRenewed: ({ context, event }) =>
-      isNext(context, event) && isSameHolder(context, event) && keepsCount(context, event),
-    isReleased: ({ context, event }) =>
-      isNext(context, event) && holderOf(leaseOf(event).spec) === "" && keepsCount(context, event),
-    isTakenOver: ({ context, event }) => isNext(context, event)
-      && holderOf(leaseOf(event).spec) !== "" && !isSameHolder(context, event) && raisesCount(context, event)
-      && event.clock_ms - context.changedAt_ms + clockGrain_ms
-        >= (context.spec.leaseDurationSeconds ?? 0) * 1000 / safeRateRatio(context),
-    isTakenFree: ({ context, event }) => isNext(context, event)
-      && holderOf(leaseOf(event).spec) !== "" && raisesCount(context, event)
+    isCreatedHeld: described(
+      `The Lease is created with the holder not empty, and event.object.metadata.resourceVersion, as a number, equals
+        event.revision.`,
+      ({ event }) => holderOf(leaseOf(event).spec) !== ""
+        && Number(leaseOf(event).metadata.resourceVersion) === event.revision
+    ),
+    isCreatedFree: described(
+      `The Lease is created with the holder empty, and event.object.metadata.resourceVersion, as a number, equals
+        event.revision.`,
+      ({ event }) => holderOf(leaseOf(event).spec) === ""
+        && Number(leaseOf(event).metadata.resourceVersion) === event.revision
+    ),
+    isSeenHeld: described(
+      "The Lease is first observed with the holder not empty.",
+      ({ event }) => holderOf(leaseOf(event).spec) !== ""
+    ),
+    isSeenFree: described(
+      "The Lease is first observed with the holder empty.",
+      ({ event }) => holderOf(leaseOf(event).spec) === ""
+    ),
+    isRemoved: described("The event carries the next version.", ({ context, event }) => isNext(context, event)),
+    isRenewed: described(
+      "The event carries the next version, in which the holder and the transition count are unchanged.",
+      ({ context, event }) => isNext(context, event) && isSameHolder(context, event) && keepsCount(context, event)
+    ),
+    isReleased: described(
+      "The event carries the next version, in which the holder is empty and the transition count is unchanged.",
+      ({ context, event }) =>
+        isNext(context, event) && holderOf(leaseOf(event).spec) === "" && keepsCount(context, event)
+    ),
+    isTakenOver: described(
+      `The event carries the next version, in which the holder is neither empty nor the previous one, and the transition
+        count is one higher. The Lease has expired on a clock that may run fast: event.clock_ms − context.changedAt_ms +
+        clockGrain_ms ≥ context.spec.leaseDurationSeconds (0 if absent) × 1,000 / (context.limits.leaseDuration_ms /
+        context.limits.renewDeadline_ms).`,
+      ({ context, event }) => isNext(context, event)
+        && holderOf(leaseOf(event).spec) !== "" && !isSameHolder(context, event) && raisesCount(context, event)
+        && event.clock_ms - context.changedAt_ms + clockGrain_ms
+          >= (context.spec.leaseDurationSeconds ?? 0) * 1000 / safeRateRatio(context)
+    ),
+    isTakenFree: described(
+      "The event carries the next version, in which the holder is not empty and the transition count is one higher.",
+      ({ context, event }) => isNext(context, event)
+        && holderOf(leaseOf(event).spec) !== "" && raisesCount(context, event)
+    )
   },
   actions: {
-    remember: assign(({ context, event }) => ({
-      uid: leaseOf(event).metadata.uid, revision: event.revision, spec: leaseOf(event).spec,
-      changedAt_ms: isSameToStandby(context.spec, leaseOf(event).spec) ? context.changedAt_ms : event.clock_ms
-    })),
+    remember: assigning(
+      `Sets context.uid to event.object.metadata.uid, context.revision to event.revision, context.spec to
+        event.object.spec, and context.changedAt_ms to event.clock_ms. That time stays if the holder,
+        leaseDurationSeconds and the whole second of a present renewTime are unchanged, because client-go observes no
+        change then.`,
+      ({ context, event }) => ({
+        uid: leaseOf(event).metadata.uid, revision: event.revision, spec: leaseOf(event).spec,
+        changedAt_ms: isSameToStandby(context.spec, leaseOf(event).spec) ? context.changedAt_ms : event.clock_ms
+      })
+    ),
     /** The time of the last change is unknown. */
-    rememberFirstSeen: assign(({ event }) => ({
-      uid: leaseOf(event).metadata.uid, revision: event.revision, spec: leaseOf(event).spec, changedAt_ms: -Infinity
-    }))
+    rememberFirstSeen: assigning(
+      `Sets context.uid to event.object.metadata.uid, context.revision to event.revision, context.spec to
+        event.object.spec, and context.changedAt_ms to −Infinity, since the time of the last change is unknown.`,
+      ({ event }) => ({
+        uid: leaseOf(event).metadata.uid, revision: event.revision, spec: leaseOf(event).spec, changedAt_ms: -Infinity
+      })
+    )
   }
 }).createMachine({
   id: "lease",
+  meta: {
+    terms: {
+      "the holder": `event.object.spec.holderIdentity. The previous one is context.spec.holderIdentity. An absent one is
+        empty.`,
+      "the transition count": `event.object.spec.leaseTransitions. The previous one is context.spec.leaseTransitions. An
+        absent one is 0.`,
+      "the next version": `event.object.metadata.uid equals context.uid, event.revision exceeds context.revision, and
+        event.object.metadata.resourceVersion, as a number, equals event.revision.`
+    }
+  },
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits }, uid: "", revision: 0, spec: {}, changedAt_ms: 0
   }),

@@ -6,7 +6,8 @@
  * Errors: refused, reset, timedOut; the client learns nothing more.
  * Source: kubernetes pkg/proxy/iptables/proxier.go, v1.36; tcp(7).
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { synRetries_ms } from "#model/limits/hardware.ts"
 
@@ -22,25 +23,44 @@ interface Context {
 const connection = setup({
   types: {} as { context: Context; events: Judged<EventOf<"connection">> },
   guards: {
-    isBackend: ({ context, event }) =>
-      event.type === "connection.arrived" && `${event.ip}:${event.port}` === context.backend,
-    isByMachine: ({ event }) => event.type === "connection.refused" && event.by === "machine",
+    isBackend: described(
+      `event.ip and event.port, joined by ":", equal context.backend.`,
+      ({ context, event }) => event.type === "connection.arrived" && `${event.ip}:${event.port}` === context.backend
+    ),
+    isByMachine: described(
+      `event.by is "machine".`,
+      ({ event }) => event.type === "connection.refused" && event.by === "machine"
+    ),
     /** On a slow path, the refusal of the first SYN can arrive after a retransmission was routed elsewhere. */
-    isToFirst: ({ context }) => context.went_ms >= context.sent_ms + synRetries_ms[0]! - 1,
+    isToFirst: described(
+      `The SYN was retransmitted before the refusal of the first one arrived: context.went_ms ≥ context.sent_ms + the
+        first of synRetries_ms − 1.`,
+      ({ context }) => context.went_ms >= context.sent_ms + synRetries_ms[0]! - 1
+    ),
     /** Tolerance for rounding between two readings of the same clock. */
-    isOverdue: ({ context, event }) => event.clock_ms >= context.sent_ms + context.timeout_ms - 1
+    isOverdue: described(
+      "The client's timeout is over: event.clock_ms ≥ context.sent_ms + context.timeout_ms − 1.",
+      ({ context, event }) => event.clock_ms >= context.sent_ms + context.timeout_ms - 1
+    )
   },
   actions: {
-    rememberSending: assign({
-      timeout_ms: ({ event }) => event.type === "connection.sent" ? event.timeout_ms : 0,
-      backend: ({ event }) => event.type === "connection.sent" ? `${event.to}:${event.port}` : "",
-      sent_ms: ({ event }) => event.clock_ms
-    }),
-    rememberBackend: assign({
-      backend: ({ event }) => event.type === "connection.routed" ? `${event.ip}:${event.port}` : "",
-      went_ms: ({ event }) => event.clock_ms
-    }),
-    rememberArrival: assign({ went_ms: ({ event }) => event.clock_ms }),
+    rememberSending: assigning(
+      `Sets context.timeout_ms to event.timeout_ms, context.sent_ms to event.clock_ms, and context.backend to event.to
+        and event.port, joined by ":".`,
+      {
+        timeout_ms: ({ event }) => event.type === "connection.sent" ? event.timeout_ms : 0,
+        backend: ({ event }) => event.type === "connection.sent" ? `${event.to}:${event.port}` : "",
+        sent_ms: ({ event }) => event.clock_ms
+      }
+    ),
+    rememberBackend: assigning(
+      `Sets context.backend to event.ip and event.port, joined by ":". Sets context.went_ms to event.clock_ms.`,
+      {
+        backend: ({ event }) => event.type === "connection.routed" ? `${event.ip}:${event.port}` : "",
+        went_ms: ({ event }) => event.clock_ms
+      }
+    ),
+    rememberArrival: assigning("Sets context.went_ms to event.clock_ms.", { went_ms: ({ event }) => event.clock_ms }),
     knockAgain: () => {}
   }
 }).createMachine({

@@ -9,12 +9,15 @@
  * Source: pkg/registry/core/pod/strategy.go, apiserver registry/rest/delete.go; invariants 14, 16, 18, 20 to 24, 36,
  *         37, 42, 47; kubernetes v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { afterGrace, hasDeletionTimestamp, objectGuard, remembering, removalAtLast } from "#model/api-server/life.ts"
 import {
-  changeFault, changesOf, graceIsOver, isLawfulChange, isLawfulCreation, isLawfulRemoval, isLawfulSight, metaOf,
-  nothingRemembered, type ObjectEvent, objectOf, remember, type Remembered
+  changeRules, changesOf, isLawfulSight, nothingRemembered, type ObjectEvent, objectFault, objectOf, remember,
+  type Remembered
 } from "#model/api-server/object-laws.ts"
-import { explained } from "#model/api-server/rules.ts"
+import { objectTerms } from "#model/api-server/object-terms.ts"
+import { firstCause, type Rules } from "#model/api-server/rules.ts"
+import { assigning } from "#model/described.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import type { Container, Pod, PodPhase, PodStatus } from "#model/objects/pod.ts"
@@ -105,7 +108,8 @@ const updateFault = ({ context, event }: Args): string | undefined => {
   if (event.type !== "object.updated") return "it is not an update"
   const [before, pod, changes] = [event.previous as Pod, podOf(event), changesOf(event)]
   const isBinding = nodeOf(pod) !== context.nodeName
-  if (!isLawfulChange(context, event, changes, changes.spec && !isBinding)) return changeFault(event)
+  const fault = firstCause(changeRules, context, event, changes, changes.spec && !isBinding)
+  if (fault !== undefined) return fault
   // Any phase may follow "Unknown", or none.
   const isSuccessor = (ownValue(successors, context.phase)?.includes(pod.status.phase) ?? true)
     || (context.phase === "Running" && pod.status.phase === "Pending" && beginsAgain(pod))
@@ -125,47 +129,96 @@ const updateFault = ({ context, event }: Args): string | undefined => {
 const isLawfulUpdate = (args: Args): boolean => updateFault(args) === undefined
 
 const isSeen = (event: ObjectEvent): boolean => isLawfulSight(event) && podOf(event).kind === "Pod"
-const seenAs = (phase: PodPhase) => ({ event }: Args): boolean =>
-  podOf(event).status.phase === phase && isSeen(event)
-const becomes = (phase: PodPhase) =>
-  explained((args: Args) => podOf(args.event).status.phase === phase && isLawfulUpdate(args), updateFault)
-const isCreated = ({ event }: Args): boolean => {
-  const pod = podOf(event)
-  return isLawfulCreation(event) && pod.kind === "Pod" && pod.status.phase === "Pending"
-    && (pod.status.containerStatuses?.length ?? 0) === 0 && !(isGated(pod) && nodeOf(pod) !== "")
-}
+const seenIf = (condition: string, holds: (pod: Pod) => boolean) => objectGuard(
+  `The event is a valid observation of a Pod, and ${condition}.`,
+  ({ event }: Args) => holds(podOf(event)) && isSeen(event)
+)
+const seenAs = (phase: PodPhase) => seenIf(`status.phase is "${phase}"`, ({ status }) => status.phase === phase)
+const updatedIf = (condition: string, holds: (pod: Pod) => boolean) => objectGuard(
+  `The event is a valid pod update, and ${condition}.`,
+  (args: Args) => holds(podOf(args.event)) && isLawfulUpdate(args),
+  updateFault
+)
+const becomes = (phase: PodPhase) => updatedIf(`status.phase is "${phase}"`, ({ status }) => status.phase === phase)
+
+const newPod: Rules<[Pod]> = [
+  ["it is no Pod", ({ kind }) => kind === "Pod"],
+  ["it is created in a phase other than Pending", ({ status }) => status.phase === "Pending"],
+  ["it is created with container statuses", ({ status }) => (status.containerStatuses?.length ?? 0) === 0],
+  ["it is created bound and gated", (pod) => !isGated(pod) || nodeOf(pod) === ""]
+]
+const creationFault = ({ context, event }: Args): string | undefined =>
+  objectFault(context, event) ?? firstCause(newPod, podOf(event))
+const isCreated = (args: Args): boolean => args.event.type === "object.created" && creationFault(args) === undefined
+
+const finalState: Rules<[Context, Pod]> = [
+  ["its final state has a different phase", ({ phase }, { status }) => status.phase === phase],
+  ["its final state has a different nodeName", ({ nodeName }, pod) => nodeOf(pod) === nodeName]
+]
+const removalFault = ({ context, event }: Args): string | undefined =>
+  firstCause(removalAtLast, context) ?? objectFault(context, event) ?? firstCause(finalState, context, podOf(event))
 
 export const chart = setup({
   types: { context: {} as Context, events: {} as ObjectEvent },
   guards: {
-    isCreated,
-    isCreatedBound: (args: Args) => nodeOf(podOf(args.event)) !== "" && isCreated(args),
-    isSeenLive: ({ event }: Args) => metaOf(event).deletionTimestamp === undefined && isSeen(event),
-    isSeenTerminating: ({ event }: Args) => metaOf(event).deletionTimestamp !== undefined && isSeen(event),
-    isSeenBound: ({ event }: Args) => nodeOf(podOf(event)) !== "" && isSeen(event),
+    isCreated: objectGuard("The object is a new Pod.", isCreated, creationFault, newPod),
+    isCreatedBound: objectGuard(
+      "The object is a new Pod, and spec.nodeName is not empty.",
+      (args: Args) => nodeOf(podOf(args.event)) !== "" && isCreated(args), creationFault, newPod
+    ),
+    isSeenLive: seenIf("it is live", (pod) => !hasDeletionTimestamp(pod)),
+    isSeenTerminating: seenIf("it is not live", hasDeletionTimestamp),
+    isSeenBound: seenIf("spec.nodeName is not empty", (pod) => nodeOf(pod) !== ""),
     isSeenRunning: seenAs("Running"),
     isSeenSucceeded: seenAs("Succeeded"),
     isSeenFailed: seenAs("Failed"),
-    staysLive: (args: Args) => metaOf(args.event).deletionTimestamp === undefined && isLawfulUpdate(args),
-    terminates: explained((args: Args) => metaOf(args.event).deletionTimestamp !== undefined && isLawfulUpdate(args),
-      updateFault),
+    staysLive: updatedIf("the pod is live", (pod) => !hasDeletionTimestamp(pod)),
+    terminates: updatedIf("the pod is not live", hasDeletionTimestamp),
     /** A pod always gets a deletionTimestamp first, and is removed only with a grace period of 0. */
-    isRemoved: ({ context, event }: Args) => graceIsOver(context) && isLawfulRemoval(context, event)
-      && podOf(event).status.phase === context.phase && nodeOf(podOf(event)) === context.nodeName,
+    isRemoved: objectGuard(
+      `The event is a valid removal, ${afterGrace}. status.phase and spec.nodeName equal context.phase and
+        context.nodeName.`,
+      (args: Args) => removalFault(args) === undefined, removalFault, [...removalAtLast, ...finalState]
+    ),
     becomesPending: becomes("Pending"),
     becomesRunning: becomes("Running"),
     becomesSucceeded: becomes("Succeeded"),
     becomesFailed: becomes("Failed"),
-    isBound: (args: Args) => nodeOf(podOf(args.event)) !== "" && isLawfulUpdate(args)
+    isBound: updatedIf("spec.nodeName is not empty", (pod) => nodeOf(pod) !== "")
   },
   actions: {
-    remember: assign(({ event }) => {
-      const pod = podOf(event)
-      return { ...remember(event), nodeName: nodeOf(pod), phase: pod.status.phase }
-    })
+    remember: assigning(
+      `${remembering} Sets context.nodeName to spec.nodeName ("" if absent), and context.phase to status.phase.`,
+      ({ event }) => {
+        const pod = podOf(event)
+        return { ...remember(event), nodeName: nodeOf(pod), phase: pod.status.phase }
+      }
+    )
   }
 }).createMachine({
   id: "pod",
+  meta: {
+    terms: {
+      "a new Pod": `The event is a valid creation of the kind Pod, with status.phase is "Pending" and no
+        status.containerStatuses. The pod does not have both spec.schedulingGates and spec.nodeName.`,
+      "the phase may follow": `After the context.phase "Pending", status.phase is "Pending", "Running", "Succeeded" or
+        "Failed". After "Running" it is one of the last three; or "Pending", if no container of status.containerStatuses
+        runs and the pod has init containers or is a mirror pod. "Succeeded" and "Failed" are final. Any phase may
+        follow another.`,
+      "a valid binding": `context.nodeName is empty, the pod is live before and after, and it had no scheduling gates.
+        Of the spec only nodeName changes, and of the status only nominatedNodeName and the condition PodScheduled.`,
+      "a permitted spec change": `The status is unchanged. Containers and init containers change only in image,
+        resources and resizePolicy. Ephemeral containers and tolerations are only added, though tolerationSeconds may
+        change. Scheduling gates are only removed. activeDeadlineSeconds is only set or lowered, and is not negative. A
+        negative terminationGracePeriodSeconds may become 1. The affinity and nodeSelector change only if the pod had
+        scheduling gates. Nothing else changes.`,
+      "a valid pod update": `It is a valid change, in which a binding does not raise the generation, and the phase may
+        follow. The write that begins a deletion changes neither spec nor status, and its grace period is 0 if
+        context.nodeName is empty or context.phase is "Succeeded" or "Failed". A change of the spec is a valid binding
+        if spec.nodeName differs from context.nodeName, and otherwise a permitted spec change.`,
+      ...objectTerms
+    }
+  },
   type: "parallel",
   context: { ...nothingRemembered, nodeName: "", phase: "Pending" },
   states: {

@@ -10,6 +10,7 @@
  * Source: pkg/scheduler/backend/{queue,cache}, schedule_one.go, v1.36.
  */
 import { assign, emit, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { nomination, preemption } from "#model/scheduler/preemption.ts"
 import { chart as queuePod } from "#model/scheduler/queue-pod.ts"
@@ -43,13 +44,19 @@ type CacheEvent = Judged<EventOf<"schedulerCache">>
 const cachePod = setup({
   types: { context: {} as CachePod, events: {} as CacheEvent },
   guards: {
-    sameNode: ({ context, event }) => event.node === context.node,
-    otherNode: ({ context, event }) => event.type === "schedulerCache.corrected" && event.from === context.node &&
-      event.node !== context.node,
-    takesPlace: ({ event }) => "requests" in event && event.requests["pods"] === 1
+    sameNode: described("event.node equals context.node.", ({ context, event }) => event.node === context.node),
+    otherNode: described(
+      "event.from equals context.node, and event.node differs from it.",
+      ({ context, event }) => event.type === "schedulerCache.corrected" && event.from === context.node &&
+        event.node !== context.node
+    ),
+    takesPlace: described(
+      `The pod takes one place on its node: the entry "pods" of event.requests is 1.`,
+      ({ event }) => "requests" in event && event.requests["pods"] === 1
+    )
   },
   actions: {
-    count: assign({ node: ({ event }) => event.node }),
+    count: assigning("Sets context.node to event.node.", { node: ({ event }) => event.node }),
     uncount: assign({ node: "" })
   }
 }).createMachine({
@@ -97,16 +104,32 @@ const cacheNode = setup({
   types: { context: {} as CacheNode, events: {} as NodeEvent },
   guards: {
     // An informer delivers the versions of an object in order, even across a relist.
-    isNewer: ({ context, event }) => event.type === "schedulerNode.changed" && event.revision > context.revision,
+    isNewer: described(
+      "event.revision exceeds context.revision.",
+      ({ context, event }) => event.type === "schedulerNode.changed" && event.revision > context.revision
+    ),
     // Heartbeats change a Node constantly; pods are retried only when a filter's result may change.
-    isNewerAndLooksDifferent: ({ context, event }) => event.type === "schedulerNode.changed"
-      && event.revision > context.revision && filterInputOf(event) !== context.picture
+    isNewerAndLooksDifferent: described(
+      "event.revision exceeds context.revision, and the filters' input differs from context.picture.",
+      ({ context, event }) => event.type === "schedulerNode.changed"
+        && event.revision > context.revision && filterInputOf(event) !== context.picture
+    )
   },
   actions: {
-    read: assign(({ context, event }) => ({ picture: filterInputOf(event),
-      revision: event.type === "schedulerNode.changed" ? event.revision : context.revision }))
+    read: assigning(
+      `For schedulerNode.changed, sets context.picture to the filters' input and context.revision to event.revision. For
+        a removal, sets context.picture to "".`,
+      ({ context, event }) => ({ picture: filterInputOf(event),
+        revision: event.type === "schedulerNode.changed" ? event.revision : context.revision })
+    )
   }
 }).createMachine({
+  meta: {
+    terms: {
+      "the filters' input": `The JSON text, without spaces, of the array of event.allocatable, event.unschedulable,
+        event.taints and event.labels, in which each of the two maps is a sorted array of "key=value".`
+    }
+  },
   context: { revision: 0, picture: "" },
   initial: "absent",
   states: {
@@ -135,14 +158,20 @@ const cycle = setup({
     }
   },
   guards: {
-    isThisPod: ({ context, event }) => event.uid === context.uid,
-    isFeasible: ({ context, event }) => event.type === "scheduling.placed" && event.uid === context.uid &&
-      event.node !== "" && event.feasible >= 1 && event.feasible <= event.evaluated,
-    wasRefusedByAll: ({ context, event }) => event.type === "scheduling.failed" && event.uid === context.uid &&
-      Object.values(event.refused).reduce((sum, count) => sum + count, 0) === event.nodes
+    isThisPod: described("event.uid equals context.uid.", ({ context, event }) => event.uid === context.uid),
+    isFeasible: described(
+      "event.uid equals context.uid, event.node is not empty, and event.feasible is between 1 and event.evaluated.",
+      ({ context, event }) => event.type === "scheduling.placed" && event.uid === context.uid &&
+        event.node !== "" && event.feasible >= 1 && event.feasible <= event.evaluated
+    ),
+    wasRefusedByAll: described(
+      "event.uid equals context.uid, and the counts in event.refused add up to event.nodes.",
+      ({ context, event }) => event.type === "scheduling.failed" && event.uid === context.uid &&
+        Object.values(event.refused).reduce((sum, count) => sum + count, 0) === event.nodes
+    )
   },
   actions: {
-    begin: assign({ uid: ({ event }) => event.uid }),
+    begin: assigning("Sets context.uid to event.uid.", { uid: ({ event }) => event.uid }),
     end: assign({ uid: "" }),
     placed: emit(({ event }) => ({ type: "schedulerCache.assumed", entity: event.uid, chart: "scheduler.cachePod",
       within_ms: 0 })),
@@ -170,8 +199,12 @@ const cycle = setup({
 
 const binding = setup({
   types: { context: {} as { readonly node: string }, events: {} as Judged<EventOf<"podBinding">> },
-  guards: { sameNode: ({ context, event }) => event.node === context.node },
-  actions: { remember: assign({ node: ({ event }) => event.node }) }
+  guards: {
+    sameNode: described("event.node equals context.node.", ({ context, event }) => event.node === context.node)
+  },
+  actions: {
+    remember: assigning("Sets context.node to event.node.", { node: ({ event }) => event.node })
+  }
 }).createMachine({
   context: { node: "" },
   initial: "waiting",

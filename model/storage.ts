@@ -8,7 +8,8 @@
  * Source: CSI specification 1.12, Controller and Node services. A shared iSCSI or Ceph RBD disk has no fencing: a node
  *         that has it mounted keeps writing after it is detached.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { directory, files } from "#model/storage/local.ts"
 import { typed } from "#model/typed.ts"
@@ -32,25 +33,60 @@ const mountOf = ({ node, podUid, volume }: Place): string => `${node} ${podUid} 
 const volume = setup({
   types: { context: {} as Volume, events: {} as Event },
   guards: {
-    isElsewhere: when("volume.attached", ({ nodes }, { node }) => !nodes.includes(node)),
-    isItsNode: when("volume.detached", ({ nodes }, { node }) => nodes.includes(node)),
-    leavesOne: when("volume.detached", ({ nodes }, { node }) => nodes.includes(node) && nodes.length === 2),
-    isAttached: when("volume.mounted", ({ mounts, nodes }, event) =>
-      nodes.includes(event.node) && !mounts.includes(mountOf(event))),
-    wasMounted: when("volume.unmounted", ({ mounts }, event) => mounts.includes(mountOf(event))),
-    findsAll: when("volume.read", ({ mounts, records }, event) =>
-      mounts.includes(mountOf(event)) && event.records === records),
-    addsOne: when("volume.written", ({ mounts, records }, event) =>
-      mounts.includes(mountOf(event)) && event.records === records + 1)
+    isElsewhere: described(
+      "context.nodes does not contain event.node.",
+      when("volume.attached", ({ nodes }, { node }) => !nodes.includes(node))
+    ),
+    isItsNode: described(
+      "context.nodes contains event.node.",
+      when("volume.detached", ({ nodes }, { node }) => nodes.includes(node))
+    ),
+    leavesOne: described(
+      "context.nodes has two elements, and contains event.node.",
+      when("volume.detached", ({ nodes }, { node }) => nodes.includes(node) && nodes.length === 2)
+    ),
+    isAttached: described(
+      "context.nodes contains event.node, and context.mounts does not contain the mount.",
+      when("volume.mounted", ({ mounts, nodes }, event) =>
+        nodes.includes(event.node) && !mounts.includes(mountOf(event)))
+    ),
+    wasMounted: described(
+      "context.mounts contains the mount.",
+      when("volume.unmounted", ({ mounts }, event) => mounts.includes(mountOf(event)))
+    ),
+    findsAll: described(
+      "context.mounts contains the mount, and event.records equals context.records.",
+      when("volume.read", ({ mounts, records }, event) => mounts.includes(mountOf(event)) && event.records === records)
+    ),
+    addsOne: described(
+      "context.mounts contains the mount, and event.records is context.records + 1.",
+      when("volume.written", ({ mounts, records }, event) =>
+        mounts.includes(mountOf(event)) && event.records === records + 1)
+    )
   },
   actions: {
-    attach: assign(take("volume.attached", ({ nodes }, { node }) => ({ nodes: [...nodes, node] }))),
-    detach: assign(take("volume.detached", ({ nodes }, { node }) => ({ nodes: nodes.filter((one) => one !== node) }))),
-    mount: assign(take("volume.mounted", ({ mounts }, event) => ({ mounts: [...mounts, mountOf(event)] }))),
-    unmount: assign(take("volume.unmounted", ({ mounts }, event) =>
-      ({ mounts: mounts.filter((one) => one !== mountOf(event)) }))),
+    attach: assigning(
+      "Appends event.node to context.nodes.",
+      take("volume.attached", ({ nodes }, { node }) => ({ nodes: [...nodes, node] }))
+    ),
+    detach: assigning(
+      "Removes event.node from context.nodes.",
+      take("volume.detached", ({ nodes }, { node }) => ({ nodes: nodes.filter((one) => one !== node) }))
+    ),
+    mount: assigning(
+      "Appends the mount to context.mounts.",
+      take("volume.mounted", ({ mounts }, event) => ({ mounts: [...mounts, mountOf(event)] }))
+    ),
+    unmount: assigning(
+      "Removes the mount from context.mounts.",
+      take("volume.unmounted", ({ mounts }, event) =>
+        ({ mounts: mounts.filter((one) => one !== mountOf(event)) }))
+    ),
     read: () => {},
-    write: assign(take("volume.written", (_context, { records }) => ({ records })))
+    write: assigning(
+      "Sets context.records to event.records.",
+      take("volume.written", (_context, { records }) => ({ records }))
+    )
   }
 })
 
@@ -64,6 +100,11 @@ const mounts = { "volume.mounted": { guard: "isAttached", actions: "mount" } } a
 
 const chart = volume.createMachine({
   id: "storage.volume",
+  meta: {
+    terms: {
+      "the mount": "event.node, event.podUid and event.volume, joined by spaces."
+    }
+  },
   context: { nodes: [], mounts: [], records: 0 },
   initial: "absent",
   states: {

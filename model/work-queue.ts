@@ -7,8 +7,9 @@
  * Errors: a failed sync is `retry.postponed`; the queue never gives up on a key.
  * Source: client-go util/workqueue/{queue,delaying_queue,default_rate_limiters}.go v0.37.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
 import { exponentialBackoff_ms } from "#model/backoff.ts"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import {
   clockGrain_ms, firstRetry_ms, queueBackoff_max_ms, queueBackoff_ms, slowestRetry_ms
@@ -54,20 +55,31 @@ const rateLimit = setup({
     events: {} as Judged<EventOf<"retry">>
   },
   guards: {
-    isOneMoreFailure: ({ context, event }) =>
-      event.type === "retry.postponed" && event.failures === context.failures + 1,
-    isDue: ({ context, event }) =>
-      context.due_ms !== undefined && event.clock_ms + clockGrain_ms >= context.due_ms
+    isOneMoreFailure: described(
+      "event.failures is context.failures + 1.",
+      ({ context, event }) => event.type === "retry.postponed" && event.failures === context.failures + 1
+    ),
+    isDue: described(
+      "context.due_ms is present, and event.clock_ms + clockGrain_ms ≥ context.due_ms.",
+      ({ context, event }) => context.due_ms !== undefined && event.clock_ms + clockGrain_ms >= context.due_ms
+    )
   },
   actions: {
-    countFailure: assign(({ context, event }) => {
-      const failures = context.failures + 1
-      const queue = event.entity.slice(0, event.entity.indexOf(":"))
-      const due_ms = event.clock_ms + backoff_ms(queue, failures, context.limits)
-      return { failures, due_ms: Math.min(due_ms, context.due_ms ?? due_ms) }
-    }),
-    endDelay: assign({ due_ms: () => undefined }),
-    forgetFailures: assign({ failures: () => 0 })
+    countFailure: assigning(
+      `Sets context.due_ms to event.clock_ms plus the delay, unless it is present and earlier, then adds 1 to
+        context.failures. The delay is the first delay, doubled context.failures times, up to the longest delay. The
+        queue is event.entity up to its first ":". Its first delay is in context.limits.firstRetry_ms (default
+        context.limits.queueBackoff_ms), and its longest in context.limits.slowestRetry_ms (default
+        context.limits.queueBackoff_max_ms).`,
+      ({ context, event }) => {
+        const failures = context.failures + 1
+        const queue = event.entity.slice(0, event.entity.indexOf(":"))
+        const due_ms = event.clock_ms + backoff_ms(queue, failures, context.limits)
+        return { failures, due_ms: Math.min(due_ms, context.due_ms ?? due_ms) }
+      }
+    ),
+    endDelay: assigning("Removes context.due_ms.", { due_ms: () => undefined }),
+    forgetFailures: assigning("Sets context.failures to 0.", { failures: () => 0 })
   }
 }).createMachine({
   id: "rateLimit",

@@ -8,7 +8,8 @@
  *         livenessFailing_ms.
  * Source: apiserver server/config.go (post-start hooks gate /readyz), kubeadm's probes, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { readinessFailures_max, readinessPeriod_ms } from "#model/limits/api-server.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -26,11 +27,17 @@ export const instance = setup({
     events: {} as Judged<EventOf<"apiServer">>
   },
   guards: {
-    isItself: ({ event }) => event.entity === event.actor,
-    hasFailedOften: ({ context, event }) => event.clock_ms + clockGrain_ms
-      >= context.readyAt_ms + (context.limits.readinessFailures_max - 1) * context.limits.readinessPeriod_ms
+    isItself: described("event.entity equals event.actor.", ({ event }) => event.entity === event.actor),
+    hasFailedOften: described(
+      `Enough health checks can have failed: event.clock_ms + clockGrain_ms ≥ context.readyAt_ms +
+        (context.limits.readinessFailures_max − 1) × context.limits.readinessPeriod_ms.`,
+      ({ context, event }) => event.clock_ms + clockGrain_ms
+        >= context.readyAt_ms + (context.limits.readinessFailures_max - 1) * context.limits.readinessPeriod_ms
+    )
   },
-  actions: { noteReady: assign({ readyAt_ms: ({ event }) => event.clock_ms }) }
+  actions: {
+    noteReady: assigning("Sets context.readyAt_ms to event.clock_ms.", { readyAt_ms: ({ event }) => event.clock_ms })
+  }
 }).createMachine({
   id: "instance",
   context: ({ input }) => ({ limits: { ...limits, ...input?.limits }, readyAt_ms: 0 }),

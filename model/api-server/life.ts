@@ -5,8 +5,11 @@
  * Source: apiserver registry/rest/delete.go, v1.36.
  */
 import {
-  graceIsOver, isLawfulRemoval, isStillHeld, isUnheld, objectOf, type ObjectEvent, type Remembered
+  graceIsOver, isLawfulRemoval, isStillHeld, isUnheld, objectFault, objectOf, type ObjectEvent, remember,
+  type Remembered
 } from "#model/api-server/object-laws.ts"
+import { type Explained, explained, firstCause, type Rules } from "#model/api-server/rules.ts"
+import { assigning, described } from "#model/described.ts"
 
 /** The arguments of a guard. */
 export interface Args {
@@ -19,13 +22,55 @@ export const hasDeletionTimestamp =
   metadata.deletionTimestamp !== undefined
 export const isLive = (event: ObjectEvent): boolean => !hasDeletionTimestamp(objectOf(event))
 
+/** A guard of an object chart. Unless `why` knows better, a rule for all objects explains a rejection. */
+export const objectGuard = <Own extends Args>(
+  description: string, guard: (args: Own) => boolean, why?: Explained<Own>["why"], rules: Rules<never> = []
+): Explained<Own> =>
+  explained(described(description, guard), why ?? (({ context, event }) => objectFault(context, event)), rules)
+
+export const remembering = `Sets context.key to event.key. From the metadata of event.object, sets context.uid,
+  context.generation, context.creationTimestamp, context.deletionTimestamp and context.finalizers (empty if absent) to
+  the fields of these names, context.grace_s to deletionGracePeriodSeconds, and context.revision to resourceVersion.`
+export const objectActions = {
+  remember: assigning<Remembered, ObjectEvent, undefined, ObjectEvent, never>(remembering, ({ event }) =>
+    remember(event))
+}
+
+const removalAtOnce: Rules<[Remembered]> = [["it has finalizers and was never marked for deletion", isUnheld]]
+export const removalAtLast: Rules<[Remembered]> = [
+  ["it was never marked for deletion", ({ deletionTimestamp }) => deletionTimestamp !== undefined],
+  ["it is removed while its grace period is not 0", graceIsOver]
+]
+/** A guard for the removal of an object whose last version meets the rules. */
+export const removalIf = (requires: string, rules: Rules<[Remembered]>): Explained<Args> => objectGuard(
+  `The event is a valid removal, ${requires}.`,
+  ({ context, event }: Args) => firstCause(rules, context) === undefined && isLawfulRemoval(context, event),
+  ({ context, event }) => firstCause(rules, context) ?? objectFault(context, event),
+  rules
+)
+export const afterGrace = "context.deletionTimestamp is present, and context.grace_s is 0 or absent"
+
+/** What a kind adds to the rules for an update. */
+interface OwnRules {
+  /** Completes "The event is a valid update". */
+  readonly requires?: string
+  readonly why?: Explained<Args>["why"]
+  readonly rules?: Rules<never>
+}
+
 /** The guards for deletion. `isLawful` validates any update of this kind of object. */
-export const endings = (isLawful: (args: Args) => boolean) => ({
+export const endings = (isLawful: (args: Args) => boolean, { requires = "", rules, why }: OwnRules = {}) => ({
   /** An object without finalizers is removed at once instead. */
-  beginsToTerminate: (args: Args) => !isLive(args.event) && isStillHeld(args.event) && isLawful(args),
-  staysTerminating: (args: Args) => !isLive(args.event) && isLawful(args),
-  isRemovedAtOnce: ({ context, event }: Args) => isUnheld(context) && isLawfulRemoval(context, event),
-  isRemovedAtLast: ({ context, event }: Args) => graceIsOver(context) && isLawfulRemoval(context, event)
+  beginsToTerminate: objectGuard(
+    `The event is a valid update${requires}. The object is not live, and has a finalizer.`,
+    (args: Args) => !isLive(args.event) && isStillHeld(args.event) && isLawful(args), why, rules
+  ),
+  staysTerminating: objectGuard(
+    `The event is a valid update${requires}. The object is not live.`,
+    (args: Args) => !isLive(args.event) && isLawful(args), why, rules
+  ),
+  isRemovedAtOnce: removalIf("and context.finalizers is empty", removalAtOnce),
+  isRemovedAtLast: removalIf(afterGrace, removalAtLast)
 })
 
 /** The target state of each guard, in the order in which the guards are evaluated. */

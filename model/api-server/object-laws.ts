@@ -3,6 +3,7 @@
  *
  * Source: apiserver registry/rest/{create,update,delete}.go, v1.36; invariants 14, 16, 18, 20, 21, 22, 23, 24.
  */
+import { allHold, firstCause, type Rules } from "#model/api-server/rules.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import type { ApiObject, Generations } from "#model/kinds.ts"
 import { definitions } from "#model/kinds/catalogue.ts"
@@ -63,17 +64,23 @@ const isLaterGeneration = (resource: string, generation: number | undefined): bo
   const counted = countingOf(resource, generation)
   return counted === undefined || counted === "given" ? (generation ?? 0) >= 0 : (generation ?? 0) >= 1
 }
-const isIdentified = (event: ObjectEvent): boolean => {
-  const { creationTimestamp, name, uid } = metaOf(event)
-  return uid !== "" && uid === event.entity && name !== "" && keyMatches(event) && creationTimestamp !== ""
-}
+const identity: Rules<[ObjectEvent]> = [
+  ["its UID differs from the UID that the event names", (event) =>
+    metaOf(event).uid !== "" && metaOf(event).uid === event.entity],
+  ["its storage key does not match its name", (event) => metaOf(event).name !== "" && keyMatches(event)],
+  ["it has no creationTimestamp", (event) => metaOf(event).creationTimestamp !== ""]
+]
+const wrongVersion = "its resourceVersion is not the revision that wrote it"
 
+const creation: Rules<[ObjectEvent]> = [
+  ...identity,
+  [wrongVersion, isAt],
+  ["it is created with a deletionTimestamp", (event) => metaOf(event).deletionTimestamp === undefined],
+  ["it is created with a generation that its kind cannot begin with", (event) =>
+    isInitialGeneration(event.resource, metaOf(event).generation)]
+]
 /** A new object is live, is stored under its own key, and has generation 1 if its kind maintains one. */
-export const isLawfulCreation = (event: ObjectEvent): boolean => {
-  const { deletionTimestamp, generation } = metaOf(event)
-  return isIdentified(event) && isAt(event) && deletionTimestamp === undefined
-    && isInitialGeneration(event.resource, generation)
-}
+export const isLawfulCreation: (event: ObjectEvent) => boolean = allHold(creation)
 
 /**
  * The first DELETE of a namespace or a definition sets no grace period. A later one may set 0. Source: kubernetes
@@ -84,21 +91,24 @@ const isMarked = (resource: string, deletionTimestamp: string | undefined, grace
   grace_s === undefined ? deletionTimestamp === undefined || mayLackGrace(resource)
   : deletionTimestamp !== undefined && (resource !== "namespaces" || grace_s === 0)
 
+const observation: Rules<[ObjectEvent]> = [
+  ...identity,
+  ["its resourceVersion is newer than the revision at which it was observed", (event) =>
+    Number(metaOf(event).resourceVersion) <= event.revision],
+  ["its deletionTimestamp does not match its grace period", (event) =>
+    isMarked(event.resource, metaOf(event).deletionTimestamp, metaOf(event).deletionGracePeriodSeconds)],
+  ["it has a generation that its kind cannot have", (event) =>
+    isLaterGeneration(event.resource, metaOf(event).generation)]
+]
 /** Validates the initial observation of an object that existed before the trace, at any point of its lifecycle. */
-export const isLawfulSight = (event: ObjectEvent): boolean => {
-  const { deletionGracePeriodSeconds: grace_s, deletionTimestamp, generation } = metaOf(event)
-  return isIdentified(event) && Number(metaOf(event).resourceVersion) <= event.revision
-    && isMarked(event.resource, deletionTimestamp, grace_s)
-    && isLaterGeneration(event.resource, generation)
-}
+export const isLawfulSight: (event: ObjectEvent) => boolean = allHold(observation)
 
-const isSameObject = (before: Remembered, event: Updated): boolean => {
-  const { creationTimestamp, uid } = metaOf(event)
-  const { metadata } = event.previous as ApiObject
-  return uid === before.uid && event.key === before.key && keyMatches(event) && isAt(event)
-    && event.revision > before.revision && creationTimestamp === before.creationTimestamp
-    && Number(metadata.resourceVersion) === before.revision && metadata.uid === before.uid
-}
+const succession: Rules<[before: Remembered, event: ObjectEvent]> = [
+  ["its UID changed", (before, event) => metaOf(event).uid === before.uid],
+  ["its key changed", (before, event) => event.key === before.key],
+  ["its revision does not increase", (before, event) => event.revision > before.revision],
+  [wrongVersion, (_before, event) => isAt(event)]
+]
 
 /**
  * A deletionTimestamp is never removed. A shorter grace period moves it back by the difference, but not into the past,
@@ -178,31 +188,57 @@ const isCountedRightly = (before: Remembered, event: Updated, changes: Changes, 
     || generationIsValid(before, metaOf(event), known ?? isCountedBy(generations, event, changes))
 }
 
-/**
- * Validates an update of any kind: same identity, a later revision, and a permitted, non-empty change. `isCounted` says
- * whether the generation increases, where the changed fields do not determine that.
- */
-export const isLawfulChange = (
-  before: Remembered, event: Updated, changes: Changes, isCounted?: boolean
-): boolean => {
-  const meta = metaOf(event)
-  return isSameObject(before, event) && deletionIsLawful(before, meta, event.resource)
-    && finalizersAreValid(before, meta)
-    && isCountedRightly(before, event, changes, isCounted)
-    && (changes.spec || changes.status
-      || !equal(withoutVersion(event.previous as ApiObject), withoutVersion(objectOf(event))))
+const wrongGeneration = "metadata.generation must increase by one exactly when the spec changes or the deletion begins"
+const noChange = "the write changes nothing"
+const isUnchanged = (event: Updated): boolean =>
+  equal(withoutVersion(event.previous as ApiObject), withoutVersion(objectOf(event)))
+
+/** `isCounted` says whether the generation increases, where the changed fields do not determine that. */
+type Change = [before: Remembered, event: Updated, changes: Changes, isCounted?: boolean | undefined]
+export const changeRules: Rules<Change> = [
+  ...succession as unknown as Rules<Change>,
+  ["its storage key does not match its name", (_before, event) => keyMatches(event)],
+  ["its creationTimestamp changed", (before, event) => metaOf(event).creationTimestamp === before.creationTimestamp],
+  ["the update is not based on the latest version", (before, event) => {
+    const { resourceVersion, uid } = (event.previous as ApiObject).metadata
+    return Number(resourceVersion) === before.revision && uid === before.uid
+  }],
+  ["its deletionTimestamp was removed", (before, event) =>
+    before.deletionTimestamp === undefined || metaOf(event).deletionTimestamp !== undefined],
+  ["its grace period grew while it was terminating", (before, event) =>
+    before.grace_s === undefined || (metaOf(event).deletionGracePeriodSeconds ?? 0) <= before.grace_s],
+  ["its deletionTimestamp does not match its grace period", (before, event) =>
+    deletionIsLawful(before, metaOf(event), event.resource)],
+  ["a finalizer was added while it was terminating", (before, event) => finalizersAreValid(before, metaOf(event))],
+  [wrongGeneration, isCountedRightly],
+  [noChange, (_before, event, changes) => changes.spec || changes.status || !isUnchanged(event)]
+]
+/** Validates an update of any kind: same identity, a later revision, and a permitted, non-empty change. */
+export const isLawfulChange: (...change: Change) => boolean = allHold(changeRules)
+
+/** @deprecated Use `firstCause` with `changeRules`. */
+export const changeFault = (event: Updated): string => isUnchanged(event) ? noChange : wrongGeneration
+
+const removal: Rules<[before: Remembered, event: ObjectEvent]> = [
+  ...succession,
+  ["its final state has a different generation", (before, event) => metaOf(event).generation === before.generation],
+  ["its final state has a different deletionTimestamp", (before, event) =>
+    metaOf(event).deletionTimestamp === before.deletionTimestamp]
+]
+/** A deletion event carries the object's final state, at the revision of the removal. */
+export const isLawfulRemoval: (before: Remembered, event: ObjectEvent) => boolean = allHold(removal)
+
+/** The rules for an object of any kind, by the type of the event. */
+export const objectRules: Readonly<Record<string, Rules<never>>> = {
+  "object.created": creation, "object.seen": observation, "object.updated": changeRules, "object.deleted": removal
 }
 
-/** Why `isLawfulChange` is false, where model/guard-messages.ts has no more specific reason. */
-export const changeFault = (event: Updated): string =>
-  equal(withoutVersion(event.previous as ApiObject), withoutVersion(objectOf(event))) ? "the write changes nothing"
-    : "metadata.generation must increase by one exactly when the spec changes or the deletion begins"
-
-/** A deletion event carries the object's final state, at the revision of the removal. */
-export const isLawfulRemoval = (before: Remembered, event: ObjectEvent): boolean => {
-  const meta = metaOf(event)
-  return meta.uid === before.uid && event.key === before.key && isAt(event) && event.revision > before.revision
-    && meta.generation === before.generation && meta.deletionTimestamp === before.deletionTimestamp
+/** The first rule for an object of any kind that the event breaks. Undefined if it breaks none. */
+export const objectFault = (before: Remembered, event: ObjectEvent): string | undefined => {
+  if (event.type === "object.created") return firstCause(creation, event)
+  if (event.type === "object.seen") return firstCause(observation, event)
+  if (event.type === "object.updated") return firstCause(changeRules, before, event, changesOf(event))
+  return firstCause(removal, before, event)
 }
 
 /** A live object is removed at once only if it has no finalizers. */

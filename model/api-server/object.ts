@@ -6,12 +6,15 @@
  * Errors: a rejected request does not change the store.
  * Source: apiserver registry/rest/delete.go, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, type Args, endings, isLive, live, removed, terminating } from "#model/api-server/life.ts"
+import { setup } from "xstate"
 import {
-  changesOf, isLawfulChange, isLawfulCreation, isLawfulSight, nothingRemembered, type ObjectEvent, remember,
+  absent, type Args, endings, isLive, live, objectActions, objectGuard, removed, terminating
+} from "#model/api-server/life.ts"
+import {
+  changesOf, isLawfulChange, isLawfulCreation, isLawfulSight, nothingRemembered, type ObjectEvent,
   type Remembered
 } from "#model/api-server/object-laws.ts"
+import { objectTerms } from "#model/api-server/object-terms.ts"
 import { kindOf } from "#model/observed.ts"
 
 /**
@@ -19,6 +22,7 @@ import { kindOf } from "#model/observed.ts"
  * may have no status subresource. Source: kubernetes registry/core/service/strategy.go dropTypeDependentFields, v1.36.
  */
 const allowsJointWrite = (resource: string): boolean => resource === "services" || kindOf(resource) === undefined
+export const jointWrite = "one write changes both its spec and its status, or either as it begins a deletion"
 const marksStatus = ["namespaces", "customresourcedefinitions"]
 
 /**
@@ -37,15 +41,25 @@ export const isLawfulUpdate = ({ context, event }: Args): boolean => {
 export const object = setup({
   types: { context: {} as Remembered, events: {} as ObjectEvent },
   guards: {
-    isCreated: ({ event }: Args) => isLawfulCreation(event),
-    isSeenLive: ({ event }: Args) => isLive(event) && isLawfulSight(event),
-    isSeenTerminating: ({ event }: Args) => !isLive(event) && isLawfulSight(event),
-    staysLive: (args: Args) => isLive(args.event) && isLawfulUpdate(args),
+    isCreated: objectGuard("The event is a valid creation.", ({ event }: Args) => isLawfulCreation(event)),
+    isSeenLive: objectGuard(
+      "The event is a valid observation of a live object.",
+      ({ event }: Args) => isLive(event) && isLawfulSight(event)
+    ),
+    isSeenTerminating: objectGuard(
+      "The event is a valid observation of an object that is not live.",
+      ({ event }: Args) => !isLive(event) && isLawfulSight(event)
+    ),
+    staysLive: objectGuard(
+      "The event is a valid update, and the object is live.",
+      (args: Args) => isLive(args.event) && isLawfulUpdate(args)
+    ),
     ...endings(isLawfulUpdate)
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "object",
+  meta: { terms: objectTerms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -6,7 +6,8 @@
  * Errors: 504 when the cache does not reach the revision in time, 410 when etcd has compacted it.
  * Source: apiserver storage/cacher/delegator, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { waitForRevision_ms } from "#model/limits/api-server.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -36,21 +37,43 @@ export const read = setup({
     events: {} as Event
   },
   guards: {
-    isReasonable: ({ event }: Args) => event.type === "read.requested"
-      && (event.mode === "consistent" || event.mode === "any" ? event.asked === 0 : event.asked > 0),
-    isWhatWasAsked: ({ context, event }: Args) => event.type === "read.served" && isInTime(context, event)
-      && event.versions <= event.count * event.revision && (context.mode === "exact"
-        ? event.revision === context.asked && event.source === "etcd" : event.revision >= context.asked),
-    isRefusal: ({ context, event }: Args) => event.type === "read.refused" && isInTime(context, event)
-      && event.code >= 400
+    isReasonable: described(
+      `event.asked is 0 if event.mode is "consistent" or "any", and otherwise positive.`,
+      ({ event }: Args) => event.type === "read.requested"
+        && (event.mode === "consistent" || event.mode === "any" ? event.asked === 0 : event.asked > 0)
+    ),
+    isWhatWasAsked: described(
+      `The response is in time, and event.versions ≤ event.count × event.revision. If context.mode is "exact",
+        event.revision equals context.asked and event.source is "etcd". Otherwise event.revision ≥ context.asked.`,
+      ({ context, event }: Args) => event.type === "read.served" && isInTime(context, event)
+        && event.versions <= event.count * event.revision && (context.mode === "exact"
+          ? event.revision === context.asked && event.source === "etcd" : event.revision >= context.asked)
+    ),
+    isRefusal: described(
+      "The response is in time, and event.code ≥ 400.",
+      ({ context, event }: Args) => event.type === "read.refused" && isInTime(context, event) && event.code >= 400
+    )
   },
   actions: {
-    begin: assign(({ context, event }) => event.type === "read.requested"
-      ? { mode: event.mode, asked: event.asked, since_ms: event.clock_ms, resumed_ms: 0 } : context),
-    rememberResumption: assign({ resumed_ms: ({ event }) => event.clock_ms })
+    begin: assigning(
+      `Sets context.mode to event.mode, context.asked to event.asked. Sets context.since_ms to event.clock_ms, and
+        context.resumed_ms to 0.`,
+      ({ context, event }) => event.type === "read.requested"
+        ? { mode: event.mode, asked: event.asked, since_ms: event.clock_ms, resumed_ms: 0 } : context
+    ),
+    rememberResumption: assigning(
+      "Sets context.resumed_ms to event.clock_ms.",
+      { resumed_ms: ({ event }) => event.clock_ms }
+    )
   }
 }).createMachine({
   id: "read",
+  meta: {
+    terms: {
+      "in time": `event.clock_ms ≤ max(context.since_ms + context.limits.requestTimeout_ms, context.resumed_ms) +
+        context.limits.waitForRevision_ms + clockGrain_ms.`
+    }
+  },
   context: ({ input }) => ({ limits: { ...limits, ...input?.limits }, mode: "", asked: 0, since_ms: 0, resumed_ms: 0 }),
   initial: "idle",
   states: {

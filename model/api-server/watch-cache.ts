@@ -7,6 +7,7 @@
  * Source: apiserver storage/cacher/{cacher,watch_cache}.go, v1.36.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 
 type Event = Judged<EventOf<"watchCache"> | EventOf<"process">>
@@ -21,16 +22,30 @@ export const watchCache = setup({
   types: { context: {} as Context, events: {} as Event },
   guards: {
     /** The initial list is linearizable, so it is never older than a revision seen before. */
-    isFilled: ({ context, event }: Args) => event.type === "watchCache.initialised" && isOwn(event)
-      && event.revision >= Math.max(1, context.revision) && (event.count > 0) === (event.versions > 0)
-      && event.versions <= event.count * event.revision,
-    goesOn: ({ context, event }: Args) =>
-      event.type === "watchCache.resumed" && isOwn(event) && event.revision >= context.revision,
-    isBehindCompaction: ({ context, event }: Args) => event.type === "watchCache.reset" && isOwn(event)
-      && event.revision >= context.revision && event.compacted > event.revision
+    isFilled: described(
+      `event.resource equals event.entity, and event.revision ≥ context.revision and ≥ 1. event.versions is positive
+        exactly if event.count is, and is at most event.count × event.revision.`,
+      ({ context, event }: Args) => event.type === "watchCache.initialised" && isOwn(event)
+        && event.revision >= Math.max(1, context.revision) && (event.count > 0) === (event.versions > 0)
+        && event.versions <= event.count * event.revision
+    ),
+    goesOn: described(
+      "event.resource equals event.entity, and event.revision ≥ context.revision.",
+      ({ context, event }: Args) =>
+        event.type === "watchCache.resumed" && isOwn(event) && event.revision >= context.revision
+    ),
+    isBehindCompaction: described(
+      `event.resource equals event.entity, and event.revision ≥ context.revision. event.compacted exceeds
+        event.revision.`,
+      ({ context, event }: Args) => event.type === "watchCache.reset" && isOwn(event)
+        && event.revision >= context.revision && event.compacted > event.revision
+    )
   },
   actions: {
-    remember: assign(({ context, event }) => ("revision" in event ? { revision: event.revision } : context)),
+    remember: assigning(
+      "Sets context.revision to event.revision.",
+      ({ context, event }) => ("revision" in event ? { revision: event.revision } : context)
+    ),
     loseMemory: assign({})
   }
 }).createMachine({

@@ -8,7 +8,8 @@
  *         reach it.
  * Source: apiserver storage/cacher/{cacher,cache_watcher}.go, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { bookmarkBeforeDeadline_ms, bookmarkBucket_ms, bookmarkPeriod_ms } from "#model/limits/api-server.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -42,34 +43,73 @@ export const watch = setup({
     events: {} as Event
   },
   guards: {
-    opensLive: when("serverWatch.opened", (_context, event) =>
-      isOpening(event) && event.required === 0 && !event.bookmarks),
-    opensWithBookmarks: when("serverWatch.opened", (_context, event) =>
-      isOpening(event) && event.required === 0 && event.bookmarks),
+    opensLive: described(
+      "The watch opens validly, event.required is 0, and event.bookmarks is false.",
+      when("serverWatch.opened", (_context, event) => isOpening(event) && event.required === 0 && !event.bookmarks)
+    ),
+    opensWithBookmarks: described(
+      "The watch opens validly, event.required is 0, and event.bookmarks is true.",
+      when("serverWatch.opened", (_context, event) => isOpening(event) && event.required === 0 && event.bookmarks)
+    ),
     /** Only a watch that sends initial events has an initial-events-end bookmark. */
-    opensWithInitialEvents: when("serverWatch.opened", (_context, event) =>
-      isOpening(event) && event.required > 0 && event.initial !== undefined && event.bookmarks),
-    isRightlyRefused: ({ event }: Args) => event.type === "serverWatch.refused" && (
-      event.reason === "Expired" ? event.requested < event.oldest
-        : event.reason === "Timeout" ? event.requested > event.current : event.current === 0),
-    hasReachedRequired: ({ context, event }: Args) => event.type === "serverWatch.synced"
-      && goesForward(context, event) && event.revision >= context.required,
-    isBookmarkDue: ({ context, event }: Args) => event.type === "serverWatch.bookmarked"
-      && event.revision > context.revision && event.events > 0
-      && (isDue(context.bookmarkedAt_ms + context.limits.bookmarkPeriod_ms - bookmarkBucket_ms, event)
-        || isDue(context.deadline_ms - context.limits.bookmarkBeforeDeadline_ms - bookmarkBucket_ms, event)),
-    mayClose: ({ context, event }: Args) => event.type === "serverWatch.closed" && goesForward(context, event)
-      && (event.reason !== "timeout" || isDue(context.deadline_ms, event))
+    opensWithInitialEvents: described(
+      "The watch opens validly, event.required is positive, event.initial is present, and event.bookmarks is true.",
+      when("serverWatch.opened", (_context, event) =>
+        isOpening(event) && event.required > 0 && event.initial !== undefined && event.bookmarks)
+    ),
+    isRightlyRefused: described(
+      `If event.reason is "Expired", event.requested < event.oldest. If it is "Timeout", event.requested >
+        event.current. Otherwise event.current is 0.`,
+      ({ event }: Args) => event.type === "serverWatch.refused" && (
+        event.reason === "Expired" ? event.requested < event.oldest
+          : event.reason === "Timeout" ? event.requested > event.current : event.current === 0)
+    ),
+    hasReachedRequired: described(
+      "event.revision is at least context.revision and context.required.",
+      ({ context, event }: Args) => event.type === "serverWatch.synced"
+        && goesForward(context, event) && event.revision >= context.required
+    ),
+    isBookmarkDue: described(
+      `event.revision exceeds context.revision, and event.events is positive. event.clock_ms + clockGrain_ms +
+        bookmarkBucket_ms has reached context.bookmarkedAt_ms + context.limits.bookmarkPeriod_ms, or context.deadline_ms
+        − context.limits.bookmarkBeforeDeadline_ms.`,
+      ({ context, event }: Args) => event.type === "serverWatch.bookmarked"
+        && event.revision > context.revision && event.events > 0
+        && (isDue(context.bookmarkedAt_ms + context.limits.bookmarkPeriod_ms - bookmarkBucket_ms, event)
+          || isDue(context.deadline_ms - context.limits.bookmarkBeforeDeadline_ms - bookmarkBucket_ms, event))
+    ),
+    mayClose: described(
+      `event.revision ≥ context.revision. If event.reason is "timeout", event.clock_ms + clockGrain_ms ≥
+        context.deadline_ms.`,
+      ({ context, event }: Args) => event.type === "serverWatch.closed" && goesForward(context, event)
+        && (event.reason !== "timeout" || isDue(context.deadline_ms, event))
+    )
   },
   actions: {
-    begin: assign(take("serverWatch.opened", (_context, { clock_ms, from, required, timeout_ms }) =>
-      ({ revision: from, required, bookmarkedAt_ms: clock_ms, deadline_ms: clock_ms + timeout_ms }))),
-    noteSync: assign(({ context, event }) => ("revision" in event ? { revision: event.revision } : context)),
-    noteBookmark: assign(({ context, event }) =>
-      ("revision" in event ? { revision: event.revision, bookmarkedAt_ms: event.clock_ms } : context))
+    begin: assigning(
+      `Sets context.revision to event.from, context.required to event.required, context.bookmarkedAt_ms to
+        event.clock_ms, and context.deadline_ms to event.clock_ms + event.timeout_ms.`,
+      take("serverWatch.opened", (_context, { clock_ms, from, required, timeout_ms }) =>
+        ({ revision: from, required, bookmarkedAt_ms: clock_ms, deadline_ms: clock_ms + timeout_ms }))
+    ),
+    noteSync: assigning(
+      "Sets context.revision to event.revision.",
+      ({ context, event }) => ("revision" in event ? { revision: event.revision } : context)
+    ),
+    noteBookmark: assigning(
+      "Sets context.revision to event.revision. Sets context.bookmarkedAt_ms to event.clock_ms.",
+      ({ context, event }) =>
+        ("revision" in event ? { revision: event.revision, bookmarkedAt_ms: event.clock_ms } : context)
+    )
   }
 }).createMachine({
   id: "watch",
+  meta: {
+    terms: {
+      "opens validly": `event.timeout_ms is positive, and event.from ≥ 0. If event.initial is present,
+        event.initial.versions ≤ event.initial.count × event.from.`
+    }
+  },
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits }, revision: 0, required: 0, bookmarkedAt_ms: 0, deadline_ms: 0
   }),

@@ -7,7 +7,8 @@
  * Errors: the outcome is unknown if etcd did not respond.
  * Source: apiserver registry/generic/registry/store.go, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
@@ -34,24 +35,50 @@ export const write = setup({
     events: {} as Event
   },
   guards: {
-    isConditional: ({ event }: Args) => event.type === "write.requested"
-      && (event.verb === "delete" || event.expected > 0) && event.key !== "",
+    isConditional: described(
+      `event.key is not empty, and either event.verb is "delete" or event.expected is positive.`,
+      ({ event }: Args) => event.type === "write.requested"
+        && (event.verb === "delete" || event.expected > 0) && event.key !== ""
+    ),
     /** The write hit the intended UID, not a new object with the same name, at no older revision than expected. */
-    isAsDemanded: ({ context, event }: Args) => event.type === "write.done" && isInTime(context, event)
-      && (context.uid === "" || event.uid === context.uid) && event.uid !== ""
-      && event.revision >= context.expected && event.revision > 0,
-    isRefusal: ({ context, event }: Args) =>
-      event.type === "write.refused" && isInTime(context, event) && event.code >= 400 && event.code !== 504,
-    isLost: ({ context, event }: Args) => event.type === "write.outcomeUnknown" && isInTime(context, event)
+    isAsDemanded: described(
+      `The response is in time. event.uid is not empty, and equals context.uid unless that is empty. event.revision is
+        positive and at least context.expected.`,
+      ({ context, event }: Args) => event.type === "write.done" && isInTime(context, event)
+        && (context.uid === "" || event.uid === context.uid) && event.uid !== ""
+        && event.revision >= context.expected && event.revision > 0
+    ),
+    isRefusal: described(
+      "The response is in time, and event.code is at least 400 and not 504.",
+      ({ context, event }: Args) =>
+        event.type === "write.refused" && isInTime(context, event) && event.code >= 400 && event.code !== 504
+    ),
+    isLost: described(
+      "The response is in time.",
+      ({ context, event }: Args) => event.type === "write.outcomeUnknown" && isInTime(context, event)
+    )
   },
   actions: {
-    begin: assign(({ context, event }) => event.type === "write.requested"
-      ? { ...context, verb: event.verb, expected: event.expected, uid: event.uid, since_ms: event.clock_ms }
-      : context),
-    rememberResumption: assign({ resumed_ms: ({ event }) => event.clock_ms })
+    begin: assigning(
+      `Sets context.verb to event.verb, context.expected to event.expected, context.uid to event.uid. Sets
+        context.since_ms to event.clock_ms.`,
+      ({ context, event }) => event.type === "write.requested"
+        ? { ...context, verb: event.verb, expected: event.expected, uid: event.uid, since_ms: event.clock_ms }
+        : context
+    ),
+    rememberResumption: assigning(
+      "Sets context.resumed_ms to event.clock_ms.",
+      { resumed_ms: ({ event }) => event.clock_ms }
+    )
   }
 }).createMachine({
   id: "write",
+  meta: {
+    terms: {
+      "in time": `event.clock_ms ≤ max(context.since_ms + context.limits.requestTimeout_ms, context.resumed_ms) +
+        clockGrain_ms.`
+    }
+  },
   context: ({ input }) => ({
     limits: { ...limits, ...input?.limits }, verb: "", expected: 0, uid: "", since_ms: 0, resumed_ms: 0
   }),
@@ -81,7 +108,10 @@ export const finalization = setup({
   types: { events: {} as FinalizationEvent },
   guards: {
     /** Any revision is valid: of two concurrent updates, the slower one is based on an older version. */
-    isOnSomethingCommitted: ({ event }) => event.revision > 0
+    isOnSomethingCommitted: described(
+      "event.revision is positive.",
+      ({ event }: { readonly event: FinalizationEvent }) => event.revision > 0
+    )
   }
 }).createMachine({
   id: "finalization",

@@ -7,11 +7,14 @@
  * Errors: a failed attachment is kept, reports its error, and is retried.
  * Source: storage/v1 VolumeAttachment; pkg/controller/volume/attachdetach, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, type Args, endings, isLive, live, removed, terminating } from "#model/api-server/life.ts"
+import { setup } from "xstate"
 import {
-  isLawfulCreation, isLawfulSight, nothingRemembered, type ObjectEvent, remember, type Remembered
+  absent, type Args, endings, isLive, live, objectActions, objectGuard, removed, terminating
+} from "#model/api-server/life.ts"
+import {
+  isLawfulCreation, isLawfulSight, nothingRemembered, type ObjectEvent, type Remembered
 } from "#model/api-server/object-laws.ts"
+import { objectTerms } from "#model/api-server/object-terms.ts"
 import { isLawfulUpdate } from "#model/api-server/object.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -33,17 +36,36 @@ const isValid = (args: Args): boolean => isLawfulUpdate(args) && (args.event.typ
 const volumeAttachment = setup({
   types: { context: {} as Remembered, events: {} as ObjectEvent },
   guards: {
-    isCreated: ({ event }: Args) => !isAttached(event) && isLawfulCreation(event),
-    isSeenAttaching: ({ event }: Args) => isLive(event) && !isAttached(event) && isLawfulSight(event),
-    isSeenAttached: ({ event }: Args) => isLive(event) && isAttached(event) && isLawfulSight(event),
-    isSeenTerminating: ({ event }: Args) => !isLive(event) && isLawfulSight(event),
-    staysAttaching: (args: Args) => isLive(args.event) && !isAttached(args.event) && isValid(args),
-    isAttached: (args: Args) => isLive(args.event) && isAttached(args.event) && isValid(args),
-    ...endings(isValid)
+    isCreated: objectGuard(
+      "The event is a valid creation, and status.attached is false.",
+      ({ event }: Args) => !isAttached(event) && isLawfulCreation(event)
+    ),
+    isSeenAttaching: objectGuard(
+      "The event is a valid observation of a live object, and status.attached is false.",
+      ({ event }: Args) => isLive(event) && !isAttached(event) && isLawfulSight(event)
+    ),
+    isSeenAttached: objectGuard(
+      "The event is a valid observation of a live object, and status.attached is true.",
+      ({ event }: Args) => isLive(event) && isAttached(event) && isLawfulSight(event)
+    ),
+    isSeenTerminating: objectGuard(
+      "The event is a valid observation of an object that is not live.",
+      ({ event }: Args) => !isLive(event) && isLawfulSight(event)
+    ),
+    staysAttaching: objectGuard(
+      "The event is a valid update that leaves the spec unchanged. The object is live, and status.attached is false.",
+      (args: Args) => isLive(args.event) && !isAttached(args.event) && isValid(args)
+    ),
+    isAttached: objectGuard(
+      "The event is a valid update that leaves the spec unchanged. The object is live, and status.attached is true.",
+      (args: Args) => isLive(args.event) && isAttached(args.event) && isValid(args)
+    ),
+    ...endings(isValid, { requires: " that leaves the spec unchanged" })
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "volumeAttachment",
+  meta: { terms: objectTerms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -7,17 +7,21 @@
  * Errors: a rejected request does not change the store.
  * Source: pkg/controller/cronjob/cronjob_controllerv2.go, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
 import { decision } from "#model/controllers/cron-job/decision.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
 
-const { becomes, createdAs, ends, seenAs } = stages<CronJob, "waiting" | "running">({
+const { becomes, createdAs, ends, seenAs, terms } = stages<CronJob, "waiting" | "running">({
   stageOf: ({ status }) => (status.active ?? []).length > 0 ? "running" : "waiting",
   isSound: [["it has an active Job, but no lastScheduleTime", ({ status }) =>
-    (status.active ?? []).length === 0 || typeof status.lastScheduleTime === "string"]]
+    (status.active ?? []).length === 0 || typeof status.lastScheduleTime === "string"]],
+  inWords: {
+    stage: `"running" if status.active is not empty, else "waiting".`,
+    always: "if status.active is not empty, status.lastScheduleTime is present."
+  }
 })
 const either = { isWaiting: "waiting", isRunning: "running" }
 
@@ -27,9 +31,10 @@ const cronJob = setup({
     isCreated: createdAs("waiting"), isSeenWaiting: seenAs("waiting"), isSeenRunning: seenAs("running"),
     isWaiting: becomes("waiting"), isRunning: becomes("running"), ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "cronJob",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -10,9 +10,9 @@
  *         registry/apps/daemonset/strategy.go; apis/apps/v1/conversion.go (the generation of the template is an
  *         annotation); pkg/controller/daemon/daemon_controller.go updateDaemonSetStatus, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { type ChangeRules, ofStatus, stages } from "#model/api-server/stages.ts"
 import { areNatural, keeps, observesByName } from "#model/api-server/status-laws.ts"
 import { decision } from "#model/controllers/daemon-set/decision.ts"
@@ -51,7 +51,7 @@ const statusRules: ChangeRules<DaemonSet> = [
     (status.collisionCount ?? 0) >= (before.status.collisionCount ?? 0)]
 ]
 
-const { becomes, createdAs, ends, seenAs } = stages<DaemonSet, Progress>({
+const { becomes, createdAs, ends, seenAs, terms } = stages<DaemonSet, Progress>({
   stageOf: progressOf, isSound: [["the node counts in its status contradict each other", addsUp]],
   isFresh: [
     ["it is created with a status", isFresh],
@@ -61,7 +61,19 @@ const { becomes, createdAs, ends, seenAs } = stages<DaemonSet, Progress>({
     ["spec.selector changed", (before, set) => keeps(before.spec, set.spec, ["selector"])],
     ["its template generation annotation does not count the changes of its template", countsTemplates],
     ...ofStatus(statusRules)
-  ]
+  ],
+  inWords: {
+    stage: `"unobserved" if status.observedGeneration differs from metadata.generation. Otherwise "rolling" if
+      status.updatedNumberScheduled < status.desiredNumberScheduled, else "current".`,
+    always: `no count of the status is negative. numberAvailable ≤ numberReady ≤ currentNumberScheduled ≤
+      desiredNumberScheduled, updatedNumberScheduled ≤ currentNumberScheduled, and numberUnavailable is
+      desiredNumberScheduled − numberAvailable.`,
+    atCreation: `desiredNumberScheduled, currentNumberScheduled and numberMisscheduled are 0, observedGeneration is
+      absent, and the annotation "deprecated.daemonset.template.generation" is at least 1.`,
+    atUpdate: `spec.selector is unchanged. That annotation rises by 1 if spec.template changes, and otherwise stays. If
+      the status changes: status.observedGeneration exceeds metadata.generation only if it is unchanged or was 0;
+      collisionCount does not decrease.`
+  }
 })
 
 const daemonSet = setup({
@@ -76,9 +88,10 @@ const daemonSet = setup({
     isCurrent: becomes("current"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "daemonSet",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -9,9 +9,11 @@
  * Source: kubernetes apis/apps/validation ValidateDeploymentUpdate, ValidateDeploymentStatusUpdate;
  *         registry/apps/deployment/strategy.go; pkg/controller/deployment/progress.go, sync.go, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, type Args, hasDeletionTimestamp, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import {
+  absent, type Args, hasDeletionTimestamp, live, objectActions, objectGuard, removed, terminating
+} from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { type ChangeRules, ofStatus, stages } from "#model/api-server/stages.ts"
 import {
   areNatural, areNotRefreshed, areSingle, conditionOf, keeps, keepTheirTimes, observesInOrder
@@ -105,7 +107,7 @@ const completes = (before: Deployment, now: Deployment): boolean => {
   return updatedReplicas === replicas && total === replicas && availableReplicas === replicas
 }
 
-const { becomes, createdAs, ends, seenAs } = stages<Deployment, ReturnType<typeof progressOf>>({
+const { becomes, createdAs, ends, seenAs, terms } = stages<Deployment, ReturnType<typeof progressOf>>({
   stageOf: progressOf, isFresh,
   isSound: [
     ["the replica counts in its status contradict each other, or a condition occurs twice", addsUp],
@@ -115,7 +117,27 @@ const { becomes, createdAs, ends, seenAs } = stages<Deployment, ReturnType<typeo
     ["spec.selector changed", (before, now) => keeps(before.spec, now.spec, ["selector"])],
     ...ofStatus(statusRules),
     ["it reports its rollout as complete while not all replicas are updated and available", completes]
-  ]
+  ],
+  inWords: {
+    stage: `"unobserved" if status.observedGeneration differs from metadata.generation. Otherwise, by the condition
+      Progressing: "paused" if its reason is DeploymentPaused; "stalled" if it is False; "complete" if it is True with
+      the reason NewReplicaSetAvailable; and else "progressing".`,
+    always: `no count of the status is negative, and no type of condition occurs twice. updatedReplicas ≤
+      status.replicas, and availableReplicas ≤ readyReplicas ≤ status.replicas. Once the generation is observed, the
+      condition Available is True if availableReplicas ≥ spec.replicas − the unavailable pods allowed, and otherwise
+      False. Those are 0 unless the strategy is RollingUpdate; then they are maxUnavailable rounded down, or 1 if that
+      and maxSurge rounded up are 0, up to spec.replicas.`,
+    atCreation: "the status is empty.",
+    atUpdate: `spec.selector is unchanged. If the reason of Progressing changes and a live Deployment is then
+      "complete", updatedReplicas, availableReplicas and status.replicas equal spec.replicas. If the status changes: the
+      labels are unchanged; status.observedGeneration neither decreases nor exceeds metadata.generation; collisionCount
+      does not decrease; a condition whose status is unchanged keeps its lastTransitionTime; a condition with the same
+      status and reason is identical, unless the reason is ReplicaSetUpdated; only ReplicaFailure is removed, and
+      Progressing if progressDeadlineSeconds is absent or 2,147,483,647. The reason of Available is
+      MinimumReplicasAvailable if True, and MinimumReplicasUnavailable if False. That of Progressing is
+      NewReplicaSetCreated, FoundNewReplicaSet, ReplicaSetUpdated or NewReplicaSetAvailable if True;
+      ReplicaSetCreateError or ProgressDeadlineExceeded if False; DeploymentPaused or DeploymentResumed if Unknown.`
+  }
 })
 
 const deployment = setup({
@@ -132,14 +154,19 @@ const deployment = setup({
     isComplete: becomes("complete"),
     isStalled: becomes("stalled"),
     /** A complete rollout has no deadline, but its ReplicaSet may be deleted and fail to be recreated. */
-    failsToRecreate: (args: Args) => becomes("stalled")(args)
-      && conditionOf(deploymentOf(args.event).status.conditions, "Progressing")?.reason !== "ProgressDeadlineExceeded",
+    failsToRecreate: objectGuard(
+      `The event is a valid update that satisfies the kind's rules. The object is live, and the stage is "stalled" with
+        a reason other than ProgressDeadlineExceeded.`,
+      (args: Args) => becomes("stalled")(args)
+      && conditionOf(deploymentOf(args.event).status.conditions, "Progressing")?.reason !== "ProgressDeadlineExceeded"
+    ),
     isPaused: becomes("paused"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "deployment",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

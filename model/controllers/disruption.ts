@@ -9,9 +9,9 @@
  * Source: kubernetes apis/policy/validation; pkg/controller/disruption/disruption.go
  *         updatePdbStatus, failSafe; registry/core/pod/storage/eviction.go checkAndDecrement, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { type ChangeRules, ofStatus, stages } from "#model/api-server/stages.ts"
 import { areNatural, conditionOf, keepTheirTimes, observesInOrder } from "#model/api-server/status-laws.ts"
 import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
@@ -61,13 +61,25 @@ const statusRules: ChangeRules<Budget> = [
     keepTheirTimes(before.status.conditions, status.conditions)]
 ]
 
-const { becomes, createdAs, ends, seenAs } = stages<Budget, Grants>({
+const { becomes, createdAs, ends, seenAs, terms } = stages<Budget, Grants>({
   stageOf: grantsOf, isFresh,
   isSound: [["status.disruptionsAllowed contradicts its pod counts or its DisruptionAllowed condition", isSafe]],
   mayBecome: [
     ["status.desiredHealthy differs from spec.minAvailable", (_before, budget) => desiredMatchesSpec(budget)],
     ...ofStatus(statusRules)
-  ]
+  ],
+  inWords: {
+    stage: `"unobserved" if status.observedGeneration differs from metadata.generation. Otherwise "allowing" if
+      status.disruptionsAllowed is positive, else "exhausted".`,
+    always: `no count of the status is negative, and disruptionsAllowed ≤ max(0, currentHealthy − desiredHealthy). If
+      disruptionsAllowed is positive, the condition DisruptionAllowed is True with the reason SufficientPods; otherwise
+      it is absent, or False with the reason InsufficientPods or SyncFailed. It has the status's observedGeneration.`,
+    atCreation: "the status has no observedGeneration, conditions or disruptedPods.",
+    atUpdate: `once the generation is observed, desiredHealthy equals an integer spec.minAvailable, unless
+      spec.maxUnavailable is present or the reason is SyncFailed. If the status changes: at most one entry of
+      disruptedPods is new or changed, and then disruptionsAllowed falls by 1; status.observedGeneration neither
+      decreases nor exceeds metadata.generation; a condition whose status is unchanged keeps its lastTransitionTime.`
+  }
 })
 
 const podDisruptionBudget = setup({
@@ -82,9 +94,10 @@ const podDisruptionBudget = setup({
     isExhausted: becomes("exhausted"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "podDisruptionBudget",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

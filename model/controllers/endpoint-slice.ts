@@ -8,9 +8,9 @@
  * Errors: a rejected request does not change the store.
  * Source: kubernetes apis/discovery/validation ValidateEndpointSliceUpdate, v1.36; invariant 100.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
 import { keeps } from "#model/api-server/status-laws.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
@@ -31,7 +31,7 @@ const endpoints_max = 1_000
 const ports_max = 20_000
 const addresses_max = 100
 
-const { becomes, createdAs, ends, seenAs } = stages<EndpointSlice, Traffic>({
+const { becomes, createdAs, ends, seenAs, terms } = stages<EndpointSlice, Traffic>({
   stageOf: trafficOf,
   isSound: [
     [`it has more than ${endpoints_max} endpoints`, ({ endpoints }) => (endpoints ?? []).length <= endpoints_max],
@@ -41,7 +41,14 @@ const { becomes, createdAs, ends, seenAs } = stages<EndpointSlice, Traffic>({
     ["two ports have the same name", ({ ports }) =>
       new Set((ports ?? []).map(({ name = "" }) => name)).size === (ports ?? []).length]
   ],
-  mayBecome: [["addressType changed", (before, slice) => keeps(before, slice, ["addressType"])]]
+  mayBecome: [["addressType changed", (before, slice) => keeps(before, slice, ["addressType"])]],
+  inWords: {
+    stage: `"empty" without endpoints. Otherwise "serving" if an endpoint's conditions.ready is true or absent, else
+      "idle".`,
+    always: `there are at most 1,000 endpoints, each with 1 to 100 addresses, and at most 20,000 ports, with different
+      names.`,
+    atUpdate: "addressType is unchanged."
+  }
 })
 
 const endpointSlice = setup({
@@ -58,9 +65,10 @@ const endpointSlice = setup({
     isIdle: becomes("idle"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "endpointSlice",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -8,6 +8,7 @@
  * Source: kubernetes.io, "Garbage Collection", "Owners and Dependents".
  */
 import { setup } from "xstate"
+import { described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 
 const owner = setup({ types: { events: {} as Judged<EventOf<"garbageOwner">> } }).createMachine({
@@ -41,12 +42,25 @@ const deletes = (isLawful: (policy: string) => boolean) => ({ event }: Args): bo
 const dependent = setup({
   types: { events: {} as DependentEvent },
   guards: {
-    isOwned: judged(({ dangling, solid, waiting }) => solid > 0 && dangling + waiting === 0),
-    isPartlyOwned: judged(({ dangling, solid, waiting }) => solid > 0 && dangling + waiting > 0),
-    isAwaitedAndHasDependents: judged(({ dependents, solid, waiting }) => solid === 0 && waiting > 0 && dependents > 0),
-    hasNoLiveOwner: judged(({ dependents, solid, waiting }) => solid === 0 && (waiting === 0 || dependents === 0)),
-    isInTheForeground: deletes((policy) => policy === "Foreground"),
-    isDeleted: deletes(() => true)
+    isOwned: described(
+      "Every owner exists: event.solid is positive, and event.dangling + event.waiting is 0.",
+      judged(({ dangling, solid, waiting }) => solid > 0 && dangling + waiting === 0)
+    ),
+    isPartlyOwned: described(
+      "event.solid is positive, and so is event.dangling + event.waiting.",
+      judged(({ dangling, solid, waiting }) => solid > 0 && dangling + waiting > 0)
+    ),
+    isAwaitedAndHasDependents: described(
+      `event.solid is 0, event.dangling + event.waiting is positive, and both event.waiting and event.dependents are
+        positive.`,
+      judged(({ dependents, solid, waiting }) => solid === 0 && waiting > 0 && dependents > 0)
+    ),
+    hasNoLiveOwner: described(
+      "event.solid is 0, event.dangling + event.waiting is positive, and event.waiting or event.dependents is 0.",
+      judged(({ dependents, solid, waiting }) => solid === 0 && (waiting === 0 || dependents === 0))
+    ),
+    isInTheForeground: described(`event.policy is "Foreground".`, deletes((policy) => policy === "Foreground")),
+    isDeleted: described("Always true: the deletion may have any event.policy.", deletes(() => true))
   }
 }).createMachine({
   initial: "kept",
@@ -90,7 +104,13 @@ const begins = (isFree: boolean) => ({ event }: { readonly event: ReleaseEvent }
 
 const release = setup({
   types: { events: {} as ReleaseEvent },
-  guards: { hasBlockingDependents: begins(false), isFree: begins(true) }
+  guards: {
+    hasBlockingDependents: described(
+      "Dependents block the owner's deletion: event.dependents is not 0.",
+      begins(false)
+    ),
+    isFree: described("No dependent blocks the owner's deletion: event.dependents is 0.", begins(true))
+  }
 }).createMachine({
   initial: "held",
   states: {

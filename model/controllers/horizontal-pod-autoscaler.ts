@@ -7,18 +7,22 @@
  * Errors: a rejected request does not change the store.
  * Source: pkg/controller/podautoscaler/horizontal.go, apis/autoscaling/validation, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
 import { decision } from "#model/controllers/horizontal-pod-autoscaler/decision.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { HorizontalPodAutoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
 
-const { becomes, createdAs, ends, seenAs } = stages<HorizontalPodAutoscaler, "inactive" | "active">({
+const { becomes, createdAs, ends, seenAs, terms } = stages<HorizontalPodAutoscaler, "inactive" | "active">({
   stageOf: ({ status }) => hasCondition(status, "ScalingActive") ? "active" : "inactive",
   isSound: [["its status has a negative number of replicas", ({ status }) =>
-    (status.currentReplicas ?? 0) >= 0 && (status.desiredReplicas ?? 0) >= 0]]
+    (status.currentReplicas ?? 0) >= 0 && (status.desiredReplicas ?? 0) >= 0]],
+  inWords: {
+    stage: `"active" if the condition ScalingActive is True, else "inactive".`,
+    always: "status.currentReplicas and status.desiredReplicas are not negative."
+  }
 })
 const either = { isInactive: "inactive", isActive: "active" }
 
@@ -28,9 +32,10 @@ const autoscaler = setup({
     isCreated: createdAs("inactive"), isSeenInactive: seenAs("inactive"), isSeenActive: seenAs("active"),
     isInactive: becomes("inactive"), isActive: becomes("active"), ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "autoscaler",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -9,12 +9,12 @@
  * Source: pkg/controller/job/job_controller.go, pkg/apis/batch/validation/validation.go, v1.36; invariants 88, 89, 90;
  *         the validation rules are in job/laws.ts.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
 import {
-  type Changes, nothingRemembered, type ObjectEvent, remember, type Remembered
+  type Changes, nothingRemembered, type ObjectEvent, type Remembered
 } from "#model/api-server/object-laws.ts"
-import { onlyIf } from "#model/api-server/rules.ts"
+import { onlyIf, type Rules } from "#model/api-server/rules.ts"
 import { ofStatus, stages } from "#model/api-server/stages.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import {
@@ -31,15 +31,30 @@ const outcomeOf = ({ status }: Job): Outcome => {
   return has("Suspended") ? "suspended" : status.startTime === undefined ? "waiting" : "active"
 }
 
+const noneOf = (rules: Rules<never>): string => `none of these is true: ${rules.map(([cause]) => cause).join("; ")}.`
+
 /** The outcome rules apply only to status writes: an older version with weaker validation may have written a Job. */
-const { becomes, createdAs, ends, seenAs } = stages<Job, Outcome>({
+const { becomes, createdAs, ends, seenAs, terms } = stages<Job, Outcome>({
   stageOf: outcomeOf, isSound: countRules, isFresh: creationRules,
   mayBecome: [
     ...onlyIf<[Job, Job, Changes]>((_before, _job, { spec }) => spec, specRules),
     ...ofStatus<Job>([
       ...outcomeRules.map(([cause, holds]) => [cause, (_before: Job, now: Job) => holds(now)] as const), ...statusRules
     ])
-  ]
+  ],
+  inWords: {
+    stage: `By the first of these conditions that is True: Complete "complete", Failed "failed", SuccessCriteriaMet
+      "succeeding", FailureTarget "failing", Suspended "suspended". Otherwise "active" if status.startTime is present,
+      else "waiting".`,
+    always: noneOf(countRules),
+    atCreation: `${noneOf(creationRules)} The latter applies unless spec.manualSelector is true.`,
+    atUpdate: `if the spec changes, ${noneOf(specRules)} If the status changes,
+      ${noneOf([...outcomeRules, ...statusRules])} The template may change only in its metadata, nodeAffinity,
+      nodeSelector, tolerations, schedulingGates and resources, and only while the Job is suspended, has no active pod,
+      and has no startTime or the condition Suspended. status.succeeded may decrease in an Indexed Job whose completions
+      equal its parallelism. A Job with another spec.managedBy may rewrite conditions. A suspended Job with 0
+      completions may finish without a startTime.`
+  }
 })
 
 const job = setup({
@@ -62,9 +77,10 @@ const job = setup({
     hasFailed: becomes("failed"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "job",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -6,12 +6,14 @@
  * Errors: a rejected request does not change the store; conditions report content that cannot be deleted.
  * Source: kubernetes.io, "Namespaces"; design proposal "namespaces"; KEP-5080 for the order.
  */
-import { assign, setup } from "xstate"
-import { absent, type Args, removed } from "#model/api-server/life.ts"
+import { setup } from "xstate"
 import {
-  graceIsOver, isLawfulCreation, isLawfulRemoval, isLawfulSight, isUnheld, metaOf, nothingRemembered, type ObjectEvent,
-  remember, type Remembered
+  absent, afterGrace, type Args, objectActions, objectGuard, removalAtLast, removalIf, removed
+} from "#model/api-server/life.ts"
+import {
+  isLawfulCreation, isLawfulSight, isUnheld, metaOf, nothingRemembered, type ObjectEvent, type Remembered
 } from "#model/api-server/object-laws.ts"
+import { objectTerms } from "#model/api-server/object-terms.ts"
 import { isLawfulUpdate } from "#model/api-server/object.ts"
 import { contentFinalizer, type Namespace } from "#model/objects/namespace.ts"
 
@@ -35,23 +37,57 @@ const isValid = (args: Args): boolean =>
 const namespace = setup({
   types: { context: {} as Remembered, events: {} as ObjectEvent },
   guards: {
-    isCreated: ({ event }: Args) => isLawfulCreation(event) && phaseMatches(event) && holdsContent(event),
-    isSeenActive: ({ event }: Args) => !isTerminating(event) && isLawfulSight(event) && phaseMatches(event),
-    isSeenTerminating: ({ event }: Args) => isTerminating(event) && holdsContent(event) && isLawfulSight(event),
-    isSeenFinalized: ({ event }: Args) => isTerminating(event) && !holdsContent(event) && isLawfulSight(event),
-    staysActive: (args: Args) => !isTerminating(args.event) && isValid(args),
-    beginsToTerminate: (args: Args) => isTerminating(args.event) && holdsContent(args.event) && isValid(args),
-    staysTerminating: (args: Args) => holdsContent(args.event) && isValid(args),
-    isFinalized: (args: Args) => !holdsContent(args.event) && isValid(args),
+    isCreated: objectGuard(
+      "The event is a valid creation, the phase fits, and the content finalizer is present.",
+      ({ event }: Args) => isLawfulCreation(event) && phaseMatches(event) && holdsContent(event)
+    ),
+    isSeenActive: objectGuard(
+      "The event is a valid observation of a live object, and the phase fits.",
+      ({ event }: Args) => !isTerminating(event) && isLawfulSight(event) && phaseMatches(event)
+    ),
+    isSeenTerminating: objectGuard(
+      "The event is a valid observation of an object that is not live, and the content finalizer is present.",
+      ({ event }: Args) => isTerminating(event) && holdsContent(event) && isLawfulSight(event)
+    ),
+    isSeenFinalized: objectGuard(
+      "The event is a valid observation of an object that is not live, and the content finalizer is absent.",
+      ({ event }: Args) => isTerminating(event) && !holdsContent(event) && isLawfulSight(event)
+    ),
+    staysActive: objectGuard(
+      "The event is a valid update that removes no type of condition, and the phase fits. The object is live.",
+      (args: Args) => !isTerminating(args.event) && isValid(args)
+    ),
+    beginsToTerminate: objectGuard(
+      `The event is a valid update that removes no type of condition, and the phase fits. The object is not live, and
+        the content finalizer is present.`,
+      (args: Args) => isTerminating(args.event) && holdsContent(args.event) && isValid(args)
+    ),
+    staysTerminating: objectGuard(
+      `The event is a valid update that removes no type of condition, and the phase fits. Also the content finalizer is
+        present.`,
+      (args: Args) => holdsContent(args.event) && isValid(args)
+    ),
+    isFinalized: objectGuard(
+      `The event is a valid update that removes no type of condition, and the phase fits. Also the content finalizer is
+        absent.`,
+      (args: Args) => !holdsContent(args.event) && isValid(args)
+    ),
     /** The write that removes the content finalizer deletes a namespace that has no other finalizer. */
-    isRemoved: ({ context, event }: Args) =>
-      graceIsOver(context) && isUnheld(context) && isLawfulRemoval(context, event),
+    isRemoved: removalIf(`context.finalizers is empty, ${afterGrace}`,
+      [["it is removed while it has finalizers", isUnheld], ...removalAtLast]),
     /** The write that removes the last of metadata.finalizers deletes the namespace, and is never stored. */
-    isRemovedAtLast: ({ context, event }: Args) => graceIsOver(context) && isLawfulRemoval(context, event)
+    isRemovedAtLast: removalIf(afterGrace, removalAtLast)
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "namespace",
+  meta: {
+    terms: {
+      "the phase fits": `status.phase is "Active" if the object is live, and otherwise "Terminating".`,
+      "the content finalizer": `The entry "kubernetes" of spec.finalizers.`,
+      ...objectTerms
+    }
+  },
   context: nothingRemembered,
   initial: "absent",
   states: {

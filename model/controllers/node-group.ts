@@ -9,6 +9,7 @@
  */
 import { assign, setup } from "xstate"
 import { exponentialBackoff_ms } from "#model/backoff.ts"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as limits from "#model/limits/controllers/node-group.ts"
 import { typed } from "#model/typed.ts"
@@ -26,13 +27,23 @@ const failed = { target: "backedOff", actions: "fail" } as const
 const group = setup({
   types: { context: {} as Failing, events: {} as GroupEvent },
   guards: {
-    isNeeded: when("nodeGroup.asked", (_context, { by, pods }) => by > 0 && pods >= by),
-    waitedLong: ({ context: { failures, since_ms }, event }) => event.clock_ms - since_ms >=
-      exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, failures - 1) - slack_ms
+    isNeeded: described(
+      "event.by is positive, and at most event.pods.",
+      when("nodeGroup.asked", (_context, { by, pods }) => by > 0 && pods >= by)
+    ),
+    waitedLong: described(
+      `The back-off is over: event.clock_ms − context.since_ms ≥ min(backoff_ms × 2^(context.failures − 1),
+        backoff_ms_max) − 2.`,
+      ({ context: { failures, since_ms }, event }) => event.clock_ms - since_ms >=
+        exponentialBackoff_ms(limits.backoff_ms, limits.backoff_ms_max, failures - 1) - slack_ms
+    )
   },
   actions: {
-    fail: assign(({ context, event }) => ({ failures: context.failures + 1, since_ms: event.clock_ms })),
-    prolong: assign(({ event }) => ({ since_ms: event.clock_ms })),
+    fail: assigning(
+      "Adds 1 to context.failures. Sets context.since_ms to event.clock_ms.",
+      ({ context, event }) => ({ failures: context.failures + 1, since_ms: event.clock_ms })
+    ),
+    prolong: assigning("Sets context.since_ms to event.clock_ms.", ({ event }) => ({ since_ms: event.clock_ms })),
     resetFailures: assign({ failures: 0 })
   }
 }).createMachine({
@@ -68,9 +79,14 @@ type NodeEvent = Judged<EventOf<"idleNode">>
 const node = setup({
   types: { context: {} as { readonly since_ms: number }, events: {} as NodeEvent },
   guards: {
-    wasIdleLong: ({ context, event }) => event.clock_ms - context.since_ms >= limits.unneeded_ms - slack_ms
+    wasIdleLong: described(
+      "event.clock_ms − context.since_ms ≥ unneeded_ms − 2.",
+      ({ context, event }) => event.clock_ms - context.since_ms >= limits.unneeded_ms - slack_ms
+    )
   },
-  actions: { begin: assign(({ event }) => ({ since_ms: event.clock_ms })) }
+  actions: {
+    begin: assigning("Sets context.since_ms to event.clock_ms.", ({ event }) => ({ since_ms: event.clock_ms }))
+  }
 }).createMachine({
   id: "node",
   context: { since_ms: 0 },

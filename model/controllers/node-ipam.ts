@@ -8,9 +8,9 @@
  * Source: kubernetes.io, "Node IPAM"; core/v1 NodeSpec.podCIDRs; apis/core/validation ValidateNodeUpdate, v1.36:
  *         podCIDRs is set once and never changed.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
 import type { Node } from "#model/objects/node.ts"
 
@@ -21,11 +21,16 @@ const agrees = (node: Node): boolean => {
   const ranges = rangesOf(node)
   return ranges.length <= 2 && (node.spec.podCIDR ?? "") === (ranges[0] ?? "")
 }
-const { becomes, createdAs, ends, seenAs } = stages<Node, "bare" | "ranged">({
+const { becomes, createdAs, ends, seenAs, terms } = stages<Node, "bare" | "ranged">({
   stageOf: (node) => rangesOf(node).length > 0 ? "ranged" : "bare",
   isSound: [["spec.podCIDR is not the first of at most two spec.podCIDRs", agrees]],
   mayBecome: [["spec.podCIDRs changed after it was set", (before, node) =>
-    rangesOf(before).length === 0 || rangesOf(before).join() === rangesOf(node).join()]]
+    rangesOf(before).length === 0 || rangesOf(before).join() === rangesOf(node).join()]],
+  inWords: {
+    stage: `"ranged" if spec.podCIDRs is not empty, else "bare".`,
+    always: "spec.podCIDRs has at most two elements, and spec.podCIDR equals the first, or is empty if there is none.",
+    atUpdate: "spec.podCIDRs does not change once it is set."
+  }
 })
 
 const node = setup({
@@ -39,9 +44,10 @@ const node = setup({
     isRanged: becomes("ranged"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "node",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -10,7 +10,8 @@
  * Errors: failed writes are `nodeHealth.writeFailed` and `taintEviction.failed`; both are retried.
  * Source: pkg/controller/nodelifecycle, pkg/controller/tainteviction v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { lateHeartbeat_ms, nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
@@ -51,35 +52,60 @@ const nodeHealth = setup({
     events: {} as HealthEvent
   },
   guards: {
-    hasNoReady: ({ event }) => reports(event, "none"),
-    isReadyTrue: ({ event }) => reports(event, "True"),
-    isReadyFalse: ({ event }) => reports(event, "False"),
-    isReadyUnknown: ({ event }) => reports(event, "Unknown"),
-    graceIsOver: ({ context, event }) => event.type === "nodeHealth.markedUnknown"
-      && event.reason === "NodeStatusUnknown"
-      && isOver(context.seenAt_ms, event, context.limits.nodeMonitorGracePeriod_ms)
-      && isOver(context.silentSince_ms, event, context.limits.nodeMonitorGracePeriod_ms),
+    hasNoReady: described(`event.ready is "none".`, ({ event }) => reports(event, "none")),
+    isReadyTrue: described(`event.ready is "True".`, ({ event }) => reports(event, "True")),
+    isReadyFalse: described(`event.ready is "False".`, ({ event }) => reports(event, "False")),
+    isReadyUnknown: described(`event.ready is "Unknown".`, ({ event }) => reports(event, "Unknown")),
+    graceIsOver: described(
+      `event.reason is "NodeStatusUnknown", context.silentSince_ms is present, and event.clock_ms −
+        context.silentSince_ms + clockGrain_ms ≥ context.limits.nodeMonitorGracePeriod_ms. The same bound holds from
+        context.seenAt_ms.`,
+      ({ context, event }) => event.type === "nodeHealth.markedUnknown"
+        && event.reason === "NodeStatusUnknown"
+        && isOver(context.seenAt_ms, event, context.limits.nodeMonitorGracePeriod_ms)
+        && isOver(context.silentSince_ms, event, context.limits.nodeMonitorGracePeriod_ms)
+    ),
     /** Counts from the Node's creation, which may be before this controller started. */
-    startupGraceIsOver: ({ context, event }) => event.type === "nodeHealth.markedUnknown"
-      && event.reason === "NodeStatusNeverUpdated"
-      && isOver(context.silentSince_ms, event, context.limits.nodeStartupGracePeriod_ms),
-    marksSome: ({ event }) =>
-      event.type === "nodeHealth.podsMarked" && event.pods > 0 && event.began_ms <= event.clock_ms,
+    startupGraceIsOver: described(
+      `event.reason is "NodeStatusNeverUpdated", context.silentSince_ms is present, and event.clock_ms −
+        context.silentSince_ms + clockGrain_ms ≥ context.limits.nodeStartupGracePeriod_ms.`,
+      ({ context, event }) => event.type === "nodeHealth.markedUnknown"
+        && event.reason === "NodeStatusNeverUpdated"
+        && isOver(context.silentSince_ms, event, context.limits.nodeStartupGracePeriod_ms)
+    ),
+    marksSome: described(
+      "event.pods is positive, and event.began_ms ≤ event.clock_ms.",
+      ({ event }) => event.type === "nodeHealth.podsMarked" && event.pods > 0 && event.began_ms <= event.clock_ms
+    ),
     /**
      * The marking was in progress when the Node recovered. Only the number of pods bounds its duration, since each
      * takes a sequential request (MarkPodsNotReady, controller/util/node/controller_utils.go v1.36).
      */
-    marksLate: ({ context, event }) => event.type === "nodeHealth.podsMarked" && event.pods > 0
-      && context.heardAgainAt_ms !== undefined && event.began_ms <= context.heardAgainAt_ms
+    marksLate: described(
+      `The marking was in progress when the Node recovered: event.pods is positive, context.heardAgainAt_ms is present,
+        and event.began_ms ≤ context.heardAgainAt_ms.`,
+      ({ context, event }) => event.type === "nodeHealth.podsMarked" && event.pods > 0
+        && context.heardAgainAt_ms !== undefined && event.began_ms <= context.heardAgainAt_ms
+    )
   },
   actions: {
-    rememberFirstSeen: assign({ seenAt_ms: ({ event }) => event.clock_ms }),
+    rememberFirstSeen: assigning(
+      "Sets context.seenAt_ms to event.clock_ms.",
+      { seenAt_ms: ({ event }) => event.clock_ms }
+    ),
     /** Without `silent_ms`, the heartbeat is found late within one monitor period of becoming late. */
-    rememberLate: assign(({ context: { limits }, event }) => event.type !== "nodeHealth.late" ? {}
-      : { silentSince_ms:
-        event.clock_ms - (event.silent_ms ?? limits.lateHeartbeat_ms + limits.nodeMonitorPeriod_ms) }),
-    forgetLate: assign({ silentSince_ms: () => undefined }),
-    rememberRecovery: assign({ heardAgainAt_ms: ({ event }) => event.clock_ms }),
+    rememberLate: assigning(
+      `Sets context.silentSince_ms to event.clock_ms − event.silent_ms, whose default is context.limits.lateHeartbeat_ms
+        + context.limits.nodeMonitorPeriod_ms.`,
+      ({ context: { limits }, event }) => event.type !== "nodeHealth.late" ? {}
+        : { silentSince_ms:
+          event.clock_ms - (event.silent_ms ?? limits.lateHeartbeat_ms + limits.nodeMonitorPeriod_ms) }
+    ),
+    forgetLate: assigning("Removes context.silentSince_ms.", { silentSince_ms: () => undefined }),
+    rememberRecovery: assigning(
+      "Sets context.heardAgainAt_ms to event.clock_ms.",
+      { heardAgainAt_ms: ({ event }) => event.clock_ms }
+    ),
     noteMarking: () => {},
     noteFailure: () => {}
   }
@@ -170,20 +196,47 @@ const swapped = [
   { guard: "becomesUnreachable", target: "unreachableTaint" } as const
 ] as const
 
+type TaintArgs = { readonly event: TaintEvent }
 const taint = setup({
   types: { events: {} as TaintEvent },
   guards: {
-    isNotReady: ({ event }) => adds(event, "not-ready"),
-    isUnreachable: ({ event }) => adds(event, "unreachable"),
+    isNotReady: described(
+      `event.key is "node.kubernetes.io/not-ready".`,
+      ({ event }: TaintArgs) => adds(event, "not-ready")
+    ),
+    isUnreachable: described(
+      `event.key is "node.kubernetes.io/unreachable".`,
+      ({ event }: TaintArgs) => adds(event, "unreachable")
+    ),
     /** The write raced with a change that made it unnecessary; the next sync corrects it. */
-    isNotReadyLate: ({ event }) => isLate(event) && adds(event, "not-ready"),
-    isUnreachableLate: ({ event }) => isLate(event) && adds(event, "unreachable"),
+    isNotReadyLate: described(
+      `event.key is "node.kubernetes.io/not-ready", and the write raced with a change that made it unnecessary:
+        event.late is true.`,
+      ({ event }: TaintArgs) => isLate(event) && adds(event, "not-ready")
+    ),
+    isUnreachableLate: described(
+      `event.key is "node.kubernetes.io/unreachable", and the write raced with a change that made it unnecessary:
+        event.late is true.`,
+      ({ event }: TaintArgs) => isLate(event) && adds(event, "unreachable")
+    ),
     /** A swap is valid whatever this controller believed before, since another writer may have added the taint. */
-    becomesNotReady: ({ event }) => event.type === "nodeTaint.swapped" && adds(event, "not-ready"),
-    becomesUnreachable: ({ event }) => event.type === "nodeTaint.swapped" && adds(event, "unreachable"),
-    isDisrupted: ({ event }) =>
-      event.type === "nodeTaint.queued" && (event.ready === "False" || event.ready === "Unknown"),
-    isLeftover: ({ event }) => event.type === "nodeTaint.cleared" && event.why === "seen"
+    becomesNotReady: described(
+      `event.key is "node.kubernetes.io/not-ready".`,
+      ({ event }: TaintArgs) => event.type === "nodeTaint.swapped" && adds(event, "not-ready")
+    ),
+    becomesUnreachable: described(
+      `event.key is "node.kubernetes.io/unreachable".`,
+      ({ event }: TaintArgs) => event.type === "nodeTaint.swapped" && adds(event, "unreachable")
+    ),
+    isDisrupted: described(
+      `event.ready is "False" or "Unknown".`,
+      ({ event }: TaintArgs) =>
+        event.type === "nodeTaint.queued" && (event.ready === "False" || event.ready === "Unknown")
+    ),
+    isLeftover: described(
+      `event.why is "seen".`,
+      ({ event }: TaintArgs) => event.type === "nodeTaint.cleared" && event.why === "seen"
+    )
   },
   actions: { noteLeftover: () => {} }
 }).createMachine({

@@ -8,11 +8,14 @@
  * Source: kubernetes.io, "Persistent Volumes", lifecycle of a volume and claim; core/v1 PersistentVolumePhase,
  *         PersistentVolumeClaimPhase, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, type Args, endings, isLive, live, removed, terminating } from "#model/api-server/life.ts"
+import { setup } from "xstate"
 import {
-  isLawfulCreation, isLawfulSight, nothingRemembered, type ObjectEvent, remember, type Remembered
+  absent, type Args, endings, isLive, live, objectActions, objectGuard, removed, terminating
+} from "#model/api-server/life.ts"
+import {
+  isLawfulCreation, isLawfulSight, nothingRemembered, type ObjectEvent, type Remembered
 } from "#model/api-server/object-laws.ts"
+import { objectTerms } from "#model/api-server/object-terms.ts"
 import { isLawfulUpdate } from "#model/api-server/object.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -20,8 +23,6 @@ import { annotationOf, bindCompleted } from "#model/objects/volume-constants.ts"
 
 const volumeOf = (event: ObjectEvent): PersistentVolume => event.object as PersistentVolume
 const claimOf = (event: ObjectEvent): PersistentVolumeClaim => event.object as PersistentVolumeClaim
-const actions = { remember: assign<Remembered, ObjectEvent, undefined, ObjectEvent, never>(({ event }) =>
-  remember(event)) }
 
 /** The UID of the volume's claim, or "" if it has none. */
 export const holderOf = ({ spec: { claimRef } }: PersistentVolume): string => claimRef?.uid ?? ""
@@ -43,19 +44,71 @@ const volumeSeen = (phase: string) => (args: Args): boolean => isIn(phase)(args)
 const persistentVolume = setup({
   types: { context: {} as Remembered, events: {} as ObjectEvent },
   guards: {
-    isCreated: ({ event }: Args) => volumeOf(event).status.phase === "Pending" && isLawfulCreation(event),
-    isSeenPending: volumeSeen("Pending"), isSeenAvailable: volumeSeen("Available"), isSeenBound: volumeSeen("Bound"),
-    isSeenReleased: (args: Args) => volumeSeen("Released")(args) || volumeSeen("Failed")(args),
-    isSeenTerminating: ({ event }: Args) => !isLive(event) && isLawfulSight(event),
-    staysPending: volumeBecomes("Pending"), becomesAvailable: volumeBecomes("Available", false),
-    staysAvailable: volumeBecomes("Available"), becomesBound: volumeBecomes("Bound", true),
-    staysBound: volumeBecomes("Bound"), becomesReleased: volumeBecomes("Released", true),
-    staysReleased: (args: Args) => volumeBecomes("Released")(args) || volumeBecomes("Failed")(args),
-    ...endings(isVolumeValid)
+    isCreated: objectGuard(
+      `The event is a valid creation, and status.phase is "Pending".`,
+      ({ event }: Args) => volumeOf(event).status.phase === "Pending" && isLawfulCreation(event)
+    ),
+    isSeenPending: objectGuard(
+      `The event is a valid observation of a live object, and status.phase is "Pending".`,
+      volumeSeen("Pending")
+    ),
+    isSeenAvailable: objectGuard(
+      `The event is a valid observation of a live object, and status.phase is "Available".`,
+      volumeSeen("Available")
+    ),
+    isSeenBound: objectGuard(
+      `The event is a valid observation of a live object, and status.phase is "Bound".`,
+      volumeSeen("Bound")
+    ),
+    isSeenReleased: objectGuard(
+      `The event is a valid observation of a live object, and status.phase is "Released" or "Failed".`,
+      (args: Args) => volumeSeen("Released")(args) || volumeSeen("Failed")(args)
+    ),
+    isSeenTerminating: objectGuard(
+      "The event is a valid observation of an object that is not live.",
+      ({ event }: Args) => !isLive(event) && isLawfulSight(event)
+    ),
+    staysPending: objectGuard(
+      `The event is a valid update that leaves spec.csi.volumeHandle unchanged. The object is live, and status.phase is
+        "Pending".`,
+      volumeBecomes("Pending")
+    ),
+    becomesAvailable: objectGuard(
+      `The event is a valid update that leaves spec.csi.volumeHandle unchanged. The object is live, and status.phase is
+        "Available" while spec.claimRef.uid is empty or absent.`,
+      volumeBecomes("Available", false)
+    ),
+    staysAvailable: objectGuard(
+      `The event is a valid update that leaves spec.csi.volumeHandle unchanged. The object is live, and status.phase is
+        "Available".`,
+      volumeBecomes("Available")
+    ),
+    becomesBound: objectGuard(
+      `The event is a valid update that leaves spec.csi.volumeHandle unchanged. The object is live, and status.phase is
+        "Bound" while spec.claimRef.uid is set.`,
+      volumeBecomes("Bound", true)
+    ),
+    staysBound: objectGuard(
+      `The event is a valid update that leaves spec.csi.volumeHandle unchanged. The object is live, and status.phase is
+        "Bound".`,
+      volumeBecomes("Bound")
+    ),
+    becomesReleased: objectGuard(
+      `The event is a valid update that leaves spec.csi.volumeHandle unchanged. The object is live, and status.phase is
+        "Released" while spec.claimRef.uid is set.`,
+      volumeBecomes("Released", true)
+    ),
+    staysReleased: objectGuard(
+      `The event is a valid update that leaves spec.csi.volumeHandle unchanged. The object is live, and status.phase is
+        "Released" or "Failed".`,
+      (args: Args) => volumeBecomes("Released")(args) || volumeBecomes("Failed")(args)
+    ),
+    ...endings(isVolumeValid, { requires: " that leaves spec.csi.volumeHandle unchanged" })
   },
-  actions
+  actions: objectActions
 }).createMachine({
   id: "persistentVolume",
+  meta: { terms: objectTerms },
   context: nothingRemembered,
   initial: "absent",
   states: {
@@ -100,16 +153,58 @@ const claimSeen = (phase: string) => (args: Args): boolean => claimIs(phase)(arg
 const persistentVolumeClaim = setup({
   types: { context: {} as Remembered, events: {} as ObjectEvent },
   guards: {
-    isCreated: ({ event }: Args) => claimOf(event).status.phase === "Pending" && isLawfulCreation(event),
-    isSeenPending: claimSeen("Pending"), isSeenBound: claimSeen("Bound"), isSeenLost: claimSeen("Lost"),
-    isSeenTerminating: ({ event }: Args) => !isLive(event) && isLawfulSight(event),
-    staysPending: claimBecomes("Pending"), isBound: claimBecomes("Bound"), isLost: claimBecomes("Lost"),
-    wasNamed, isUnboundAgain,
-    ...endings(isClaimValid)
+    isCreated: objectGuard(
+      `The event is a valid creation, and status.phase is "Pending".`,
+      ({ event }: Args) => claimOf(event).status.phase === "Pending" && isLawfulCreation(event)
+    ),
+    isSeenPending: objectGuard(
+      `The event is a valid observation of a live object, and status.phase is "Pending".`,
+      claimSeen("Pending")
+    ),
+    isSeenBound: objectGuard(
+      `The event is a valid observation of a live object, and status.phase is "Bound" and spec.volumeName is not
+        empty.`,
+      claimSeen("Bound")
+    ),
+    isSeenLost: objectGuard(
+      `The event is a valid observation of a live object, and status.phase is "Lost".`,
+      claimSeen("Lost")
+    ),
+    isSeenTerminating: objectGuard(
+      "The event is a valid observation of an object that is not live.",
+      ({ event }: Args) => !isLive(event) && isLawfulSight(event)
+    ),
+    staysPending: objectGuard(
+      `The event is a valid update that does not change spec.volumeName once it is set. The object is live, and
+        status.phase is "Pending".`,
+      claimBecomes("Pending")
+    ),
+    isBound: objectGuard(
+      `The event is a valid update that does not change spec.volumeName once it is set. The object is live, and
+        status.phase is "Bound" and spec.volumeName is not empty.`,
+      claimBecomes("Bound")
+    ),
+    isLost: objectGuard(
+      `The event is a valid update that does not change spec.volumeName once it is set. The object is live, and
+        status.phase is "Lost".`,
+      claimBecomes("Lost")
+    ),
+    wasNamed: objectGuard(
+      `The event is a valid update that does not change spec.volumeName once it is set. The object is live, and
+        status.phase is "Lost" with the annotation "pv.kubernetes.io/bind-completed".`,
+      wasNamed
+    ),
+    isUnboundAgain: objectGuard(
+      `The event is a valid update that does not change spec.volumeName once it is set. The object is live, and
+        status.phase is "Pending" without the annotation "pv.kubernetes.io/bind-completed".`,
+      isUnboundAgain
+    ),
+    ...endings(isClaimValid, { requires: " that does not change spec.volumeName once it is set" })
   },
-  actions
+  actions: objectActions
 }).createMachine({
   id: "persistentVolumeClaim",
+  meta: { terms: objectTerms },
   context: nothingRemembered,
   initial: "absent",
   states: {

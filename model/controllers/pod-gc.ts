@@ -6,7 +6,8 @@
  * Errors: a write that is rejected or gets no response is `podGc.failed`; the next round retries.
  * Source: pkg/controller/podgc/gc_controller.go, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as defaults from "#model/limits/controllers/pod-gc.ts"
 import { isTerminal } from "#model/pod/phase.ts"
@@ -22,12 +23,22 @@ const node = setup({
     input: {} as { readonly limits?: Partial<Limits> } | undefined
   },
   guards: {
-    isMissing: ({ context, event }) => event.type === "nodeQuarantine.checked" && event.isMissing &&
-      event.clock_ms - context.since_ms >= context.limits.quarantine_ms,
-    isThere: ({ context, event }) => event.type === "nodeQuarantine.checked" && !event.isMissing &&
-      event.clock_ms - context.since_ms >= context.limits.quarantine_ms
+    isMissing: described(
+      `event.isMissing is true, and the quarantine is over: event.clock_ms − context.since_ms ≥
+        context.limits.quarantine_ms.`,
+      ({ context, event }) => event.type === "nodeQuarantine.checked" && event.isMissing &&
+        event.clock_ms - context.since_ms >= context.limits.quarantine_ms
+    ),
+    isThere: described(
+      `event.isMissing is false, and the quarantine is over: event.clock_ms − context.since_ms ≥
+        context.limits.quarantine_ms.`,
+      ({ context, event }) => event.type === "nodeQuarantine.checked" && !event.isMissing &&
+        event.clock_ms - context.since_ms >= context.limits.quarantine_ms
+    )
   },
-  actions: { begin: assign({ since_ms: ({ event }) => event.clock_ms }) }
+  actions: {
+    begin: assigning("Sets context.since_ms to event.clock_ms.", { since_ms: ({ event }) => event.clock_ms })
+  }
 }).createMachine({
   context: ({ input }) => ({ limits: { ...defaults, ...input?.limits }, since_ms: 0 }),
   initial: "present",
@@ -64,13 +75,26 @@ const chosen = {
   "podGc.chosen": [{ guard: "isLive", target: "toBeMarked" }, { guard: "isTerminal", target: "toBeDeleted" }]
 } as const
 
+type PodArgs = { readonly event: Judged<EventOf<"podGc">> }
 const pod = setup({
   types: { events: {} as Judged<EventOf<"podGc">> },
   guards: {
-    isLive: ({ event }) => event.type === "podGc.chosen" && hasItsReason(event) && !isTerminal(event.phase),
-    isTerminal: ({ event }) => event.type === "podGc.chosen" && hasItsReason(event) && isTerminal(event.phase)
+    isLive: described(
+      `event.phase is neither "Succeeded" nor "Failed", and the reason fits.`,
+      ({ event }: PodArgs) => event.type === "podGc.chosen" && hasItsReason(event) && !isTerminal(event.phase)
+    ),
+    isTerminal: described(
+      `event.phase is "Succeeded" or "Failed", and the reason fits.`,
+      ({ event }: PodArgs) => event.type === "podGc.chosen" && hasItsReason(event) && isTerminal(event.phase)
+    )
   }
 }).createMachine({
+  meta: {
+    terms: {
+      "the reason fits": `If event.reason is "terminated", event.phase is "Succeeded" or "Failed". Otherwise event.node
+        is not empty exactly if event.reason is "orphaned".`
+    }
+  },
   initial: "kept",
   states: {
     kept: { description: "The collector leaves the pod alone.", on: chosen },

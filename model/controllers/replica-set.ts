@@ -7,9 +7,9 @@
  * Source: kubernetes.io, "ReplicaSet"; pod-safety.md in design proposals. The controller's rules are in replica-set/;
  *         the shared controller sync is in model/controller.ts.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { stages } from "#model/api-server/stages.ts"
 import { observesByName } from "#model/api-server/status-laws.ts"
 import { isSelected } from "#model/controller.ts"
@@ -23,12 +23,18 @@ const addsUp = ({ status }: ReplicaSet): boolean => {
   const { availableReplicas = 0, fullyLabeledReplicas: labelled = 0, readyReplicas = 0, replicas } = status
   return labelled <= replicas && readyReplicas <= replicas && availableReplicas <= readyReplicas
 }
-const { becomes, createdAs, ends, seenAs } = stages<ReplicaSet, "unobserved" | "observed">({
+const { becomes, createdAs, ends, seenAs, terms } = stages<ReplicaSet, "unobserved" | "observed">({
   stageOf: ({ metadata, status }) => status.observedGeneration === metadata.generation ? "observed" : "unobserved",
   isSound: [["the replica counts in its status contradict each other", addsUp]],
   isFresh: ({ status }) => (status.observedGeneration ?? 0) === 0,
   mayBecome: [["status.observedGeneration is ahead of metadata.generation", (before, { metadata, status }) =>
-    observesByName(before.status, status, metadata.generation)]]
+    observesByName(before.status, status, metadata.generation)]],
+  inWords: {
+    stage: `"unobserved" if status.observedGeneration differs from metadata.generation. Otherwise "observed".`,
+    always: "fullyLabeledReplicas ≤ status.replicas, and availableReplicas ≤ readyReplicas ≤ status.replicas.",
+    atCreation: "status.observedGeneration is 0.",
+    atUpdate: "status.observedGeneration exceeds metadata.generation only if it is unchanged or was 0."
+  }
 })
 
 const replicaSet = setup({
@@ -41,9 +47,10 @@ const replicaSet = setup({
     staysLive: becomes("unobserved"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "replicaSet",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -9,9 +9,9 @@
  * Source: kubernetes.io, "Resource Quotas"; ResourceQuotaStatus in apis/core/types.go;
  *         pkg/controller/resourcequota/resource_quota_controller.go syncResourceQuota, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { ofStatus, stages } from "#model/api-server/stages.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -43,10 +43,18 @@ const isCharge = ({ status: before }: ResourceQuota, { status: now }: ResourceQu
 /** The controller's recount copies spec.hard to status.hard. */
 const isCount = ({ spec, status }: ResourceQuota): boolean => areAlike(spec.hard, status.hard)
 
-const { becomes, createdAs, ends, seenAs } = stages<ResourceQuota, Usage>({
+const { becomes, createdAs, ends, seenAs, terms } = stages<ResourceQuota, Usage>({
   stageOf: usageOf, isFresh, isSound: [["status.used has a negative amount, or one that status.hard lacks", isSound]],
   mayBecome: ofStatus([["the status write neither publishes spec.hard nor only adds to status.used", (before, quota) =>
-    isCount(quota) || isCharge(before, quota)]])
+    isCount(quota) || isCharge(before, quota)]]),
+  inWords: {
+    stage: `"uncounted" if status.hard is empty or status.used lacks one of its resources. Otherwise "exhausted" if a
+      resource's use has reached its limit, else "open".`,
+    always: "status.used has only resources of status.hard, and no negative amount.",
+    atCreation: "status.hard and status.used are absent.",
+    atUpdate: `if the status changes, either status.hard equals spec.hard by value; or status.hard is unchanged, and
+      status.used keeps its resources and lowers no amount.`
+  }
 })
 
 const resourceQuota = setup({
@@ -61,9 +69,10 @@ const resourceQuota = setup({
     isExhausted: becomes("exhausted"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "resourceQuota",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -9,9 +9,9 @@
  * Source: kubernetes apis/apps/validation ValidateStatefulSetUpdate, ValidateStatefulSetStatusUpdate;
  *         pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go completeRollingUpdate, v1.36.
  */
-import { assign, setup } from "xstate"
-import { absent, live, removed, terminating } from "#model/api-server/life.ts"
-import { nothingRemembered, type ObjectEvent, remember, type Remembered } from "#model/api-server/object-laws.ts"
+import { setup } from "xstate"
+import { absent, live, objectActions, removed, terminating } from "#model/api-server/life.ts"
+import { nothingRemembered, type ObjectEvent, type Remembered } from "#model/api-server/object-laws.ts"
 import { type ChangeRules, ofStatus, stages } from "#model/api-server/stages.ts"
 import { areNatural, keepsAllBut, observesByName } from "#model/api-server/status-laws.ts"
 import { decision } from "#model/controllers/stateful-set/decision.ts"
@@ -51,12 +51,24 @@ const statusRules: ChangeRules<StatefulSet> = [
     (status.collisionCount ?? 0) >= (before.status.collisionCount ?? 0)]
 ]
 
-const { becomes, createdAs, ends, seenAs } = stages<StatefulSet, Progress>({
+const { becomes, createdAs, ends, seenAs, terms } = stages<StatefulSet, Progress>({
   stageOf: progressOf, isFresh, isSound: [["the replica counts in its status contradict each other", addsUp]],
   mayBecome: [
     ["an immutable field of its spec changed", (before, set) => keepsAllBut(before.spec, set.spec, mayChange)],
     ...ofStatus(statusRules)
-  ]
+  ],
+  inWords: {
+    stage: `"unobserved" if status.observedGeneration differs from metadata.generation. Otherwise "current" if
+      status.currentRevision equals status.updateRevision, else "rolling".`,
+    always: `no count of the status is negative, and availableReplicas ≤ readyReplicas ≤ status.replicas.
+      currentReplicas and updatedReplicas are each at most status.replicas, and so is their sum if the two revisions
+      differ.`,
+    atCreation: "status.replicas and availableReplicas are 0, and observedGeneration and updateRevision are absent.",
+    atUpdate: `of the spec, only replicas, ordinals, template, updateStrategy, revisionHistoryLimit,
+      persistentVolumeClaimRetentionPolicy and minReadySeconds change. If the status changes: status.observedGeneration
+      exceeds metadata.generation only if it is unchanged or was 0; currentRevision changes only to updateRevision,
+      unless observedGeneration goes from absent to above 1; collisionCount does not decrease.`
+  }
 })
 
 const statefulSet = setup({
@@ -71,9 +83,10 @@ const statefulSet = setup({
     isCurrent: becomes("current"),
     ...ends
   },
-  actions: { remember: assign(({ event }) => remember(event)) }
+  actions: objectActions
 }).createMachine({
   id: "statefulSet",
+  meta: { terms },
   context: nothingRemembered,
   initial: "absent",
   states: {

@@ -7,6 +7,7 @@
  * Source: etcd-io/etcd server/storage/wal, v3.8; raft §5.3: a follower overwrites what conflicts with its leader's log.
  */
 import { assign, setup } from "xstate"
+import { assigning, described, guardOf, type Rule } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -20,36 +21,80 @@ export interface Context {
   readonly acceptedIn: number
 }
 export type Event = Judged<Persisted | Began | EventOf<"process">>
-interface Args { readonly context: Context; readonly event: Event }
 
 const { take, when } = typed<Context, Event>()
 
 const acceptedIn = ({ inTerm, term }: Persisted): number => inTerm ?? term
-const isValidRange = (event: Persisted): boolean =>
-  event.from <= event.to && event.term >= 1 && acceptedIn(event) >= event.term
-const follows = ({ context, event }: Args): boolean =>
-  event.type === "entry.persisted" && isValidRange(event) && event.from === context.last + 1
+const range: Rule<Context, Persisted> = {
+  isRange: { requires: "event.from ≤ event.to", holds: (_, { from, to }) => from <= to },
+  isOfKnownTerm: {
+    requires: "event.term is between 1 and the accepting term",
+    holds: (_, event) => event.term >= 1 && acceptedIn(event) >= event.term
+  }
+}
+const nextRange: Rule<Context, Persisted> = {
+  ...range,
+  leavesNoGap: { requires: "event.from is context.last + 1", holds: ({ last }, { from }) => from === last + 1 }
+}
+const first: Rule<Context, Persisted> = {
+  ...range,
+  isFirst: { requires: "event.from is 1", holds: (_, { from }) => from === 1 }
+}
+/** The log found at startup is reported in ranges, each with a later term. */
+const found: Rule<Context, Persisted> = {
+  applies: { requires: "event.found is true", holds: (_, event) => event.found === true },
+  ...nextRange,
+  isAtStartup: { requires: "context.acceptedIn is 0", holds: (context) => context.acceptedIn === 0 },
+  isLaterTerm: { requires: "event.term exceeds context.lastTerm", holds: ({ lastTerm }, { term }) => term > lastTerm }
+}
+const appended: Rule<Context, Persisted> = {
+  applies: {
+    requires: "event.found is not true, and event.from exceeds context.last",
+    holds: ({ last }, event) => event.found !== true && event.from > last
+  },
+  ...nextRange,
+  isOfNoEarlierLeader: {
+    requires: "the accepting term is at least context.acceptedIn",
+    holds: (context, event) => acceptedIn(event) >= context.acceptedIn
+  }
+}
+/** A leader never retracts entries that it sent; only a leader of a later term overwrites them. */
+const overwritten: Rule<Context, Persisted> = {
+  applies: {
+    requires: "event.found is not true, and event.from ≤ context.last",
+    holds: ({ last }, event) => event.found !== true && event.from <= last
+  },
+  ...range,
+  isOfLaterLeader: {
+    requires: "the accepting term exceeds context.acceptedIn",
+    holds: (context, event) => acceptedIn(event) > context.acceptedIn
+  }
+}
+
+const guard = guardOf<Context, Event>
 
 const machine = setup({
   types: { context: {} as Context, events: {} as Event, input: {} as object | undefined },
   guards: {
-    isFirst: when("entry.persisted", (_context, event) => isValidRange(event) && event.from === 1),
-    /** The log found at startup is reported in ranges, each with a later term. */
-    isFound: (args: Args) => follows(args) && args.event.type === "entry.persisted" && args.event.found === true &&
-      args.context.acceptedIn === 0 && args.event.term > args.context.lastTerm,
-    isNext: (args: Args) => follows(args) && args.event.type === "entry.persisted" && args.event.found !== true &&
-      acceptedIn(args.event) >= args.context.acceptedIn,
-    /** A leader never retracts entries that it sent; only a leader of a later term overwrites them. */
-    isConflict: when("entry.persisted", (context, event) => isValidRange(event) && event.found !== true &&
-      event.from <= context.last && acceptedIn(event) > context.acceptedIn),
+    isFirst: guard(first),
+    isFound: guard(found),
+    isNext: guard(appended),
+    isConflict: guard(overwritten),
     /** After start-up, only a leader's snapshot replaces the log. */
-    isReceived: when("wal.began", (_context, { found }) => found !== true)
+    isReceived: described("event.found is not true.", when("wal.began", (_context, { found }) => found !== true))
   },
   actions: {
-    hold: assign(take("entry.persisted", (_context, event) => ({
-      last: event.to, lastTerm: event.term, acceptedIn: event.found === true ? 0 : acceptedIn(event)
-    }))),
-    rebase: assign(take("wal.began", (_context, { index }) => ({ last: index, lastTerm: 0 }))),
+    hold: assigning(
+      `Sets context.last to event.to, context.lastTerm to event.term, and context.acceptedIn to 0 if event.found is
+        true, and otherwise to the accepting term.`,
+      take("entry.persisted", (_context, event) => ({
+        last: event.to, lastTerm: event.term, acceptedIn: event.found === true ? 0 : acceptedIn(event)
+      }))
+    ),
+    rebase: assigning(
+      "Sets context.last to event.index, and context.lastTerm to 0.",
+      take("wal.began", (_context, { index }) => ({ last: index, lastTerm: 0 }))
+    ),
     forget: assign({ last: 0, lastTerm: 0, acceptedIn: 0 })
   }
 })
@@ -61,6 +106,7 @@ const ended = {
 
 export const chart = machine.createMachine({
   id: "etcd.disk",
+  meta: { terms: { "the accepting term": "event.inTerm, or event.term if that is absent." } },
   context: { last: 0, lastTerm: 0, acceptedIn: 0 },
   initial: "unread",
   states: {

@@ -6,7 +6,8 @@
  * Errors: the compaction that follows a mark may fail; the next one covers its revisions.
  * Source: apiserver storage/etcd3/compact.go, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 
 export interface Context {
@@ -21,12 +22,20 @@ export const chart = setup({
   types: { context: {} as Context, events: {} as Judged<EventOf<"history">> },
   guards: {
     /** The first mark has no earlier revision to compact to. */
-    isFirst: (args: Args) => isNext(args) && args.event.compacted === 0,
+    isFirst: described(
+      "event.key equals event.entity, event.revision exceeds context.revision, and event.compacted is 0.",
+      (args: Args) => isNext(args) && args.event.compacted === 0
+    ),
     /** Compacts at least to the previous mark, but nothing written since the API server last read the key. */
-    leavesAnInterval: (args: Args) => isNext(args)
-      && args.event.compacted >= args.context.revision && args.event.compacted < args.event.revision
+    leavesAnInterval: described(
+      "event.key equals event.entity, and context.revision ≤ event.compacted < event.revision.",
+      (args: Args) => isNext(args)
+        && args.event.compacted >= args.context.revision && args.event.compacted < args.event.revision
+    )
   },
-  actions: { remember: assign(({ event }) => ({ revision: event.revision })) }
+  actions: {
+    remember: assigning("Sets context.revision to event.revision.", ({ event }) => ({ revision: event.revision }))
+  }
 }).createMachine({
   id: "etcd.history",
   context: { revision: 0 },

@@ -9,6 +9,7 @@
  * Source: etcd-io/etcd server/storage/wal (repair.go, wal.go), server/etcdserver/bootstrap.go, v3.8.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -27,19 +28,32 @@ const machine = setup({
   types: { context: {} as Context, events: {} as Event },
   guards: {
     /** A member may bootstrap again if it lost its disk before contacting any peer. */
-    isNew: when("member.bootstrapped", ({ records_min }, { actor, isUnknownToPeers, members }) =>
-      (records_min === 0 || (isUnknownToPeers && records_min < Infinity)) && members.includes(actor)),
+    isNew: described(
+      `event.members contains event.actor. context.records_min is 0, or it is finite and event.isUnknownToPeers is
+        true.`,
+      when("member.bootstrapped", ({ records_min }, { actor, isUnknownToPeers, members }) =>
+        (records_min === 0 || (isUnknownToPeers && records_min < Infinity)) && members.includes(actor))
+    ),
     /** A process may create the data directory and crash before recording that; the log is then empty. */
-    hasData: when("member.recovered", ({ records_min }, { lastIndex, records }) =>
-      records >= records_min && (records_min > 0 || lastIndex === 0)),
+    hasData: described(
+      "event.records ≥ context.records_min. If context.records_min is 0, event.lastIndex is 0.",
+      when("member.recovered", ({ records_min }, { lastIndex, records }) =>
+        records >= records_min && (records_min > 0 || lastIndex === 0))
+    ),
     /**
      * Only records that were never durable, so never acknowledged, can be torn. After a first start that may be all.
      */
-    isTornEnd: when("wal.truncated", ({ records_min }, { cut, records }) => cut >= 1 && records >= records_min)
+    isTornEnd: described(
+      "Only records that were never durable are cut: event.cut ≥ 1, and event.records ≥ context.records_min.",
+      when("wal.truncated", ({ records_min }, { cut, records }) => cut >= 1 && records >= records_min)
+    )
   },
   actions: {
     join: assign({ records_min: 1 }),
-    recover: assign(take("member.recovered", (_context, { records }) => ({ records_min: records }))),
+    recover: assigning(
+      "Sets context.records_min to event.records.",
+      take("member.recovered", (_context, { records }) => ({ records_min: records }))
+    ),
     bar: assign({ records_min: Infinity })
   }
 })

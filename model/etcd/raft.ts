@@ -7,7 +7,8 @@
  * Errors: a crash or stop is the machine's `process.crashed` or `process.stopped`; term, vote and log survive it.
  * Source: etcd-io/raft raft.go; Ongaro's thesis 3.4-3.6, 6.4, 9.6.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, type Condition, described, guardOf, type Rule } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as limits from "#model/limits/etcd.ts"
 import { typed } from "#model/typed.ts"
@@ -31,16 +32,84 @@ export interface Context {
 
 type Installed = Extract<EventOf<"snapshot">, { readonly type: "snapshot.installed" }>
 export type Event = Judged<EventOf<"raft" | "vote" | "entry" | "process"> | Installed>
-interface Args { readonly context: Context; readonly event: Event }
 
 const { take, when } = typed<Context, Event>()
 
-const isMajority = (voters: ReadonlyArray<string>, context: Context): boolean =>
-  new Set(voters).size === voters.length && voters.length * 2 > context.members
+type Of<Type> = Extract<Event, { readonly type: Type }>
+const guard = guardOf<Context, Event>
 
-const hasBeenQuiet = ({ context, event }: Args): boolean =>
-  event.clock_ms - context.quietSince_ms >= context.limits.electionTimeout_ms
-const isCurrentTerm = ({ context, event }: Args): boolean => "term" in event && event.term === context.term
+const isInTerm: Condition<Context, { readonly term: number }> = {
+  requires: "event.term equals context.term",
+  holds: (context, { term }) => term === context.term
+}
+const timeout: Rule<Context, Event & { readonly term: number }> = {
+  isInTerm,
+  hasBeenQuiet: {
+    requires: `the election timeout is over: event.clock_ms − context.quietSince_ms ≥
+      context.limits.electionTimeout_ms`,
+    holds: (context, { clock_ms }) => clock_ms - context.quietSince_ms >= context.limits.electionTimeout_ms
+  }
+}
+const majority: Rule<Context, Of<"raft.campaigned" | "raft.elected">> = {
+  isMajority: {
+    requires: "event.voters has no duplicates, and has more than half of context.members",
+    holds: ({ members }, { voters }) => new Set(voters).size === voters.length && voters.length * 2 > members
+  },
+  includesItself: {
+    requires: "event.voters contains event.actor",
+    holds: (_, { actor, voters }) => voters.includes(actor)
+  }
+}
+const recovery: Rule<Context, Of<"raft.recovered">> = {
+  keptTerm: { requires: "event.term ≥ context.term", holds: (context, { term }) => term >= context.term },
+  keptVote: {
+    requires: "in the same term, event.vote equals context.vote unless that is empty",
+    holds: (context, { term, vote }) => term > context.term || context.vote === "" || vote === context.vote
+  },
+  keptLog: {
+    requires: "event.lastIndex is at least context.appliedEver and event.applied",
+    holds: ({ appliedEver }, { applied, lastIndex }) => lastIndex >= appliedEver && lastIndex >= applied
+  },
+  isAppliedValid: {
+    requires: "event.appliedTerm ≤ event.term, and event.revision ≥ 1",
+    holds: (_, { appliedTerm, revision, term }) => appliedTerm <= term && revision >= 1
+  },
+  keptMembers: {
+    requires: "event.members equals context.members unless that is 0",
+    holds: (context, { members }) => context.members === 0 || members === context.members
+  }
+}
+const following: Rule<Context, Of<"raft.followed">> = {
+  isInTerm,
+  namesLeader: {
+    requires: "event.leader is neither empty nor event.actor",
+    holds: (_, { actor, leader }) => leader !== "" && leader !== actor
+  },
+  isOnlyLeader: {
+    requires: "event.leader equals context.leader unless that is empty",
+    holds: (context, { leader }) => context.leader === "" || context.leader === leader
+  }
+}
+const voting: Rule<Context, Of<"vote.granted">> = {
+  isInTerm,
+  isForAnother: {
+    requires: "event.candidate is not event.actor",
+    holds: (_, { actor, candidate }) => candidate !== actor
+  },
+  isFirstVote: { requires: "context.vote is empty", holds: ({ vote }) => vote === "" }
+}
+const applying: Rule<Context, Of<"entry.applied">> = {
+  isNext: { requires: "event.index is context.applied + 1", holds: ({ applied }, { index }) => index === applied + 1 },
+  isOfKnownTerm: {
+    requires: "event.term is between context.appliedTerm and context.term",
+    holds: (context, { term }) => term >= context.appliedTerm && term <= context.term
+  },
+  countsRevision: {
+    requires: "event.revision equals context.revision, or is one more and event.proposal is not empty",
+    holds: (context, { proposal, revision }) =>
+      revision === context.revision || (proposal !== "" && revision === context.revision + 1)
+  }
+}
 
 const machine = setup({
   types: {
@@ -48,57 +117,104 @@ const machine = setup({
   },
   guards: {
     /** The term, the vote and every applied entry survived the restart. */
-    keptItsPromises: when("raft.recovered", (context, event) => {
-      const { applied, appliedTerm, lastIndex, members, revision, term, vote } = event
-      return term >= context.term && (term > context.term || context.vote === "" || vote === context.vote) &&
-        lastIndex >= context.appliedEver && applied <= lastIndex && appliedTerm <= term && revision >= 1 &&
-        (context.members === 0 || members === context.members)
+    keptItsPromises: guard(recovery),
+    electionIsDue: guard(timeout),
+    wonPreVote: guard({
+      isNextTerm: {
+        requires: "event.term is context.term + 1",
+        holds: (context, { term }: Of<"raft.campaigned">) => term === context.term + 1
+      },
+      ...majority
     }),
-    electionIsDue: (args: Args) => isCurrentTerm(args) && hasBeenQuiet(args),
-    wonPreVote: when("raft.campaigned", (context, { actor, term, voters }) =>
-      term === context.term + 1 && isMajority(voters, context) && voters.includes(actor)),
-    wonVote: when("raft.elected", (context, { actor, term, voters }) => term === context.term &&
-      context.vote === actor && isMajority(voters, context) && voters.includes(actor)),
-    isOutvotedInTerm: isCurrentTerm,
-    quorumIsGone: (args: Args) => isCurrentTerm(args) && hasBeenQuiet(args),
-    isLaterTerm: when("raft.followed", (context, { actor, leader, term }) => term > context.term && leader !== actor),
+    wonVote: guard({
+      isInTerm,
+      votedForItself: {
+        requires: "context.vote equals event.actor",
+        holds: ({ vote }, { actor }: Event) => vote === actor
+      },
+      ...majority
+    }),
+    isOutvotedInTerm: guard({ isInTerm }),
+    quorumIsGone: guard(timeout),
+    isLaterTerm: described(
+      "event.term exceeds context.term, and event.leader is not event.actor.",
+      when("raft.followed", (context, { actor, leader, term }) => term > context.term && leader !== actor)
+    ),
     /** A term has at most one leader. */
-    isLeaderOfTerm: when("raft.followed", (context, { actor, leader, term }) =>
-      term === context.term && leader !== "" && leader !== actor &&
-      (context.leader === "" || context.leader === leader)),
-    isFreshLeader: when("raft.followed", (context, { actor, leader, term }) =>
-      term === context.term && leader !== "" && leader !== actor && context.leader === ""),
-    hasItsVoteLeft: when("vote.granted", (context, { actor, candidate, term }) =>
-      candidate !== actor && term === context.term && context.vote === ""),
+    isLeaderOfTerm: guard(following),
+    isFreshLeader: described(
+      "event.term equals context.term, and event.leader is neither empty nor event.actor. context.leader is empty.",
+      when("raft.followed", (context, { actor, leader, term }) =>
+        term === context.term && leader !== "" && leader !== actor && context.leader === "")
+    ),
+    hasItsVoteLeft: guard(voting),
     /** Committed entries are applied in order, in every role. */
-    isNextEntry: when("entry.applied", (context, { index, proposal, revision, term }) =>
-      index === context.applied + 1 && term >= context.appliedTerm && term <= context.term &&
-      (revision === context.revision || (proposal !== "" && revision === context.revision + 1))),
+    isNextEntry: guard(applying),
     /** A snapshot stands for entries that the member has not applied. Each of them makes at most one revision. */
-    isAhead: when("snapshot.installed", (context, { index, revision, term }) =>
-      index > context.applied && term >= context.appliedTerm && term <= context.term &&
-      revision >= context.revision && revision - context.revision <= index - context.applied)
+    isAhead: described(
+      `event.index exceeds context.applied, and event.term is between context.appliedTerm and context.term.
+        event.revision − context.revision is between 0 and event.index − context.applied.`,
+      when("snapshot.installed", (context, { index, revision, term }) =>
+        index > context.applied && term >= context.appliedTerm && term <= context.term &&
+        revision >= context.revision && revision - context.revision <= index - context.applied)
+    )
   },
   actions: {
-    recover: assign(take("raft.recovered", (context, event) => {
-      const { applied, appliedTerm, clock_ms, members, revision, term, vote } = event
-      return { term, vote, leader: "", members, applied, appliedTerm, revision,
-        appliedEver: Math.max(context.appliedEver, applied), quietSince_ms: clock_ms }
-    })),
-    restartClock: assign(({ event }) => ({ leader: "", quietSince_ms: event.clock_ms })),
-    voteForItself: assign(take("raft.campaigned", (_context, { actor, clock_ms, term }) =>
-      ({ term, vote: actor, leader: "", quietSince_ms: clock_ms }))),
-    lead: assign(({ event }) => ({ leader: event.actor, quietSince_ms: event.clock_ms })),
-    stepDown: assign(({ event }) => ({ leader: "", quietSince_ms: event.clock_ms })),
-    enterTerm: assign(take("raft.followed", (_context, { clock_ms, leader, term }) =>
-      ({ term, vote: "", leader, quietSince_ms: clock_ms }))),
-    follow: assign(take("raft.followed", (_context, { clock_ms, leader }) => ({ leader, quietSince_ms: clock_ms }))),
-    vote: assign(take("vote.granted", (_context, { candidate, clock_ms }) =>
-      ({ vote: candidate, quietSince_ms: clock_ms }))),
-    apply: assign(take("entry.applied", (context, { index, revision, term }) =>
-      ({ applied: index, appliedTerm: term, appliedEver: Math.max(context.appliedEver, index), revision }))),
-    install: assign(take("snapshot.installed", (context, { index, revision, term }) =>
-      ({ applied: index, appliedTerm: term, appliedEver: Math.max(context.appliedEver, index), revision })))
+    recover: assigning(
+      `Sets context.term to event.term, context.vote to event.vote, context.members to event.members, context.applied to
+        event.applied, context.appliedTerm to event.appliedTerm, context.revision to event.revision. Raises
+        context.appliedEver to event.applied. Sets context.leader to "", and context.quietSince_ms to event.clock_ms.`,
+      take("raft.recovered", (context, event) => {
+        const { applied, appliedTerm, clock_ms, members, revision, term, vote } = event
+        return { term, vote, leader: "", members, applied, appliedTerm, revision,
+          appliedEver: Math.max(context.appliedEver, applied), quietSince_ms: clock_ms }
+      })
+    ),
+    restartClock: assigning(
+      `Sets context.leader to "", and context.quietSince_ms to event.clock_ms.`,
+      ({ event }) => ({ leader: "", quietSince_ms: event.clock_ms })
+    ),
+    voteForItself: assigning(
+      `Sets context.term to event.term, and context.vote to event.actor. Sets context.leader to "", and
+        context.quietSince_ms to event.clock_ms.`,
+      take("raft.campaigned", (_context, { actor, clock_ms, term }) =>
+        ({ term, vote: actor, leader: "", quietSince_ms: clock_ms }))
+    ),
+    lead: assigning(
+      "Sets context.leader to event.actor. Sets context.quietSince_ms to event.clock_ms.",
+      ({ event }) => ({ leader: event.actor, quietSince_ms: event.clock_ms })
+    ),
+    stepDown: assigning(
+      `Sets context.leader to "", and context.quietSince_ms to event.clock_ms.`,
+      ({ event }) => ({ leader: "", quietSince_ms: event.clock_ms })
+    ),
+    enterTerm: assigning(
+      `Sets context.term to event.term, context.leader to event.leader. Sets context.vote to "". Sets
+        context.quietSince_ms to event.clock_ms.`,
+      take("raft.followed", (_context, { clock_ms, leader, term }) =>
+        ({ term, vote: "", leader, quietSince_ms: clock_ms }))
+    ),
+    follow: assigning(
+      "Sets context.leader to event.leader. Sets context.quietSince_ms to event.clock_ms.",
+      take("raft.followed", (_context, { clock_ms, leader }) => ({ leader, quietSince_ms: clock_ms }))
+    ),
+    vote: assigning(
+      "Sets context.vote to event.candidate. Sets context.quietSince_ms to event.clock_ms.",
+      take("vote.granted", (_context, { candidate, clock_ms }) =>
+        ({ vote: candidate, quietSince_ms: clock_ms }))
+    ),
+    apply: assigning(
+      `Sets context.applied to event.index, context.appliedTerm to event.term, and context.revision to event.revision.
+        Raises context.appliedEver to event.index.`,
+      take("entry.applied", (context, { index, revision, term }) =>
+        ({ applied: index, appliedTerm: term, appliedEver: Math.max(context.appliedEver, index), revision }))
+    ),
+    install: assigning(
+      `Sets context.applied to event.index, context.appliedTerm to event.term, and context.revision to event.revision.
+        Raises context.appliedEver to event.index.`,
+      take("snapshot.installed", (context, { index, revision, term }) =>
+        ({ applied: index, appliedTerm: term, appliedEver: Math.max(context.appliedEver, index), revision }))
+    )
   }
 })
 

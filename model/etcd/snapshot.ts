@@ -9,6 +9,7 @@
  *         (recoverSnapshot), v3.6; Ongaro's thesis 5.1.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -34,27 +35,65 @@ const machine = setup({
   types: { context: {} as Context, events: {} as Event },
   guards: {
     /** A member that has released a part of its WAL cannot run without the snapshot. */
-    isFirst: (args: Args) => args.context.released === 0 && isNewer(args),
-    isNewer,
+    isFirst: described(
+      "context.released is 0, and event.index exceeds it.",
+      (args: Args) => args.context.released === 0 && isNewer(args)
+    ),
+    isNewer: described("event.index exceeds context.released.", isNewer),
     /** A crash may come after the WAL names the saved snapshot, and before the event that reports it. */
-    isNamedByWal: when("snapshot.loaded", ({ released, saved }, { index }) =>
-      index >= Math.max(1, released) && (index === released || index === saved)),
-    isPending: when("snapshot.saved", ({ pending }, { index }) => index === pending),
-    isSaved: when("snapshot.walReleased", ({ saved }, { index }) => index === saved),
-    isCovered: when("snapshot.logCompacted", ({ compacted, released }, { index }) =>
-      index > compacted && index <= released),
+    isNamedByWal: described(
+      "event.index is at least 1 and context.released, and equals context.released or context.saved.",
+      when("snapshot.loaded", ({ released, saved }, { index }) =>
+        index >= Math.max(1, released) && (index === released || index === saved))
+    ),
+    isPending: described(
+      "event.index equals context.pending.",
+      when("snapshot.saved", ({ pending }, { index }) => index === pending)
+    ),
+    isSaved: described(
+      "event.index equals context.saved.",
+      when("snapshot.walReleased", ({ saved }, { index }) => index === saved)
+    ),
+    isCovered: described(
+      "event.index exceeds context.compacted, and is at most context.released.",
+      when("snapshot.logCompacted", ({ compacted, released }, { index }) => index > compacted && index <= released)
+    ),
     /** The leader must be able to continue with entries after the snapshot, and its store never goes back. */
-    reachesLog: when("snapshot.sent", ({ compacted, sent }, { actor, index, to }) =>
-      to !== actor && index >= Math.max(compacted, sent))
+    reachesLog: described(
+      "event.to is not event.actor, and event.index is at least context.compacted and context.sent.",
+      when("snapshot.sent", ({ compacted, sent }, { actor, index, to }) =>
+        to !== actor && index >= Math.max(compacted, sent))
+    )
   },
   actions: {
-    load: assign(take("snapshot.loaded", (_context, { index }) => ({ released: index, compacted: index }))),
-    begin: assign(take("snapshot.taken", (_context, { index }) => ({ pending: index }))),
-    replaceLog: assign(take("snapshot.received", (_context, { index }) => ({ pending: index, compacted: index }))),
-    save: assign(take("snapshot.saved", (_context, { index }) => ({ saved: index }))),
-    release: assign(take("snapshot.walReleased", (_context, { index }) => ({ released: index }))),
-    compact: assign(take("snapshot.logCompacted", (_context, { index }) => ({ compacted: index }))),
-    send: assign(take("snapshot.sent", (_context, { index }) => ({ sent: index }))),
+    load: assigning(
+      "Sets context.released and context.compacted to event.index.",
+      take("snapshot.loaded", (_context, { index }) => ({ released: index, compacted: index }))
+    ),
+    begin: assigning(
+      "Sets context.pending to event.index.",
+      take("snapshot.taken", (_context, { index }) => ({ pending: index }))
+    ),
+    replaceLog: assigning(
+      "Sets context.pending and context.compacted to event.index.",
+      take("snapshot.received", (_context, { index }) => ({ pending: index, compacted: index }))
+    ),
+    save: assigning(
+      "Sets context.saved to event.index.",
+      take("snapshot.saved", (_context, { index }) => ({ saved: index }))
+    ),
+    release: assigning(
+      "Sets context.released to event.index.",
+      take("snapshot.walReleased", (_context, { index }) => ({ released: index }))
+    ),
+    compact: assigning(
+      "Sets context.compacted to event.index.",
+      take("snapshot.logCompacted", (_context, { index }) => ({ compacted: index }))
+    ),
+    send: assigning(
+      "Sets context.sent to event.index.",
+      take("snapshot.sent", (_context, { index }) => ({ sent: index }))
+    ),
     forget: assign({ pending: 0, compacted: 0, sent: 0 })
   }
 })

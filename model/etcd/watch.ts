@@ -6,7 +6,8 @@
  * Errors: `etcdWatch.canceled` if the next revision was compacted, or the member has had no leader for too long.
  * Source: etcd-io/etcd tests/robustness/validate/watch.go, v3.8; server/storage/mvcc/watcher_group.go, v3.6.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -25,28 +26,53 @@ const { take, when } = typed<Context, Event>()
 const machine = setup({
   types: { context: {} as Context, events: {} as Event },
   guards: {
-    isPossible: when("etcdWatch.opened", (_context, { revision, startRevision }) =>
-      revision >= 1 && startRevision >= 0),
+    isPossible: described(
+      "event.revision ≥ 1, and event.startRevision ≥ 0.",
+      when("etcdWatch.opened", (_context, { revision, startRevision }) => revision >= 1 && startRevision >= 0)
+    ),
     /** Ordered, Unique, Atomic, Filter: the revision is later than all earlier ones, and has only watched keys. */
-    isNextRevision: when("etcdWatch.sent", (context, { keys, revision }) =>
-      revision >= context.next && keys.length > 0 && new Set(keys).size === keys.length &&
-      keys.every((key) => key.startsWith(context.prefix))),
+    isNextRevision: described(
+      `event.revision ≥ context.next. event.keys is not empty, has no duplicates, and each key begins with
+        context.prefix.`,
+      when("etcdWatch.sent", (context, { keys, revision }) =>
+        revision >= context.next && keys.length > 0 && new Set(keys).size === keys.length &&
+        keys.every((key) => key.startsWith(context.prefix)))
+    ),
     /** Bookmarkable: progress is never behind a revision already sent or notified, or the one before the start. */
-    isNotBehind: when("etcdWatch.progressed", (context, { revision }) => revision >= context.told),
-    hasNoLeader: when("etcdWatch.canceled", (_context, { reason }) => reason === "noLeader"),
+    isNotBehind: described(
+      "event.revision ≥ context.told.",
+      when("etcdWatch.progressed", (context, { revision }) => revision >= context.told)
+    ),
+    hasNoLeader: described(
+      `event.reason is "noLeader".`,
+      when("etcdWatch.canceled", (_context, { reason }) => reason === "noLeader")
+    ),
     /** A slow watcher can fall behind a compaction at any time (watcherGroup.chooseAll). */
-    isCompacted: when("etcdWatch.canceled", (context, { compactRevision, reason }) =>
-      reason === "compacted" && context.next < compactRevision)
+    isCompacted: described(
+      `event.reason is "compacted", and event.compactRevision exceeds context.next.`,
+      when("etcdWatch.canceled", (context, { compactRevision, reason }) =>
+        reason === "compacted" && context.next < compactRevision)
+    )
   },
   actions: {
-    open: assign(take("etcdWatch.opened", (_context, { prefix, revision, startRevision }) => {
-      const next = startRevision === 0 ? revision + 1 : startRevision
-      return { prefix, start: startRevision, next, told: next - 1 }
-    })),
-    send: assign(take("etcdWatch.sent", (context, { revision }) =>
-      ({ next: revision + 1, told: Math.max(context.told, revision) }))),
-    tell: assign(take("etcdWatch.progressed", (context, { revision }) =>
-      ({ next: Math.max(context.next, revision + 1), told: revision })))
+    open: assigning(
+      `Sets context.prefix to event.prefix, and context.start to event.startRevision. Sets context.next to
+        event.startRevision, or to event.revision + 1 if that is 0, and context.told to one less.`,
+      take("etcdWatch.opened", (_context, { prefix, revision, startRevision }) => {
+        const next = startRevision === 0 ? revision + 1 : startRevision
+        return { prefix, start: startRevision, next, told: next - 1 }
+      })
+    ),
+    send: assigning(
+      "Sets context.next to event.revision + 1, and raises context.told to event.revision.",
+      take("etcdWatch.sent", (context, { revision }) =>
+        ({ next: revision + 1, told: Math.max(context.told, revision) }))
+    ),
+    tell: assigning(
+      "Raises context.next to event.revision + 1, and sets context.told to event.revision.",
+      take("etcdWatch.progressed", (context, { revision }) =>
+        ({ next: Math.max(context.next, revision + 1), told: revision }))
+    )
   }
 })
 

@@ -2,6 +2,7 @@
  * hardware/components: a machine's components other than its power and boot chain, each a region of its chart, and
  * their guards.
  */
+import { described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -11,11 +12,16 @@ interface Paced {
 }
 const { when } = typed<Paced, MachineEvent>()
 
-const nicBecomes = (state: string) => when("machine.nicChanged", (_, { nic }) => nic === state)
-const diskBecomes = (state: string) => when("machine.diskChanged", (_, { disk }) => disk === state)
-const dimmsBecome = (state: string) => when("machine.dimmsChanged", (_, { dimms }) => dimms === state)
-const pressure = (of: "memory" | "disk" | "pid", isThere: boolean) =>
+const nicBecomes = (state: string) =>
+  described(`event.nic is "${state}".`, when("machine.nicChanged", (_, { nic }) => nic === state))
+const diskBecomes = (state: string) =>
+  described(`event.disk is "${state}".`, when("machine.diskChanged", (_, { disk }) => disk === state))
+const dimmsBecome = (state: string) =>
+  described(`event.dimms is "${state}".`, when("machine.dimmsChanged", (_, { dimms }) => dimms === state))
+const pressure = (of: "memory" | "disk" | "pid", isThere: boolean) => described(
+  `event.resource is "${of}", and event.present is ${isThere}.`,
   when("machine.pressureChanged", (_, { present, resource }) => resource === of && present === isThere)
+)
 
 export const guards = {
   becameUp: nicBecomes("up"),
@@ -37,10 +43,15 @@ export const guards = {
   spaceIsFreed: pressure("disk", false),
   pidsRunLow: pressure("pid", true),
   pidsAreFreed: pressure("pid", false),
-  rateIsRight: when("machine.clockRateChanged", (_, { rate }) => rate === 1),
-  rateIsAnotherWrongOne: when("machine.clockRateChanged", (before, { rate }) =>
-    rate > 0 && rate !== 1 && rate !== before.rate),
-  jumps: when("machine.clockJumped", (_, { by_ms }) => by_ms !== 0)
+  rateIsRight: described(
+    "The clock runs at the correct rate: event.rate is 1.",
+    when("machine.clockRateChanged", (_, { rate }) => rate === 1)
+  ),
+  rateIsAnotherWrongOne: described(
+    "event.rate is positive, is not 1, and differs from context.rate.",
+    when("machine.clockRateChanged", (before, { rate }) => rate > 0 && rate !== 1 && rate !== before.rate)
+  ),
+  jumps: described("event.by_ms is not 0.", when("machine.clockJumped", (_, { by_ms }) => by_ms !== 0))
 }
 
 const fromNic = [

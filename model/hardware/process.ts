@@ -6,7 +6,8 @@
  * Errors: the machine records a crash and its reason, since a crashed process cannot emit an event.
  * Source: systemd.service(5), signal(7).
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as limits from "#model/limits/hardware.ts"
 
@@ -28,15 +29,30 @@ export const process = setup({
     input: {} as { readonly limits?: { readonly stopTimeout_ms?: number } }
   },
   guards: {
-    isTheNextIncarnation: ({ context, event }) => event.type === "process.started"
-      && event.process === event.entity && event.incarnation === context.incarnation + 1,
-    endedInTime: ({ context, event }) =>
-      event.clock_ms - context.terminatingSince_ms <= context.stopTimeout_ms + slack_ms,
-    saysWhy: ({ event }) => event.type === "process.crashed" && event.reason !== ""
+    isTheNextIncarnation: described(
+      "event.process equals event.entity, and event.incarnation is context.incarnation + 1.",
+      ({ context, event }) => event.type === "process.started"
+        && event.process === event.entity && event.incarnation === context.incarnation + 1
+    ),
+    endedInTime: described(
+      `The process ended within its stop timeout: event.clock_ms − context.terminatingSince_ms ≤ context.stopTimeout_ms
+        + 2.`,
+      ({ context, event }) => event.clock_ms - context.terminatingSince_ms <= context.stopTimeout_ms + slack_ms
+    ),
+    saysWhy: described(
+      "event.reason is not empty.",
+      ({ event }) => event.type === "process.crashed" && event.reason !== ""
+    )
   },
   actions: {
-    noteIncarnation: assign(({ event }) => ("incarnation" in event ? { incarnation: event.incarnation } : {})),
-    noteTerminating: assign(({ event }) => ({ terminatingSince_ms: event.clock_ms }))
+    noteIncarnation: assigning(
+      "Sets context.incarnation to event.incarnation.",
+      ({ event }) => ("incarnation" in event ? { incarnation: event.incarnation } : {})
+    ),
+    noteTerminating: assigning(
+      "Sets context.terminatingSince_ms to event.clock_ms.",
+      ({ event }) => ({ terminatingSince_ms: event.clock_ms })
+    )
   }
 }).createMachine({
   id: "process",

@@ -7,7 +7,8 @@
  * Source: Amazon EC2 "Spot Instance interruption notices", Google Compute Engine
  *         "Live migration process during maintenance events".
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as limits from "#model/limits/hardware.ts"
 import { typed } from "#model/typed.ts"
@@ -26,15 +27,31 @@ const { take, when } = typed<Placed, VmEvent>()
 export const virtualMachine = setup({
   types: { context: {} as Placed, events: {} as VmEvent },
   guards: {
-    isElsewhereSoon: when("vm.resumed", ({ host, paused_ms }, event) => event.host !== host
-      && event.clock_ms - paused_ms <= limits.migrationPause_ms_max + slack_ms),
-    isElsewhere: when("vm.restarted", (before, { host }) => host !== before.host),
-    noticeIsOver: ({ context, event }) => event.clock_ms >= context.ends_ms - slack_ms
+    isElsewhereSoon: described(
+      `event.host differs from context.host, and the pause was short: event.clock_ms − context.paused_ms ≤
+        migrationPause_ms_max + 2.`,
+      when("vm.resumed", ({ host, paused_ms }, event) => event.host !== host
+        && event.clock_ms - paused_ms <= limits.migrationPause_ms_max + slack_ms)
+    ),
+    isElsewhere: described(
+      "event.host differs from context.host.",
+      when("vm.restarted", (before, { host }) => host !== before.host)
+    ),
+    noticeIsOver: described(
+      "The notice period is over: event.clock_ms ≥ context.ends_ms − 2.",
+      ({ context, event }) => event.clock_ms >= context.ends_ms - slack_ms
+    )
   },
   actions: {
-    notePlace: assign(({ event }) => ("host" in event ? { host: event.host } : {})),
-    notePause: assign(({ event }) => ({ paused_ms: event.clock_ms })),
-    noteNotice: assign(take("vm.noticed", (_, { clock_ms, notice_ms }) => ({ ends_ms: clock_ms + notice_ms })))
+    notePlace: assigning(
+      "Sets context.host to event.host.",
+      ({ event }) => ("host" in event ? { host: event.host } : {})
+    ),
+    notePause: assigning("Sets context.paused_ms to event.clock_ms.", ({ event }) => ({ paused_ms: event.clock_ms })),
+    noteNotice: assigning(
+      "Sets context.ends_ms to event.clock_ms + event.notice_ms.",
+      take("vm.noticed", (_, { clock_ms, notice_ms }) => ({ ends_ms: clock_ms + notice_ms }))
+    )
   }
 }).createMachine({
   id: "virtualMachine",

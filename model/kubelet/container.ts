@@ -9,6 +9,7 @@
  */
 import { assign, setup } from "xstate"
 import { nextBackoff_ms } from "#model/backoff.ts"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as defaults from "#model/limits/kubelet.ts"
 
@@ -67,63 +68,133 @@ export const container = setup({
     input: { readonly limits?: Partial<Limits> } | undefined
   },
   guards: {
-    isFirstStart: ({ event }) => event.type === "containerStatus.started" && event.restartCount >= 0
-      && event.decided_ms <= event.clock_ms + clockTolerance_ms,
-    mayRestart: ({ context, event }) => event.type === "containerStatus.started"
-      && event.restartCount > context.restartCount && event.id !== context.id
-      // A container whose definition changed, or of which the runtime has no exit, restarts under any policy.
-      && (event.policy === "Always" || event.changed === true || event.uncounted === true
-        || (event.policy === "OnFailure"
-          && (context.exitCode !== 0 || event.condemned === true || event.renewed === true)))
-      && event.decided_ms <= event.clock_ms + clockTolerance_ms
-      // After a probe kills the container, the back-off counts from the previous exit, so this bound does not apply.
-      && (event.uncounted === true || event.condemned === true || event.changed === true
-        || event.decided_ms >= context.finished_ms + restartDelay_ms(context) - clockTolerance_ms),
-    foundRunning: ({ event }) => event.type === "containerStatus.found" && event.running,
-    foundExited: ({ event }) => event.type === "containerStatus.found" && !event.running
-      && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + clockTolerance_ms,
+    isFirstStart: described(
+      "event.restartCount is not negative, and event.decided_ms ≤ event.clock_ms + 1.",
+      ({ event }) => event.type === "containerStatus.started" && event.restartCount >= 0
+        && event.decided_ms <= event.clock_ms + clockTolerance_ms
+    ),
+    mayRestart: described(
+      `event.id differs from context.id, event.restartCount exceeds context.restartCount, and event.decided_ms ≤
+        event.clock_ms + 1. The policy allows it: event.policy is "Always"; or event.changed or event.uncounted is true;
+        or event.policy is "OnFailure" and either context.exitCode is not 0 or event.condemned or event.renewed is true.
+        Unless event.uncounted, event.condemned or event.changed is true, event.decided_ms ≥ context.finished_ms + the
+        restart delay − 1.`,
+      ({ context, event }) => event.type === "containerStatus.started"
+        && event.restartCount > context.restartCount && event.id !== context.id
+        // A container whose definition changed, or of which the runtime has no exit, restarts under any policy.
+        && (event.policy === "Always" || event.changed === true || event.uncounted === true
+          || (event.policy === "OnFailure"
+            && (context.exitCode !== 0 || event.condemned === true || event.renewed === true)))
+        && event.decided_ms <= event.clock_ms + clockTolerance_ms
+        // After a probe kills the container, the back-off counts from the previous exit, so this bound does not apply.
+        && (event.uncounted === true || event.condemned === true || event.changed === true
+          || event.decided_ms >= context.finished_ms + restartDelay_ms(context) - clockTolerance_ms)
+    ),
+    foundRunning: described(
+      "event.running is true.",
+      ({ event }) => event.type === "containerStatus.found" && event.running
+    ),
+    foundExited: described(
+      "event.running is false, event.finished_ms is present, and event.finished_ms ≤ event.clock_ms + 1.",
+      ({ event }) => event.type === "containerStatus.found" && !event.running
+        && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + clockTolerance_ms
+    ),
     /** The container started and exited while the runtime was unreachable. */
-    foundOver: ({ context, event }) => event.type === "containerStatus.found" && !event.running
-      && event.id !== context.id && event.restartCount >= context.restartCount
-      && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + clockTolerance_ms,
-    isTheSame: ({ context, event }) => event.type === "containerStatus.exited" && event.id === context.id
-      && event.finished_ms <= event.clock_ms + clockTolerance_ms,
+    foundOver: described(
+      `Another container started and exited while the runtime was unreachable: event.id differs from context.id,
+        event.restartCount ≥ context.restartCount, event.running is false, event.finished_ms is present, and
+        event.finished_ms ≤ event.clock_ms + 1.`,
+      ({ context, event }) => event.type === "containerStatus.found" && !event.running
+        && event.id !== context.id && event.restartCount >= context.restartCount
+        && event.finished_ms !== undefined && event.finished_ms <= event.clock_ms + clockTolerance_ms
+    ),
+    isTheSame: described(
+      "event.id equals context.id, and event.finished_ms ≤ event.clock_ms + 1.",
+      ({ context, event }) => event.type === "containerStatus.exited" && event.id === context.id
+        && event.finished_ms <= event.clock_ms + clockTolerance_ms
+    ),
     /** A longer delay is valid: a partly failed start raises the kubelet's back-off but emits no event. */
-    backOffIsLawful: ({ context, event }) => event.type === "containerStatus.backedOff"
-      && event.delay_ms >= restartDelay_ms(context)
-      && isBackOffStep(event.delay_ms, context.limits.crashLoopBackOff_ms, context.limits.crashLoopBackOff_max_ms),
-    backOffGrew: ({ context, event }) => event.type === "containerStatus.backedOff"
-      && event.delay_ms > context.backOff_ms
-      && isBackOffStep(event.delay_ms, context.limits.crashLoopBackOff_ms, context.limits.crashLoopBackOff_max_ms),
+    backOffIsLawful: described(
+      `event.delay_ms is at least the restart delay. event.delay_ms is context.limits.crashLoopBackOff_max_ms, or a
+        smaller value that is context.limits.crashLoopBackOff_ms doubled zero or more times.`,
+      ({ context, event }) => event.type === "containerStatus.backedOff"
+        && event.delay_ms >= restartDelay_ms(context)
+        && isBackOffStep(event.delay_ms, context.limits.crashLoopBackOff_ms, context.limits.crashLoopBackOff_max_ms)
+    ),
+    backOffGrew: described(
+      `event.delay_ms exceeds context.backOff_ms. event.delay_ms is context.limits.crashLoopBackOff_max_ms, or a smaller
+        value that is context.limits.crashLoopBackOff_ms doubled zero or more times.`,
+      ({ context, event }) => event.type === "containerStatus.backedOff"
+        && event.delay_ms > context.backOff_ms
+        && isBackOffStep(event.delay_ms, context.limits.crashLoopBackOff_ms, context.limits.crashLoopBackOff_max_ms)
+    ),
     /** A longer delay is valid: containers of one pod that use the same image share the back-off. */
-    pullBackOffIsLawful: ({ context, event }) => event.type === "containerStatus.pullFailed"
-      && (event.image !== context.image || (event.delay_ms >= nextPullBackOff_ms(context, event.clock_ms)
-        && event.clock_ms >= context.pullFailed_ms + context.pullBackOff_ms - clockTolerance_ms))
-      && isBackOffStep(event.delay_ms, context.limits.imagePullBackOff_ms, context.limits.imagePullBackOff_max_ms)
+    pullBackOffIsLawful: described(
+      `event.delay_ms is context.limits.imagePullBackOff_max_ms, or a smaller value that is
+        context.limits.imagePullBackOff_ms doubled zero or more times. If event.image equals context.image,
+        event.delay_ms is at least the next pull delay, and event.clock_ms ≥ context.pullFailed_ms +
+        context.pullBackOff_ms − 1.`,
+      ({ context, event }) => event.type === "containerStatus.pullFailed"
+        && (event.image !== context.image || (event.delay_ms >= nextPullBackOff_ms(context, event.clock_ms)
+          && event.clock_ms >= context.pullFailed_ms + context.pullBackOff_ms - clockTolerance_ms))
+        && isBackOffStep(event.delay_ms, context.limits.imagePullBackOff_ms, context.limits.imagePullBackOff_max_ms)
+    )
   },
   actions: {
-    rememberStart: assign(({ context, event }) => event.type !== "containerStatus.started" ? {}
-      : { id: event.id, restartCount: Math.max(event.restartCount, context.restartCount) }),
+    rememberStart: assigning(
+      "Sets context.id to event.id, and raises context.restartCount to event.restartCount.",
+      ({ context, event }) => event.type !== "containerStatus.started" ? {}
+        : { id: event.id, restartCount: Math.max(event.restartCount, context.restartCount) }
+    ),
     // doBackOff (kuberuntime_manager.go) uses the exit that the runtime reports; without one it counts nothing.
-    rememberBackOff: assign(({ context, event }) =>
-      event.type !== "containerStatus.started" || event.uncounted === true || event.condemned === true ? {}
-        // The back-off's key includes the container's image and resources (GetBackoffKey).
-        : event.changed === true ? { backOff_ms: 0 }
-        : { backOff_ms: nextBackOff_ms(context), backOffSince_ms: event.decided_ms }),
-    rememberFound: assign(({ event }) => event.type !== "containerStatus.found" ? {} : {
-      id: event.id, restartCount: event.restartCount,
-      exitCode: event.exitCode ?? 0, finished_ms: event.finished_ms ?? 0
-    }),
-    rememberExit: assign(({ event }) => event.type !== "containerStatus.exited" ? {}
-      : { exitCode: event.exitCode, finished_ms: event.finished_ms }),
-    rememberDelay: assign(({ context, event }) => event.type !== "containerStatus.backedOff" ? {}
-      : { backOff_ms: Math.max(event.delay_ms, context.backOff_ms) }),
+    rememberBackOff: assigning(
+      `Does nothing if event.uncounted or event.condemned is true. Otherwise, if event.changed is true, sets
+        context.backOff_ms to 0. Otherwise sets context.backOff_ms to twice the restart delay, up to
+        context.limits.crashLoopBackOff_max_ms, or to context.limits.crashLoopBackOff_ms if that delay is 0; and sets
+        context.backOffSince_ms to event.decided_ms.`,
+      ({ context, event }) =>
+        event.type !== "containerStatus.started" || event.uncounted === true || event.condemned === true ? {}
+          // The back-off's key includes the container's image and resources (GetBackoffKey).
+          : event.changed === true ? { backOff_ms: 0 }
+          : { backOff_ms: nextBackOff_ms(context), backOffSince_ms: event.decided_ms }
+    ),
+    rememberFound: assigning(
+      `Sets context.id to event.id, context.restartCount to event.restartCount, context.exitCode to event.exitCode,
+        context.finished_ms to event.finished_ms. An absent number is 0.`,
+      ({ event }) => event.type !== "containerStatus.found" ? {} : {
+        id: event.id, restartCount: event.restartCount,
+        exitCode: event.exitCode ?? 0, finished_ms: event.finished_ms ?? 0
+      }
+    ),
+    rememberExit: assigning(
+      "Sets context.exitCode to event.exitCode, context.finished_ms to event.finished_ms.",
+      ({ event }) => event.type !== "containerStatus.exited" ? {}
+        : { exitCode: event.exitCode, finished_ms: event.finished_ms }
+    ),
+    rememberDelay: assigning(
+      "Raises context.backOff_ms to event.delay_ms, if that is longer.",
+      ({ context, event }) => event.type !== "containerStatus.backedOff" ? {}
+        : { backOff_ms: Math.max(event.delay_ms, context.backOff_ms) }
+    ),
     forget: assign({ id: "", restartCount: 0, exitCode: 0, finished_ms: 0, backOff_ms: 0, backOffSince_ms: 0 }),
-    rememberPullFailure: assign(({ event }) => event.type !== "containerStatus.pullFailed" ? {}
-      : { image: event.image, pullFailed_ms: event.clock_ms, pullBackOff_ms: event.delay_ms })
+    rememberPullFailure: assigning(
+      `Sets context.image to event.image, context.pullFailed_ms to event.clock_ms, and context.pullBackOff_ms to
+        event.delay_ms.`,
+      ({ event }) => event.type !== "containerStatus.pullFailed" ? {}
+        : { image: event.image, pullFailed_ms: event.clock_ms, pullBackOff_ms: event.delay_ms }
+    )
   }
 }).createMachine({
   id: "kubelet.container",
+  meta: {
+    terms: {
+      "the restart delay": `0 if context.finished_ms − context.backOffSince_ms exceeds context.limits.crashLoopReset_ms,
+        and otherwise context.backOff_ms.`,
+      "the next pull delay": `context.limits.imagePullBackOff_ms if context.pullBackOff_ms is 0, or if event.clock_ms −
+        context.pullFailed_ms exceeds twice context.limits.imagePullBackOff_max_ms. Otherwise twice
+        context.pullBackOff_ms, up to that maximum.`
+    }
+  },
   context: ({ input }) => ({
     limits: {
       crashLoopBackOff_ms: defaults.crashLoopBackOff_ms,

@@ -7,7 +7,8 @@
  * Errors: a failed init container is restarted, or fails the pod if restartPolicy is Never; neither is an event here.
  * Source: pkg/kubelet/kuberuntime/kuberuntime_container.go computeInitContainerActions, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -25,15 +26,32 @@ const { take, when } = typed<InitialisationContext, InitialisationEvent>()
 export const initialisation = setup({
   types: {} as { context: InitialisationContext; events: InitialisationEvent; input: object | undefined },
   guards: {
-    hasSome: when("initialisation.began", (_, { names }) => names.length > 0),
-    isInNewSandbox: when("initialisation.began", ({ attempt = 0 }, event) =>
-      event.names.length > 0 && event.attempt > attempt),
-    isNext: when("initialisation.advanced", ({ left }, { name }) => left.length > 1 && name === left[0]),
-    isLast: when("initialisation.advanced", ({ left }, { name }) => left.length === 1 && name === left[0])
+    hasSome: described(
+      "The pod has init containers: event.names is not empty.",
+      when("initialisation.began", (_, { names }) => names.length > 0)
+    ),
+    isInNewSandbox: described(
+      "event.names is not empty, and event.attempt exceeds context.attempt (0 if absent).",
+      when("initialisation.began", ({ attempt = 0 }, event) => event.names.length > 0 && event.attempt > attempt)
+    ),
+    isNext: described(
+      "event.name is the first of context.left, and others follow it.",
+      when("initialisation.advanced", ({ left }, { name }) => left.length > 1 && name === left[0])
+    ),
+    isLast: described(
+      "event.name is the only element of context.left.",
+      when("initialisation.advanced", ({ left }, { name }) => left.length === 1 && name === left[0])
+    )
   },
   actions: {
-    rememberNames: assign(take("initialisation.began", (_, { attempt, names }) => ({ left: names, attempt }))),
-    advance: assign(({ context }) => ({ left: context.left.slice(1) }))
+    rememberNames: assigning(
+      "Sets context.left to event.names, and context.attempt to event.attempt.",
+      take("initialisation.began", (_, { attempt, names }) => ({ left: names, attempt }))
+    ),
+    advance: assigning(
+      "Removes the first element of context.left.",
+      ({ context }) => ({ left: context.left.slice(1) })
+    )
   }
 }).createMachine({
   id: "kubelet.initialisation",

@@ -7,6 +7,7 @@
  * Source: pkg/kubelet/pod_workers.go, status/status_manager.go (canBeDeleted, mergePodStatus), v1.36.
  */
 import { assign, emit, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { podGrace_min_s, unmount_ms_max } from "#model/limits/kubelet.ts"
 import { isTerminal } from "#model/pod/phase.ts"
@@ -30,31 +31,59 @@ export const podWorker = setup({
     emitted: { type: "podWorker.finished"; entity: string; chart: string; within_ms: number }
   },
   guards: {
-    hasVictims: ({ event }) => event.type === "podWorker.preempted" && event.victims.length > 0,
-    graceIsShorter: ({ context, event }) => event.type === "podWorker.terminating" && event.grace_s < context.grace_s,
-    graceIsLawful: ({ context, event }) =>
-      event.type === "podWorker.terminating" && event.grace_s >= context.limits.podGrace_min_s,
+    hasVictims: described(
+      "event.victims is not empty.",
+      ({ event }) => event.type === "podWorker.preempted" && event.victims.length > 0
+    ),
+    graceIsShorter: described(
+      "event.grace_s is less than context.grace_s.",
+      ({ context, event }) => event.type === "podWorker.terminating" && event.grace_s < context.grace_s
+    ),
+    graceIsLawful: described(
+      "event.grace_s is at least context.limits.podGrace_min_s.",
+      ({ context, event }) => event.type === "podWorker.terminating" && event.grace_s >= context.limits.podGrace_min_s
+    ),
     /** Only a pod that was seen in the API can be removed from it; any other is a leftover in the runtime. */
-    isForeign: ({ context, event }) => event.type === "podWorker.terminating"
-      && event.grace_s >= context.limits.podGrace_min_s && event.reason !== "removed",
+    isForeign: described(
+      `The pod is a leftover in the runtime: event.reason is not "removed", and event.grace_s is at least
+        context.limits.podGrace_min_s.`,
+      ({ context, event }) => event.type === "podWorker.terminating"
+        && event.grace_s >= context.limits.podGrace_min_s && event.reason !== "removed"
+    ),
     /** A terminal phase is withheld while containers may run, unless another component set it; then it is kept. */
-    phaseIsLive: ({ event }) => event.type === "podStatus.posted"
-      && (isTerminal(event.phase) ? event.phase === event.shown : event.shown === undefined),
+    phaseIsLive: described(
+      "If event.phase is terminal, another component set it: it equals event.shown. Otherwise event.shown is absent.",
+      ({ event }) => event.type === "podStatus.posted"
+        && (isTerminal(event.phase) ? event.phase === event.shown : event.shown === undefined)
+    ),
     /** A status sent before termination may be acknowledged after it. A terminal phase is final. */
-    phaseIsFinal: ({ context, event }) => event.type === "podStatus.posted"
-      && (context.posted === "" || (event.phase === context.posted && !event.ready))
-      && (!isTerminal(event.phase) || !event.ready),
-    mayBeDeleted: ({ context, event }) => event.type === "podStatus.deleted" && event.uid === event.entity
-      && isTerminal(event.phase) && (context.posted === "" || context.posted === event.phase)
+    phaseIsFinal: described(
+      `Unless context.posted is empty, event.phase equals it and event.ready is false. If event.phase is terminal,
+        event.ready is false.`,
+      ({ context, event }) => event.type === "podStatus.posted"
+        && (context.posted === "" || (event.phase === context.posted && !event.ready))
+        && (!isTerminal(event.phase) || !event.ready)
+    ),
+    mayBeDeleted: described(
+      "event.uid equals event.entity. event.phase is terminal, and equals context.posted unless that is empty.",
+      ({ context, event }) => event.type === "podStatus.deleted" && event.uid === event.entity
+        && isTerminal(event.phase) && (context.posted === "" || context.posted === event.phase)
+    )
   },
   actions: {
-    rememberGrace: assign({
-      grace_s: ({ context, event }) => event.type === "podWorker.terminating" ? event.grace_s : context.grace_s
-    }),
-    rememberPhase: assign({
-      posted: ({ context, event }) =>
-        event.type === "podStatus.posted" && isTerminal(event.phase) ? event.phase : context.posted
-    }),
+    rememberGrace: assigning(
+      "Sets context.grace_s to event.grace_s.",
+      {
+        grace_s: ({ context, event }) => event.type === "podWorker.terminating" ? event.grace_s : context.grace_s
+      }
+    ),
+    rememberPhase: assigning(
+      "Sets context.posted to event.phase, if that is terminal.",
+      {
+        posted: ({ context, event }) =>
+          event.type === "podStatus.posted" && isTerminal(event.phase) ? event.phase : context.posted
+      }
+    ),
     /** Only unmounting volumes separates terminated from finished; cgroups are not modelled. */
     finished: emit(({ context, event }) => ({ type: "podWorker.finished" as const, entity: event.entity,
       chart: "kubelet.podWorker", within_ms: context.limits.unmount_ms_max })),
@@ -65,6 +94,11 @@ export const podWorker = setup({
   }
 }).createMachine({
   id: "kubelet.podWorker",
+  meta: {
+    terms: {
+      terminal: `The phases "Succeeded" and "Failed".`
+    }
+  },
   context: ({ input }) => ({ limits: { ...limits, ...input?.limits }, grace_s: Infinity, posted: "" }),
   initial: "none",
   states: {

@@ -12,6 +12,7 @@
  * therefore sees every streak, while a steady probe emits nothing.
  */
 import { assign, setup } from "xstate"
+import { assigning, type Condition, described, guardOf, type Rule } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -41,14 +42,23 @@ const clockTolerance_ms = 1
 /** A container's start time has a resolution of one second. */
 const timestampResolution_ms = 1_000
 
-const isAsked = (context: ProbeContext, { asked_ms, clock_ms, id }: Outcome): boolean =>
-  id === context.id && asked_ms >= context.notBefore_ms && asked_ms <= clock_ms + clockTolerance_ms
-/** A tick that fires during a probe is handled right after it, so the streak may have begun late by that much. */
-const isInPeriod = (context: ProbeContext, event: Outcome): boolean => {
-  const late_ms = Math.max(0, context.timeout_ms - context.period_ms)
-  return isAsked(context, event)
-    && (context.row === 0 || event.asked_ms >= context.rowSince_ms + context.row * context.period_ms - late_ms
-      - clockTolerance_ms)
+const asked: Rule<ProbeContext, Outcome> = {
+  isSameContainer: { requires: "event.id equals context.id", holds: (context, { id }) => id === context.id },
+  isAfterDelay: {
+    requires: "event.asked_ms is between context.notBefore_ms and event.clock_ms + 1",
+    holds: ({ notBefore_ms }, { asked_ms, clock_ms }) =>
+      asked_ms >= notBefore_ms && asked_ms <= clock_ms + clockTolerance_ms
+  }
+}
+const failure: Rule<ProbeContext, Outcome> = {
+  ...asked,
+  /** A tick that fires during a probe is handled right after it, so the streak may have begun late by that much. */
+  isInPeriod: {
+    requires: `context.row is 0, or event.asked_ms ≥ context.rowSince_ms + context.row × context.period_ms −
+      max(0, context.timeout_ms − context.period_ms) − 1`,
+    holds: ({ period_ms, row, rowSince_ms, timeout_ms }, { asked_ms }) =>
+      row === 0 || asked_ms >= rowSince_ms + row * period_ms - Math.max(0, timeout_ms - period_ms) - clockTolerance_ms
+  }
 }
 /**
  * When the first probe of a streak was due. After a kubelet pause, that may be up to a period before it ran. If the
@@ -56,9 +66,20 @@ const isInPeriod = (context: ProbeContext, event: Outcome): boolean => {
  */
 const dueSince_ms = ({ period_ms, resumed_ms }: ProbeContext, { asked_ms }: Outcome): number =>
   resumed_ms >= asked_ms - clockTolerance_ms ? asked_ms - period_ms : asked_ms
-const isLastFailure = (context: ProbeContext): boolean => context.row + 1 >= context.failureThreshold
-const isLastSuccess = (context: ProbeContext): boolean => context.row + 1 >= context.successThreshold
+const reaches = (threshold: "failureThreshold" | "successThreshold", is: boolean): Condition<ProbeContext, never> => ({
+  requires: `context.row + 1 ${is ? "≥" : "<"} context.${threshold}`,
+  holds: (context) => context.row + 1 >= context[threshold] === is
+})
+const isReadiness = (is: boolean): Condition<ProbeContext, never> => ({
+  requires: `context.kind is ${is ? "" : "not "}"readiness"`,
+  holds: ({ kind }) => (kind === "readiness") === is
+})
+const endOfRow: Rule<ProbeContext, Outcome> = {
+  endsRow: { requires: "context.row is positive", holds: ({ row }) => row > 0 },
+  ...asked
+}
 
+const guard = guardOf<ProbeContext, ProbeEvent>
 const { take, when } = typed<ProbeContext, ProbeEvent>()
 /** A probe worker keeps its streak (resultRun) when the container restarts, so part of it may carry over. */
 const isCarried = ({ id, row }: ProbeContext, { carried = 0, kind, successThreshold }: Began): boolean =>
@@ -71,34 +92,65 @@ export const probe = setup({
   types: {} as { context: ProbeContext; events: ProbeEvent; input: object | undefined },
   guards: {
     /** A container that a restarted kubelet finds running stays started and ready if the pod's status says so. */
-    hadPassed: begins(({ kind, stays }) => kind === "startup" && stays === true),
-    isToStart: begins(({ kind, stays }) => kind === "startup" && stays !== true),
-    isTakenForWell: begins(({ kind, stays }) => kind === "liveness" || (kind === "readiness" && stays === true)),
-    isNotReadyYet: begins(({ kind, stays }) => kind === "readiness" && stays !== true),
-    failureCounts: when("probe.failed", (context, event) => isInPeriod(context, event) && !isLastFailure(context)),
-    condemns: when("probe.failed", (context, event) =>
-      context.kind !== "readiness" && isInPeriod(context, event) && isLastFailure(context)),
-    becomesUnready: when("probe.failed", (context, event) =>
-      context.kind === "readiness" && isInPeriod(context, event) && isLastFailure(context)),
-    successCounts: when("probe.succeeded", (context, event) => isAsked(context, event) && !isLastSuccess(context)),
-    succeeds: when("probe.succeeded", (context, event) => isAsked(context, event) && isLastSuccess(context)),
-    endsRowOfFailures: when("probe.succeeded", (context, event) => context.row > 0 && isAsked(context, event)),
-    endsRowOfSuccesses: when("probe.failed", (context, event) => context.row > 0 && isAsked(context, event))
+    hadPassed: described(
+      `Probing begins for a new container, event.kind is "startup", and event.stays is true.`,
+      begins(({ kind, stays }) => kind === "startup" && stays === true)
+    ),
+    isToStart: described(
+      `Probing begins for a new container, event.kind is "startup", and event.stays is not true.`,
+      begins(({ kind, stays }) => kind === "startup" && stays !== true)
+    ),
+    isTakenForWell: described(
+      `Probing begins for a new container, and event.kind is "liveness", or it is "readiness" and event.stays is true.`,
+      begins(({ kind, stays }) => kind === "liveness" || (kind === "readiness" && stays === true))
+    ),
+    isNotReadyYet: described(
+      `Probing begins for a new container, event.kind is "readiness", and event.stays is not true.`,
+      begins(({ kind, stays }) => kind === "readiness" && stays !== true)
+    ),
+    failureCounts: guard({ ...failure, isNotLast: reaches("failureThreshold", false) }),
+    condemns: guard({ ...failure, isLast: reaches("failureThreshold", true), isOfKind: isReadiness(false) }),
+    becomesUnready: guard({ ...failure, isLast: reaches("failureThreshold", true), isOfKind: isReadiness(true) }),
+    successCounts: guard({ ...asked, isNotLast: reaches("successThreshold", false) }),
+    succeeds: guard({ ...asked, isLast: reaches("successThreshold", true) }),
+    endsRowOfFailures: guard(endOfRow),
+    endsRowOfSuccesses: guard(endOfRow)
   },
   actions: {
-    rememberRun: assign(take("probe.began", (_, event) => ({
-      id: event.id, kind: event.kind, notBefore_ms: event.started_ms + event.delay_ms - timestampResolution_ms,
-      period_ms: event.period_ms, timeout_ms: event.timeout_ms, successThreshold: event.successThreshold,
-      failureThreshold: event.failureThreshold, row: event.carried ?? 0,
-      rowSince_ms: (event.carried ?? 0) === 0 ? 0 : -Infinity
-    }))),
-    countOutcome: assign(({ context, event }) => event.type === "probe.began" || event.type === "process.resumed" ? {}
-      : { row: context.row + 1, rowSince_ms: context.row === 0 ? dueSince_ms(context, event) : context.rowSince_ms }),
-    rememberResumption: assign({ resumed_ms: ({ event }) => event.clock_ms }),
+    rememberRun: assigning(
+      `Sets context.id to event.id, context.kind to event.kind, context.period_ms to event.period_ms, context.timeout_ms
+        to event.timeout_ms, context.successThreshold to event.successThreshold, context.failureThreshold to
+        event.failureThreshold. Sets context.notBefore_ms to event.started_ms + event.delay_ms − 1,000, context.row to
+        event.carried (0 if absent), and context.rowSince_ms to 0 if context.row is then 0, and otherwise to
+        −Infinity.`,
+      take("probe.began", (_, event) => ({
+        id: event.id, kind: event.kind, notBefore_ms: event.started_ms + event.delay_ms - timestampResolution_ms,
+        period_ms: event.period_ms, timeout_ms: event.timeout_ms, successThreshold: event.successThreshold,
+        failureThreshold: event.failureThreshold, row: event.carried ?? 0,
+        rowSince_ms: (event.carried ?? 0) === 0 ? 0 : -Infinity
+      }))
+    ),
+    countOutcome: assigning(
+      `If context.row is 0, sets context.rowSince_ms to event.asked_ms, less context.period_ms if context.resumed_ms ≥
+        event.asked_ms − 1. Then adds 1 to context.row.`,
+      ({ context, event }) => event.type === "probe.began" || event.type === "process.resumed" ? {}
+        : { row: context.row + 1, rowSince_ms: context.row === 0 ? dueSince_ms(context, event) : context.rowSince_ms }
+    ),
+    rememberResumption: assigning(
+      "Sets context.resumed_ms to event.clock_ms.",
+      { resumed_ms: ({ event }) => event.clock_ms }
+    ),
     endRow: assign({ row: 0, rowSince_ms: 0 })
   }
 }).createMachine({
   id: "kubelet.probe",
+  meta: {
+    terms: {
+      "a new container": `event.id differs from context.id. event.carried is absent or 0; or it is positive, context.id
+        is not empty, and it is at most event.successThreshold − 1 if event.kind is "readiness", and otherwise at most
+        context.row.`
+    }
+  },
   context: {
     id: "", kind: "readiness", notBefore_ms: 0, period_ms: 0, timeout_ms: 0, successThreshold: 1, failureThreshold: 1,
     row: 0, rowSince_ms: 0, resumed_ms: -Infinity

@@ -8,7 +8,8 @@
  * Errors: none; the kubelet stops waiting for a pod that does not terminate in time.
  * Source: pkg/kubelet/eviction/eviction_manager.go synchronize, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { pressureTransitionPeriod_ms, softEvictionGrace_ms } from "#model/limits/kubelet.ts"
 import { typed } from "#model/typed.ts"
@@ -33,19 +34,41 @@ export const shortage = setup({
     input: { readonly limits?: Partial<typeof limits> } | undefined
   },
   guards: {
-    isHard: when("shortage.observed", (_, { isHard }) => isHard),
-    isSoft: when("shortage.observed", (_, { isHard }) => !isHard),
-    graceIsOver: when("shortage.lasted", ({ limits: { softEvictionGrace_ms: grace_ms }, since_ms }, { clock_ms }) =>
-      clock_ms >= since_ms + grace_ms),
-    isSoftWithinGrace: when("shortage.observed", (context, { clock_ms, isHard }) =>
-      !isHard && clock_ms < context.since_ms + context.limits.softEvictionGrace_ms),
-    isForItself: when("shortage.evicted", (_, { volume }) => volume !== undefined),
+    isHard: described(
+      "The hard threshold is crossed: event.isHard is true.",
+      when("shortage.observed", (_, { isHard }) => isHard)
+    ),
+    isSoft: described(
+      "Only the soft threshold is crossed: event.isHard is false.",
+      when("shortage.observed", (_, { isHard }) => !isHard)
+    ),
+    graceIsOver: described(
+      "The grace period is over: event.clock_ms ≥ context.since_ms + context.limits.softEvictionGrace_ms.",
+      when("shortage.lasted", ({ limits: { softEvictionGrace_ms: grace_ms }, since_ms }, { clock_ms }) =>
+        clock_ms >= since_ms + grace_ms)
+    ),
+    isSoftWithinGrace: described(
+      "event.isHard is false, and event.clock_ms < context.since_ms + context.limits.softEvictionGrace_ms.",
+      when("shortage.observed", (context, { clock_ms, isHard }) =>
+        !isHard && clock_ms < context.since_ms + context.limits.softEvictionGrace_ms)
+    ),
+    isForItself: described(
+      "The pod is evicted because of its own volume: event.volume is present.",
+      when("shortage.evicted", (_, { volume }) => volume !== undefined)
+    ),
     /** The period counts from the last observation of pressure, one before the observation that found none. */
-    isLongAgo: when("shortage.over", ({ limits: { pressureTransitionPeriod_ms: period_ms }, seen_ms }, event) =>
-      event.seen_ms >= seen_ms && event.clock_ms >= event.seen_ms + period_ms)
+    isLongAgo: described(
+      `event.seen_ms ≥ context.seen_ms, and event.clock_ms ≥ event.seen_ms +
+        context.limits.pressureTransitionPeriod_ms.`,
+      when("shortage.over", ({ limits: { pressureTransitionPeriod_ms: period_ms }, seen_ms }, event) =>
+        event.seen_ms >= seen_ms && event.clock_ms >= event.seen_ms + period_ms)
+    )
   },
   actions: {
-    rememberStart: assign(take("shortage.observed", (_, { clock_ms }) => ({ since_ms: clock_ms, seen_ms: clock_ms }))),
+    rememberStart: assigning(
+      "Sets context.since_ms and context.seen_ms to event.clock_ms.",
+      take("shortage.observed", (_, { clock_ms }) => ({ since_ms: clock_ms, seen_ms: clock_ms }))
+    ),
     noteEviction: () => {}
   }
 }).createMachine({

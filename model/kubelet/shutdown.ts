@@ -7,7 +7,8 @@
  * Errors: none; a pod that has not stopped in time is killed with the machine.
  * Source: pkg/kubelet/nodeshutdown/nodeshutdown_manager.go killPods, v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -21,10 +22,16 @@ const { take, when } = typed<ShutdownContext, ShutdownEvent>()
 export const shutdown = setup({
   types: {} as { context: ShutdownContext; events: ShutdownEvent; input: object | undefined },
   guards: {
-    isHigher: when("shutdown.advanced", (context, { pods, priority }) => priority > context.priority && pods.length > 0)
+    isHigher: described(
+      "event.priority exceeds context.priority, and event.pods is not empty.",
+      when("shutdown.advanced", (context, { pods, priority }) => priority > context.priority && pods.length > 0)
+    )
   },
   actions: {
-    rememberPriority: assign(take("shutdown.advanced", (_, { priority }) => ({ priority })))
+    rememberPriority: assigning(
+      "Sets context.priority to event.priority.",
+      take("shutdown.advanced", (_, { priority }) => ({ priority }))
+    )
   }
 }).createMachine({
   id: "kubelet.shutdown",

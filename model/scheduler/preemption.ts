@@ -8,12 +8,16 @@
  * Source: pkg/scheduler/framework/preemption, backend/queue/nominator.go, v1.36.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 
 export const nomination = setup({
   types: { context: {} as { readonly node: string }, events: {} as Judged<EventOf<"podNomination">> },
   actions: {
-    keep: assign({ node: ({ event }) => event.type === "podNomination.began" ? event.node : "" }),
+    keep: assigning(
+      "Sets context.node to event.node.",
+      { node: ({ event }) => event.type === "podNomination.began" ? event.node : "" }
+    ),
     free: assign({ node: "" })
   }
 }).createMachine({
@@ -39,11 +43,17 @@ export interface Preemption {
 export const preemption = setup({
   types: { context: {} as Preemption, events: {} as Judged<EventOf<"preemption">> },
   guards: {
-    makesRoom: ({ event }) => event.type === "preemption.began" && event.victims.length > 0 &&
-      event.violations <= event.victims.length && event.node !== ""
+    makesRoom: described(
+      "event.node and event.victims are not empty, and event.violations is at most the number of victims.",
+      ({ event }) => event.type === "preemption.began" && event.victims.length > 0 &&
+        event.violations <= event.victims.length && event.node !== ""
+    )
   },
   actions: {
-    begin: assign({ victims: ({ event }) => event.type === "preemption.began" ? event.victims.length : 0 }),
+    begin: assigning(
+      "Sets context.victims to the length of event.victims.",
+      { victims: ({ event }) => event.type === "preemption.began" ? event.victims.length : 0 }
+    ),
     end: assign({ victims: 0 })
   }
 }).createMachine({

@@ -6,8 +6,9 @@
  * Errors: none of its own.
  * Source: pkg/scheduler/backend/queue/{scheduling_queue,backoff_queue}.go, v1.36.
  */
-import { assign, emit, setup } from "xstate"
+import { emit, setup } from "xstate"
 import { exponentialBackoff_ms } from "#model/backoff.ts"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import * as defaults from "#model/limits/scheduler.ts"
 
@@ -43,44 +44,82 @@ export const chart = setup({
     }
   },
   guards: {
-    isGated: ({ event }) => event.type === "schedulingQueue.added" && event.gated,
-    isNextAttempt: ({ context, event }) =>
-      event.type === "schedulingQueue.popped" && event.attempts === context.attempts + 1,
+    isGated: described(
+      "The pod has scheduling gates: event.gated is true.",
+      ({ event }) => event.type === "schedulingQueue.added" && event.gated
+    ),
+    isNextAttempt: described(
+      "event.attempts is context.attempts + 1.",
+      ({ context, event }) => event.type === "schedulingQueue.popped" && event.attempts === context.attempts + 1
+    ),
     /** A pod may be popped before its back-off ends, unless the back-off follows an error. */
-    mayPopEarly: ({ context, event }) => event.type === "schedulingQueue.popped" &&
-      event.attempts === context.attempts + 1 && context.reason === "unschedulable",
-    isError: ({ context, event }) => event.type === "schedulingQueue.returned" && event.reason === "error" &&
-      event.failures === context.errors + 1,
-    isWoken: ({ context, event }) => event.type === "schedulingQueue.returned" && event.reason === "unschedulable" &&
-      event.woken && event.failures === context.unschedulable + 1,
-    isUnschedulable: ({ context, event }) => event.type === "schedulingQueue.returned" &&
-      event.reason === "unschedulable" && !event.woken && event.plugins.length > 0 &&
-      event.failures === context.unschedulable + 1,
-    backoffIsOver: ({ context, event }) => event.clock_ms >= context.backoffUntil_ms,
+    mayPopEarly: described(
+      `event.attempts is context.attempts + 1, and the back-off does not follow an error: context.reason is
+        "unschedulable".`,
+      ({ context, event }) => event.type === "schedulingQueue.popped" &&
+        event.attempts === context.attempts + 1 && context.reason === "unschedulable"
+    ),
+    isError: described(
+      `event.reason is "error", and event.failures is context.errors + 1.`,
+      ({ context, event }) => event.type === "schedulingQueue.returned" && event.reason === "error" &&
+        event.failures === context.errors + 1
+    ),
+    isWoken: described(
+      `event.reason is "unschedulable", event.failures is context.unschedulable + 1, and event.woken is true.`,
+      ({ context, event }) => event.type === "schedulingQueue.returned" && event.reason === "unschedulable" &&
+        event.woken && event.failures === context.unschedulable + 1
+    ),
+    isUnschedulable: described(
+      `event.reason is "unschedulable", event.failures is context.unschedulable + 1, event.woken is false, and
+        event.plugins is not empty.`,
+      ({ context, event }) => event.type === "schedulingQueue.returned" &&
+        event.reason === "unschedulable" && !event.woken && event.plugins.length > 0 &&
+        event.failures === context.unschedulable + 1
+    ),
+    backoffIsOver: described(
+      "event.clock_ms ≥ context.backoffUntil_ms.",
+      ({ context, event }) => event.clock_ms >= context.backoffUntil_ms
+    ),
     /** The end of a preemption may activate its pod regardless of the back-off (Activate, after a failure). */
-    mayBeActivated: ({ context, event }) => event.type === "schedulingQueue.woken" && event.backingOff !== true &&
-      (event.clock_ms >= context.backoffUntil_ms || event.backingOff === false && event.by === "preemptionEnded"),
+    mayBeActivated: described(
+      `event.backingOff is not true. Either event.clock_ms ≥ context.backoffUntil_ms, or event.backingOff is present and
+        event.by is "preemptionEnded".`,
+      ({ context, event }) => event.type === "schedulingQueue.woken" && event.backingOff !== true &&
+        (event.clock_ms >= context.backoffUntil_ms || event.backingOff === false && event.by === "preemptionEnded")
+    ),
     /** A back-off may last until the end of the one-second window in which it expires (isPodBackingoff). */
-    mayBeBackingOff: ({ context, event }) => event.type === "schedulingQueue.woken" && event.backingOff !== false &&
-      event.clock_ms < context.backoffUntil_ms + context.limits.backoffOrderingWindow_ms,
-    stayedTooLong: ({ context, event }) =>
-      event.clock_ms - context.returned_ms >= context.limits.unschedulableStay_ms_max
+    mayBeBackingOff: described(
+      `event.backingOff is true or absent, and event.clock_ms < context.backoffUntil_ms +
+        context.limits.backoffOrderingWindow_ms.`,
+      ({ context, event }) => event.type === "schedulingQueue.woken" && event.backingOff !== false &&
+        event.clock_ms < context.backoffUntil_ms + context.limits.backoffOrderingWindow_ms
+    ),
+    stayedTooLong: described(
+      "event.clock_ms − context.returned_ms ≥ context.limits.unschedulableStay_ms_max.",
+      ({ context, event }) => event.clock_ms - context.returned_ms >= context.limits.unschedulableStay_ms_max
+    )
   },
   actions: {
-    attempt: assign({ attempts: ({ context }) => context.attempts + 1 }),
-    fail: assign(({ context, event }) => {
-      if (event.type !== "schedulingQueue.returned") return context
-      const isError = event.reason === "error"
-      const failures = isError ? context.errors + 1 : context.unschedulable + 1
-      return {
-        ...context,
-        reason: event.reason,
-        errors: isError ? failures : 0,
-        unschedulable: isError ? context.unschedulable : failures,
-        returned_ms: event.clock_ms,
-        backoffUntil_ms: event.clock_ms + backoff(context.limits, failures)
+    attempt: assigning("Adds 1 to context.attempts.", { attempts: ({ context }) => context.attempts + 1 }),
+    fail: assigning(
+      `If event.reason is "error", adds 1 to context.errors. Otherwise adds 1 to context.unschedulable and sets
+        context.errors to 0. Sets context.reason to event.reason, and context.returned_ms to event.clock_ms. With N the
+        count that rose, sets context.backoffUntil_ms to event.clock_ms + min(context.limits.podInitialBackoff_ms × 2^(N
+        − 1), context.limits.podMaxBackoff_ms).`,
+      ({ context, event }) => {
+        if (event.type !== "schedulingQueue.returned") return context
+        const isError = event.reason === "error"
+        const failures = isError ? context.errors + 1 : context.unschedulable + 1
+        return {
+          ...context,
+          reason: event.reason,
+          errors: isError ? failures : 0,
+          unschedulable: isError ? context.unschedulable : failures,
+          returned_ms: event.clock_ms,
+          backoffUntil_ms: event.clock_ms + backoff(context.limits, failures)
+        }
       }
-    }),
+    ),
     popped: emit(() => ({ type: "scheduling.began", entity: "cycle", chart: "scheduler.cycle", within_ms: 0 }))
   }
 }).createMachine({

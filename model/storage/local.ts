@@ -7,6 +7,7 @@
  * Source: kubernetes.io, "Volumes": emptyDir, hostPath, configMap, secret, downwardAPI, projected; pkg/volume, v1.36.
  */
 import { assign, setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { typed } from "#model/typed.ts"
 
@@ -17,12 +18,21 @@ const ofDirectory = typed<Directory, DirectoryEvent>()
 export const directory = setup({
   types: { context: {} as Directory, events: {} as DirectoryEvent },
   guards: {
-    findsAll: ofDirectory.when("directory.read", (context, { records }) => records === context.records),
-    addsOne: ofDirectory.when("directory.written", (context, { records }) => records === context.records + 1)
+    findsAll: described(
+      "event.records equals context.records.",
+      ofDirectory.when("directory.read", (context, { records }) => records === context.records)
+    ),
+    addsOne: described(
+      "event.records is context.records + 1.",
+      ofDirectory.when("directory.written", (context, { records }) => records === context.records + 1)
+    )
   },
   actions: {
     read: () => {},
-    write: assign(ofDirectory.take("directory.written", (_context, { records }) => ({ records }))),
+    write: assigning(
+      "Sets context.records to event.records.",
+      ofDirectory.take("directory.written", (_context, { records }) => ({ records }))
+    ),
     empty: assign({ records: 0 })
   }
 }).createMachine({
@@ -53,8 +63,18 @@ const ofFiles = typed<Files, FilesEvent>()
 
 export const files = setup({
   types: { context: {} as Files, events: {} as FilesEvent },
-  guards: { isNews: ofFiles.when("files.read", (context, { content }) => content !== context.content) },
-  actions: { remember: assign(ofFiles.take("files.read", (_context, { content }) => ({ content }))) }
+  guards: {
+    isNews: described(
+      "event.content differs from context.content, which is absent at first.",
+      ofFiles.when("files.read", (context, { content }) => content !== context.content)
+    )
+  },
+  actions: {
+    remember: assigning(
+      "Sets context.content to event.content.",
+      ofFiles.take("files.read", (_context, { content }) => ({ content }))
+    )
+  }
 }).createMachine({
   context: { content: undefined },
   initial: "unread",

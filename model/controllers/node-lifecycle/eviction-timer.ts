@@ -6,7 +6,8 @@
  * Errors: a failed eviction is `taintEviction.failed`, and is retried.
  * Source: pkg/controller/tainteviction/taint_eviction.go v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 
@@ -19,14 +20,26 @@ export interface EvictionContext {
 export const evictionTimer = setup({
   types: { context: {} as EvictionContext, events: {} as EvictionEvent },
   guards: {
-    isTolerated: ({ event }) => event.type === "taintEviction.scheduled" && event.seconds > 0,
-    isNotTolerated: ({ event }) => event.type === "taintEviction.started" && event.why === "not tolerated",
-    timeIsOver: ({ context, event }) => event.type === "taintEviction.started" && event.why === "time over"
-      && event.clock_ms - context.since_ms + clockGrain_ms >= context.seconds * 1000
+    isTolerated: described(
+      "The pod tolerates the taint for some time: event.seconds is positive.",
+      ({ event }) => event.type === "taintEviction.scheduled" && event.seconds > 0
+    ),
+    isNotTolerated: described(
+      `event.why is "not tolerated".`,
+      ({ event }) => event.type === "taintEviction.started" && event.why === "not tolerated"
+    ),
+    timeIsOver: described(
+      `event.why is "time over", and event.clock_ms − context.since_ms + clockGrain_ms ≥ context.seconds × 1,000.`,
+      ({ context, event }) => event.type === "taintEviction.started" && event.why === "time over"
+        && event.clock_ms - context.since_ms + clockGrain_ms >= context.seconds * 1000
+    )
   },
   actions: {
-    startTimer: assign(({ event }) => event.type !== "taintEviction.scheduled" ? {}
-      : { since_ms: event.clock_ms, seconds: event.seconds }),
+    startTimer: assigning(
+      "Sets context.since_ms to event.clock_ms. Sets context.seconds to event.seconds.",
+      ({ event }) => event.type !== "taintEviction.scheduled" ? {}
+        : { since_ms: event.clock_ms, seconds: event.seconds }
+    ),
     noteFailure: () => {}
   }
 }).createMachine({

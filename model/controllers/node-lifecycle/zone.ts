@@ -7,7 +7,8 @@
  * Errors: none of its own.
  * Source: handleDisruption, ComputeZoneState, ReducedQPSFunc; pkg/controller/nodelifecycle v1.36.
  */
-import { assign, setup } from "xstate"
+import { setup } from "xstate"
+import { assigning, described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 import {
   evictionBurst, largeClusterThreshold, nodeEvictionRate_per_s, secondaryNodeEvictionRate_per_s,
@@ -57,26 +58,65 @@ export const zone = setup({
     events: {} as ZoneEvent
   },
   guards: {
-    isNormal: ({ context, event }) => counted(event, "normal", (ready, notReady) =>
-      !isPartial(context, ready, notReady) && !(ready === 0 && notReady > 0)),
-    isPartial: ({ context, event }) => counted(event, "partial", (ready, notReady) =>
-      ready > 0 && isPartial(context, ready, notReady)),
-    isFull: ({ event }) => counted(event, "full", (ready, notReady) => ready === 0 && notReady > 0),
-    isAllLost: ({ event }) => event.type === "zone.evictionsStopped" && event.notReady > 0,
-    hasToken: ({ context, event }) => hasToken(context, event.clock_ms)
+    isNormal: described(
+      `event.to is "normal", the zone is not partly disrupted, and either event.ready is not 0 or event.notReady is 0.`,
+      ({ context, event }) => counted(event, "normal", (ready, notReady) =>
+        !isPartial(context, ready, notReady) && !(ready === 0 && notReady > 0))
+    ),
+    isPartial: described(
+      `event.to is "partial", event.ready is positive, and the zone is partly disrupted.`,
+      ({ context, event }) => counted(event, "partial", (ready, notReady) =>
+        ready > 0 && isPartial(context, ready, notReady))
+    ),
+    isFull: described(
+      `event.to is "full", event.ready is 0, and event.notReady is positive.`,
+      ({ event }) => counted(event, "full", (ready, notReady) => ready === 0 && notReady > 0)
+    ),
+    isAllLost: described(
+      "event.notReady is positive.",
+      ({ event }) => event.type === "zone.evictionsStopped" && event.notReady > 0
+    ),
+    hasToken: described(
+      "The rate limit allows an eviction: the bucket's tokens are at least 0.999.",
+      ({ context, event }) => hasToken(context, event.clock_ms)
+    )
   },
   actions: {
-    begin: assign(({ context, event }) => ({ tokens: context.limits.evictionBurst, at_ms: event.clock_ms })),
-    takeToken: assign(({ context, event }) =>
-      ({ tokens: Math.max(0, tokensAt(context, event.clock_ms) - 1), at_ms: event.clock_ms })),
-    useNormalRate: assign(({ context, event }) => swapped(context, event, context.limits.nodeEvictionRate_per_s)),
-    usePartialRate: assign(({ context, event }) => event.type !== "zone.changed" ? {} : swapped(context, event,
-      event.ready + event.notReady > context.limits.largeClusterThreshold
-        ? context.limits.secondaryNodeEvictionRate_per_s : 0)),
-    stop: assign(({ context, event }) => swapped(context, event, 0))
+    begin: assigning(
+      "Sets context.tokens to context.limits.evictionBurst. Sets context.at_ms to event.clock_ms.",
+      ({ context, event }) => ({ tokens: context.limits.evictionBurst, at_ms: event.clock_ms })
+    ),
+    takeToken: assigning(
+      "Sets context.tokens to the bucket's tokens − 1, but not below 0. Sets context.at_ms to event.clock_ms.",
+      ({ context, event }) =>
+        ({ tokens: Math.max(0, tokensAt(context, event.clock_ms) - 1), at_ms: event.clock_ms })
+    ),
+    useNormalRate: assigning(
+      "Changes the rate to context.limits.nodeEvictionRate_per_s.",
+      ({ context, event }) => swapped(context, event, context.limits.nodeEvictionRate_per_s)
+    ),
+    usePartialRate: assigning(
+      `Changes the rate to context.limits.secondaryNodeEvictionRate_per_s if event.ready + event.notReady exceeds
+        context.limits.largeClusterThreshold, and otherwise to 0.`,
+      ({ context, event }) => event.type !== "zone.changed" ? {} : swapped(context, event,
+        event.ready + event.notReady > context.limits.largeClusterThreshold
+          ? context.limits.secondaryNodeEvictionRate_per_s : 0)
+    ),
+    stop: assigning("Changes the rate to 0.", ({ context, event }) => swapped(context, event, 0))
   }
 }).createMachine({
   id: "zone",
+  meta: {
+    terms: {
+      "partly disrupted": `event.notReady ≥ context.limits.unhealthyZoneNodes_min, and event.notReady / (event.ready +
+        event.notReady) ≥ context.limits.unhealthyZoneThreshold.`,
+      "the bucket's tokens": `min(context.limits.evictionBurst, context.tokens + (event.clock_ms − context.at_ms) ×
+        context.rate_per_s / 1,000).`,
+      "changes the rate": `Does nothing if the new rate equals context.rate_per_s. Otherwise sets context.tokens to
+        context.limits.evictionBurst if both rates are positive and the bucket's tokens are at least 0.999, and
+        otherwise to 0; then sets context.rate_per_s to the new rate, and context.at_ms to event.clock_ms.`
+    }
+  },
   context: ({ input }) => {
     const limits = { ...zoneLimits, ...input?.limits }
     return { limits, rate_per_s: limits.nodeEvictionRate_per_s, tokens: limits.evictionBurst, at_ms: 0 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { compile } from "#properties/harness/check/conformance/compile.ts"
-import { chartTexts, describeGuard, describeTerms } from "#properties/harness/check/guard-descriptions.ts"
+import { describeGuard, describeTerms } from "#properties/harness/check/guard-descriptions.ts"
 import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
 
@@ -13,24 +13,16 @@ const textsOf = ({ actions, guards, terms }: typeof spec.charts[number]): string
   [...guards.map(({ requires }) => requires), ...actions.map(({ description }) => description),
     ...Object.values(terms)].join(" ")
 
-it("describes every guard, and no guard that a chart lacks", () => {
-  const names = (guardsOf: (chart: string) => object | undefined) =>
-    Object.keys({ ...charts, ...chartTexts }).flatMap((chart) =>
-      Object.keys(guardsOf(chart) ?? {}).map((guard) => `${chart} ${guard}`))
-  const described = names((chart) => chartTexts[chart]?.guards)
-  const implemented = names((chart) => charts[chart]?.implementations.guards)
-  expect(implemented.length).toBeGreaterThan(469)
-  expect(implemented.filter((guard) => !described.includes(guard))).toEqual([])
-  // A Namespace takes the shared texts of objects, but has a removal of its own.
-  expect(described.filter((guard) => !implemented.includes(guard)))
-    .toEqual(["namespace.namespace isRemovedAtOnce"])
+it("describes every guard beside its code", () => {
+  const guards = Object.entries(charts).flatMap(([chart, { implementations }]) =>
+    Object.entries<any>(implementations.guards).map(([name, { description }]) => ({ chart, name, description })))
+  expect(guards.length).toBeGreaterThan(469)
+  expect(guards.filter(({ description }) => description === undefined)).toEqual([])
 })
 
-it("describes every action, and uses every written text", () => {
+it("describes every action", () => {
   expect(spec.charts.flatMap(({ actions, name }) =>
     actions.filter(({ description }) => description === "").map((action) => `${name} ${action.name}`))).toEqual([])
-  expect(spec.charts.flatMap(({ actions, name }) => Object.keys(chartTexts[name]?.actions ?? {})
-    .filter((action) => !actions.some((one) => one.name === action && one.kind === "assign")))).toEqual([])
 })
 
 it("names only event fields and limits that the chart has", () => {
@@ -102,7 +94,7 @@ it("defines the terms of a chart's descriptions, also those within other terms",
   const { terms } = spec.charts.find(({ name }) => name === "job.job")!
   expect(terms["the kind's rules"]).toContain("`status.ready` exceeds `status.active`")
   expect(Object.keys(terms)).toEqual(expect.arrayContaining(["a valid update", "the deletion proceeds"]))
-  const unused = spec.charts.flatMap((chart) => Object.keys(chartTexts[chart.name]?.terms ?? {})
+  const unused = spec.charts.flatMap((chart) => Object.keys(charts[chart.name]!.root.meta?.terms ?? {})
     .filter((term) => !spec.charts.some((one) => term in one.terms)))
   expect(unused).toEqual([])
 })

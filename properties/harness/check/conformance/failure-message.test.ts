@@ -2,13 +2,13 @@
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { refusals } from "#model/guard-messages.ts"
-import { sentences } from "#model/guard-messages/sentences.ts"
 import { generateWholeRun } from "#properties/harness/generators.ts"
 import { run } from "#properties/harness/run.ts"
 import { compile, type Instance } from "#properties/harness/check/conformance/compile.ts"
 import {
   changesOf, reasonOf, describeContextAndEvent
 } from "#properties/harness/check/conformance/failure-message.ts"
+import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
 import { draws, sampleEvent } from "#properties/testing/sample-events.ts"
 
 const guardsOf = (chart: string): Readonly<Record<string, (args: { context: unknown; event: unknown }) => boolean>> =>
@@ -27,19 +27,6 @@ const contradictions = (chart: string, context: unknown, event: { readonly type:
   })
 
 describe("reasons", () => {
-  it("exist for every guard of every chart", () => {
-    const silent = Object.keys(charts).flatMap((chart) => Object.keys(guardsOf(chart) ?? {})
-      .filter((guard) => refusals[chart]?.[guard] === undefined && sentences[chart]?.[guard] === undefined)
-      .filter((guard) => guardsOf(chart)[guard].description === undefined)
-      .map((guard) => `${chart} ${guard}`))
-    expect(silent).toEqual([])
-  })
-  it.each([refusals, sentences])("belong to guards of the charts", (given) => {
-    const strangers = Object.entries(given).flatMap(([chart, byGuard]) => charts[chart] === undefined ? [chart]
-      : Object.keys(byGuard).filter((guard) => guardsOf(chart)[guard] === undefined)
-        .map((guard) => `${chart} ${guard}`))
-    expect(strangers).toEqual([])
-  })
   it("are never given while the guard holds, on runs with faults", () => {
     const count = { held: 0 }
     const wrong: Array<string> = []
@@ -81,25 +68,22 @@ describe("a conformance failure", () => {
   const recovered = { type: "raft.recovered", term: 3, vote: "etcd/2", lastIndex: 10, applied: 9, appliedTerm: 3,
     members: 3, revision: 4 }
   it("states its reason in one sentence", () => {
-    expect(reasonOf("etcd.raft", ["keptItsPromises"], raft, recovered)).toBe("its log is shorter than what it applied")
+    expect(reasonOf("etcd.raft", ["keptItsPromises"], raft, recovered))
+      .toBe("it requires that event.lastIndex is at least context.appliedEver and event.applied")
     expect(reasonOf("etcd.raft", ["keptItsPromises"], raft, { ...recovered, vote: "" }))
-      .toBe("its vote in this term was lost or changed")
+      .toBe("it requires that in the same term, event.vote equals context.vote unless that is empty")
     expect(reasonOf("etcd.raft", ["wonVote"], raft, { actor: "etcd/2", term: 3, voters: ["etcd/0", "etcd/1"] }))
-      .toBe("it did not vote for itself")
-    expect(reasonOf("pod.pod", ["becomesRunning", "staysLive"], { phase: "Failed" },
-      { type: "object.updated", object: { metadata: {}, spec: {}, status: { phase: "Running" } } }))
-      .toBe("its phase regressed")
+      .toBe("it requires that event.voters contains event.actor")
+  })
+  it("names the rule that an update of a pod breaks", () => {
+    expect(chartVectors("pod.pod").rejected.map(({ reason }) => reason))
+      .toEqual(expect.arrayContaining(["its phase cannot go from Running to Pending", "its UID changed"]))
   })
   it("falls back to the guards' sentences if no reason applies", () => {
-    expect(reasonOf("hardware.machine", ["becameUp", "becameDown", "jumps"], {}, {}))
-      .toBe("the network card is already in that state; the clock jumps by 0 ms")
+    expect(reasonOf("hardware.machine", ["becameUp", "jumps"], {}, {}))
+      .toBe('becameUp requires: event.nic is "up"; jumps requires: event.by_ms is not 0')
     expect(reasonOf("a chart of the user's own", ["isHeld"], {}, {})).toBe('its guard "is held" is false')
     expect(reasonOf("a chart of the user's own", ["isHeld", "isFree"], {}, {})).toBe("each of its guards is false")
-  })
-  it("gives the guards' descriptions if they have no sentence", () => {
-    expect(reasonOf("api-server.object", ["isSeenLive", "isSeenTerminating"], {}, {})).toBe(
-      "isSeenLive requires: The event is a valid observation of a live object; " +
-      "isSeenTerminating requires: The event is a valid observation of an object that is not live")
   })
   it("shows small differing fields, never a whole object", () => {
     expect(describeContextAndEvent(raft, recovered, 5)).toBe("; chart context: appliedEver 12; " +

@@ -2,14 +2,11 @@
  * Explains why a chart rejected an event: one cause, then the small fields in which the chart's context and the event
  * differ. Whole objects are left to the trace.
  */
-import {
-  changeFault, changesOf as partsChanged, isLawfulChange, type ObjectEvent, type Remembered
-} from "#model/api-server/object-laws.ts"
 import type { Explained } from "#model/api-server/rules.ts"
 import { charts } from "#model/cluster.ts"
-import { refusals, type Reasons } from "#model/guard-messages.ts"
 import { sentences } from "#model/guard-messages/sentences.ts"
-import { requirementOf, wordsOf } from "#properties/harness/check/guard-descriptions.ts"
+import { ownValue } from "#model/objects/own.ts"
+import { wordsOf } from "#properties/harness/check/guard-descriptions.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -18,44 +15,20 @@ const attempt = <T>(explain: () => T): T | undefined => {
   try { return explain() } catch { return undefined }
 }
 
-/** Returns a message if the event breaks a rule that holds for an update of any object. */
-const checkGenericUpdate = (context: unknown, event: Fields): string | undefined => {
-  const change = event as unknown as ObjectEvent
-  if (change.type !== "object.updated") return undefined
-  const changes = partsChanged(change)
-  if (!isLawfulChange(context as Remembered, change, changes)) return changeFault(change)
-  return changes.spec && changes.status ? "one write changes both its spec and its status" : undefined
-}
-
-/** What the guards require. The guards of a user's own chart have no descriptions. */
-const requirementsOf = (chart: string, guards: ReadonlyArray<string>): string => {
-  const required = [...new Set(guards)].flatMap((guard) => {
-    const text = requirementOf(chart, guard)
-    return text === undefined ? [] : [`${guard} requires: ${text.replace(/\.$/, "")}`]
-  })
-  if (required.length > 0) return required.join("; ")
-  if (guards.length === 0) return "no transition of this state accepts it"
-  return guards.length === 1 ? `its guard "${wordsOf(guards[0]!)}" is false` : "each of its guards is false"
-}
-
 /**
- * The cause for which none of these guards held. In order of preference: a reason of model/guard-messages.ts, the
- * answer of a guard that explains itself (model/api-server/rules.ts), the guards' sentences, a rule for all objects,
- * the guards' descriptions.
+ * The cause for which none of these guards held: the answer of the first that can name a condition, or else what each
+ * requires. The guards of a user's own chart have no descriptions.
  */
 export const reasonOf = (chart: string, guards: ReadonlyArray<string>, context: unknown, event: Fields): string => {
-  const candidates = [...new Set(guards.flatMap((guard): Reasons => refusals[chart]?.[guard] ?? []))]
-  const reason = candidates.find(([, when]) => attempt(() => when(context, event)))
-  if (reason !== undefined) return reason[0]
   const implemented = charts[chart]?.implementations?.guards as Record<string, Partial<Explained<object>>> | undefined
   for (const guard of guards) {
     const cause = attempt(() => implemented?.[guard]?.why?.({ context, event }))
     if (cause !== undefined) return cause
   }
-  const guardSentences = [...new Set(guards.flatMap((guard) => sentences[chart]?.[guard] ?? []))]
-  if (guardSentences.length > 0) return guardSentences.join("; ")
-  return (candidates.length > 0 ? attempt(() => checkGenericUpdate(context, event)) : undefined)
-    ?? requirementsOf(chart, guards)
+  const required = [...new Set(guards)].flatMap((guard) => ownValue(ownValue(sentences, chart), guard) ?? [])
+  if (required.length > 0) return required.join("; ")
+  if (guards.length === 0) return "no transition of this state accepts it"
+  return guards.length === 1 ? `its guard "${wordsOf(guards[0]!)}" is false` : "each of its guards is false"
 }
 
 const stringLength_max = 60

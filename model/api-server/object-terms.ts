@@ -1,12 +1,13 @@
-/** Describes what the charts of committed objects share: the rules for every kind, and the guards of a deletion. */
+/** The rules of object-laws.ts in words. The guards of every object chart refer to them by these terms. */
 import { resources } from "#model/kinds.ts"
 import { generationsOf, observedResources } from "#model/observed.ts"
-import { type ChartTexts, each, type Texts } from "#properties/harness/check/guard-descriptions/texts.ts"
 
-const counting = (generations: string): string => [...new Set([...resources, ...observedResources])]
-  .filter((resource) => generationsOf(resource) === generations).join(", ")
+const counting = (generations: string): string =>
+  [...new Set([...resources, ...observedResources])]
+    .filter((resource) => generationsOf(resource) === generations)
+    .join(", ")
 
-export const objectTerms: Texts = {
+export const objectTerms: Readonly<Record<string, string>> = {
   live: `The object has no metadata.deletionTimestamp. Here and in the other terms, the object is event.object, and the
     previous version is event.previous.`,
   "is identified": `In event.object, metadata.uid equals event.entity. It, metadata.name and
@@ -42,56 +43,3 @@ export const objectTerms: Texts = {
     context.uid, context.generation and context.deletionTimestamp, and event.key equals context.key. event.revision
     exceeds context.revision and equals metadata.resourceVersion.`
 }
-
-export const remember = `Sets context.key to event.key. From the metadata of event.object, sets context.uid,
-  context.generation, context.creationTimestamp, context.deletionTimestamp and context.finalizers (empty if absent) to
-  the fields of these names, context.grace_s to deletionGracePeriodSeconds, and context.revision to resourceVersion.`
-
-export const graceIsOver = "context.deletionTimestamp is present, and context.grace_s is 0 or absent"
-
-/** The chart of a kind. `rules` completes "The event is a valid update" in the guards of its deletion. */
-export const objectChart = (guards: Texts, rules = "", terms: Texts = {}): ChartTexts => ({
-  terms: { ...terms, ...objectTerms },
-  guards: {
-    isSeenTerminating: "The event is a valid observation of an object that is not live.",
-    beginsToTerminate: `The event is a valid update${rules}. The object is not live, and has a finalizer.`,
-    staysTerminating: `The event is a valid update${rules}. The object is not live.`,
-    isRemovedAtOnce: "The event is a valid removal, and context.finalizers is empty.",
-    isRemovedAtLast: `The event is a valid removal, ${graceIsOver}.`,
-    ...guards
-  },
-  actions: { remember }
-})
-
-interface Staged {
-  /** How the stage follows from the object. */
-  readonly stage: string
-  /** The rules for every version, for the first version, and for an update. */
-  readonly always: string
-  readonly atCreation?: string
-  readonly atUpdate?: string
-  /** The stage that each guard requires. */
-  readonly created: Texts
-  readonly seen: Texts
-  readonly becomes: Texts
-  readonly guards?: Texts
-}
-
-const satisfies = " that satisfies the kind's rules"
-
-/** A chart whose guards come from `stages` of model/api-server/stages.ts. */
-export const stagedChart = ({ always, atCreation, atUpdate, becomes, created, guards, seen, stage }: Staged) =>
-  objectChart({
-    ...each(created, (name) => `The event is a valid creation${satisfies}, and the stage is "${name}".`),
-    ...each(seen, (name) =>
-      `The event is a valid observation${satisfies}. The object is live, and the stage is "${name}".`),
-    ...each(becomes, (name) =>
-      `The event is a valid update${satisfies}. The object is live, and the stage is "${name}".`),
-    isSeenTerminating: `The event is a valid observation${satisfies}. The object is not live.`,
-    ...guards
-  }, satisfies, {
-    "the stage": stage,
-    "the kind's rules": `An absent count is 0. In every version: ${always}` +
-      (atCreation === undefined ? "" : ` At creation: ${atCreation}`) +
-      (atUpdate === undefined ? "" : ` In an update: ${atUpdate}`)
-  })
