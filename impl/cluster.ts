@@ -1,5 +1,5 @@
 /**
- * Assembles a cluster. This is the only file that knows every component, and where planted bugs are plugged in.
+ * Assembles a cluster. Only this file and cluster/ know every component. Planted bugs are plugged in here.
  *
  * Layout: etcd/i, api-server/i, scheduler/i and controller-manager/i on the control-plane machine cp-i; a kubelet, a
  * container runtime and a kube-proxy on each worker; a load balancer "api-server" in front of the API servers.
@@ -8,6 +8,7 @@ import { standInKubelet } from "#impl/cluster/stand-in-kubelet.ts"
 import { componentsIn, partsOf, type Replaced } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import { addCloud, type CloudConfig, type CloudParts } from "#impl/cluster/cloud.ts"
+import { type ControllerParts, controllersOf } from "#impl/cluster/controllers.ts"
 import * as apiServer from "#impl/api-server.ts"
 import { groundTruth } from "#impl/api-server/ground-truth.ts"
 import { withEvents } from "#impl/client/events.ts"
@@ -15,42 +16,15 @@ import * as containerRuntime from "#impl/container-runtime.ts"
 import * as customController from "#impl/controller/custom.ts"
 import { processOf } from "#impl/controller/custom/definition.ts"
 import * as controllerManager from "#impl/controller-manager.ts"
-import { eventExpiry } from "#impl/controller-manager/event-expiry.ts"
-import { recordingEvents } from "#impl/controller-manager/events.ts"
-import { rootCaPublisher } from "#impl/controller-manager/root-ca-publisher.ts"
 import * as etcd from "#impl/etcd.ts"
 import * as abstractEndpoint from "#impl/etcd/abstract-endpoint.ts"
 import { AbstractStore } from "#impl/etcd/abstract-store.ts"
 import type * as hardware from "#impl/hardware.ts"
 import * as kubeProxy from "#impl/kube-proxy.ts"
 import * as kubelet from "#impl/kubelet.ts"
-import * as daemonSet from "#impl/controllers/daemon-set.ts"
-import * as statefulSet from "#impl/controllers/stateful-set.ts"
-import * as deployment from "#impl/controllers/deployment.ts"
-import * as attachDetach from "#impl/controllers/attach-detach.ts"
-import * as persistentVolume from "#impl/controllers/persistent-volume.ts"
-import * as volumeProtection from "#impl/controllers/volume-protection.ts"
-import * as cronJob from "#impl/controllers/cron-job.ts"
-import * as disruption from "#impl/controllers/disruption.ts"
-import * as garbageCollector from "#impl/controllers/garbage-collector.ts"
-import * as horizontalPodAutoscaler from "#impl/controllers/horizontal-pod-autoscaler.ts"
-import * as job from "#impl/controllers/job.ts"
-import * as namespace from "#impl/controllers/namespace.ts"
-import * as endpointSlice from "#impl/controllers/endpoint-slice.ts"
-import { endpointsController } from "#impl/controllers/endpoint-slice/core-endpoints.ts"
-import * as mirroring from "#impl/controllers/endpoint-slice-mirroring.ts"
-import * as ephemeralVolume from "#impl/controllers/ephemeral-volume.ts"
-import * as nodeIpam from "#impl/controllers/node-ipam.ts"
-import * as nodeLifecycle from "#impl/controllers/node-lifecycle.ts"
-import * as podGc from "#impl/controllers/pod-gc.ts"
-import * as replicaSet from "#impl/controllers/replica-set.ts"
-import * as resourceQuota from "#impl/controllers/resource-quota.ts"
-import * as serviceAccount from "#impl/controllers/service-account.ts"
-import * as ttlAfterFinished from "#impl/controllers/ttl-after-finished.ts"
 import type { ServiceWebhooks, WebhookPort } from "#impl/ports/webhooks.ts"
 import * as storage from "#impl/storage.ts"
 import * as scheduler from "#impl/scheduler.ts"
-import type { Controller } from "#impl/ports/controllers.ts"
 import { World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import { servedResources } from "#model/kinds/catalogue.ts"
@@ -133,34 +107,12 @@ export interface Topology {
 }
 
 /** Override points for planted bugs, by component. */
-export interface Parts {
+export interface Parts extends ControllerParts {
   readonly hardware?: Partial<hardware.Parts>
   readonly etcd?: Partial<etcd.Parts>
   readonly apiServer?: Partial<apiServer.Parts>
   readonly scheduler?: Partial<scheduler.Parts>
   readonly controllerManager?: Partial<controllerManager.Parts>
-  readonly replicaSet?: Partial<replicaSet.Parts>
-  readonly deployment?: Partial<deployment.Parts>
-  readonly statefulSet?: Partial<statefulSet.Parts>
-  readonly daemonSet?: Partial<daemonSet.Parts>
-  readonly disruption?: Partial<disruption.Parts>
-  readonly resourceQuota?: Partial<resourceQuota.Parts>
-  readonly ttlAfterFinished?: Partial<ttlAfterFinished.Parts>
-  readonly podGc?: Partial<podGc.Parts>
-  readonly namespace?: Partial<namespace.Parts>
-  readonly garbageCollector?: Partial<garbageCollector.Parts>
-  readonly horizontalPodAutoscaler?: Partial<horizontalPodAutoscaler.Parts>
-  readonly cronJob?: Partial<cronJob.Parts>
-  readonly job?: Partial<job.Parts>
-  readonly endpointSlice?: Partial<endpointSlice.Parts>
-  readonly nodeIpam?: Partial<nodeIpam.Parts>
-  readonly serviceAccount?: Parameters<typeof serviceAccount.controller>[0]
-  readonly nodeLifecycle?: Partial<nodeLifecycle.Parts>
-  readonly persistentVolume?: Partial<persistentVolume.Parts>
-  readonly volumeProtection?: Partial<volumeProtection.Parts>
-  readonly ephemeralVolume?: Parameters<typeof ephemeralVolume.controller>[0]
-  readonly endpointSliceMirroring?: Parameters<typeof mirroring.controller>[0]
-  readonly attachDetach?: Partial<attachDetach.Parts>
   readonly storage?: Partial<storage.Parts>
   readonly kubelet?: Partial<kubelet.Parts>
   readonly containerRuntime?: Partial<containerRuntime.Parts>
@@ -211,38 +163,6 @@ const addStore = (world: World, members: ReadonlyArray<string>, topology: Topolo
 }
 
 const elects = ({ leaderElect = true }: Topology, instances: number): boolean => leaderElect || instances > 1
-
-const controllersOf = (world: World, topology: Topology, parts: Parts): ReadonlyArray<Controller> => {
-  const { events = false, hasStorage = false, rootCertificate } = topology
-  const served = servedResources(topology.resources)
-  const controllers = [
-    nodeLifecycle.controller(parts.nodeLifecycle, heartbeatsEvery(topology.nodeHeartbeat_s)),
-    podGc.controller(topology, parts.podGc),
-    replicaSet.controller(parts.replicaSet),
-    serviceAccount.controller(parts.serviceAccount), namespace.controller(parts.namespace, served),
-    nodeIpam.controller(parts.nodeIpam),
-    endpointSlice.controller(topology, parts.endpointSlice), job.controller(parts.job),
-    garbageCollector.controller(parts.garbageCollector, served),
-    deployment.controller(parts.deployment), disruption.controller(parts.disruption),
-    ttlAfterFinished.controller(parts.ttlAfterFinished), resourceQuota.controller(parts.resourceQuota, served)
-  ].filter(({ name }) => topology.disabled?.includes(name) !== true)
-  if (served.includes("statefulsets")) controllers.push(statefulSet.controller(parts.statefulSet))
-  if (served.includes("daemonsets")) controllers.push(daemonSet.controller(parts.daemonSet))
-  if (hasStorage) {
-    controllers.push(persistentVolume.controller(parts.persistentVolume), attachDetach.controller(parts.attachDetach),
-      volumeProtection.controller(parts.volumeProtection), ephemeralVolume.controller(parts.ephemeralVolume))
-  }
-  if (served.includes("replicationcontrollers")) controllers.push(replicaSet.replicationController(parts.replicaSet))
-  if (served.includes("endpoints")) controllers.push(mirroring.controller(parts.endpointSliceMirroring))
-  if (topology.resources?.includes("cronjobs") === true) controllers.push(cronJob.controller(parts.cronJob))
-  if (topology.resources?.includes("horizontalpodautoscalers") === true) {
-    controllers.push(horizontalPodAutoscaler.controller(world.addMetrics(), parts.horizontalPodAutoscaler, served))
-  }
-  if (events && served.includes("endpoints")) controllers.push(endpointsController())
-  if (rootCertificate !== undefined) controllers.push(rootCaPublisher(rootCertificate))
-  const started = controllers.filter(({ name }) => topology.controllers?.includes(name) !== false)
-  return events && served.includes("events") ? [...started.map(recordingEvents), eventExpiry] : started
-}
 
 const addControlPlane = (
   world: World, topology: Topology, parts: Parts, webhooks: Pick<Options, "serviceWebhooks" | "webhookPort">

@@ -3,6 +3,7 @@
  *
  * Source: kubernetes pkg/kubeapiserver/options/plugins.go, cmd/kube-controller-manager/app, v1.36.
  */
+import { controllerFiles } from "#model/controllers/names.ts"
 
 /** An object that the API server accepts. */
 interface Input {
@@ -71,59 +72,33 @@ export const defaultPlugins: Readonly<Record<string, Support>> = {
   ValidatingAdmissionWebhook: webhooks
 }
 
-/** By name without "-controller". */
-export const defaultControllers: Readonly<Record<string, Support>> = {
+const otherControllers: Readonly<Record<string, Support>> = {
   "certificatesigningrequest-approving": certificates,
   "certificatesigningrequest-cleaner": certificates,
   "certificatesigningrequest-signing": certificates,
   "cloud-node": controller("cloud-node"),
   "cloud-node-lifecycle": controller("cloud-node-lifecycle"),
   "clusterrole-aggregation": { file: "api-server/rbac/aggregation.ts", limit: "where RBAC is on" },
-  cronjob: controller("cron-job"),
-  daemonset: controller("daemon-set"),
-  deployment: controller("deployment"),
   "device-taint-eviction": devices,
-  disruption: controller("disruption"),
-  endpoints: controller("endpoint-slice/core-endpoints"),
-  endpointslice: controller("endpoint-slice"),
-  "endpointslice-mirroring": controller("endpoint-slice-mirroring"),
-  "ephemeral-volume": controller("ephemeral-volume"),
-  "garbage-collector": controller("garbage-collector"),
-  "horizontal-pod-autoscaler": controller("horizontal-pod-autoscaler"),
-  job: controller("job"),
   "kube-apiserver-serving-clustertrustbundle-publisher": { gate: "ClusterTrustBundle" },
   "legacy-serviceaccount-token-cleaner": tokens,
-  namespace: controller("namespace"),
-  "node-ipam": controller("node-ipam"),
-  "node-lifecycle": controller("node-lifecycle"),
   "node-route": controller("route"),
-  "persistentvolume-attach-detach": controller("attach-detach"),
-  "persistentvolume-binder": controller("persistent-volume"),
   "persistentvolume-expander": { file: "storage/resizer.ts", limit: "as the resizer of a CSI driver" },
   "persistentvolume-protection": controller("volume-protection"),
-  "persistentvolumeclaim-protection": controller("volume-protection"),
-  "pod-garbage-collector": controller("pod-gc"),
   "podcertificaterequest-cleaner": { gate: "PodCertificateRequest" },
   "podgroup-protection": { gate: "GenericWorkload" },
-  replicaset: controller("replica-set"),
-  replicationcontroller: controller("replica-set"),
   resourceclaim: devices,
   resourcepoolstatusrequest: { gate: "DRAResourcePoolStatus" },
-  resourcequota: controller("resource-quota"),
-  "root-ca-certificate-publisher": { file: "controller-manager/root-ca-publisher.ts" },
   "service-cidr": {
     missing: "A ServiceCIDR gets no Ready condition, and can be deleted while it is in use",
     affects: ofKinds("networking", "ServiceCIDR")
   },
   "service-lb": controller("service"),
-  serviceaccount: controller("service-account"),
   "serviceaccount-token": tokens,
-  statefulset: controller("stateful-set"),
   "storage-version-migrator": { gate: "StorageVersionMigrator" },
   "storageversion-garbage-collector": { gate: "StorageVersionAPI" },
   "taint-eviction": controller("node-lifecycle/taint-eviction"),
   ttl: { missing: "Nodes get no annotation node.alpha.kubernetes.io/ttl" },
-  "ttl-after-finished": controller("ttl-after-finished"),
   "validatingadmissionpolicy-status": {
     missing: "A ValidatingAdmissionPolicy is enforced, but its status has no typeChecking",
     affects: ofKinds("admissionregistration", "ValidatingAdmissionPolicy")
@@ -133,3 +108,13 @@ export const defaultControllers: Readonly<Record<string, Support>> = {
     affects: ofKinds("storage", "VolumeAttributesClass")
   }
 }
+
+const simulated = Object.entries(controllerFiles).map(([name, file]): readonly [string, Support] => [
+  name.replace(/-controller$/, ""),
+  { file }
+])
+
+/** By name without "-controller". A controller of model/controllers/names.ts replaces its row above. */
+export const defaultControllers: Readonly<Record<string, Support>> = Object.fromEntries(
+  [...Object.entries(otherControllers), ...simulated].sort(([a], [b]) => Number(a > b) - Number(a < b))
+)

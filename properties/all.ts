@@ -9,9 +9,7 @@ import { properties as cluster } from "#properties/cluster.ts"
 import { properties as containerRuntime } from "#properties/container-runtime.ts"
 import { properties as controller } from "#properties/controller.ts"
 import { properties as controllerManager } from "#properties/controller-manager.ts"
-import { controllers, controllersOfSets, controllersOfStorage } from "#properties/controllers.ts"
-import { properties as cronJob } from "#properties/controllers/cron-job.ts"
-import { properties as autoscaler } from "#properties/controllers/horizontal-pod-autoscaler.ts"
+import { controllers } from "#properties/controllers.ts"
 import { properties as etcd } from "#properties/etcd.ts"
 import { properties as hardware } from "#properties/hardware.ts"
 import { properties as informer } from "#properties/informer.ts"
@@ -32,9 +30,8 @@ import type { Property } from "#properties/property.ts"
 
 export const byComponent: Readonly<Record<string, ReadonlyArray<Property>>> = {
   hardware, etcd, linearizability, "api-server": apiServer, pod, client, informer, "work-queue": workQueue,
-  "leader-election": leaderElection, scheduler, controller, ...controllers, ...controllersOfStorage,
-  "cronjob-controller": cronJob, "horizontal-pod-autoscaler-controller": autoscaler,
-  ...controllersOfSets, "controller-manager": controllerManager, kubelet, "kube-proxy": kubeProxy,
+  "leader-election": leaderElection, scheduler, controller, ...controllers,
+  "controller-manager": controllerManager, kubelet, "kube-proxy": kubeProxy,
   "container-runtime": containerRuntime, "node-network": nodeNetwork, "cloud-provider": cloudProvider,
   "cloud-controller-manager": [...cloudControllerManager, ...cloudNode, ...cloudNodeLifecycle, ...nodeGroup,
     ...service, ...route],

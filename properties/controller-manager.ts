@@ -1,6 +1,6 @@
 /** Properties of the controller manager. leader-election.ts checks that only one leads at a time (105). */
 import type { Line } from "#model/events.ts"
-import { controllers } from "#properties/controllers.ts"
+import { optionalComponents } from "#model/events/run.ts"
 import { elected_ms, reconnected_ms, slack_ms } from "#properties/history/bounds.ts"
 import type { History } from "#properties/history.ts"
 import { ofElectors } from "#properties/leader-election/unelected.ts"
@@ -69,6 +69,10 @@ const ends = ["process.crashed", "process.stopped"]
 
 const traits: Traits = { checkedWith: "controller-manager" }
 
+/** The others start only in clusters that have storage, or that serve their kinds. */
+const alwaysStarted = ["replicaset-controller", "node-lifecycle", "pod-garbage-collector-controller",
+  "serviceaccount-controller", "node-ipam-controller", ...optionalComponents.filter((name) => name !== "kube-proxy")]
+
 export const properties: ReadonlyArray<Property> = sharing(traits, [
   ofElectors(always("controller-manager.leader-holds-lease",
     "a controller manager leads only after it was committed as the Lease's holder", [106],
@@ -95,7 +99,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     first: keyed("elector.acquired", (_event, { actor, entity }) =>
       actor.startsWith("controller-manager/") ? entity : undefined),
     second: keyed("controllerManager.led") })),
-  ...Object.keys(controllers).map((controller) => atOnce({
+  ...alwaysStarted.map((controller) => atOnce({
     id: `controller-manager.starts-${controller}`,
     says: `a controller manager starts ${controller} exactly when it becomes leader`,
     leftOutWith: controller,

@@ -2,7 +2,6 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
 import { controllers } from "#properties/controllers.ts"
-import { controllersOfSets } from "#properties/controllers.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { recordedLines } from "#properties/testing/recordings.ts"
@@ -22,8 +21,9 @@ const broken = (file: string, lie: Lie): ReadonlyArray<string> => {
     told.set(line.entity, event["object"])
     return [{ ...line, seq, event: { ...event, ...("previous" in event ? { previous } : {}) } as Line["event"] }]
   })
-  const monitors = new Monitors([...Object.values(controllersOfSets).flat(), ...recordedOnly,
-    ...["deployment", "disruption", "endpointslice", "job"].flatMap((name) => controllers[`${name}-controller`]!)])
+  const monitors = new Monitors([...recordedOnly,
+    ...["statefulset", "daemonset", "replicationcontroller", "deployment", "disruption", "endpointslice", "job"]
+      .flatMap((name) => controllers[`${name}-controller`]!)])
   const violations = [...monitors.onEvent(lines),
     ...monitors.atEnd(lines.at(-1)!.at_ms + 120_000, { faultFreeSince_ms: 0, isAtRest: true })]
   return violations.map(({ id }) => id)

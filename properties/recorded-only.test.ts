@@ -7,14 +7,16 @@ import { Segmenter, type Sink } from "#properties/harness/read/segments.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { everything } from "#properties/required-events.ts"
 import { lastStateProperties } from "#properties/api-server/last-state.ts"
-import { controllersOfSets } from "#properties/controllers.ts"
+import { controllers } from "#properties/controllers.ts"
 import { recordedOnly as watchOnly } from "#properties/recorded-only.ts"
 import { idOfName } from "#properties/released-names.ts"
 import { realFile, recordings } from "#traces/fixtures/real.ts"
 
 /** Without the properties that need the events of a simulated controller, or a scenario that was not recorded. */
 const unrecorded = /ordered-deletion|matches-revision|retention|expectations|failed-pod|max-unavailable/
-const recordedOnly = [...Object.values(controllersOfSets).flat().filter(({ id }) => !unrecorded.test(id)), ...watchOnly]
+const ofSets = ["statefulset", "daemonset", "replicationcontroller", "endpointslice-mirroring"]
+  .flatMap((name) => controllers[`${name}-controller`]!)
+const recordedOnly = [...ofSets.filter(({ id }) => !unrecorded.test(id)), ...watchOnly]
 
 const onEvent = async (file: string, sink: Sink): Promise<void> => {
   const segments = new Segmenter(sink)

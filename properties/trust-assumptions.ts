@@ -3,6 +3,7 @@
  * test declares how it uses them, in `trust` (property/traits.ts). All other properties rely on committed objects, the
  * simulator, and clients, informers and queues, which are checked separately.
  */
+import { controllers } from "#properties/controllers.ts"
 
 const ofFramework = ["sync.", "expectations."]
 const ofKubelet = ["kubelet.", "podWorker.", "podStatus.", "containerStatus.", "nodeStatus.", "probe.", "shortage.",
@@ -20,14 +21,8 @@ export const ownLines: Readonly<Record<string, ReadonlyArray<string>>> = {
   "work-queue": ["key.", "retry."],
   "leader-election": ["elector."],
   scheduler: ofScheduler,
-  ...Object.fromEntries(["controller", "replicaset-controller", "serviceaccount-controller", "namespace-controller",
-    "deployment-controller", "disruption-controller", "job-controller", "node-ipam-controller",
-    "endpointslice-controller", "ttl-after-finished-controller", "resourcequota-controller",
-    "cronjob-controller", "horizontal-pod-autoscaler-controller",
-    "statefulset-controller", "daemonset-controller", "replicationcontroller-controller",
-    "endpointslice-mirroring-controller", "ephemeral-volume-controller",
-    "persistentvolume-binder-controller", "persistentvolume-attach-detach-controller",
-    "persistentvolumeclaim-protection", "controller-manager"].map((controller) => [controller, ofManager])),
+  ...Object.fromEntries(["controller", ...Object.keys(controllers), "controller-manager"]
+    .map((controller) => [controller, ofManager])),
   "node-lifecycle": [...ofManager, "nodeHealth.", "nodeTaint.", "zone.", "taintEviction."],
   "pod-garbage-collector-controller": [...ofManager, "nodeQuarantine.", "podGc."],
   "garbage-collector-controller": [...ofManager, "garbage.", "garbageOrphaning.", "garbageOwner.", "garbageRelease."],

@@ -1,16 +1,8 @@
 /** The components that a run can leave to an external process. */
+import { type ControllerName, controllerNames } from "#model/controllers/names.ts"
 
 /** By the names under which the simulated controller manager starts them. */
-export const replaceableControllers = [
-  "cronjob-controller", "daemonset-controller", "deployment-controller", "disruption-controller",
-  "endpoints-controller", "endpointslice-controller", "garbage-collector-controller",
-  "horizontal-pod-autoscaler-controller", "job-controller", "namespace-controller", "node-ipam-controller",
-  "node-lifecycle", "persistentvolume-attach-detach-controller", "persistentvolume-binder-controller",
-  "persistentvolumeclaim-protection", "pod-garbage-collector-controller", "replicaset-controller",
-  "resourcequota-controller", "root-ca-certificate-publisher-controller", "serviceaccount-controller",
-  "statefulset-controller", "ttl-after-finished-controller", "endpointslice-mirroring-controller",
-  "ephemeral-volume-controller", "replicationcontroller-controller"
-] as const
+export const replaceableControllers: ReadonlyArray<ControllerName> = controllerNames
 
 export const replaceable = ["scheduler", "controller-manager", ...replaceableControllers] as const
 export type Replaceable = typeof replaceable[number]

@@ -3,13 +3,13 @@ import { componentsIn } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import type { EventOf } from "#model/events.ts"
 import { byComponent, properties } from "#properties/all.ts"
-import { controllers, controllersOfSets, controllersOfStorage } from "#properties/controllers.ts"
+import { controllers } from "#properties/controllers.ts"
 import type { Property } from "#properties/property.ts"
 import { propertiesOf } from "#properties/replaced.ts"
 
 type Started = Extract<EventOf<"run">, { readonly type: "run.started" }>
 
-const controllerNames = Object.keys({ ...controllers, ...controllersOfSets, ...controllersOfStorage })
+const controllerNames = Object.keys(controllers)
 
 /** A run that lists its controllers and has no scheduler, simulated or external, has no nodes either. */
 const absentComponents = (run: Started): ReadonlyArray<string> => {

@@ -4,6 +4,7 @@ import { Chance } from "#impl/sim/draws.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { componentsIn, relayOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
+import { checkedControllers } from "#properties/controllers.ts"
 import { machinesOf } from "#properties/faults.ts"
 import { generateWholeRun } from "#properties/harness/generators.ts"
 import { withAbstractStore } from "#properties/harness/generators/abstract-store.ts"
@@ -28,17 +29,7 @@ const areasByComponent: Readonly<Partial<Record<Replaceable, ReadonlyArray<Focus
   scheduler: ["preemption", "nodes", "volumes", "preemption", "evictions", "statefulsets", "daemonsets"],
   "controller-manager": ["deployments", "jobs", "services", "statefulsets", "daemonsets", "owners", "budgets",
     "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes", "autoscalers"],
-  "cronjob-controller": ["cronjobs"], "daemonset-controller": ["daemonsets"], "deployment-controller": ["deployments"],
-  "disruption-controller": ["budgets"], "endpoints-controller": ["services"], "endpointslice-controller": ["services"],
-  "garbage-collector-controller": ["owners"], "horizontal-pod-autoscaler-controller": ["autoscalers"],
-  "job-controller": ["jobs"], "namespace-controller": ["namespaces"], "node-ipam-controller": ["nodes"],
-  "node-lifecycle": ["outages", "evictions", "nodes"], "persistentvolume-attach-detach-controller": ["volumes"],
-  "persistentvolume-binder-controller": ["volumes"], "persistentvolumeclaim-protection": ["volumes"],
-  "pod-garbage-collector-controller": ["nodes"], "replicaset-controller": ["owners", "deployments", "termination"],
-  "resourcequota-controller": ["quotas"], "root-ca-certificate-publisher-controller": ["namespaces"],
-  "serviceaccount-controller": ["namespaces"], "statefulset-controller": ["statefulsets"],
-  "ttl-after-finished-controller": ["jobs"], "ephemeral-volume-controller": ["volumes"],
-  "endpointslice-mirroring-controller": ["services"]
+  ...Object.fromEntries(Object.entries(checkedControllers).map(([name, { areas }]) => [name, areas]))
 }
 
 /** The runs take these in turn. */

@@ -1,0 +1,34 @@
+/**
+ * The controllers of the controller manager, by the names under which it starts them. Each has the path of its
+ * implementation below impl/. Register a new controller here.
+ */
+export const controllerFiles = {
+  "cronjob-controller": "controllers/cron-job.ts",
+  "daemonset-controller": "controllers/daemon-set.ts",
+  "deployment-controller": "controllers/deployment.ts",
+  "disruption-controller": "controllers/disruption.ts",
+  "endpoints-controller": "controllers/endpoint-slice/core-endpoints.ts",
+  "endpointslice-controller": "controllers/endpoint-slice.ts",
+  "garbage-collector-controller": "controllers/garbage-collector.ts",
+  "horizontal-pod-autoscaler-controller": "controllers/horizontal-pod-autoscaler.ts",
+  "job-controller": "controllers/job.ts",
+  "namespace-controller": "controllers/namespace.ts",
+  "node-ipam-controller": "controllers/node-ipam.ts",
+  "node-lifecycle": "controllers/node-lifecycle.ts",
+  "persistentvolume-attach-detach-controller": "controllers/attach-detach.ts",
+  "persistentvolume-binder-controller": "controllers/persistent-volume.ts",
+  "persistentvolumeclaim-protection": "controllers/volume-protection.ts",
+  "pod-garbage-collector-controller": "controllers/pod-gc.ts",
+  "replicaset-controller": "controllers/replica-set.ts",
+  "resourcequota-controller": "controllers/resource-quota.ts",
+  "root-ca-certificate-publisher-controller": "controller-manager/root-ca-publisher.ts",
+  "serviceaccount-controller": "controllers/service-account.ts",
+  "statefulset-controller": "controllers/stateful-set.ts",
+  "ttl-after-finished-controller": "controllers/ttl-after-finished.ts",
+  "endpointslice-mirroring-controller": "controllers/endpoint-slice-mirroring.ts",
+  "ephemeral-volume-controller": "controllers/ephemeral-volume.ts",
+  "replicationcontroller-controller": "controllers/replica-set.ts"
+} as const
+
+export type ControllerName = keyof typeof controllerFiles
+export const controllerNames = Object.keys(controllerFiles) as ReadonlyArray<ControllerName>
