@@ -2,9 +2,7 @@
  * What a component decides, as rules over a view: the objects that it has observed, its clock, and the little that it
  * remembers. A rule knows nothing of faults, processes or traces.
  *
- * The rules are the guards of a decision chart. The event `view.observed` takes that chart from its initial state to
- * the state that the view calls for. Each further event is a write, which that state allows if a guard does. Such a
- * transition names its own state as the target, because XState takes one without a target for a forbidden one.
+ * The rules are the guards of a chart that decision-chart.ts builds.
  */
 import type { AnyStateMachine } from "xstate"
 import type { DescribedGuard, Rule } from "#model/described.ts"

@@ -67,6 +67,11 @@ export const release = (claiming: Claiming): Rule<View, Claim> => ({
   changesOneReference: changesOneReference(claiming)
 })
 
+export const claimWork = {
+  adoption: "The owner has no deletionTimestamp, and selects an orphan that it claims and that has none either.",
+  release: "The owner has no deletionTimestamp, and controls a pod that it claims and does not select."
+}
+
 /** The adoptions and releases that an owner owes unless it is terminating. */
 export function* dueClaims<Owner>(cached: Cached<Owner>, claiming: Claiming): Generator<Work<OwnerWrite<Owner>>> {
   const [orphan] = adoptable(cached, claiming)

@@ -1,4 +1,5 @@
 /** What the controller of a workload knows when it writes, and the writes that it can make. */
+import type { Words } from "#model/decision-chart.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
@@ -86,13 +87,43 @@ export type OwnerWrite<Owner> =
   | StatusWrite<Owner>
   | OtherWrite
 
+export const ownerView: Words<OwnerView<unknown>>["view"] = {
+  cached: `What the informer caches held when the sync began: the owner; pods, which it controls and selects, or which
+    this sync has adopted; unselected, which it controls and does not select; and orphans, which it selects and which
+    have no controller.`,
+  now_ms: "The Unix time on the controller's clock.",
+  unobserved: `The creations and deletions of this process that have been committed, and that its caches lack. Each has
+    its type and pod, isOfEarlierSync, and its age_ms since the sync that made it began.`,
+  mayAwaitWrites: "False if the controller has observed each pod that earlier syncs created or deleted.",
+  isBehindOwnWrites: "True if a cache is older than the revision that an earlier sync's write of this owner returned.",
+  sync: `What this sync has done so far: how many pods it has created; the uids that it has deleted or patched, or
+    found to be gone; whether a creation or deletion hasFailed; the owner as it has last written it; and whether it
+    hasConfirmedOwner by a read from the API server. surely and possibly are equal for the controller itself, and are
+    bounds for an observer.`
+}
+
+export const ownerWrites: Words<unknown, OwnerWrite<unknown>>["writes"] = {
+  "pod.created": "Creates event.pod.",
+  "pod.deleted": "Deletes a pod. event.previous is the pod before, and event.pod the pod after the write.",
+  "pod.adopted": "Patches a controller reference into a pod: event.previous becomes event.pod.",
+  "pod.released": "Patches the controller reference out of a pod: event.previous becomes event.pod.",
+  "finalizer.removed": "Patches the controller's finalizer out of a pod: event.previous becomes event.pod.",
+  "status.written": "Writes the status subresource of the owner: event.previous becomes event.owner.",
+  "other.written": "Any other write of event.object. No state allows it."
+}
+
 export const ownerTerms = {
-  "the owner": "context.cached.owner, as the informer cache held it when the sync began.",
-  "its pods": "context.cached.pods: those that the owner controls and selects, and those that the sync has adopted.",
-  active: "The pod is not terminating, and has neither Succeeded nor Failed.",
+  "the owner": "context.cached.owner.",
+  "its pods": "context.cached.pods.",
+  active: "The pod has no deletionTimestamp, and has neither Succeeded nor Failed.",
+  terminating: "The pod has a deletionTimestamp, and has neither Succeeded nor Failed.",
+  ready: "The pod is active, and its condition Ready is True.",
   "the pod": "The pod of the informer cache with the name of event.pod.",
   expected: `A creation or deletion in context.unobserved that is younger than expectationsTimeout_ms. The controller
-    counts it, although its cache lacks it.`
+    counts it, although its cache lacks it.`,
+  "named after": "The pod's name begins with the first 58 characters of the owner's name and a hyphen.",
+  "has everything": `The pod has each label, annotation and finalizer of the template, and each field and list item of
+    its spec. Admission may add more.`
 }
 
 const noUids: ReadonlySet<string> = new Set()

@@ -33,6 +33,18 @@ export const beginsDeletion = ({ now }: History, line: Line): boolean => {
   return before !== undefined && !hasDeletionTimestamp(before)
 }
 
+/** False if the garbage collector, the namespace controller or an owner's controller may have deleted the object. */
+export const isOnlyForItself = (history: History, line: Line, object: ApiObject): boolean => {
+  const views = history.views.of(line, { isUntilCommit: true })
+  const { resource } = line.event as { readonly resource: Resource }
+  const namespaces = views.versions("namespaces", object.metadata.namespace ?? "")
+  const states = views.versions(resource, keyOf(object))
+  return (
+    namespaces.every((namespace) => namespace !== undefined && !hasDeletionTimestamp(namespace)) &&
+    states.every((state) => (state?.metadata.ownerReferences ?? []).length === 0)
+  )
+}
+
 /** A creation or deletion of a dependent by the controller of its owner. */
 export interface OwnersWrite<Owner> {
   /** The owner's latest state, even if it has been deleted. */

@@ -29,6 +29,7 @@ import type { Stored } from "#properties/history/store.ts"
 import type { Sync } from "#properties/history/syncs.ts"
 import { isNamespaceTerminating, namespaceTerminating } from "#properties/obstacles/creation.ts"
 import type { Exemption } from "#properties/property/kinds.ts"
+import { atSomeTime } from "#properties/specification/clock.ts"
 import type { Component, Decision, Observer, Postponement } from "#properties/specification/component.ts"
 
 /** Where a view comes from. */
@@ -207,11 +208,7 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
       this.#memory.remember?.(view, own, origin)
       return true
     }
-    const latest = viewAt(clock.to_ms)
-    if (accepts(latest)) return true
-    const instants = new Set(this.#controller.instantsOf(latest))
-    const within = [...instants].filter((instant_ms) => instant_ms > clock.from_ms && instant_ms <= clock.to_ms)
-    return within.some((instant_ms) => accepts(viewAt(instant_ms - 1)))
+    return atSomeTime(clock, viewAt, this.#controller.instantsOf, accepts)
   }
 
   readonly viewOf = (store: Stored, subject: ApiObject): View => {

@@ -6,8 +6,8 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { censusOf, missingPods } from "#model/controllers/job/census.ts"
 import { nextCreation_ms } from "#model/controllers/job/due.ts"
-import { isFinished } from "#model/controllers/job/laws.ts"
-import { decidedOutcome } from "#model/controllers/job/outcome.ts"
+import { isFinished, isIndexed, type Job } from "#model/controllers/job/laws.ts"
+import { decidedOutcome, recordedOutcome } from "#model/controllers/job/outcome.ts"
 import { isExternallyManaged, uncountedOf } from "#model/controllers/job/pods.ts"
 import type { Write } from "#model/controllers/job/view.ts"
 import { genericRun_ms } from "#model/limits/container-runtime.ts"
@@ -20,8 +20,29 @@ import { eventually, type Invariants, type Property, sharing, sometimes } from "
 import { allowed, type Conditions, prompt, settled } from "#properties/specification/checks.ts"
 import { guarantee } from "#properties/specification/guarantee.ts"
 
+const hasOutcome = (_: Job, write: Write): boolean =>
+  write.type === "status.written" && recordedOutcome(write.owner) !== undefined
+const finishes = (_: Job, write: Write): boolean => write.type === "status.written" && isFinished(write.owner)
+const hasFailures = (job: Job): boolean => (job.status.failed ?? 0) + uncountedOf(job, "failed").length > 0
+const listsPods = (_: Job, write: Write): boolean =>
+  write.type === "status.written" && Object.keys(write.previous.status.uncountedTerminatedPods ?? {}).length > 0
+
+/** The situations that these properties are about. Another write does not count as a case of them. */
+const premises: Readonly<Record<string, (job: Job, write: Write) => boolean>> = {
+  "backoff-respected": hasFailures,
+  "one-pod-per-index": isIndexed,
+  "index-outcome-matches-pods": isIndexed,
+  "pod-counted-once": listsPods,
+  "uncounted-pod-terminal": listsPods,
+  "outcome-justified": hasOutcome,
+  "outcome-written-with-counts": hasOutcome,
+  "finished-only-without-pods": finishes,
+  "final-condition-matches-interim": finishes,
+  "scale-down-order": (job, { type }) => type === "pod.deleted" && recordedOutcome(job) === undefined
+}
+
 const rule = (id: string, says: string, invariants: Invariants, conditions: Conditions<Write>): Property =>
-  allowed(jobController, { id: `job.${id}`, says, invariants, conditions })
+  allowed(jobController, { id: `job.${id}`, says, invariants, conditions, counts: premises[id] })
 
 const writesAreAllowed: ReadonlyArray<Property> = [
   rule("no-excess-active-pods", "the Job controller creates no more active pods than the Job requests", [80], {

@@ -271,6 +271,10 @@ export class View<T, By extends string = never> {
   *changedBy(index: By, key: string, since_ms: number): Generator<string> {
     for (const { uid, versions } of this.#kept.by[index].ever(key)) if (versions.at(-1)!.at_ms >= since_ms) yield uid
   }
+  /** True if any item has changed since that time, whatever the moment. */
+  hasChangedSince(since_ms: number): boolean {
+    return [...this.#kept.lives.values()].some(({ versions }) => versions.at(-1)!.at_ms >= since_ms)
+  }
   /** Its first version. */
   first(uid: string): Version<T> | undefined {
     return this.#kept.lives.get(uid)?.versions[0]

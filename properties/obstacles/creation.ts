@@ -48,6 +48,32 @@ export const namespaceTerminating: Obstacle<Workload> = {
   applies: ({ metadata }, { history, now }) => isNamespaceTerminating(history, metadata.namespace, now)
 }
 
+const admission: Obstacle<Workload> = {
+  // A recording shows neither the admission plugins nor their refusals, except in a ReplicaSet's condition.
+  name: "admission",
+  reads: { namespaces: "namespace", ...Object.fromEntries(admissionKinds.map((kind) => [kind, "cluster"])) },
+  applies: ({ metadata, status }, { history, now }) => {
+    if (history.end_ms !== undefined && isTrue(status?.conditions, "ReplicaFailure")) return true
+    const level = now.namespaces.named(metadata.namespace)?.metadata.labels?.["pod-security.kubernetes.io/enforce"]
+    if (level !== undefined && level !== "privileged") return true
+    return admissionKinds.some((kind) => history.changes.includes(kind) && now[kind].all().length > 0)
+  }
+}
+
+const anyOf = (name: string, resource: "limitranges" | "resourcequotas"): Obstacle<Workload> => ({
+  name,
+  reads: { [resource]: "namespace" },
+  applies: ({ metadata }, { now }) => now[resource].by("namespace", metadata.namespace ?? "").length > 0
+})
+
+/** What may explain a refusal of any other object in the subject's namespace. */
+export const toWrite: ReadonlyArray<Obstacle<Workload>> = [
+  namespaceTerminating,
+  anyOf("resource-quota", "resourcequotas"),
+  anyOf("limit-range", "limitranges"),
+  admission
+]
+
 export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
   namespaceTerminating,
   {
@@ -87,15 +113,5 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
       return isUnsent || createsInvalidPods(workload)
     }
   },
-  {
-    // A recording shows neither the admission plugins nor their refusals, except in a ReplicaSet's condition.
-    name: "admission",
-    reads: { namespaces: "namespace", ...Object.fromEntries(admissionKinds.map((kind) => [kind, "cluster"])) },
-    applies: ({ metadata, status }, { history, now }) => {
-      if (history.end_ms !== undefined && isTrue(status?.conditions, "ReplicaFailure")) return true
-      const level = now.namespaces.named(metadata.namespace)?.metadata.labels?.["pod-security.kubernetes.io/enforce"]
-      if (level !== undefined && level !== "privileged") return true
-      return admissionKinds.some((kind) => history.changes.includes(kind) && now[kind].all().length > 0)
-    }
-  }
+  admission
 ]

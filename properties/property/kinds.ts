@@ -40,7 +40,9 @@ export interface Named extends Traits {
   readonly source?: { readonly file: string; readonly line: number }
   /** Says why no case was checked, with the nearest existing name. */
   readonly whyUnexercised?: (history: History) => string
-  /** For a check that follows from a specification: the conditions, by the type of the write, or the work. */
+  /** For a check that follows from a specification: its component (specification/component.ts). */
+  readonly specified?: { readonly name: string }
+  /** For such a check: the conditions, by the type of the write, or the work. */
   readonly conditions?: Readonly<Record<string, ReadonlyArray<string> | "all" | undefined>>
   readonly work?: ReadonlyArray<string>
   /** For the check "prompt": its deadline on the running clock. */
@@ -51,6 +53,8 @@ export interface Named extends Traits {
 export interface Exemption {
   /** In kebab-case: "clock-skew". */
   readonly name: string
+  /** Why Kubernetes allows the case, as one sentence. The exported specification gives it. */
+  readonly reason?: string
   /** The most by which it postpones a deadline. If absent, the exemption lasts as long as its condition. */
   readonly atMost_ms?: number
 }

@@ -3,12 +3,12 @@
  * A property is one check for some of the conditions or some of the work, so that it can be selected by itself.
  */
 import type { Line } from "#model/events.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { type AnyWrite, conditionsOf } from "#model/specification.ts"
 import type { History } from "#properties/history.ts"
 import { viewLag_ms } from "#properties/history/bounds.ts"
 import { reaction_ms } from "#properties/history/deadlines.ts"
-import { obstacleTo } from "#properties/obstacles.ts"
+import { mayHaveEnded, obstacleTo } from "#properties/obstacles.ts"
 import {
   always,
   type Always,
@@ -23,13 +23,16 @@ import {
   violation
 } from "#properties/property.ts"
 import { nameOf } from "#properties/property/declaration.ts"
+import type { Named } from "#properties/property/kinds.ts"
 import type { Need } from "#properties/required-events.ts"
 import type { AnyComponent, Component } from "#properties/specification/component.ts"
 import type { Deadlines, Item } from "#properties/specification/deadlines.ts"
-import { deadlineOf_ms, type Verdict, type Watch, watchOf } from "#properties/specification/watch.ts"
+import { deadlineOf_ms, retryBackoff, type Verdict, type Watch, watchOf } from "#properties/specification/watch.ts"
 
 export interface Claim {
   readonly id: string
+  /** The ids of released properties that this one has replaced. */
+  readonly aliases?: ReadonlyArray<string>
   readonly says: string
   readonly invariants?: Invariants
   /** What an input needs beside the component's resources and the times of its events. */
@@ -40,11 +43,16 @@ export const erased = <View, Write extends AnyWrite>(component: Component<View, 
   component as unknown as AnyComponent
 
 const changesOf = ({ reads }: AnyComponent): ReadonlyArray<string> => reads.map((resource) => `${resource}.`)
-export const needsOf = ({ reads }: AnyComponent, { needs = [] }: Claim): ReadonlyArray<Need> => [
-  ...reads,
-  "times",
-  ...needs
-]
+
+/** What every check of the component has, whatever its kind. */
+const traitsOf = (
+  component: AnyComponent,
+  { aliases, needs = [] }: Claim
+): Pick<Named, "aliases" | "needs" | "specified"> => ({
+  ...(aliases && { aliases }),
+  needs: [...component.reads, "times", ...needs],
+  specified: component
+})
 
 /** By the type of a write: the names of some of its conditions, or all of them. */
 export type Conditions<Write extends AnyWrite> = { readonly [Type in Write["type"]]?: ReadonlyArray<string> | "all" }
@@ -61,7 +69,11 @@ const describe = ({ isExact, subject, unmet, write }: Verdict, name: string, lin
 /** Allowed: each write follows the rules in the writer's view. */
 export const allowed = <View, Write extends AnyWrite>(
   typed: Component<View, Write>,
-  claim: Claim & { readonly conditions: Conditions<Write> }
+  claim: Claim & {
+    readonly conditions: Conditions<Write>
+    /** Selects the writes that count as cases. The others are checked all the same. */
+    readonly counts?: ((subject: never, write: Write) => boolean) | undefined
+  }
 ): Always => {
   const component = erased(typed)
   const conditions = claim.conditions as Conditions<AnyWrite>
@@ -79,14 +91,16 @@ export const allowed = <View, Write extends AnyWrite>(
       const names = conditions[verdict.write.type]
       if (names === undefined) return undefined
       const unmet = verdict.unmet.filter(({ condition }) => names === "all" || names.includes(condition))
-      if (unmet.length === 0) return satisfied
+      if (unmet.length === 0) {
+        return claim.counts?.(verdict.subject as never, verdict.write as Write) === false ? undefined : satisfied
+      }
       const object = (line.event as { readonly object: ApiObject }).object
       const found = describe({ ...verdict, unmet }, component.name, line)
       return violation({ found, objects: [object, verdict.subject] })
     }
   }
   const property = always(claim.id, claim.says, claim.invariants ?? [], make, changesOf(component))
-  return { ...property, needs: needsOf(component, claim), conditions }
+  return { ...property, ...traitsOf(component, claim), conditions }
 }
 
 /** A `leadsTo` property over the work that `deadlinesOf` follows. Each of the `writes` counts as a case. */
@@ -114,7 +128,7 @@ export const overDeadlines = (
     }
   }
   const property = leadsTo(claim.id, claim.says, claim.invariants ?? [], make, changesOf(component))
-  return { ...property, needs: needsOf(component, claim) }
+  return { ...property, ...traitsOf(component, claim) }
 }
 
 /** Prompt: work that is due in the committed state is attempted within its deadline, in every phase. */
@@ -160,8 +174,7 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
       const { exempt = [], since_ms } = watch.obligationOf(subject, item, ({ isRefusal }) => !isRefusal)
       if (since_ms + reaction_ms > (history.end_ms ?? Infinity)) return recordingEnded
       const waiting = exempt.find(({ until_ms }) => until_ms > history.at_ms)
-      if (waiting !== undefined || item.work.write !== "pod.created") return waiting?.exemption
-      return obstacleTo("creation", subject, history) ?? afterObstacle(watch, subject, item)
+      return waiting?.exemption ?? obstacleAtRest(history, watch, subject, item)
     }
     return {
       holds: () => {
@@ -184,11 +197,17 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
     }
   }
   const property = eventually(claim.id, claim.says, claim.invariants ?? [], make, changesOf(component))
-  return { ...property, needs: needsOf(component, claim) }
+  return { ...property, ...traitsOf(component, claim) }
 }
 
-/** The workload's guarantee decides whether an obstacle caused the refusal of a creation. */
-const afterObstacle = (watch: Watch, subject: ApiObject, item: Item): Exemption | undefined => {
-  const { exempt = [], isRefused } = watch.obligationOf(subject, item, () => true)
-  return isRefused === true ? exempt.at(-1)?.exemption : undefined
+/** Once an obstacle has ended, the component may still wait out the back-off of the last attempt that it caused. */
+const obstacleAtRest = (history: History, watch: Watch, subject: ApiObject, item: Item): Exemption | undefined => {
+  const step = item.work.write === "pod.created" ? "creation" : "write"
+  const last = watch.attempts.failuresOf(keyOf(subject)).at(-1)
+  const isRefused = last?.isRefusal === true
+  // A recording shows no attempts.
+  if (step === "write" && !isRefused && history.requests.hasFaults) return undefined
+  const obstacle = obstacleTo(step, subject, history)
+  if (obstacle !== undefined || !isRefused || last.retry_ms <= history.at_ms) return obstacle
+  return mayHaveEnded(step, subject, history, last.at_ms - viewLag_ms) ? retryBackoff : undefined
 }

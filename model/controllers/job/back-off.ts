@@ -48,3 +48,14 @@ export const backOffAfter = (before: BackOff, succeeded: ReadonlyArray<Pod>, fai
 /** The Unix time from which the next pod may be created. */
 export const endOfBackOff_ms = ({ failures, last_ms }: BackOff): number =>
   failures === 0 ? -Infinity : last_ms + exponentialBackoff_ms(podBackOff_ms, podBackOff_ms_max, failures - 1)
+
+export const backOffTerms = {
+  end: `When a pod ended. If it has sidecars and all have terminated, or it has none and all its containers have: the
+    latest finishedAt of those, and of its containers if all have terminated. Otherwise the lastTransitionTime of a
+    False condition Ready; otherwise deletionTimestamp less deletionGracePeriodSeconds; otherwise creationTimestamp.`,
+  "back-off": `It begins as context.remembered, or with 0 failures if a newly finished pod has Succeeded. Each newly
+    finished failed pod whose end is after that of every such success adds a failure, and the latest of their ends
+    becomes last_ms. With N failures it ends podBackOff_ms × 2^(N − 1), at most podBackOff_ms_max, after last_ms; with
+    none it has ended. With backoffLimitPerIndex each index has its own instead: N is the sum of the failures of its
+    index after the pod that awaits replacement, and last_ms is that pod's end.`
+}

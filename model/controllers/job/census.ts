@@ -144,3 +144,25 @@ export const surplusOf = oncePerSync<Job, Surplus>((cached) => {
   const misplaced = active.filter((pod) => holders.get(indexOf(job, pod) ?? -1) !== 1)
   return { count: Math.max(excess, active.length - holders.size), misplaced: new Set(misplaced) }
 })
+
+export const censusTerms = {
+  "newly finished": `A tracked pod that has Succeeded or failed, and that status.uncountedTerminatedPods does not list
+    under that result.`,
+  "completed indexes": "Those of status.completedIndexes, and those of the tracked pods that have Succeeded.",
+  "failed indexes": `Those of status.failedIndexes. With backoffLimitPerIndex also that of each tracked failed pod whose
+    action is FailIndex, or is not Ignore while the counted failures of its index, with this one, exceed that limit.`,
+  successes: `In an Indexed Job, the number of completed indexes. Otherwise status.succeeded, plus the uncounted and the
+    newly finished pods that have Succeeded.`,
+  failures:
+    "status.failed, plus the uncounted failed pods and the newly finished failed ones whose action is not Ignore.",
+  wants: `A suspended Job wants no active pods. One with spec.completions wants the smaller of spec.parallelism and
+    spec.completions less its successes. Another wants spec.parallelism, and after a success as many as it has.`,
+  "awaits replacement": `With backoffLimitPerIndex, of the tracked failed pods of an index that has neither completed
+    nor failed and has no active pod, the last: the one with the most failures of its index and the latest end.`,
+  "pending index": `One of the lowest indexes that have neither completed nor failed, and that no active pod has and no
+    terminating one that the Job waits for. There are at most as many as the Job wants pods beyond those.`,
+  missing: `In an Indexed Job, one pod for each pending index. Otherwise the pods that it wants, less the active ones
+    and the terminating ones that it waits for.`,
+  surplus: `The number by which the active pods exceed those that the Job wants. In an Indexed Job it is at least the
+    number by which they exceed their distinct valid indexes.`
+}

@@ -6,7 +6,6 @@
  * Errors: a write that fails is no event of this chart. The key is retried with a back-off.
  * Source: pkg/controller/job/job_controller.go syncJob, syncOrphanPod, v1.36.
  */
-import { setup } from "xstate"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { adoption, release as disowning } from "#model/controller/claims.ts"
 import { due } from "#model/controllers/job/due.ts"
@@ -22,104 +21,61 @@ import {
 } from "#model/controllers/job/pod-rules.ts"
 import { isExternallyManaged } from "#model/controllers/job/pods.ts"
 import { statusWrite } from "#model/controllers/job/status-rules.ts"
-import { claiming, terms, type View, type Write } from "#model/controllers/job/view.ts"
-import { assignmentOf, type DescribedGuard, guardOf } from "#model/described.ts"
-import type { Observed, Specification } from "#model/specification.ts"
+import { claiming, type View, type Write } from "#model/controllers/job/view.ts"
+import { words } from "#model/controllers/job/words.ts"
+import { type Allowed, decisionChart } from "#model/decision-chart.ts"
+import type { Specification } from "#model/specification.ts"
 
-type Event = Observed<View> | Write | { readonly type: "view.dropped" }
+const claims: Allowed<View, Write> = {
+  "pod.adopted": { adoptsOrphan: adoption(claiming) },
+  "pod.released": { releasesPod: disowning(claiming) }
+}
 
-const guard = guardOf<View, Event>
-
-const observes = (requires: string, holds: (view: View) => boolean): DescribedGuard<View, Event> =>
-  guard({ applies: { requires, holds: (_, { view }: Observed<View>) => holds(view) } })
-
-const chart = setup({
-  types: { context: {} as View, events: {} as Event },
-  guards: {
-    hasOtherManager: observes("spec.managedBy names another controller", (view) =>
-      isExternallyManaged(view.cached.owner)
-    ),
-    isFinished: observes("the Job is Complete or Failed", (view) => isFinished(view.cached.owner)),
-    hasOutcome: observes(
-      "the Job has an outcome other than a new CompletionsReached",
-      ({ cached, now_ms }) => decidedOutcome(cached, now_ms) !== undefined
-    ),
-    isTerminating: observes("the Job has a deletionTimestamp", (view) => hasDeletionTimestamp(view.cached.owner)),
-    adoptsOrphan: guard(adoption(claiming)),
-    releasesPod: guard(disowning(claiming)),
-    createsMissingPod: guard(creation),
-    untracksSurplusPod: guard(untracking),
-    deletesSurplusPod: guard(scaleDown),
-    deletesActivePod: guard(termination),
-    untracksRecordedPod: guard(release),
-    releasesTerminatingPod: guard(removingRelease),
-    reportsPods: guard(statusWrite)
-  },
-  actions: {
-    observe: assignmentOf<View, Event>("Sets the context to event.view.", (_, { view }: Observed<View>) => view)
-  }
-}).createMachine({
-  id: "decision",
-  meta: { terms },
-  context: {} as View,
-  initial: "idle",
+const chart = decisionChart<View, Write>({
+  ...words,
   states: {
-    idle: {
-      description: "No sync is deciding.",
-      on: {
-        "view.observed": [
-          { guard: "hasOtherManager", target: "ignored", actions: "observe" },
-          { guard: "isFinished", target: "finished", actions: "observe" },
-          { guard: "hasOutcome", target: "finishing", actions: "observe" },
-          { guard: "isTerminating", target: "terminating", actions: "observe" },
-          { target: "running", actions: "observe" }
-        ]
-      }
-    },
     ignored: {
-      description: "Another controller manages the Job.",
-      on: { "view.dropped": { target: "idle" } }
+      when: {
+        requires: "spec.managedBy names another controller",
+        holds: ({ cached }) => isExternallyManaged(cached.owner)
+      },
+      description: "Another controller manages the Job."
     },
     finished: {
+      when: { requires: "the Job is Complete or Failed", holds: ({ cached }) => isFinished(cached.owner) },
       description: "The Job counts no more pods, so they only lose their finalizers.",
-      on: { "finalizer.removed": { target: "finished" }, "view.dropped": { target: "idle" } }
+      allows: { "finalizer.removed": {} }
     },
     finishing: {
+      when: {
+        requires: "the Job has an outcome other than a new CompletionsReached",
+        holds: ({ cached, now_ms }) => decidedOutcome(cached, now_ms) !== undefined
+      },
       description: "The outcome is decided. The sync deletes the active pods, and counts all pods.",
-      on: {
-        "pod.adopted": { guard: "adoptsOrphan", target: "finishing" },
-        "pod.released": { guard: "releasesPod", target: "finishing" },
-        "pod.deleted": { guard: "deletesActivePod", target: "finishing" },
-        "finalizer.removed": [
-          { guard: "untracksRecordedPod", target: "finishing" },
-          { guard: "releasesTerminatingPod", target: "finishing" }
-        ],
-        "status.written": { guard: "reportsPods", target: "finishing" },
-        "view.dropped": { target: "idle" }
+      allows: {
+        ...claims,
+        "pod.deleted": { deletesActivePod: termination },
+        "finalizer.removed": { untracksRecordedPod: release, releasesTerminatingPod: removingRelease },
+        "status.written": { reportsPods: statusWrite }
       }
     },
     terminating: {
+      when: { requires: "the Job has a deletionTimestamp", holds: ({ cached }) => hasDeletionTimestamp(cached.owner) },
       description: "The Job is being deleted. The sync counts its pods, and leaves them to the garbage collector.",
-      on: {
-        "finalizer.removed": { guard: "untracksRecordedPod", target: "terminating" },
-        "status.written": { guard: "reportsPods", target: "terminating" },
-        "view.dropped": { target: "idle" }
-      }
+      allows: { "finalizer.removed": { untracksRecordedPod: release }, "status.written": { reportsPods: statusWrite } }
     },
     running: {
       description: "The sync gives the Job the pods that it wants, which are none while it is suspended.",
-      on: {
-        "pod.adopted": { guard: "adoptsOrphan", target: "running" },
-        "pod.released": { guard: "releasesPod", target: "running" },
-        "pod.created": { guard: "createsMissingPod", target: "running" },
-        "pod.deleted": { guard: "deletesSurplusPod", target: "running" },
-        "finalizer.removed": [
-          { guard: "untracksSurplusPod", target: "running" },
-          { guard: "untracksRecordedPod", target: "running" },
-          { guard: "releasesTerminatingPod", target: "running" }
-        ],
-        "status.written": { guard: "reportsPods", target: "running" },
-        "view.dropped": { target: "idle" }
+      allows: {
+        ...claims,
+        "pod.created": { createsMissingPod: creation },
+        "pod.deleted": { deletesSurplusPod: scaleDown },
+        "finalizer.removed": {
+          untracksSurplusPod: untracking,
+          untracksRecordedPod: release,
+          releasesTerminatingPod: removingRelease
+        },
+        "status.written": { reportsPods: statusWrite }
       }
     }
   }

@@ -74,6 +74,24 @@ const wrongCounts = (view: View): string | undefined => {
   return listed.every((uid) => tracked.has(uid)) ? undefined : "it has not counted a pod that has lost its finalizer"
 }
 
+const whileManaged = "The state is running or finishing"
+
+export const work = {
+  tracking: "The state is neither ignored nor finished, and a tracked pod is done.",
+  creation: "The state is running, there is no surplus, and a pod is missing. It is due from the end of the back-off.",
+  deletion: "The state is running, and there is a surplus; or it is finishing, and a pod is active.",
+  outcome: `${whileManaged}, no pod is active, and the status lacks the outcome. In the state running it is also due
+    from the end of activeDeadlineSeconds.`,
+  end: `The status has the outcome, and no pod is active or terminating. The Job then gets the condition Complete and a
+    completionTime, or the condition Failed.`,
+  suspension: `The state is running, and the condition Suspended is not True exactly if spec.suspend is, or the Job is
+    not suspended and has no startTime.`,
+  status: `${whileManaged}, and status.active, ready or terminating does not count its pods, or a pod that
+    uncountedTerminatedPods lists is no longer tracked.`,
+  abandonment: `Outside any Job's sync, a tracked pod loses its finalizer if it has no controller, or if it has a
+    deletionTimestamp and its Job does not exist, or is Complete or Failed and has no other manager.`
+}
+
 export function* due(view: View): Owed {
   const { cached } = view
   const job = cached.owner

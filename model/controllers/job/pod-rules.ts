@@ -63,8 +63,7 @@ const isMadeFor = (job: Job, pod: Pod): boolean => {
 
 export const creation: Rule<View, PodCreation> = {
   isMissing: {
-    requires:
-      "its active pods, the terminating ones that it waits for and the expected creations are fewer than it wants",
+    requires: "more pods are missing than creations are expected",
     holds: (view) => expected(view, "pod.created").length < missingPods(view)
   },
   isWithinBurst: {
@@ -88,7 +87,8 @@ export const creation: Rule<View, PodCreation> = {
     }
   },
   carriesIndexFailures: {
-    requires: "with backoffLimitPerIndex, the annotations of event.pod count the failures of its index",
+    requires: `with backoffLimitPerIndex, the annotations of event.pod give the failures of its index after the pod that
+      awaits replacement, or none. The counted ones are always given, and the ignored ones unless they are 0`,
     holds: (view, { pod }) => {
       const job = view.cached.owner
       if (job.spec.backoffLimitPerIndex === undefined) return true
@@ -101,7 +101,8 @@ export const creation: Rule<View, PodCreation> = {
   },
   refersToOwner,
   followsTemplate: {
-    requires: "event.pod is tracked, is named after the Job and its index, and has everything that spec.template has",
+    requires: `event.pod is tracked, and has everything that spec.template has. It is named after the Job, or in an
+      Indexed Job it carries its index`,
     holds: ({ cached }, { pod }) => isTracked(pod) && isMadeFor(cached.owner, pod)
   }
 }
@@ -112,7 +113,8 @@ const isActivePod = (view: View, pod: Pod): boolean => cachedPod(censusOf(view).
 const withoutCost = (pod: Pod): Pod => ({ ...pod, metadata: { ...pod.metadata, annotations: {} } })
 
 const ranksFirst: Condition<View, OfPod> = {
-  requires: "the pod has an invalid or shared index, or fewer active pods are less advanced than the Job has too many",
+  requires: `the pod has an invalid index or shares it with another active pod, or else fewer of the other active pods
+    rank before it, in the order of deletion, than the surplus`,
   holds: (view, { pod }) => {
     const { active } = censusOf(view)
     const { count, misplaced } = surplusOf(view)
@@ -124,7 +126,7 @@ const ranksFirst: Condition<View, OfPod> = {
 }
 
 const isSurplus: Condition<View, OfPod> = {
-  requires: "the pod is active, and the Job has more active pods than it wants, even after the expected deletions",
+  requires: "the pod is active, and the surplus exceeds the expected deletions",
   holds: (view, { pod }) => isActivePod(view, pod) && expected(view, "pod.deleted").length < surplusOf(view).count
 }
 
@@ -141,7 +143,7 @@ export const scaleDown: Rule<View, OfPod> = {
 
 /** The first step of a scale-down. */
 export const untracking: Rule<View, OfPod> = {
-  applies: { requires: "the Job has more active pods than it wants", holds: (view) => surplusOf(view).count > 0 },
+  applies: { requires: "there is a surplus", holds: (view) => surplusOf(view).count > 0 },
   isSurplus,
   ranksFirst,
   meetsExpectations,
@@ -174,16 +176,17 @@ const isRecorded = (job: Job, pod: Pod): boolean => {
 /** The last step of counting a pod. The Job is the one that the sync has written, if it has. */
 export const release: Rule<View, OfPod> = {
   isDone: {
-    requires:
-      "the pod has succeeded, or has failed and awaits no replacement of its index, or the Job is terminating or " +
-      "its status has an outcome",
+    requires: "the pod is done, by the status that the sync has last written, or else by the cached one",
     holds: (view, { pod }) => {
       const cached = cachedPod(view.cached.pods, pod)
       return cached !== undefined && isDone(view, view.sync.written ?? view.cached.owner, cached)
     }
   },
   isRecorded: {
-    requires: "the status lists the pod in uncountedTerminatedPods or has its index, unless the pod does not count",
+    requires: `that status has recorded the pod: it lists the pod as uncounted failed; or the pod has Succeeded, and it
+      lists the pod as uncounted succeeded, or in an Indexed Job has its index as completed or failed. A pod needs no
+      record if its index is invalid; nor, unless it has Succeeded, if its action is Ignore, or it has not failed and
+      the status lacks FailureTarget`,
     holds: ({ cached, sync }, { pod }) => isRecorded(sync.written ?? cached.owner, cachedPod(cached.pods, pod) ?? pod)
   }
 }
@@ -194,4 +197,13 @@ export const removingRelease: Rule<View, OfPod> = {
     requires: "the Job controls the pod and does not select it, and the pod is terminating",
     holds: ({ cached }, { pod }) => cachedPod(cached.unselected, pod) !== undefined && hasDeletionTimestamp(pod)
   }
+}
+
+export const podRuleTerms = {
+  done: `A pod is done if the Job has a deletionTimestamp, or its status has the outcome; if the pod has Succeeded; or
+    if it has failed and is not the one that awaits replacement.`,
+  "carries its index": `The pod has the annotation and the label ${indexAnnotation}, and the hostname NAME-INDEX. Its
+    name begins with the first 40 characters of the Job's NAME, and contains "-INDEX-". Each container and init
+    container of the template has the variable ${indexVariable.name}, from the fieldRef
+    "${indexVariable.valueFrom.fieldRef.fieldPath}" unless the template gives it.`
 }

@@ -90,3 +90,19 @@ export const failuresAfter = (job: Job, pod: Pod | undefined): IndexFailures => 
   const { counted, ignored } = failuresBefore(pod)
   return actionFor(job, pod) === "Ignore" ? { counted, ignored: ignored + 1 } : { counted: counted + 1, ignored }
 }
+
+export const podTerms = {
+  tracked: `The pod has the finalizer ${trackingFinalizer}.`,
+  index: `In an Indexed Job, the number in the pod's annotation ${indexAnnotation}. It is valid if it is below
+    spec.completions. Only pods with a valid index succeed or fail for such a Job. The status lists indexes as
+    intervals, such as "1,3-5", of which those from spec.completions on are ignored.`,
+  "waits for": "A Job waits for its terminating pods if it has a podFailurePolicy, or the podReplacementPolicy Failed.",
+  failed: `The pod's phase is Failed. Unless the Job waits for terminating pods, a pod with a deletionTimestamp that has
+    not Succeeded has failed too.`,
+  action: `That of the first rule of spec.podFailurePolicy that the pod matches, and otherwise Count. onExitCodes
+    matches a container or init container, of containerName if that is given, that has terminated with a code other than
+    0 that is In or NotIn the values. onPodConditions matches a condition of one of these types with that status.`,
+  "failures of its index": `The counted and the ignored failures, in the annotations ${failuresAnnotation} and
+    ${ignoredAnnotation}; an absent one is 0. After a failed pod they are that pod's, with one more ignored if its
+    action is Ignore, and otherwise one more counted.`
+}

@@ -126,12 +126,14 @@ const followsSuspension = ({ cached }: View, { owner: job, previous }: Write): b
 
 export const statusWrite: Rule<View, Write> = {
   countsPods: {
-    requires: "active, ready and terminating count its pods, after the creations and deletions of the sync",
+    requires: `status.active, ready and terminating count its pods. A pod that the sync has created counts as active,
+      and an active one that it has deleted as terminating and as neither active nor ready`,
     holds: countsPods
   },
   listsOnlyFinishedPods: {
-    requires:
-      "a pod that enters uncountedTerminatedPods is tracked, and has that result or belongs to a Job that has failed",
+    requires: `a pod that enters uncountedTerminatedPods is tracked, unlisted, done by the new status, and has no
+      invalid index. It enters succeeded if it has Succeeded and the Job is not Indexed. Unless it has Succeeded or its
+      action is Ignore, it enters failed if it has failed or the new status has FailureTarget`,
     holds: (view, { owner: job }) =>
       results.every((result) => {
         const allowed = [...uncountedOf(view.cached.owner, result), ...additions(view, job, result).possibly]
@@ -139,7 +141,8 @@ export const statusWrite: Rule<View, Write> = {
       })
   },
   listsEveryFinishedPod: {
-    requires: "each tracked pod that is done is listed or counted, up to uncounted_max, unless its failure is ignored",
+    requires: `each pod that may enter uncountedTerminatedPods is listed or counted, unless the Job has uncounted_max
+      pods. If the cached status has the outcome, that is required only of the pods that are done without it`,
     holds: (view, { owner: job }) =>
       view.cached.pods.length >= uncounted_max ||
       listedResults(job).every((result) => {
@@ -148,7 +151,8 @@ export const statusWrite: Rule<View, Write> = {
       })
   },
   countsDelistedPods: {
-    requires: "failed and succeeded grow by the number of pods that leave uncountedTerminatedPods, and omit a zero",
+    requires: `status.failed, and status.succeeded unless the Job is Indexed, grow by the number of pods that leave
+      their list in uncountedTerminatedPods. Both and status.active are absent instead of 0`,
     holds: (_, write) => {
       const { status } = write.owner
       if (status.active === 0 || results.some((result) => status[result] === 0)) return false
@@ -166,7 +170,8 @@ export const statusWrite: Rule<View, Write> = {
     }
   },
   reportsIndexes: {
-    requires: "completedIndexes has the indexes with a pod that succeeded, and failedIndexes those beyond their limit",
+    requires: `in an Indexed Job, status.failedIndexes has the failed indexes, status.completedIndexes has the completed
+      indexes except perhaps failed ones, and status.succeeded is their number`,
     holds: reportsIndexes
   },
   hasTrueOutcome: {
@@ -179,7 +184,8 @@ export const statusWrite: Rule<View, Write> = {
     }
   },
   reportsOutcome: {
-    requires: "a status without active pods has the outcome, unless the sync may await earlier writes",
+    requires: `a status without active pods has the outcome, if there is one. Only CompletionsReached is required while
+      context.mayAwaitWrites is true`,
     holds: ({ cached, mayAwaitWrites, now_ms }, { owner: job }) => {
       if (recordedOutcome(job) !== undefined || (job.status.active ?? 0) > 0) return true
       if (decidedOutcome(cached, now_ms) !== undefined) return mayAwaitWrites
@@ -187,7 +193,7 @@ export const statusWrite: Rule<View, Write> = {
     }
   },
   finishesLast: {
-    requires: "the Job becomes Complete or Failed only if all its pods have succeeded or failed",
+    requires: "the Job becomes Complete or Failed only if the phase of each of its pods is Succeeded or Failed",
     holds: ({ cached }, { owner: job, previous }) =>
       !isFinished(job) || isFinished(previous) || cached.pods.every(isOver)
   },
@@ -196,7 +202,8 @@ export const statusWrite: Rule<View, Write> = {
     holds: hasKubernetesWording
   },
   followsSuspension: {
-    requires: "the condition Suspended changes only to spec.suspend, and a resumed Job gets a new startTime",
+    requires: `the condition Suspended changes only to spec.suspend, and not in a Job with a deletionTimestamp. It
+      becomes False only from True, and startTime is then within 1 s of its lastTransitionTime`,
     holds: followsSuspension
   },
   hasObservedOwnWrites

@@ -1,6 +1,6 @@
 /** What the Job controller knows when it writes. */
 import type { Claiming } from "#model/controller/claims.ts"
-import { ownerTerms, type OwnerView, type OwnerWrite } from "#model/controller/owner-view.ts"
+import type { OwnerView, OwnerWrite } from "#model/controller/owner-view.ts"
 import { type BackOff, backOffAfter, endOf_ms, endOfBackOff_ms } from "#model/controllers/job/back-off.ts"
 import { censusOf } from "#model/controllers/job/census.ts"
 import type { Job } from "#model/controllers/job/laws.ts"
@@ -12,19 +12,6 @@ export interface View extends OwnerView<Job> {
   readonly remembered: BackOff
 }
 export type Write = OwnerWrite<Job>
-
-export const terms = {
-  ...ownerTerms,
-  tracked: "The pod has the finalizer batch.kubernetes.io/job-tracking.",
-  failed: `The pod's phase is Failed. A terminating pod that has not succeeded counts as failed too, unless the Job has
-    a podFailurePolicy or the podReplacementPolicy Failed.`,
-  wanted: `The smaller of spec.parallelism and the completions that have not succeeded yet. It is 0 while the Job is
-    suspended. Without spec.completions it is spec.parallelism, and after a success the number of active pods.`,
-  "pending index": `One of the lowest indexes that have neither completed nor failed and that no pod holds, as many as
-    the Job has too few pods.`,
-  outcome: `The first of these reasons that is true: PodFailurePolicy, BackoffLimitExceeded, DeadlineExceeded,
-    MaxFailedIndexesExceeded, FailedIndexes, SuccessPolicy and, once no pod is active, CompletionsReached.`
-}
 
 export const claiming: Claiming = { claims: () => true, finalizer: trackingFinalizer }
 

@@ -5,20 +5,23 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isNamedAfter } from "#model/controller.ts"
-import { type Claiming, dueClaims, refersToOwner } from "#model/controller/claims.ts"
+import { type Claiming, claimWork, dueClaims, refersToOwner } from "#model/controller/claims.ts"
 import { expected, hasObservedOwnWrites, meetsExpectations } from "#model/controller/expectations.ts"
 import {
   cachedPod,
   oncePerSync,
   ownerTerms,
+  ownerView,
   type OwnerView,
   type OwnerWrite,
+  ownerWrites,
   type PodChange,
   type PodCreation,
   type StatusWrite
 } from "#model/controller/owner-view.ts"
 import { contains, followsTemplate } from "#model/controller/template.ts"
-import { betterVictims, type CrowdOf, readySince_ms } from "#model/controllers/replica-set/ranking.ts"
+import { betterVictims, type CrowdOf, deletionOrder, readySince_ms } from "#model/controllers/replica-set/ranking.ts"
+import type { Words } from "#model/decision-chart.ts"
 import type { Rule } from "#model/described.ts"
 import { burstReplicas_max } from "#model/limits/controllers/replica-set.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -33,9 +36,26 @@ export interface View extends OwnerView<ReplicaSet> {
 }
 export type Write = OwnerWrite<ReplicaSet>
 
-export const terms = {
-  ...ownerTerms,
-  available: "The pod is active, and has been Ready for spec.minReadySeconds at context.now_ms."
+export const words: Words<View, Write> = {
+  view: {
+    ...ownerView,
+    crowd: "For each node, the number of active pods on it of all ReplicaSets that share the owner's controller."
+  },
+  writes: ownerWrites,
+  work: {
+    ...claimWork,
+    creation: "The owner has no deletionTimestamp, and fewer active pods than spec.replicas.",
+    deletion: "The owner has no deletionTimestamp, and more active pods than spec.replicas.",
+    status: `The owner has no deletionTimestamp, and observedGeneration or a count of its status is wrong, or it reports
+      ReplicaFailure although it has its pods.`,
+    availability: "From when more pods are available than status.availableReplicas says."
+  },
+  terms: {
+    ...ownerTerms,
+    claims: "The controller claims the active pods.",
+    available: "The pod is ready, and has been for spec.minReadySeconds at context.now_ms.",
+    "order of deletion": deletionOrder
+  }
 }
 
 export const claiming: Claiming = { claims: isActive }

@@ -6,12 +6,12 @@
  * Errors: a write that fails is no event of this chart. The key is retried with a back-off.
  * Source: pkg/controller/serviceaccount/serviceaccounts_controller.go syncNamespace, v1.36.
  */
-import { setup } from "xstate"
-import { assignmentOf, guardOf, type Rule } from "#model/described.ts"
+import { decisionChart } from "#model/decision-chart.ts"
+import type { Rule } from "#model/described.ts"
 import { defaultAccount } from "#model/limits/controllers/service-account.ts"
 import type { Namespace } from "#model/objects/namespace.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
-import type { Observed, Specification, Work } from "#model/specification.ts"
+import type { Specification, Work } from "#model/specification.ts"
 
 export interface View {
   readonly namespace: Namespace
@@ -44,49 +44,23 @@ export const due = (view: View): ReadonlyArray<Work<Write>> =>
     ? [{ name: "creation", write: "account.created", detail: "it has no ServiceAccount named default" }]
     : []
 
-type Event = Observed<View> | Write | { readonly type: "view.dropped" }
-
-const guard = guardOf<View, Event>
-
-const chart = setup({
-  types: { context: {} as View, events: {} as Event },
-  guards: {
-    isActive: guard({
-      isActive: {
-        requires: "the phase of the namespace in event.view is Active",
-        holds: (_, { view }: Observed<View>) => isActive(view)
-      }
-    }),
-    createsMissingAccount: guard(creation)
+const chart = decisionChart<View, Write>({
+  view: {
+    namespace: "The Namespace.",
+    hasDefaultAccount: "True if the cache has a ServiceAccount named default in it."
   },
-  actions: {
-    observe: assignmentOf<View, Event>("Sets the context to event.view.", (_, { view }: Observed<View>) => view)
-  }
-}).createMachine({
-  id: "decision",
-  context: {} as View,
-  initial: "idle",
+  writes: {
+    "account.created": "Creates the ServiceAccount event.account.",
+    "account.changed": "Updates or deletes a ServiceAccount."
+  },
+  work: { creation: "The namespace is Active, and has no ServiceAccount named default." },
   states: {
-    idle: {
-      description: "No sync is deciding.",
-      on: {
-        "view.observed": [
-          { guard: "isActive", target: "active", actions: "observe" },
-          { target: "inactive", actions: "observe" }
-        ]
-      }
-    },
     active: {
+      when: { requires: "the phase of the namespace is Active", holds: isActive },
       description: "The sync creates the default ServiceAccount if it is missing.",
-      on: {
-        "account.created": { guard: "createsMissingAccount", target: "active" },
-        "view.dropped": { target: "idle" }
-      }
+      allows: { "account.created": { createsMissingAccount: creation } }
     },
-    inactive: {
-      description: "The namespace is terminating. The sync writes nothing.",
-      on: { "view.dropped": { target: "idle" } }
-    }
+    inactive: { description: "The namespace is terminating. The sync writes nothing." }
   }
 })
 

@@ -4,9 +4,10 @@ import { specification, type View, type Write } from "#model/controllers/service
 import type { ApiObject } from "#model/kinds.ts"
 import { defaultAccount } from "#model/limits/controllers/service-account.ts"
 import type { Namespace } from "#model/objects/namespace.ts"
-import { committed, type History } from "#properties/history.ts"
+import type { ServiceAccount } from "#model/objects/service-account.ts"
+import type { History } from "#properties/history.ts"
+import { cachedComponent } from "#properties/specification/cached.ts"
 import type { Component, Postponement } from "#properties/specification/component.ts"
-import { statelessComponent } from "#properties/specification/stateless.ts"
 
 const missedByRelist: Postponement = { exemption: { name: "missed-by-relist" }, until_ms: Infinity }
 
@@ -24,7 +25,7 @@ const wasMissed = ({ able, informers, now, views }: History, { metadata }: ApiOb
   return informers.skipped(leader, "serviceaccounts", now.serviceaccounts.first(uid)!.revision, last.revision)
 }
 
-export const serviceAccountController: Component<View, Write> = statelessComponent<View, Write>({
+export const serviceAccountController: Component<View, Write> = cachedComponent<View, Write>({
   name: "the ServiceAccount controller",
   part: "serviceaccount-controller",
   queues: ["serviceaccount"],
@@ -36,14 +37,14 @@ export const serviceAccountController: Component<View, Write> = statelessCompone
     namespace,
     hasDefaultAccount: serviceaccounts.named(`${namespace.metadata.name}/${defaultAccount}`) !== undefined
   }),
-  subjectKeyOf: (_, key) => key.split("/")[0]!,
-  writeAt: (_, line) => {
-    const change = committed(line, "serviceaccounts")
-    if (change === undefined || change.type === "object.seen") return undefined
-    return change.type === "object.created"
-      ? { type: "account.created", account: change.object }
+  subjectsOf: { serviceaccounts: ({ metadata }) => [metadata.namespace] },
+  writeOf: ({ change, object, resource }) => {
+    if (resource !== "serviceaccounts") return undefined
+    return change === "created"
+      ? { type: "account.created", account: object as ServiceAccount }
       : { type: "account.changed" }
   },
-  isOwn: (write) => write.type === "account.created" && isDefault(write.account),
+  madeFor: (write) =>
+    write.type === "account.created" && isDefault(write.account) ? write.account.metadata.namespace : undefined,
   waits: (history) => (namespace) => (wasMissed(history, namespace) ? [missedByRelist] : [])
 })

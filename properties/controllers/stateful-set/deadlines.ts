@@ -11,9 +11,9 @@ import { startOf, type StatefulSet } from "#properties/controllers/stateful-set/
 import { committed, type History } from "#properties/history.ts"
 import { isNamespaceTerminating, namespaceTerminating } from "#properties/obstacles/creation.ts"
 import type { Property } from "#properties/property.ts"
+import { cachedComponent } from "#properties/specification/cached.ts"
 import { prompt } from "#properties/specification/checks.ts"
 import type { Postponement } from "#properties/specification/component.ts"
-import { statelessComponent } from "#properties/specification/stateless.ts"
 
 const writeAt = (history: History, line: Line): Write | undefined => {
   const set = committed(line, "statefulsets")
@@ -56,7 +56,7 @@ const waits = (history: History, set: StatefulSet, work: string): ReadonlyArray<
   return [{ exemption: { name: "claim-terminating" }, until_ms }]
 }
 
-const statefulSetController = statelessComponent<View, Write>({
+const statefulSetController = cachedComponent<View, Write>({
   name: "the StatefulSet controller",
   part: "statefulset-controller",
   queues: ["statefulset"],
@@ -70,12 +70,10 @@ const statefulSetController = statelessComponent<View, Write>({
       .by("owner", set.metadata.uid)
       .filter((pod) => isSelected(set.spec.selector, pod) && ordinalOf(pod, set) !== undefined)
   }),
-  subjectKeyOf: (resource, key) => {
-    if (resource === "statefulsets") return key
-    return resource === "pods" ? key.replace(/-\d+$/, "") : undefined
-  },
-  writeAt,
-  isOwn: () => true,
+  subjectsOf: { pods: ({ metadata }) => [`${metadata.namespace}/${metadata.name.replace(/-\d+$/, "")}`] },
+  writeOf: ({ line }, history) => writeAt(history, line),
+  madeFor: (_, { object, resource }) =>
+    `${object.metadata.namespace}/${object.metadata.name.replace(resource === "pods" ? /-\d+$/ : /$/, "")}`,
   waits: (history) => (set, work) => waits(history, set as StatefulSet, work.name)
 })
 

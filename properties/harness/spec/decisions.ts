@@ -1,14 +1,15 @@
 /** The decision charts as data: which state a view calls for, and which writes each state allows. */
-import { decisionCharts } from "#model/decisions.ts"
 import { rulesOf } from "#model/specification.ts"
 import type { DecisionSpec } from "#properties/harness/spec/shape.ts"
 import type { Property } from "#properties/property.ts"
+import type { AnyComponent } from "#properties/specification/component.ts"
 
 const oneLine = (text: string): string => text.replace(/\s+/g, " ")
 
 /** `properties` are those of the component. Undefined for a component without a decision chart. */
-export const decisionSpec = (component: string, properties: ReadonlyArray<Property>): DecisionSpec | undefined => {
-  const chart = decisionCharts[component]
+export const decisionSpec = (properties: ReadonlyArray<Property>): DecisionSpec | undefined => {
+  const chart = (properties.find(({ specified }) => specified)?.specified as AnyComponent | undefined)?.specification
+    .chart
   if (chart === undefined) return undefined
   const all = rulesOf(chart)
   const initial = all.find(({ state }) => state === chart.config.initial)!

@@ -58,7 +58,7 @@ export const specification = (): Specification => {
     const isOwn = (one: { readonly component: string }): boolean => one.component === component.name
     const ownCharts = charts.filter(isOwn).map(({ name }) => name)
     const own = allProperties.filter(({ id }) => id.startsWith(`${component.name}.`))
-    const decisions = decisionSpec(component.name, own)
+    const decisions = decisionSpec(own)
     return {
       ...component, ...decisions && { decisions }, header: headerOf(notes.headers[component.file]!), charts: ownCharts,
       events: events.filter((event) => isOwn(event) || event.charts.some((chart) => ownCharts.includes(chart)))

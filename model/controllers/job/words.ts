@@ -1,0 +1,33 @@
+/** The view, the work and the terms of the Job controller, as the exported specification gives them. */
+import { claimWork } from "#model/controller/claims.ts"
+import { ownerTerms, ownerView, ownerWrites } from "#model/controller/owner-view.ts"
+import { backOffTerms } from "#model/controllers/job/back-off.ts"
+import { censusTerms } from "#model/controllers/job/census.ts"
+import { work } from "#model/controllers/job/due.ts"
+import { outcomeTerms } from "#model/controllers/job/outcome.ts"
+import { podRuleTerms } from "#model/controllers/job/pod-rules.ts"
+import { podTerms } from "#model/controllers/job/pods.ts"
+import type { View, Write } from "#model/controllers/job/view.ts"
+import { deletionOrder } from "#model/controllers/replica-set/ranking.ts"
+import type { Words } from "#model/decision-chart.ts"
+
+export const words: Words<View, Write> = {
+  view: {
+    ...ownerView,
+    remembered: `The back-off as of the last sync of this process whose status write succeeded: failures, and last_ms.
+      A new process begins with 0 failures.`
+  },
+  writes: ownerWrites,
+  work: { ...claimWork, ...work },
+  terms: {
+    ...ownerTerms,
+    "the Job": "The owner.",
+    claims: "The controller claims every pod. It adds the tracking finalizer on adoption, and removes it on release.",
+    ...podTerms,
+    ...censusTerms,
+    ...backOffTerms,
+    ...outcomeTerms,
+    ...podRuleTerms,
+    "order of deletion": `${deletionOrder} A Job ignores the cost and the related pods.`
+  }
+}
