@@ -2,7 +2,7 @@
  * cloud-controller-manager: the process that hosts the cloud-specific controllers. Two instances run, and only the
  * leader runs the controllers.
  *
- * States: process: ended, standby, leading (initial: ended).
+ * States: process: ended, standby, leading (initial: ended); call: idle, waiting, ended (initial: idle).
  * Time:   none; see leader-election for the lease.
  * Errors: a failed lease renewal ends the process (`process.crashed`), which restarts on standby. Cloud calls that are
  *         in flight at that point are not fenced.
@@ -59,4 +59,14 @@ const process = setup({
   }
 })
 
-export const charts = { "cloud-controller-manager.process": process } as const
+const call = setup({ types: { events: {} as Judged<EventOf<"cloudCall">> } }).createMachine({
+  id: "call",
+  initial: "idle",
+  states: {
+    idle: { description: "The client has not called the cloud yet.", on: { "cloudCall.sent": "waiting" } },
+    waiting: { description: "The client waits for the cloud's response.", on: { "cloudCall.ended": "ended" } },
+    ended: { type: "final", tags: ["gone"], description: "The client has a response, or has given up." }
+  }
+})
+
+export const charts = { "cloud-controller-manager.process": process, "cloud-controller-manager.call": call } as const

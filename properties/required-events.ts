@@ -46,7 +46,8 @@ export const isSource = (need: Need): need is Source => Object.hasOwn(sources, n
 
 const bySubject: Readonly<Record<string, Source>> = {
   object: "objects", ranges: "objects", history: "raft",
-  request: "clients", liveRead: "clients", write: "requests", read: "servers", finalizers: "servers",
+  request: "clients", liveRead: "clients", cloudCall: "clients",
+  write: "requests", read: "servers", finalizers: "servers",
   apiServer: "servers",
   watchCache: "servers", serverWatch: "servers",
   operation: "users", step: "users", metrics: "users", operator: "users",

@@ -10,8 +10,8 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
 
 /**
  * Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 3 added `omittedEvents`, and optional
- * fields of events and inputs. Format 4 added the request of a commit, the sync of a request, the events `liveRead.*`,
- * and `broke.obligation.repaired_ms`. All are read.
+ * fields of events and inputs. Format 4 added the request of a commit, the sync of a request, the events `liveRead.*`
+ * and `cloudCall.*`, and `broke.obligation.repaired_ms`. All are read.
  */
 export const formatVersion = 4
 

@@ -1,5 +1,7 @@
-/** cloud-controller-manager/client: a client for the cloud API that opens one connection per call. */
+/** cloud-controller-manager/client: a client for the cloud API that opens one connection per call, and records it. */
 import { Effect } from "effect"
+import { CurrentSync } from "#impl/client/current-sync.ts"
+import { Journal, journalOf } from "#impl/journal.ts"
 import { type Cloud, type CloudAnswer, type CloudCall, CloudFailed } from "#impl/ports/cloud.ts"
 import { Network, Process } from "#impl/ports.ts"
 import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
@@ -9,7 +11,9 @@ const failed = (reason: CloudFailed["reason"]): CloudFailed => new CloudFailed({
 export const makeCloud = Effect.fnUntraced(function*(endpoint: string) {
   const network = yield* Network
   const process = yield* Process
-  const call = (request: CloudCall): Effect.Effect<CloudAnswer, CloudFailed> => Effect.gen(function*() {
+  const journal = yield* Journal
+  let calls = 0
+  const send = (request: CloudCall): Effect.Effect<CloudAnswer, CloudFailed> => Effect.gen(function*() {
     const connection = yield* Effect.mapError(network.dial(endpoint), () => failed("unreachable"))
     const response = process.cell<CloudAnswer, CloudFailed>()
     const giveUp = (): void => response.isDone ? undefined : response.fail(failed("unknown"))
@@ -22,6 +26,14 @@ export const makeCloud = Effect.fnUntraced(function*(endpoint: string) {
       timer.cancel()
       connection.close()
     }))
+  })
+  const call = (request: CloudCall): Effect.Effect<CloudAnswer, CloudFailed> => Effect.flatMap(CurrentSync, (sync) => {
+    const record = journalOf(journal, "cloud-controller-manager.call", `${process.incarnation}.call-${++calls}`)
+    record({ type: "cloudCall.sent", call: request, ...sync && { sync } }, "waiting")
+    return send(request).pipe(
+      Effect.tap((response) => Effect.sync(() => record({ type: "cloudCall.ended", response }, "ended"))),
+      Effect.tapError(({ reason }) => Effect.sync(() =>
+        record({ type: "cloudCall.ended", response: { type: "failed", reason } }, "ended"))))
   })
   const callFor = <Type extends CloudAnswer["type"]>(request: CloudCall, type: Type) =>
     Effect.flatMap(call(request), (response) => response.type === type

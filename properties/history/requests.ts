@@ -36,7 +36,8 @@ export const isByControllerManager = ({ actor }: Request): boolean => actor.star
 
 export class Requests {
   readonly hears = ["request.sent", "request.answered", "request.unreached", "object.created", "object.updated",
-    "object.deleted", "run.started", "request.outcomeUnknown", "liveRead.began", "liveRead.ended"] as const
+    "object.deleted", "run.started", "request.outcomeUnknown", "liveRead.began", "liveRead.ended",
+    "cloudCall.sent"] as const
   /** True for a simulated run, whose components have none of the defects that only Kubernetes has. */
   isSimulated = false
   /** False for a recording, which does not show its faults. */
