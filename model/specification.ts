@@ -24,6 +24,11 @@ export interface Work<Write extends AnyWrite = AnyWrite> {
   readonly write: Write["type"]
   /** The Unix time on the component's clock from which it is due. Absent if it is due at once. */
   readonly from_ms?: number
+  /**
+   * Present if it waits for a timer of this length on the component's monotonic clock, which starts again with each
+   * leader. The timer ends at `from_ms`. Without `from_ms`, it starts with the first view that has this work.
+   */
+  readonly timer_ms?: number
   /** The field of the subject that is wrong, if the work is only to correct that. */
   readonly field?: string
   /** What is found, and what is expected. */

@@ -12,7 +12,7 @@
 import type { Line } from "#model/events.ts"
 import { lasting } from "#model/events/faults.ts"
 import type { Lease } from "#model/objects/lease.ts"
-import { requestHeld_ms } from "#properties/faults.ts"
+import { machineOf, requestHeld_ms } from "#properties/faults.ts"
 import {
   caughtUp_ms,
   elected_ms,
@@ -38,6 +38,7 @@ import {
   type Interruption,
   isServer,
   type Reach,
+  reachesMachine,
   reachOf,
   recovery_ms
 } from "#properties/history/interruptions.ts"
@@ -178,7 +179,7 @@ export class Able {
   /** A client that overwrites the Lease of an election deposes the leader as a fault does. */
   #noteLease(line: Line, { metadata }: Lease, writer: string | undefined): void {
     if (metadata.namespace !== "kube-system" || writer === undefined) return
-    if (metadata.name !== "kube-scheduler" && metadata.name !== "kube-controller-manager") return
+    if (![...elections.values()].includes(metadata.name as Election)) return
     if (writer.endsWith(metadata.name)) return
     this.#begin(metadata.name, line, { client: kindOfWriter(metadata.name), onlyStops: true })
     this.#end(metadata.name, line, () => elected_ms)
@@ -277,6 +278,7 @@ export class Able {
     busy: ReadonlyArray<Period> = []
   ): number {
     const { holders, informers, processes } = this.#sources
+    if (component.startsWith("kubelet/")) return this.#kubeletRunning_ms(component, reads, { from_ms, to_ms })
     const isExternal = processes.get(externalProcessOf(component)) !== undefined
     const client = isExternal ? "external" : kindOfProcess(component)
     const reached = this.#all.filter((interruption) => interruption.from_ms < to_ms && affects(interruption, client))
@@ -306,6 +308,18 @@ export class Able {
     const restarts_ms = windows.filter((window) => window.from_ms <= ready_ms).map(({ to_ms: end_ms }) => end_ms)
     const since_ms = Math.max(from_ms, Math.min(ready_ms, Math.max(...restarts_ms)))
     return outside_ms([...within(term?.stops ?? [], windows), ...busy], since_ms, to_ms)
+  }
+
+  /** A kubelet also needs its machine and its runtime, so its clock starts again after each fault that reaches them. */
+  #kubeletRunning_ms(kubelet: string, reads: ReadonlyArray<string>, { from_ms, to_ms }: Period): number {
+    const term = this.#termOf(kubelet, reads)
+    if (term === undefined) return 0
+    return outside_ms(term.stops, Math.max(from_ms, term.since_ms, this.recovered_ms(machineOf(kubelet))), to_ms)
+  }
+
+  /** When a node's machine had recovered from the last fault that reached it or the servers. Infinity during one. */
+  recovered_ms(machine: string): number {
+    return this.lastFault_ms("other", (reach) => (reachesMachine(reach, machine) ? caughtUp_ms : undefined))
   }
 
   /** What a deadline allows for delays of the component's informers that a fault may have caused and no event shows. */

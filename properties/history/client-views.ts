@@ -150,8 +150,8 @@ export class ClientViews {
   }
 
   /** True if an external process takes the place of the scheduler, or of this controller. */
-  isExternal(part: Replaceable): boolean {
-    return componentsIn(this.#replaced).some((component) => partsOf(component).includes(part))
+  isExternal(part: Replaceable | undefined): boolean {
+    return part !== undefined && componentsIn(this.#replaced).some((component) => partsOf(component).includes(part))
   }
 
   /** See `Versioned.forget`. */

@@ -51,6 +51,13 @@ const clientOf = (fault: Fault): ClientKind | undefined => {
   return fault.type === "host.fail" || machinesOf(fault).some(isOnPath) ? undefined : "other"
 }
 
+/** A fault that names no machine, such as one of the registry, reaches them all. */
+export const reachesMachine = ({ client, fault }: Reach, machine: string): boolean => {
+  if (client !== "other" || fault === undefined) return client === undefined
+  const machines = machinesOf(fault)
+  return machines.length === 0 || machines.includes(machine)
+}
+
 const failingOf = (fault: Fault): Failing | undefined => {
   if (fault.type === "watch.hold") return undefined
   if (!("process" in fault) || isServer(fault.process)) return {}

@@ -27,7 +27,24 @@ interface Streak {
   readonly failures: Array<Failure>
   /** Since when the subject has had neither a failure nor work that is due; undefined while it has work. */
   idleSince_ms: number | undefined
+  /** A call to the cloud is repeated after a failure even if no work is due, so the count lasts until then. */
+  keptUntil_ms?: number
 }
+
+export const attemptEvents = [
+  "run.started",
+  "request.sent",
+  "request.answered",
+  "request.outcomeUnknown",
+  "request.unreached",
+  "liveRead.began",
+  "liveRead.ended",
+  "cloudCall.sent",
+  "cloudCall.ended",
+  "sync.stale",
+  "process.crashed",
+  "process.stopped"
+] as const
 
 const failures_max = 64
 const periods_max = 4_096
@@ -62,7 +79,7 @@ export class Attempts {
       const sender = event.process.endsWith("/external") ? externalActor : event.process
       for (const name of this.#inFlight.keys()) if (name.startsWith(`${sender} `)) this.#finish(name, at_ms)
     } else if (event.type === "sync.stale") this.#notePostponement(line, event)
-    else if (event.type === "request.sent" || event.type === "liveRead.began") {
+    else if (event.type === "request.sent" || event.type === "liveRead.began" || event.type === "cloudCall.sent") {
       const sync = this.#history.requests.syncAt(line)
       if (this.#isOwn(line, sync)) this.#start(`${actor} ${entity}`, sync, at_ms)
     } else this.#noteEnd(line)
@@ -72,7 +89,7 @@ export class Attempts {
     const { part, process, queues, reads } = this.#component
     if (sync !== undefined) return queues.includes(sync.queue)
     const { requests, views } = this.#history
-    const isSender = views.isExternal(part) ? actor === externalActor : kindOfProcess(actor) === process
+    const isSender = views.isExternal(part) ? actor === externalActor : actor.startsWith(`${process}/`)
     if (!isSender || (requests.namesSyncs && actor !== externalActor)) return false
     return !("resource" in event) || (reads as ReadonlyArray<string>).includes(event.resource ?? "")
   }
@@ -99,14 +116,22 @@ export class Attempts {
     if (!this.#inFlight.has(name) && !(event.type === "request.unreached" && this.#isOwn(line, sync))) return
     this.#finish(name, at_ms)
     if (event.type === "liveRead.ended" && event.uid !== undefined) return
+    if (event.type === "cloudCall.ended" && event.response.type !== "failed") return
     const code = event.type === "request.answered" ? event.code : 0
     if (code > 0 && code < 300) return
     const isDelayed = this.#history.able.wasDelayed(kindOfProcess(actor), at_ms, at_ms + 1)
     const request = this.#history.requests.at(line)
     const isNameTaken = code === 409 && request?.event.verb === "create" && request.event.subresource === undefined
     const isRefusal = (isNameTaken || (code >= 400 && code < 500 && !transientCodes.includes(code))) && !isDelayed
-    const keys = request === undefined ? this.#allKeys() : this.#keysOf(request)
-    for (const key of sync === undefined ? keys : [sync.key]) this.#fail(key, sync, isRefusal)
+    for (const key of this.#failedKeys(sync, request)) {
+      this.#fail(key, sync, isRefusal)
+      if (event.type === "cloudCall.ended") this.#streakOf(key).keptUntil_ms = this.failuresOf(key).at(-1)!.retry_ms
+    }
+  }
+
+  #failedKeys(sync: Sync<Request> | undefined, request: Request | undefined): ReadonlyArray<string> {
+    if (sync !== undefined) return [sync.key]
+    return request === undefined ? this.#allKeys() : this.#keysOf(request)
   }
 
   /** A request that was never sent names no object. */
@@ -151,9 +176,11 @@ export class Attempts {
     if (streak.failures.push({ at_ms, retry_ms, isRefusal }) > failures_max) streak.failures.splice(failures_max / 2, 1)
   }
 
-  /** The latest failures for the key, oldest first. */
+  /** The latest failures for the key, oldest first. A pass over all subjects is a sync with the empty key. */
   failuresOf(key: string): ReadonlyArray<Failure> {
-    return this.#streaks.get(key)?.failures ?? []
+    const own = this.#streaks.get(key)?.failures ?? []
+    const ofPasses = this.#streaks.get("")?.failures
+    return ofPasses === undefined ? own : [...own, ...ofPasses].sort((a, b) => a.at_ms - b.at_ms)
   }
 
   /** Forgets the failures of each key that has had no work for long enough that a sync has found none. */
@@ -161,7 +188,8 @@ export class Attempts {
     const { able, at_ms } = this.#history
     const { process, reaction_ms, reads } = this.#component
     for (const [key, streak] of this.#streaks) {
-      streak.idleSince_ms = hasWork(key) ? undefined : (streak.idleSince_ms ?? at_ms)
+      const isPending = hasWork(key) || at_ms < (streak.keptUntil_ms ?? 0)
+      streak.idleSince_ms = isPending ? undefined : (streak.idleSince_ms ?? at_ms)
       const idle = { from_ms: streak.idleSince_ms ?? at_ms, to_ms: at_ms }
       const needed_ms = reaction_ms + viewLag_ms + able.unreported_ms(process, idle)
       if (idle.to_ms - idle.from_ms <= needed_ms) continue

@@ -42,7 +42,8 @@ export interface Claim {
 export const erased = <View, Write extends AnyWrite>(component: Component<View, Write>): AnyComponent =>
   component as unknown as AnyComponent
 
-const changesOf = ({ reads }: AnyComponent): ReadonlyArray<string> => reads.map((resource) => `${resource}.`)
+const changesOf = ({ outputs, reads }: AnyComponent): ReadonlyArray<string> =>
+  outputs ?? reads.map((resource) => `${resource}.`)
 
 /** What every check of the component has, whatever its kind. */
 const traitsOf = (
@@ -50,15 +51,19 @@ const traitsOf = (
   { aliases, needs = [] }: Claim
 ): Pick<Named, "aliases" | "needs" | "specified"> => ({
   ...(aliases && { aliases }),
-  needs: [...component.reads, "times", ...needs],
+  needs: [...component.reads, "times", ...(component.needs ?? []), ...needs],
   specified: component
 })
 
 /** By the type of a write: the names of some of its conditions, or all of them. */
 export type Conditions<Write extends AnyWrite> = { readonly [Type in Write["type"]]?: ReadonlyArray<string> | "all" }
 
+/** The object of a commit. Any other output concerns only its subject. */
+const writtenAt = ({ event }: Line, subject: ApiObject): ApiObject =>
+  "object" in event ? (event.object as ApiObject) : subject
+
 const describe = ({ isExact, subject, unmet, write }: Verdict, name: string, line: Line): string => {
-  const object = (line.event as { readonly object: ApiObject }).object
+  const object = writtenAt(line, subject)
   const target = object.metadata.uid === subject.metadata.uid ? "" : ` (${nameOf(object)})`
   const view = isExact ? "In its view" : "No view that it could have had allows that. In the closest one"
   const requirements = unmet.map(({ requires }) => requires).join("; nor this: ")
@@ -94,7 +99,7 @@ export const allowed = <View, Write extends AnyWrite>(
       if (unmet.length === 0) {
         return claim.counts?.(verdict.subject as never, verdict.write as Write) === false ? undefined : satisfied
       }
-      const object = (line.event as { readonly object: ApiObject }).object
+      const object = writtenAt(line, verdict.subject)
       const found = describe({ ...verdict, unmet }, component.name, line)
       return violation({ found, objects: [object, verdict.subject] })
     }
@@ -180,10 +185,14 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
       holds: () => {
         watch.rethrow()
         const listed = new Set<ApiObject>(history.now[component.of].all())
+        const isHidden = (subject: ApiObject): boolean =>
+          !listed.has(subject) && history.now[component.of].get(subject.metadata.uid) !== undefined
         // A known defect that exempts a subject's other work hides the subject, so its wrong fields come first.
         const open = [...watch.prompt.open()]
         for (const { item, subject } of [...open.filter(hasField), ...open.filter((due) => !hasField(due))]) {
-          if (!listed.has(subject) || watch.timer_ms(item.work) > (history.end_ms ?? history.at_ms)) continue
+          // Work that waits for a monotonic timer is an open obligation, which keeps a run from being quiescent.
+          if (isHidden(subject) || item.work.timer_ms !== undefined) continue
+          if (watch.timer_ms(item.work) > (history.end_ms ?? history.at_ms)) continue
           const exemption = exemptionOf(subject, item)
           const { detail, field } = item.work
           if (exemption === undefined) {

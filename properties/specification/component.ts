@@ -4,14 +4,14 @@ import type { Replaceable } from "#model/events/replaceable.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import type { AnyWrite, Duties, Specification, Work } from "#model/specification.ts"
 import type { History } from "#properties/history.ts"
-import type { Component as Process } from "#properties/history/clients.ts"
 import type { Request } from "#properties/history/requests.ts"
 import type { Stored } from "#properties/history/store.ts"
 import type { Exemption, Obligation } from "#properties/property/kinds.ts"
+import type { Need } from "#properties/required-events.ts"
 
 export type Postponement = NonNullable<Obligation["exempt"]>[number]
 
-/** A committed write of the component. */
+/** A write of the component: a commit, or another output such as a call to the cloud. */
 export interface Decision<View, Write extends AnyWrite> {
   readonly write: Write
   /** The object whose sync or scheduling cycle made it. */
@@ -22,19 +22,28 @@ export interface Decision<View, Write extends AnyWrite> {
   readonly someView: (allows: (view: View) => boolean) => boolean | Exemption
 }
 
-/** The commits since the subject's work was last computed. */
+/** An event that may have changed a subject's work, with the revision of the store after it. */
 export interface Change {
   readonly line: Line
   readonly revision: number
 }
 
-/** A component in one run. It is called for each commit in order, with the history as of that commit. */
+/**
+ * A component in one run. It is called for each commit and each of the component's `events` in order, with the history
+ * as of that event.
+ */
 export interface Observer<View, Write extends AnyWrite> {
   /** Undefined unless the commit is the component's. An exemption counts a write that cannot be checked. */
   readonly decisionAt: (line: Line) => Decision<View, Write> | Exemption | undefined
   /** The uids of the subjects whose work the commit may change. "all" stands for those that `isWaiting` accepts. */
   readonly subjectsAt: (line: Line) => Iterable<string> | "all"
   readonly isWaiting?: (subject: ApiObject) => boolean
+  /** For subjects that outlive their objects, or have none: the subject that `subjectsAt` names with this string. */
+  readonly subjectOf?: (store: Stored, uid: string) => ApiObject | undefined
+  /** The subjects whose work has changed without an event since the last call, each with the event to report. */
+  readonly lapsed?: () => Iterable<readonly [uid: string, line: Line]>
+  /** The time that the subject's work may wait behind that of other subjects, if no request shows it. */
+  readonly queued_ms?: (subject: ApiObject) => number
   /** The view of a component that has observed this state. `changes` lead to it from one in which nothing was due. */
   readonly viewOf: (store: Stored, subject: ApiObject, changes?: ReadonlyArray<Change>) => View
   /** The keys of the subjects for which a request that names no sync may have been made. */
@@ -48,8 +57,20 @@ export interface Observer<View, Write extends AnyWrite> {
 export interface Component<View, Write extends AnyWrite> {
   /** How sentences refer to it: "the Job controller". */
   readonly name: string
-  readonly part: Replaceable
-  readonly process: Process
+  /** Absent if no external process can replace it. */
+  readonly part?: Replaceable
+  /** The name of its processes, up to the "/". */
+  readonly process: string
+  /** For a component that runs on every node: the machine whose process owes the subject's work. */
+  readonly machineOf?: (subject: ApiObject) => string
+  /** False for a run in which it does not exist. */
+  readonly isIn?: (run: Extract<Line["event"], { readonly type: "run.started" }>) => boolean
+  /** The events other than the commits of `reads` that its observer needs. Commits of Leases are "leases". */
+  readonly events?: ReadonlyArray<Line["event"]["type"] | "leases">
+  /** The prefixes of the events that are its writes. By default, the commits of `reads`. */
+  readonly outputs?: ReadonlyArray<string>
+  /** What an input needs for its checks, beside its resources and the times of its events. */
+  readonly needs?: ReadonlyArray<Need>
   /** The work queues whose syncs are its own. The first has its subjects. */
   readonly queues: readonly [string, ...Array<string>]
   /** The resource of its subjects. */

@@ -38,6 +38,8 @@ export interface Duty {
   readonly of: Resource
   readonly subjectsAt: (line: Line) => Iterable<string> | "all"
   readonly isWaiting?: ((subject: ApiObject) => boolean) | undefined
+  readonly subjectOf?: ((store: Stored, uid: string) => ApiObject | undefined) | undefined
+  readonly lapsed?: (() => Iterable<readonly [uid: string, line: Line]>) | undefined
   readonly owed: (store: Stored, subject: ApiObject, changes?: ReadonlyArray<Change>) => Iterable<Owed>
   readonly obligationOf: (subject: ApiObject, item: Item) => Obligation
   /** When the component last made the write that does this work. */
@@ -45,6 +47,7 @@ export interface Duty {
 }
 
 interface Subject {
+  readonly uid: string
   object: ApiObject | undefined
   /** Its own commits, since the sample before its oldest work appeared. */
   changes: Array<Change>
@@ -66,7 +69,9 @@ const recheck_ms = 30_000
 const searched_max = 5_000
 
 const isSameWork = (a: Owed, b: Owed): boolean =>
-  a.name === b.name && a.from_ms === b.from_ms && a.obstacle === b.obstacle
+  a.name === b.name && a.from_ms === b.from_ms && a.timer_ms === b.timer_ms && a.obstacle === b.obstacle
+
+export const isListedCommit = ({ event }: Line): boolean => isChange(event) && event.resource !== "leases"
 
 const hasObstacle = ({ work }: Item): boolean => work.obstacle !== undefined
 
@@ -103,6 +108,7 @@ export class Deadlines {
   before(line: Line): boolean {
     if (line.at_ms < this.#nextSample_ms) return false
     this.#nextSample_ms = line.at_ms + sample_ms
+    this.#markLapsed()
     if (this.#subjects.size > 0) this.#history.justBefore(() => this.#sample(line))
     return true
   }
@@ -124,10 +130,31 @@ export class Deadlines {
     for (const uid of this.#late) this.#update(line, uid, this.#subjects.get(uid)!)
   }
 
+  /** Like `after`, for one of the component's other events. */
+  afterOther(line: Line): void {
+    const affected = this.#duty.subjectsAt(line)
+    for (const uid of affected === "all" ? this.#subjects.keys() : affected) this.#markOther(uid, line)
+    for (const uid of this.#late) this.#update(line, uid, this.#subjects.get(uid)!)
+  }
+
+  #markLapsed(): void {
+    if (this.#duty.lapsed !== undefined) for (const [uid, line] of this.#duty.lapsed()) this.#markOther(uid, line)
+  }
+
+  #markOther(uid: string, line: Line): void {
+    this.#mark(uid, { line, revision: this.#revision })
+    const subject = this.#subjects.get(uid)!
+    subject.sampled = Math.min(subject.sampled, this.#revision - 1)
+  }
+
   #mark(uid: string, change: Change): void {
     const subject = this.#subjects.get(uid)
     if (subject !== undefined) subject.changes.push(change)
-    else this.#subjects.set(uid, { object: undefined, changes: [change], sampled: 0, items: [] })
+    else this.#subjects.set(uid, { uid, object: undefined, changes: [change], sampled: 0, items: [] })
+  }
+
+  #objectIn(store: Stored, uid: string): ApiObject | undefined {
+    return this.#duty.subjectOf === undefined ? store[this.#duty.of].get(uid) : this.#duty.subjectOf(store, uid)
   }
 
   #changesOf(subject: Subject, after: number): ReadonlyArray<Change> {
@@ -146,7 +173,7 @@ export class Deadlines {
     const last = Math.max(subject.changes.at(-1)?.revision ?? 0, this.#shared.at(-1)?.revision ?? 0)
     if (last <= subject.sampled) return subject
     const { now } = this.#history
-    const object = now[this.#duty.of].get(uid)
+    const object = this.#objectIn(now, uid)
     if (object === undefined) return { object, items: [] }
     const wasIdle = subject.object === object && subject.items.every(hasObstacle)
     const changes = wasIdle ? this.#changesOf(subject, subject.sampled) : undefined
@@ -215,18 +242,19 @@ export class Deadlines {
   #obligationOf(subject: Subject, object: ApiObject, item: Item, now_ms: number): Obligation {
     const obligation = this.#duty.obligationOf(object, item)
     if (deadlineOf(this.#history, obligation, -Infinity, now_ms).state !== "overdue") return obligation
-    this.#verify(subject, object, item)
+    this.#verify(subject, item)
     return this.#duty.obligationOf(object, item)
   }
 
-  #verify(subject: Subject, { metadata: { uid } }: ApiObject, item: Item): void {
+  /** Only the store has a past. So after any other event that concerns the subject, the work counts as newly due. */
+  #verify(subject: Subject, item: Item): void {
     const isDueAt = (revision: number): boolean => {
       const store = this.#history.at(revision)
-      const object = store[this.#duty.of].get(uid)
+      const object = this.#objectIn(store, subject.uid)
       return object !== undefined && [...this.#duty.owed(store, object)].some((work) => isSameWork(work, item.work))
     }
     const changes = this.#changesOf(subject, item.verified ?? 0).slice(-searched_max)
-    const cause = changes.findLast(({ revision }) => !isDueAt(revision - 1))
+    const cause = changes.findLast(({ line, revision }) => !isListedCommit(line) || !isDueAt(revision - 1))
     item.since = cause ?? (item.verified === undefined ? (changes[0] ?? item.since) : item.since)
     item.verified = changes.at(-1)?.revision ?? item.verified ?? item.since.revision
   }
@@ -234,6 +262,7 @@ export class Deadlines {
   /** Yields the work that is due now, or will be once a timer has run out. */
   *open(): Generator<{ readonly subject: ApiObject; readonly item: Item; readonly obligation: Obligation }> {
     const now_ms = this.#history.end_ms ?? this.#history.at_ms
+    this.#markLapsed()
     for (const [uid, subject] of this.#subjects) {
       const { items, object } = this.#current(uid, subject)
       for (const stored of items) {

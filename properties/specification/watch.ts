@@ -11,9 +11,9 @@ import { Clocks } from "#properties/history/clocks.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 import type { ClockShare, Exemption, Obligation } from "#properties/property/kinds.ts"
-import { Attempts, type Failure } from "#properties/specification/attempts.ts"
+import { attemptEvents, Attempts, type Failure } from "#properties/specification/attempts.ts"
 import type { AnyComponent, Decision, Observer, Postponement } from "#properties/specification/component.ts"
-import { Deadlines, type Duty, type Item } from "#properties/specification/deadlines.ts"
+import { Deadlines, type Duty, isListedCommit, type Item } from "#properties/specification/deadlines.ts"
 
 /** The result of checking one write. */
 export interface Verdict {
@@ -36,25 +36,18 @@ const shareSample_ms = 5_000
 export const deadlineOf_ms = ({ reaction_ms }: Pick<AnyComponent, "reaction_ms">): number =>
   slow(reaction_ms) + margin_ms
 
+const commonEvents = [
+  "run.started",
+  "phase.began",
+  "fault.injected",
+  "object.seen",
+  "object.created",
+  "object.updated",
+  "object.deleted"
+] as const
+
 export class Watch implements Part {
-  readonly hears = [
-    "run.started",
-    "phase.began",
-    "fault.injected",
-    "object.seen",
-    "object.created",
-    "object.updated",
-    "object.deleted",
-    "request.sent",
-    "request.answered",
-    "request.outcomeUnknown",
-    "request.unreached",
-    "liveRead.began",
-    "liveRead.ended",
-    "sync.stale",
-    "process.crashed",
-    "process.stopped"
-  ] as const
+  readonly hears: Part["hears"]
   /** The properties that ask it. */
   readonly ids: Array<string> = []
   readonly attempts: Attempts
@@ -64,6 +57,9 @@ export class Watch implements Part {
   readonly #history: History
   readonly #component: AnyComponent
   readonly #clocks: Clocks
+  readonly #events: ReadonlySet<string>
+  /** Empty for a component that runs on every node. Its observer says what each process waits for. */
+  readonly #attemptEvents: ReadonlySet<string>
   readonly #deadlines: Array<Deadlines> = []
   readonly #verdicts = new Map<Line, Verdict | Exemption>()
   /** By "<uid of the subject> <type of the write>": when the component last made such a write. */
@@ -77,6 +73,11 @@ export class Watch implements Part {
     this.#history = history
     this.#component = component
     this.#clocks = history.part(Clocks)
+    const attempted = component.machineOf === undefined ? attemptEvents : []
+    const events = (component.events ?? []).filter((type) => type !== "leases")
+    this.hears = [...new Set([...commonEvents, ...attempted, ...events])]
+    this.#events = new Set(component.events)
+    this.#attemptEvents = new Set(attempted)
     this.observer = component.observer(history)
     this.attempts = new Attempts(history, component, this.observer.keysOf)
     this.prompt = this.follow({
@@ -110,23 +111,31 @@ export class Watch implements Part {
 
   #process(line: Line): void {
     const { event } = line
-    if (event.type === "run.started") this.#isAbsent = this.ids.every((id) => this.#history.leftOut.has(id))
+    if (event.type === "run.started") {
+      this.#isAbsent = this.#component.isIn?.(event) === false || this.ids.every((id) => this.#history.leftOut.has(id))
+    }
     let isSampled = false
     for (const deadlines of this.#deadlines) isSampled = deadlines.before(line) || isSampled
     if (isSampled) this.#afterSample(line)
-    if (isChange(event)) {
-      if (event.resource !== "leases") this.#checkWrite(line)
-    } else if (event.type === "fault.injected") this.#shareSampled_ms ??= line.at_ms
+    if (isListedCommit(line)) {
+      this.#checkWrite(line)
+      for (const deadlines of this.#deadlines) deadlines.after(line)
+      return
+    }
+    if (event.type === "fault.injected") this.#shareSampled_ms ??= line.at_ms
     else if (event.type === "phase.began") this.#notePhase(line, event.phase)
-    else this.attempts.onEvent(line)
-    for (const deadlines of this.#deadlines) deadlines.after(line)
+    else if (this.#attemptEvents.has(event.type)) this.attempts.onEvent(line)
+    if (!this.#events.has(isChange(event) ? "leases" : event.type)) return
+    this.#checkWrite(line)
+    for (const deadlines of this.#deadlines) deadlines.afterOther(line)
   }
 
   #afterSample({ at_ms }: Line): void {
     const { able } = this.#history
-    const { process, reads } = this.#component
+    const { machineOf, process, reads } = this.#component
+    if (machineOf !== undefined) return
     let keys: ReadonlySet<string> | undefined
-    this.attempts.noteWork((key) => (keys ??= this.prompt.keys).has(key))
+    this.attempts.noteWork((key) => (keys ??= this.prompt.keys).has(key) || (key === "" && keys.size > 0))
     const from_ms = this.#shareSampled_ms
     if (from_ms === undefined || at_ms - from_ms < shareSample_ms) return
     this.share.faulty_ms += Math.round(at_ms - from_ms)
@@ -187,17 +196,28 @@ export class Watch implements Part {
     return from_ms - this.#history.epoch_ms + this.#clocks.skew().behind_ms
   }
 
+  /** The time before which the work's deadline does not start. A monotonic timer is a part of the deadline. */
+  #start_ms(work: Work, process: string): number {
+    const { able, at_ms, epoch_ms, requests } = this.#history
+    if (work.timer_ms === undefined) return this.timer_ms(work)
+    const started_ms = (work.from_ms ?? -Infinity) - work.timer_ms - epoch_ms
+    // The running clock starts again with a new leader, but a recording has none.
+    return requests.hasFaults ? started_ms : Math.max(started_ms, able.since_ms(process) ?? at_ms)
+  }
+
   /**
    * The deadline is the component's reaction time and a margin. It starts again at each write that does the work, and
    * after the back-off of each failed attempt that `isExempt` accepts. A recording shows no faults, so there it counts
    * from the end of the faults that the user declares, and allows for the recovery from them.
    */
   obligationOf(subject: ApiObject, item: Item, isExempt: (failure: Failure) => boolean, more_ms = 0): Obligation {
-    const { able, requests } = this.#history
-    const { process, reads } = this.#component
+    const { able, faultFree, requests } = this.#history
+    const { machineOf, reads } = this.#component
+    const process = this.#component.process + (machineOf === undefined ? "" : `/${machineOf(subject)}`)
     const { since, verified, work } = item
-    const since_ms = Math.max(since.line.at_ms, this.written_ms(subject, work.write), this.timer_ms(work))
-    const within_ms = deadlineOf_ms(this.#component) + more_ms
+    const since_ms = Math.max(since.line.at_ms, this.written_ms(subject, work.write), this.#start_ms(work, process))
+    const timer_ms = faultFree.doClocksAgree ? (work.timer_ms ?? 0) : slow(work.timer_ms ?? 0)
+    const within_ms = deadlineOf_ms(this.#component) + more_ms + timer_ms + (this.observer.queued_ms?.(subject) ?? 0)
     const failures = this.attempts.failuresOf(keyOf(subject))
     const exempt: Array<Postponement> = []
     if (work.obstacle !== undefined) exempt.push({ exemption: work.obstacle, until_ms: Infinity })
