@@ -49,6 +49,10 @@ export interface CachedController<View, Write extends AnyWrite> extends Describe
   readonly viewOf: (caches: Stored, subject: never, origin: Origin<Write>) => View
   /** For each other resource of `reads`: the keys of the subjects whose work this version of an object may change. */
   readonly subjectsOf?: { readonly [R in Resource]?: (object: Objects[R], now: Stored) => ReadonlyArray<string> }
+  /** The same for any resource that `reads` lacks. Without it, the controller neither reads nor writes those. */
+  readonly subjectsOfOthers?: (object: ApiObject, now: Stored) => ReadonlyArray<string>
+  /** The further views that the same caches allow, where a response that no event shows is a part of the view. */
+  readonly variantsOf?: (view: View, caches: Stored, origin: Origin<Write>) => Iterable<View>
   /** False for an update that changes no view. It saves work. */
   readonly matters?: (commit: Commit) => boolean
   /** Reads a commit as its write. Undefined for a commit that no decision of it causes. */
@@ -56,7 +60,11 @@ export interface CachedController<View, Write extends AnyWrite> extends Describe
   /** For a commit that names no sync: the key of its subject. Undefined if another controller may have made it. */
   readonly madeFor: (write: Write, commit: Commit, history: History) => string | undefined
   /** Narrows the possible views of a write. By default every object in the subject's namespace matters. */
-  readonly readsFor?: (subject: never, write: Write) => { readonly [R in Resource]?: Read<Objects[R]> }
+  readonly readsFor?: (
+    subject: never,
+    write: Write,
+    history: History
+  ) => { readonly [R in Resource]?: Read<Objects[R]> }
   /** The Unix times at which the rules begin to give other results. */
   readonly instantsOf?: (view: View) => ReadonlyArray<number>
   /** By default that of its work queue. */
@@ -83,11 +91,10 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
   }
 
   readonly decisionAt = (line: Line): Decision<View, Write> | undefined => {
-    const { madeFor, part, queues, reads, writeOf } = this.#controller
+    const { madeFor, part, queues, writeOf } = this.#controller
     const { requests, views } = this.#history
     const { event } = line
-    if (!isChange(event) || event.type === "object.seen" || !reads.includes(event.resource as Resource))
-      return undefined
+    if (!isChange(event) || event.type === "object.seen" || !this.#reads(event.resource)) return undefined
     const sync = requests.at(line)?.sync
     if (sync === undefined ? requests.wouldNameSync(line) : !queues.includes(sync.queue)) return undefined
     const isByExternal = writerOf(line)?.startsWith(externalWriter) === true
@@ -100,10 +107,17 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
     return key === undefined ? undefined : this.#possibleDecision(commit, write, key)
   }
 
+  #reads(resource: string): boolean {
+    return this.#controller.subjectsOfOthers !== undefined || this.#controller.reads.includes(resource as Resource)
+  }
+
   #allows(subject: ApiObject, caches: Stored, clock: Period, origin: Omit<Origin<Write>, "now_ms">) {
-    const { instantsOf, viewOf } = this.#controller
+    const { instantsOf, variantsOf, viewOf } = this.#controller
     const viewAt = (now_ms: number): View => viewOf(caches, subject as never, { ...origin, now_ms })
-    return (allows: (view: View) => boolean): boolean => atSomeTime(clock, viewAt, instantsOf, allows)
+    const inSomeVariant = (view: View, allows: (variant: View) => boolean): boolean =>
+      allows(view) || [...(variantsOf?.(view, caches, { ...origin, now_ms: clock.to_ms }) ?? none)].some(allows)
+    return (allows: (view: View) => boolean): boolean =>
+      atSomeTime(clock, viewAt, instantsOf, (view) => inSomeVariant(view, allows))
   }
 
   #exactDecision({ line, object }: Commit, write: Write, sync: Sync<Request>): Decision<View, Write> {
@@ -132,7 +146,7 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
     const concerned = {
       ...Object.fromEntries(reads.map((resource) => [resource, { only: isNear }])),
       [of]: { only: (other: ApiObject) => keyOf(other) === key },
-      ...readsFor?.(subject as never, write)
+      ...readsFor?.(subject as never, write, history)
     }
     const someView: Decision<View, Write>["someView"] = (allows) => {
       const views = history.views.of(line, { isUntilCommit: true })
@@ -154,13 +168,15 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
   }
 
   #keysOf(resource: Resource, object: ApiObject): ReadonlyArray<string> {
-    return this.#controller.subjectsOf?.[resource]?.(object as never, this.#history.now) ?? none
+    const { reads, subjectsOf, subjectsOfOthers } = this.#controller
+    const keysOf = reads.includes(resource) ? subjectsOf?.[resource] : subjectsOfOthers
+    return keysOf?.(object as never, this.#history.now) ?? none
   }
 
   readonly subjectsAt = (line: Line): ReadonlyArray<string> => {
-    const { matters, of, reads } = this.#controller
+    const { matters, of } = this.#controller
     const { entity, event } = line
-    if (!isChange(event) || !reads.includes(event.resource as Resource)) return none
+    if (!isChange(event) || !this.#reads(event.resource)) return none
     const resource = event.resource as Resource
     const previous = event.type === "object.updated" ? (event.previous as ApiObject) : undefined
     if (previous !== undefined && matters?.(commitAt(line)!) === false) return none
@@ -226,6 +242,7 @@ export const cachedComponent = <View, Write extends AnyWrite>(
 ): Component<View, Write> => ({
   backoff_ms: (failures) => backoff_ms(controller.queues[0], failures),
   ...controller,
+  ...(controller.subjectsOfOthers && { outputs: ["object."] }),
   process: "controller-manager",
   observer: (history) => new CachedObserver(history, controller)
 })

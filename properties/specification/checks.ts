@@ -49,9 +49,15 @@ const changesOf = ({ outputs, reads }: AnyComponent): ReadonlyArray<string> =>
 const traitsOf = (
   component: AnyComponent,
   { aliases, needs = [] }: Claim
-): Pick<Named, "aliases" | "needs" | "specified"> => ({
+): Pick<Named, "aliases" | "needs" | "optional" | "specified"> => ({
   ...(aliases && { aliases }),
-  needs: [...component.reads, "times", ...(component.needs ?? []), ...needs],
+  needs: [
+    ...component.reads.filter((resource) => !component.optional?.includes(resource)),
+    "times",
+    ...(component.needs ?? []),
+    ...needs
+  ],
+  ...(component.optional && { optional: component.optional }),
   specified: component
 })
 
@@ -177,16 +183,18 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
     const watch = watchOf(history, component, claim.id)
     const exemptionOf = (subject: ApiObject, item: Item): Exemption | undefined => {
       const { exempt = [], since_ms } = watch.obligationOf(subject, item, ({ isRefusal }) => !isRefusal)
-      if (since_ms + reaction_ms > (history.end_ms ?? Infinity)) return recordingEnded
+      if (since_ms + Math.max(reaction_ms, deadlineOf_ms(component)) > (history.end_ms ?? Infinity))
+        return recordingEnded
       const waiting = exempt.find(({ until_ms }) => until_ms > history.at_ms)
       return waiting?.exemption ?? obstacleAtRest(history, watch, subject, item)
     }
     return {
       holds: () => {
         watch.rethrow()
-        const listed = new Set<ApiObject>(history.now[component.of].all())
+        const ofAnyResource = watch.observer.subjectsIn?.(history.now)
+        const listed = new Set<ApiObject>(ofAnyResource ?? history.now[component.of].all())
         const isHidden = (subject: ApiObject): boolean =>
-          !listed.has(subject) && history.now[component.of].get(subject.metadata.uid) !== undefined
+          !listed.has(subject) && (ofAnyResource ?? history.now[component.of].get(subject.metadata.uid)) !== undefined
         // A known defect that exempts a subject's other work hides the subject, so its wrong fields come first.
         const open = [...watch.prompt.open()]
         for (const { item, subject } of [...open.filter(hasField), ...open.filter((due) => !hasField(due))]) {

@@ -40,6 +40,8 @@ export interface Observer<View, Write extends AnyWrite> {
   readonly isWaiting?: (subject: ApiObject) => boolean
   /** For subjects that outlive their objects, or have none: the subject that `subjectsAt` names with this string. */
   readonly subjectOf?: (store: Stored, uid: string) => ApiObject | undefined
+  /** For subjects that are objects of any resource: all that the store lists. */
+  readonly subjectsIn?: (store: Stored) => ReadonlyArray<ApiObject>
   /** The subjects whose work has changed without an event since the last call, each with the event to report. */
   readonly lapsed?: () => Iterable<readonly [uid: string, line: Line]>
   /** The time that the subject's work may wait behind that of other subjects, if no request shows it. */
@@ -77,6 +79,8 @@ export interface Component<View, Write extends AnyWrite> {
   readonly of: Resource
   /** The resources whose informers it needs. It writes no others. */
   readonly reads: ReadonlyArray<Resource>
+  /** Those of `reads` that an input may lack. */
+  readonly optional?: ReadonlyArray<Resource>
   /** Without a chart, only the checks "prompt" and "settled" apply. */
   readonly specification: Duties<View, Write> & Partial<Specification<View, Write>>
   /** The time from a change until the component acts on it, if it has nothing else to do. */
