@@ -32,7 +32,7 @@ describe("all properties", () => {
   })
   it("include those without an invariant number", () => {
     expect(ids).toEqual(
-      expect.arrayContaining(["scheduler.feasible-pod-scheduled", "node-lifecycle.unknown-node-pods-not-ready"]))
+      expect.arrayContaining(["scheduler.feasible-pod-scheduled", "node-lifecycle.user-taint-preserved"]))
   })
   it.each(["id", "says", "name"])("have a unique %s", (field) => {
     const values = properties.map((property) => property[field])

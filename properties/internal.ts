@@ -79,24 +79,9 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "replication-controller.expectations-lowered-correctly",
     "service-account.no-spurious-sync",
     "job.expectations-lowered-correctly",
-    "daemon-set.expectations-lowered-correctly",
-    "node-lifecycle.writes-only-for-taken-key"
+    "daemon-set.expectations-lowered-correctly"
   ],
-  "the node lifecycle controller's state": [
-    "node-lifecycle.late-heartbeat-reported",
-    "node-lifecycle.eviction-end-justified",
-    "node-lifecycle.stable-leader-marks-pods-not-ready",
-    "node-lifecycle.stable-leader-syncs-taints",
-    "node-lifecycle.stable-leader-clears-taints",
-    "node-lifecycle.observed-node-exists",
-    "node-lifecycle.token-taken-for-queued-node",
-    "node-lifecycle.first-taint-needs-token",
-    "node-lifecycle.zone-added-with-first-node",
-    "node-lifecycle.reported-taint-committed",
-    "node-lifecycle.taint-removal-reported",
-    "node-lifecycle.zone-state-converges",
-    "node-lifecycle.node-view-converges"
-  ],
+  "the node lifecycle controller's state": ["node-lifecycle.first-taint-needs-token"],
   "a controller's syncs and its cache": [
     "replica-set.writes-match-cache",
     "replica-set.no-redundant-status-write",

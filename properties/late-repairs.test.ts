@@ -44,13 +44,9 @@ const repairs: Readonly<Record<RepairRun, Readonly<Record<string, string>>>> = {
   },
   nodes: {
     "kubelet.shutdown-prompt-and-complete": "shutdown.allowed",
-    "node-lifecycle.grace-period-respected": "nodes.updated",
-    "node-lifecycle.pods-marked-not-ready-promptly": "pods.updated",
-    "node-lifecycle.silent-node-marked-promptly": "nodes.updated",
-    "node-lifecycle.stale-taint-removed-promptly": "nodes.updated",
-    "node-lifecycle.taints-synced-promptly": "nodes.updated",
-    "node-lifecycle.unready-node-tainted-promptly": "nodes.updated",
-    "node-lifecycle.untolerated-taint-evicts-promptly": "pods.updated",
+    "node-lifecycle.expired-toleration-evicts": "pods.updated",
+    "node-lifecycle.silent-node-marked-unknown": "nodes.updated",
+    "node-lifecycle.taints-match-conditions": "nodes.updated",
     "scheduler.backoff-ends-on-time": "schedulingQueue."
   },
   etcd: {
@@ -70,13 +66,9 @@ const repairs: Readonly<Record<RepairRun, Readonly<Record<string, string>>>> = {
   }
 }
 
-const ownTest = "a delay of all events also disturbs the leader; stable-leader.test.ts delays only the repair"
 /** The properties that read like a deadline, and why no delay is tested. */
 const untested: Readonly<Record<string, string>> = {
   "kubelet.lease-renewed": "it compares the times in two renewals, so it has no case that a repair could close",
-  "node-lifecycle.stable-leader-clears-taints": ownTest,
-  "node-lifecycle.stable-leader-marks-pods-not-ready": ownTest,
-  "node-lifecycle.stable-leader-syncs-taints": ownTest,
   "kubelet.node-labels-registered": "it checks the content of one write, and has no deadline"
 }
 

@@ -9,9 +9,6 @@ import type { LeadsTo, Obligation } from "#properties/property.ts"
 
 /** These properties compute the start time from several past events, so no single event matches it. */
 const without = [
-  "node-lifecycle.silent-node-marked-unknown", "node-lifecycle.unknown-node-pods-not-ready",
-  "node-lifecycle.taints-match-conditions",
-  "node-lifecycle.expired-toleration-evicts",
   "kubelet.readiness-follows-probe",
   "kubelet.liveness-failure-kills",
   "job.outcome-reported", "node-network.service-reachable"

@@ -30,9 +30,6 @@ describe("the events of the component under test", () => {
     const demands = properties.filter(({ kind }) => kind !== "sometimes")
     const witnesses = ["podGc.", "nodeQuarantine.", "zone.evictionsStopped", "taintEviction."]
     const heard = demands.filter(({ hears }) => hears?.some((one) => witnesses.some((own) => one.startsWith(own))))
-    // Its reports are compared with the committed pods, and give no exemption.
-    expect(heard.map(({ id }) => id)).toEqual([
-      "node-lifecycle.eviction-end-justified"
-    ])
+    expect(heard.map(({ id }) => id)).toEqual([])
   })
 })

@@ -12,6 +12,7 @@
  * Deviates: A Node's labels beta.kubernetes.io/os and beta.kubernetes.io/arch are not reconciled.
  */
 import { Effect } from "effect"
+import { inSync } from "#impl/client/current-sync.ts"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"
 import { periodic, type Services } from "#impl/controller.ts"
 import { podsByNode } from "#impl/controller/indexes.ts"
@@ -54,6 +55,8 @@ export const defaultParts: Parts = {
   mustMarkPods: ({ failedBefore, ready }) => ready === "Unknown" || (ready === "False" && failedBefore)
 }
 
+const watched = ["nodes", "pods", "leases"] as const
+
 class NodeLifecycle implements Host {
   readonly nodes = new Map<string, Health>()
   readonly #nodes: Informer<Node>
@@ -68,11 +71,13 @@ class NodeLifecycle implements Host {
   readonly #evictions: TaintEviction
   readonly #zones: ZoneEvictor
   readonly #heartbeats: Heartbeats
+  readonly inSync: Host["inSync"]
 
   constructor(
     { client, informers, journal, process }: Services, queue: WorkQueue, parts: Parts, heartbeats: Heartbeats
   ) {
     this.#heartbeats = heartbeats
+    this.inSync = (key, effect) => Effect.suspend(() => inSync(informers.syncOf(key, watched), effect))
     this.#nodes = informers.of("nodes")
     this.#pods = informers.of("pods")
     this.#leases = informers.of("leases")
@@ -82,7 +87,7 @@ class NodeLifecycle implements Host {
     this.#writer = makeNodeWriter(client, process)
     this.#parts = parts
     this.#queue = queue
-    this.#evictions = new TaintEviction(client, process, journal, this.#podsOf, parts)
+    this.#evictions = new TaintEviction(client, process, journal, this.#podsOf, parts, this.inSync)
     this.#zones = new ZoneEvictor(process, this.#writer, this.#events, this)
   }
 
@@ -108,7 +113,8 @@ class NodeLifecycle implements Host {
 
   /** Starts everything but the monitor pass. */
   readonly start = Effect.gen({ self: this }, function*() {
-    yield* runWorkers(this.#queue, nodeWorkers, (name) => this.#sync(name))
+    yield* runWorkers(this.#queue, nodeWorkers, (name) =>
+      this.inSync(`node-lifecycle:${name}`, this.#sync(name)))
     yield* Effect.forkChild(this.#evictions.run)
     yield* Effect.forkChild(this.#zones.run)
   })
@@ -333,7 +339,7 @@ class NodeLifecycle implements Host {
 
 /** Builds the controller for the controller manager. */
 export const controller = (parts?: Partial<Parts>, heartbeats: Heartbeats = heartbeatsEvery()): Controller =>
-  periodic("node-lifecycle", nodeMonitorPeriod_ms, ["nodes", "pods", "leases"], (services) =>
+  periodic("node-lifecycle", nodeMonitorPeriod_ms, watched, (services) =>
     Effect.map(makeQueue("node-lifecycle"), (queue) => {
       const controller = new NodeLifecycle(services, queue, { ...defaultParts, ...parts }, heartbeats)
       controller.register()

@@ -1,9 +1,9 @@
 /** The settings and the shortcuts that only large clusters use. */
 import { expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import { properties } from "#properties/all.ts"
-import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Conformance } from "#properties/harness/check/conformance.ts"
 import { run } from "#properties/harness/run.ts"
 import { committed } from "#properties/history.ts"

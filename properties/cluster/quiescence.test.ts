@@ -101,7 +101,6 @@ const ended: Lie = (told) => told.flatMap((line) => line.event.type !== "contain
     { ...line.event, type: "container.exited", exitCode: 0, finished_ms: 0, reason: "exited" } }])
 const pod = lines.find((line) => change("pods")(line))!.entity
 const ofPod: Which = (line) => change("pods")(line) && line.entity === pod
-const node = lines.find((line) => change("nodes")(line))!.entity
 const watch = lines.findLast(of("etcdWatch.sent"))!
 
 type Told = readonly [lie: Lie, says: RegExp]
@@ -121,13 +120,8 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [altered(change("replicasets"), (set) => ({ ...set, status: { ...set.status, readyReplicas: 1 } })),
       /status.readyReplicas 1, expected 2/],
     [without(ofPod), /status.replicas 2, expected 1/]],
-  "node-lifecycle.node-view-converges": [
-    [without(of("nodeHealth.", "worker-2")), /worker-2 is Ready=True, but .* has recorded no such node/],
-    [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })),
-      /, but .* has recorded Ready=True/],
-    [without((line) => change("nodes")(line) && line.entity === node), /still tracks worker-., which was deleted/]],
-  "node-lifecycle.zone-state-converges": [
-    [without(of("zone.")), /zone zone-a is normal, but .* recorded no such zone/]],
+  "node-lifecycle.converges": [
+    [altered(change("nodes"), (one) => ({ ...one, spec: { ...one.spec, unschedulable: true } })), /should have/]],
   "kubelet.healthy-node-ready": [
     [altered(change("nodes"), (one) => ({ ...one, status: { ...one.status, conditions: [] } })), /worker-/]],
   "kubelet.container-statuses-converge": [

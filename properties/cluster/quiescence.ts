@@ -7,6 +7,7 @@
  * but other workloads only if those pods preempt, have claims, or can resize a node group.
  */
 import { controllerOf } from "#model/controller.ts"
+import { evictingKeys, readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
 import { evictionSoft_bytes, pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
@@ -17,7 +18,6 @@ import { memoryPressureKey } from "#model/objects/taints.ts"
 import { kindOf } from "#model/observed.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
-import { evictingKeys, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { objectsAt } from "#properties/event-objects.ts"
 import { workloadStatus } from "#properties/foreign-writes.ts"
 import { committed, type Committed, type History, isChange } from "#properties/history.ts"

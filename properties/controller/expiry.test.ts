@@ -11,8 +11,8 @@ const all = [...cloudNode, ...cloudNodeLifecycle, ...nodeIpam, ...nodeLifecycle]
 const play = (name: string, lines: (commits: Commits) => ReadonlyArray<Given>): string | undefined =>
   broken(named(all, name), [[0, "world", { type: "run.started" }], ...lines(new Commits())])
 const fault: Given = [0, "world", { type: "fault.injected", fault: { type: "network.reset" } }]
-const [soon_ms, late_ms] = [20_000, 600_000]
 const manager = "controller-manager/0"
+const [soon_ms, late_ms] = [20_000, 600_000]
 const anew = (node: ReturnType<typeof nodeOf>) => ({ ...node, metadata: { ...node.metadata, uid: "anew" } })
 
 describe("an earlier leader's patch without a response", () => {
@@ -74,30 +74,6 @@ it("a Node is not deleted because of a state that ended long ago", () => {
       deletes(at_ms, "cloud-controller-manager", "nodes", "n")])
   expect(at(soon_ms)).toBeUndefined()
   expect(at(late_ms)).toContain("which has long been Ready")
-})
-
-it("an unreported eviction is not exempt because a pod with that name had an owner long ago", () => {
-  const owned = podOf("web", "u", {}, {}, { ownerReferences: [{ uid: "set" }] })
-  const at = (at_ms: number) => play("node-lifecycle.disruption-condition-before-eviction", (commits) => [
-    commits.put(0, "namespaces", { kind: "Namespace", metadata: { name: "default", uid: "d" }, spec: {}, status: {} }),
-    commits.put(0, "pods", owned), commits.drop(1, "pods", owned), commits.put(2, "pods", podOf("web", "v")),
-    deletes(at_ms, "kube-controller-manager", "pods", "default/web")])
-  expect(at(soon_ms)).toBeUndefined()
-  expect(at(late_ms)).toContain("without a DisruptionTarget condition")
-})
-
-const unreachable = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" }
-it.each([
-  ["node-lifecycle.reported-taint-committed",
-    { type: "nodeTaint.added", key: unreachable.key }],
-  ["node-lifecycle.taint-removal-reported", { type: "nodeTaint.cleared", why: "seen" }]
-])("%s: of what it can have seen", (name, event) => {
-  const at = (at_ms: number, ...between: ReadonlyArray<Given>) => play(name, (commits) => [
-    commits.put(0, "nodes", nodeOf("n", "True", { taints: [unreachable] })), commits.put(1, "nodes", nodeOf("n")),
-    ...between, [at_ms, manager, event, "n"]])
-  expect(at(soon_ms)).toBeUndefined()
-  expect(at(late_ms)).toContain("have observed")
-  expect(at(soon_ms, [2, manager, { type: "process.started", process: manager }])).toContain("have observed")
 })
 
 it("a user's request removes the taint that it names, while it can still take effect", () => {

@@ -5,13 +5,14 @@
  * responses are at most a few seconds stale, and a deleted machine never returns.
  */
 import { Iterable } from "effect"
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
 import { period_ms, shutdownTaint } from "#model/limits/controllers/cloud-node-lifecycle.ts"
 import type { Node } from "#model/objects/node.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { unexpired } from "#properties/controller/expiry.ts"
-import { inFlight_ms, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { inFlight_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, elected_ms } from "#properties/history/bounds.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"

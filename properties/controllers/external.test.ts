@@ -137,6 +137,9 @@ it("a missing taint is known only if requests may have failed at the Node's last
   const during = (type: string, aim = {}): Outcomes => {
     const fault = { id: 1, type, process: "controller-manager/external", ...aim }
     return external()
+      .event(0, "world", { type: "process.started", process: fault.process })
+      .event(0, fault.process, { type: "elector.acquired" }, "kube-controller-manager")
+      .event(0, "world", { type: "operator.continued", cause: "no open watch" })
       .event(0, "world", { type: "fault.injected", fault })
       .put(0, "nodes", node)
       .event(1_000, "world", { type: "fault.ended", fault })
@@ -176,16 +179,17 @@ it("a budget's old size is known only if no pod has changed since the scaling", 
 })
 
 it("a new Node that is marked Unknown early is known only if it has replaced a namesake", () => {
-  const node = (conditions: Array<object>) => objectOf("Node", "one", { status: { conditions } }, { uid: "new" })
+  const node = (conditions: Array<object>) =>
+    objectOf("Node", "one", { status: { conditions } }, { uid: "new", creationTimestamp: timeOf(epoch_ms + 60_000) })
   const after = (name: string): string =>
     external()
       .put(0, "nodes", objectOf("Node", name))
       .drop(50_000, "nodes", objectOf("Node", name))
       .put(60_000, "nodes", node([]))
-      .put(65_000, "nodes", node([{ type: "Ready", status: "Unknown" }]))
-      .check("node-lifecycle.grace-period-respected")
+      .write(65_000, "update", "nodes", node([{ type: "Ready", status: "Unknown" }]), externalActor)
+      .check("node-lifecycle.writes-justified")
   expect(after("one")).toBe("node-health-inherited")
-  expect(after("other")).toContain("after at most 5000 ms")
+  expect(after("other")).toContain("at least the grace period later")
 })
 
 it("a second attachment is known only if the outcome of the first was uncertain", () => {

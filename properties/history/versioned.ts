@@ -49,6 +49,12 @@ export function* backTo<T>(
   }
 }
 
+/** The last state among versions that are given newest first, even if a deletion followed it. */
+export const latestOf = <T>(versions: Iterable<Version<T>>): T | undefined => {
+  for (const { object } of versions) if (object !== undefined) return object
+  return undefined
+}
+
 /** All versions of one item, oldest first. */
 class Life<T> {
   readonly uid: string

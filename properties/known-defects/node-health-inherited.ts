@@ -1,8 +1,8 @@
 /** Kubernetes keeps the time of the last heartbeat by name, and restarts it only for a Node that has a status. */
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import { nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"
-import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
-import { latency_ms } from "#properties/controllers/node-lifecycle/grace-period.ts"
 import { committed, type History } from "#properties/history.ts"
+import { viewLag_ms } from "#properties/history/bounds.ts"
 import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 
 const cause = ({ line }: Finding, { at_ms, holders, now }: History): boolean => {
@@ -10,11 +10,11 @@ const cause = ({ line }: Finding, { at_ms, holders, now }: History): boolean => 
   if (write?.type !== "object.updated" || readyOf(write.previous) !== "none") return false
   const { name, uid } = write.object.metadata
   // The defect makes the controller early, and never late.
-  if (at_ms - now.nodes.first(uid)!.at_ms > nodeStartupGracePeriod_ms + latency_ms) return false
+  if (at_ms - now.nodes.first(uid)!.at_ms > nodeStartupGracePeriod_ms + viewLag_ms) return false
   const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? Infinity
   const versions = [...now.nodes.history(name)]
   const wasReplaced = versions.some((version) => version.object === undefined && version.at_ms > leads_ms)
-  return wasReplaced && at_ms - versions.at(-1)!.at_ms >= nodeStartupGracePeriod_ms - latency_ms
+  return wasReplaced && at_ms - versions.at(-1)!.at_ms >= nodeStartupGracePeriod_ms - viewLag_ms
 }
 
 export const nodeHealthInherited: KnownDefect = {
@@ -25,6 +25,6 @@ export const nodeHealthInherited: KnownDefect = {
   scenario: "examples/known-defects/node-health-inherited.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
-  breaks: ["node-lifecycle.grace-period-respected"],
+  breaks: ["node-lifecycle.writes-justified"],
   cause
 }

@@ -1,4 +1,5 @@
 /** Queries on the history that several kubelet properties share. */
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import {
   runtimeRequestTimeout_ms, statusFullSync_ms, syncErrorBackOff_ms, syncErrorJitter
@@ -7,7 +8,6 @@ import type { Container, ContainerStatus, Pod, PodSpec } from "#model/objects/po
 import { referencesOf } from "#model/objects/pod/references.ts"
 import { containersOf, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { quantity } from "#model/objects/quantity.ts"
-import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
 import type { History } from "#properties/history.ts"
 import { retried_ms, sync_ms } from "#properties/history/bounds.ts"

@@ -3,6 +3,7 @@
  * that serves as its heartbeat.
  * Source: pkg/kubelet/nodestatus/setters.go, kubelet_node_status.go, component-helpers/apimachinery/lease, v1.36.
  */
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import {
   daemonEndpoints, nodeInfo, nodeLeaseJitter, nodeStatusReportFrequency_ms, nodeStatusReportJitter,
   nodeStatusUpdateFrequency_ms
@@ -10,7 +11,6 @@ import {
 import { equal } from "#model/objects/equality.ts"
 import type { Node, NodeCondition } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
 import { always, eventually, type Property } from "#properties/property.ts"
 

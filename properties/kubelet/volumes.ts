@@ -3,6 +3,7 @@
  * Source: pkg/volume/{configmap,secret,downwardapi,projected}, pkg/fieldpath, v1.36; volumesInUse in
  * pkg/kubelet/volumemanager; pkg/volume/csi/nodeinfomanager.
  */
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import { attachWait_ms } from "#model/limits/storage.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -11,7 +12,6 @@ import type { Pod } from "#model/objects/pod.ts"
 import { volumeReferences } from "#model/objects/pod/references.ts"
 import { claimsOf, contentOf, driver, uniqueNameOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed, type History } from "#properties/history.ts"
 import { beforeAnyFault, type Deadlines } from "#properties/kubelet/deadlines.ts"
 import { isNodeReady, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"

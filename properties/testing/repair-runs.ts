@@ -52,8 +52,8 @@ const plans = {
     operations: [
       pod("stays", {}),
       pod("leaves", { nodeName: "worker-2" }),
-      pod("scheduled", { nodeName: "" }),
-      { type: "node.taint", node: "worker-2", key: "maintenance", present: true }
+      { type: "node.taint", node: "worker-2", key: "maintenance", present: true },
+      pod("scheduled", { nodeName: "" })
     ],
     faults: [
       {

@@ -11,6 +11,7 @@
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"
+import type { Host } from "#impl/controllers/node-lifecycle/zone-evictor.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
 import type { Mailbox, Process, Timer } from "#impl/ports.ts"
 import type { EventOf } from "#model/events.ts"
@@ -57,6 +58,7 @@ export class TaintEviction {
   readonly #journal: Journal["Service"]
   readonly #podsOn: (node: string) => ReadonlyArray<Pod>
   readonly #parts: EvictionParts
+  readonly #inSync: Host["inSync"]
   readonly #due: Mailbox<Eviction>
   /** The NoExecute taints, by node name. */
   readonly #taints = new Map<string, ReadonlyArray<Taint>>()
@@ -64,8 +66,9 @@ export class TaintEviction {
 
   constructor(
     client: Client["Service"], process: Process["Service"], journal: Journal["Service"],
-    podsOn: (node: string) => ReadonlyArray<Pod>, parts: EvictionParts
+    podsOn: (node: string) => ReadonlyArray<Pod>, parts: EvictionParts, inSync: Host["inSync"]
   ) {
+    this.#inSync = inSync
     this.#client = client
     this.#process = process
     this.#journal = journal
@@ -148,7 +151,8 @@ export class TaintEviction {
     const isCancelled = (): boolean => this.#evictions.get(key) !== eviction
     return Effect.gen({ self: this }, function*() {
       for (let tries = 1; !isCancelled(); tries++) {
-        const outcome = yield* Effect.match(this.#markAndDelete(eviction), {
+        const attempt = this.#inSync(`taint-eviction:${keyOf({ metadata: eviction })}`, this.#markAndDelete(eviction))
+        const outcome = yield* Effect.match(attempt, {
           onFailure: (error) => error, onSuccess: () => "deleted" as const
         })
         if (isCancelled()) return

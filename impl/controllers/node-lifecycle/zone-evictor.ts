@@ -19,6 +19,8 @@ const longestWait_ms = 1000 / nodeEvictionRate_per_s
 
 /** The evictor's callbacks into the controller. */
 export interface Host {
+  /** Runs the effect as a sync with this key, on the informer caches of that moment. */
+  readonly inSync: <A, E>(key: string, effect: Effect.Effect<A, E>) => Effect.Effect<A, E>
   readonly adopt: (health: Health, node: Node) => void
   readonly reconsider: (health: Health) => void
   /** Removes the NoExecute taints of all nodes, and empties the zones' queues. */
@@ -152,7 +154,7 @@ export class ZoneEvictor {
       const health = zone.head
       if (health !== undefined && zone.bucket.tryTake(this.#process.monotonic_ms())) {
         this.#events.zone(zone, { type: "zone.tokenTaken", node: health.name }, zone.state)
-        yield* this.#addTaint(zone, health)
+        yield* this.#host.inSync(`zone-tainter:${health.name}`, this.#addTaint(zone, health))
       }
       zone.isArmed = false
       this.#arm(zone)

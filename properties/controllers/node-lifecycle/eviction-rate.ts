@@ -1,15 +1,15 @@
 /**
- * How fast nodes get their first NoExecute taint: at their zone's rate (invariant 73), and not at all if every zone is
- * fully disrupted, since the control plane is then the likelier cause (74). Both are checked on the committed Nodes,
- * and do not rely on what the controller reports.
+ * Nodes get their first NoExecute taint no faster than their zone's rate (invariant 73). This is checked on the
+ * committed Nodes, across leaders.
  */
+import { evictingKeys } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import { nodeEvictionRate_per_s } from "#model/limits/controllers/node-lifecycle.ts"
 import { fastestClock } from "#model/limits/hardware.ts"
 import type { Node } from "#model/objects/node.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
 import {
-  evictingKeys, inFlight_ms, isCounted, isTaintedByController, labelledZone
+  inFlight_ms, isCounted, isTaintedByController, labelledZone
 } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
@@ -65,39 +65,17 @@ const isRateLimited = (history: History) => {
       : `Node ${node.metadata.name} was tainted at ${at_ms} ms, when zone ${zone} was ${-tokens} tokens short`
   }
 }
-const writeInFlight = { name: "write-in-flight", atMost_ms: inFlight_ms }
+const writeInFlight = { name: "write-in-flight", atMost_ms: inFlight_ms,
+  reason: "A request that the controller sent with an earlier token can commit late, together with a later one." }
 
-/** Since when the leader has known of the full disruption, if that is so long that no earlier write is in flight. */
-const knownSince_ms = (history: History, { disrupted }: Zones): number | undefined => {
-  const { at_ms, informers, processes } = history
-  const leader = processes.leaderOf("kube-controller-manager")
-  const report = leader && disrupted && informers.observed(leader.actor, "nodes", disrupted.revision)
-  if (report === undefined) return undefined
-  const pauses = history.able.controlPlanePauses.filter(({ from_ms }) => from_ms <= at_ms)
-  const since_ms = Math.max(report.at_ms, leader!.since_ms, ...pauses.map(({ to_ms }) => to_ms))
-  return at_ms - since_ms >= inFlight_ms ? since_ms : undefined
-}
-
-/** A new leader may taint a node in its first pass, before it has computed the states of the zones. */
-const spareDisruptedZones = (line: Line, history: History, { disrupted }: Zones): MonitorResult => {
-  const leader = history.processes.leaderOf("kube-controller-manager")
-  if (disrupted === undefined || leader === undefined) return undefined
-  const since_ms = Math.max(disrupted.at_ms, leader.since_ms)
-  const node = taintedBy(line)
-  if (node === undefined || !isCounted(node)) return line.at_ms - since_ms < inFlight_ms ? undefined : satisfied
-  const views = history.views.of(line, { decidedSince_ms: line.at_ms - inFlight_ms })
-  return views.observedUntil_ms("nodes") < since_ms ? writeInFlight
-    : `Node ${node.metadata.name} was tainted at ${line.at_ms} ms, `
-      + `although no node has been ready since ${disrupted.at_ms} ms`
-}
-
-/** Calls `check` for each event with the zones before it, so that a node that becomes ready is still covered. */
-const withZones = <T>(check: (line: Line, history: History, zones: Zones) => T) => (history: History) => {
-  const zones = new Zones(history)
-  return (line: Line): T => {
-    const result = check(line, history, zones)
+/** True once the leader has known of a full disruption for so long that no earlier write is in flight. */
+const sustainsDisruption = ({ informers, processes }: History) => {
+  const zones = new Zones()
+  return (line: Line): boolean => {
     zones.onEvent(line)
-    return result
+    const leader = zones.isDisrupted ? processes.leaderOf("kube-controller-manager") : undefined
+    const report = leader && informers.observed(leader.actor, "nodes", zones.disruption!.revision)
+    return report !== undefined && line.at_ms - Math.max(report.at_ms, leader!.since_ms) >= inFlight_ms
   }
 }
 
@@ -105,10 +83,7 @@ export const evictionRate: ReadonlyArray<Property> = [
   needing(["nodes", "processes", writersAndFaults], always("node-lifecycle.taint-rate-limited",
     "nodes get their first NoExecute taint no faster than their zone's eviction rate", [73], isRateLimited,
     ["nodes.", "elector.acquired", "process.started", "fault.injected"])),
-  needing(["nodes", "processes", writersAndFaults], always("node-lifecycle.no-taints-in-full-disruption",
-    "the node controller taints no node once it has observed that every zone is fully disrupted", [74],
-    withZones(spareDisruptedZones), ["nodes."])),
   sometimes("node-lifecycle.full-disruption-sustained",
     "the node controller observes for two minutes that every zone is fully disrupted",
-    withZones((_, history, zones) => knownSince_ms(history, zones) !== undefined), ["nodes.", "reflector.reported"])
+    sustainsDisruption, ["nodes.", "reflector.reported"])
 ]

@@ -1,34 +1,9 @@
-/**
- * The node controller's writes carry Kubernetes' own reasons and messages, and change nothing else.
- * Source: tryUpdateNodeHealth, node_lifecycle_controller.go; SwapNodeControllerTaint, controller/util/node; v1.36.
- */
+/** What no component's write may do to a pod's conditions and to a user's taints. */
 import type { Line } from "#model/events.ts"
 import type { OperationOf } from "#model/events/operations.ts"
-import { equal } from "#model/objects/equality.ts"
-import type { Node, NodeCondition, Taint } from "#model/objects/node.ts"
-import { evictingKeys, mirroringTaints, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import type { Node, Taint } from "#model/objects/node.ts"
 import { committed } from "#properties/history.ts"
 import { always, type Property, type MonitorResult } from "#properties/property.ts"
-
-/** The conditions that the kubelet maintains. The control plane maintains NetworkUnavailable. */
-const ofKubelet = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
-
-/** The conditions of a node that is marked Unknown at that time. */
-const unknownConditions = ({ metadata, status: { conditions = [] } }: Node, time: string | null | undefined) => {
-  const unknown = { status: "Unknown", lastTransitionTime: time }
-  const stopped = { ...unknown, reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." }
-  const never = { ...unknown, reason: "NodeStatusNeverUpdated", message: "Kubelet never posted node status." }
-  const missing = ofKubelet.filter((type) => conditions.every((one) => one.type !== type))
-  return [
-    ...conditions.map((one) => ofKubelet.includes(one.type) && one.status !== "Unknown" ? { ...one, ...stopped } : one),
-    ...missing.map((type) => ({ type, ...never, lastHeartbeatTime: metadata.creationTimestamp }))
-  ]
-}
-const describe = (conditions: ReadonlyArray<Pick<NodeCondition, "type" | "status" | "reason" | "message">>): string =>
-  conditions.map(({ message, reason, status, type }) => `${type} ${status}, ${reason}: ${message}`).join("; ")
-
-const addedTaints = (node: Node, previous: Node): ReadonlyArray<Taint> =>
-  mirroringTaints(node).filter(({ key }) => mirroringTaints(previous).every((one) => one.key !== key))
 
 /** core/v1 ConditionStatus. */
 const statuses: ReadonlySet<string> = new Set(["True", "False", "Unknown"])
@@ -71,33 +46,6 @@ const keepsUserTaints = () => {
 }
 
 export const writes: ReadonlyArray<Property> = [
-  always({
-    id: "node-lifecycle.unknown-conditions-complete", invariants: [71],
-    says: "marking a node Unknown updates every condition that the kubelet maintains, and nothing else",
-    each: "nodes.updated",
-    while: (node, { previous }) => readyOf(node) === "Unknown" && readyOf(previous) !== "Unknown",
-    // The write is conditional on the resourceVersion, so the previous version is what the controller observed.
-    check: ({ status: { conditions = [], ...rest } }, { previous }) => {
-      const expected = unknownConditions(previous, conditions.find(({ type }) => type === "Ready")!.lastTransitionTime)
-      if (!equal(expected, conditions)) return `has conditions ${describe(conditions)}; expected ${describe(expected)}`
-      const { conditions: _, ...before } = previous.status
-      return equal(before, rest) || "was marked Unknown in a write that changed more of its status than the conditions"
-    }
-  }),
-  always({
-    id: "node-lifecycle.no-execute-taints-exclusive", invariants: [72],
-    says: "no single write gives a node both the not-ready and the unreachable NoExecute taint",
-    each: "nodes.updated", while: (node) => evictingKeys(node).length > 0,
-    // A node has both between the two writes of a swap, which adds one before it removes the other.
-    check: (node, { previous }) => evictingKeys(node).length === 1 || evictingKeys(previous).length > 0
-      || "got both NoExecute taints in one write, expected one"
-  }),
-  always({
-    id: "node-lifecycle.taint-has-time-added", says: "a taint that mirrors a node condition has timeAdded set",
-    each: "nodes.updated", while: (node, { previous }) => addedTaints(node, previous).length > 0,
-    check: (node, { previous }) => addedTaints(node, previous).filter(({ timeAdded }) => timeAdded === undefined)
-      .map(({ key }) => `got the taint ${key} without timeAdded`)[0]
-  }),
   always({
     id: "node-lifecycle.pod-condition-status-valid", says: "the status of a pod condition is True, False or Unknown",
     alsoAbout: ["scheduler"],

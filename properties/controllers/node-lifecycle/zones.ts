@@ -1,37 +1,35 @@
-/** Each zone's disruption and eviction rate, computed from the committed Nodes (ComputeZoneState, handleDisruption). */
+/** The counts of each zone and the full disruptions, from the committed Nodes (ComputeZoneState, handleDisruption). */
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
-import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
-import { isCounted, labelledZone, readyOf } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
-import { committed, type History } from "#properties/history.ts"
+import { isCounted, labelledZone } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { committed } from "#properties/history.ts"
+import type { Period } from "#properties/history/periods.ts"
 
-export interface Zone {
+export interface Counts {
   ready: number
   notReady: number
-  state: "normal" | "partial" | "full" | "stopped"
-  /** Since when the zone has been tainting its nodes; undefined while its rate is 0. */
-  evictingSince_ms: number | undefined
-  /** When the counts last changed. */
-  countedAt_ms: number
-  /** The longest that a node waits for its token if the counts do not change. */
-  wait_ms: number
+  changed_ms: number
+  /** The most Nodes that the zone has had. */
+  size_max: number
 }
 
 export class Zones {
-  readonly #history: History
-  readonly #zones = new Map<string, Zone>()
+  readonly #zones = new Map<string, Counts>()
   /** By uid: how each Node is counted. */
   readonly #nodes = new Map<string, { readonly zone: string; readonly count: "ready" | "notReady" }>()
-  /** The change after which no counted Node was ready, while that lasts. */
-  disrupted: { readonly at_ms: number; readonly revision: number } | undefined
+  /** The last period in which no counted Node was ready, with the revision that began it. */
+  disruption: (Period & { readonly revision: number }) | undefined
   /** When the last full disruption ended. Every node's grace period restarts then. */
   recovered_ms = -Infinity
+  /** When a Node last joined a zone. */
+  joined_ms = -Infinity
 
-  constructor(history: History) {
-    this.#history = history
+  get isDisrupted(): boolean {
+    return this.disruption?.to_ms === Infinity
   }
 
   /** Undefined if the zone has no counted Node. */
-  get(name: string): Readonly<Zone> | undefined {
+  get(name: string): Readonly<Counts> | undefined {
     return this.#zones.get(name)
   }
 
@@ -41,44 +39,29 @@ export class Zones {
     if (change === undefined) return false
     const { object: node, revision, type } = change
     const before = this.#nodes.get(node.metadata.uid)
-    const count = type === "object.deleted" || !isCounted(node) ? undefined
-      : readyOf(node) === "True" ? "ready" : "notReady"
+    const readiness = readyOf(node) === "True" ? "ready" : "notReady"
+    const count = type === "object.deleted" || !isCounted(node) ? undefined : readiness
     const zone = labelledZone(node)
     if (count === before?.count && (before === undefined || zone === before.zone)) return false
     if (count === undefined) this.#nodes.delete(node.metadata.uid)
     else {
       this.#nodes.set(node.metadata.uid, { zone, count })
-      this.#add(zone, count, 1)
+      this.#add(zone, count, 1, line.at_ms)
+      if (zone !== before?.zone) this.joined_ms = line.at_ms
     }
-    if (before !== undefined) this.#add(before.zone, before.count, -1)
-    this.#update(line.at_ms, revision)
+    if (before !== undefined) this.#add(before.zone, before.count, -1, line.at_ms)
+    const isDisrupted = this.#zones.size > 0 && [...this.#zones.values()].every(({ ready }) => ready === 0)
+    if (isDisrupted && !this.isDisrupted) this.disruption = { from_ms: line.at_ms, to_ms: Infinity, revision }
+    if (!isDisrupted && this.isDisrupted) this.disruption!.to_ms = this.recovered_ms = line.at_ms
     return true
   }
 
-  #add(name: string, count: "ready" | "notReady", nodes: number): void {
-    const zone = this.#zones.get(name)
-      ?? { ready: 0, notReady: 0, state: "normal", evictingSince_ms: undefined, countedAt_ms: 0, wait_ms: 0 }
-    zone.countedAt_ms = this.#history.at_ms
+  #add(name: string, count: "ready" | "notReady", nodes: number, at_ms: number): void {
+    const zone = this.#zones.get(name) ?? { ready: 0, notReady: 0, changed_ms: at_ms, size_max: 0 }
     zone[count] += nodes
+    zone.changed_ms = at_ms
+    zone.size_max = Math.max(zone.size_max, zone.ready + zone.notReady)
     if (zone.ready + zone.notReady === 0) this.#zones.delete(name)
     else this.#zones.set(name, zone)
-  }
-
-  #update(at_ms: number, revision: number): void {
-    const { limits } = this.#history
-    const zones = [...this.#zones.values()]
-    const areAllFull = zones.length > 0 && zones.every(({ ready }) => ready === 0)
-    if (this.disrupted !== undefined && !areAllFull) this.recovered_ms = at_ms
-    this.disrupted = areAllFull ? this.disrupted ?? { at_ms, revision } : undefined
-    for (const zone of zones) {
-      const { notReady, ready } = zone
-      const nodes = ready + notReady
-      const isPartial = notReady >= unhealthyZoneNodes_min && notReady / nodes >= limits.unhealthyZoneThreshold
-      zone.state = areAllFull ? "stopped" : ready === 0 ? "full" : isPartial ? "partial" : "normal"
-      const rate_per_s = areAllFull ? 0 : zone.state !== "partial" ? limits.nodeEvictionRate_per_s
-        : nodes > limits.largeClusterThreshold ? limits.secondaryNodeEvictionRate_per_s : 0
-      zone.evictingSince_ms = rate_per_s === 0 ? undefined : zone.evictingSince_ms ?? at_ms
-      zone.wait_ms = (notReady + 1) * 1000 / rate_per_s
-    }
   }
 }

@@ -17,7 +17,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "the controller crashes between marking a node Unknown and marking its pods not ready; its successor "
     + "skips the second step",
   violates: ["L-EVICT", "L-EP"],
-  names: ["node-lifecycle.unknown-node-pods-not-ready", "node-lifecycle.pods-marked-not-ready-promptly"],
+  names: ["node-lifecycle.silent-node-marked-unknown"],
   charts: ["node-lifecycle."],
   parts: {
     nodeLifecycle: {
