@@ -29,6 +29,8 @@ export interface Work<Write extends AnyWrite = AnyWrite> {
    * leader. The timer ends at `from_ms`. Without `from_ms`, it starts with the first view that has this work.
    */
   readonly timer_ms?: number
+  /** True if it returns for ever, so that a run does not wait for its time. */
+  readonly isPeriodic?: boolean
   /** The field of the subject that is wrong, if the work is only to correct that. */
   readonly field?: string
   /** What is found, and what is expected. */

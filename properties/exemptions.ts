@@ -1,6 +1,7 @@
 /** The exemptions that the properties of several components share. */
 import { caughtUp_ms } from "#properties/history/bounds.ts"
 import type { Unless } from "#properties/property.ts"
+import type { Exemption } from "#properties/property/kinds.ts"
 
 /** One component writes a timestamp and another counts from it, so their clocks must agree. */
 export const clockSkew: Unless<unknown> =
@@ -26,4 +27,9 @@ export const recentServerFault: Unless<unknown> = {
 /** For claims that hold while only worker nodes have faults. */
 export const controlPlaneFault: Unless<unknown> = {
   name: "control-plane-fault", when: (_, { history }) => !history.able.hasRecovered("controller-manager")
+}
+
+export const nameTaken: Exemption = {
+  name: "name-taken",
+  reason: "The object that the controller has to create has a fixed name, and another owner's object has that name."
 }

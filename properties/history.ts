@@ -10,6 +10,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
+import { endpoints_max } from "#model/limits/controllers/endpoint-slice.ts"
 import { type Heartbeats, heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { AnyObjects, AnyResource, KeptResource } from "#model/observed.ts"
 import { Able } from "#properties/history/able.ts"
@@ -97,6 +98,8 @@ export class History {
 
   /** The timer settings of the cluster being checked. A run's first event may change them, and `heartbeats`. */
   limits: Readonly<Limits>
+  /** --max-endpoints-per-slice of the simulated controller. */
+  endpointsPerSlice_max: number = endpoints_max
   heartbeats: Heartbeats = heartbeatsEvery()
   /** The Unix time at which `at_ms` is 0. */
   epoch_ms = epoch_ms
@@ -169,6 +172,7 @@ export class History {
   onEvent(line: Line): void {
     if (this.#heard++ === 0 && line.event.type === "run.started") {
       const { nodeHeartbeat_s, terminatedPods_max } = line.event
+      this.endpointsPerSlice_max = line.event.endpointsPerSlice_max ?? endpoints_max
       this.epoch_ms = line.event.epoch_ms ?? epoch_ms
       this.nodeLimits = line.event.nodeLimits ?? lowNodeLimits
       if (terminatedPods_max !== undefined) this.limits = { ...this.limits, terminatedPods_max }

@@ -6,7 +6,7 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
-import { type ApiObject, keyOf, kinds, type Objects, type Resource } from "#model/kinds.ts"
+import { type ApiObject, apiVersionOf, keyOf, kinds, type Objects, type Resource } from "#model/kinds.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
@@ -105,6 +105,30 @@ export const deletionBy = <R extends Resource>(
   if (states.some((state) => controllerOf(state)?.uid !== named.metadata.uid)) return undefined
   if (event.resource === "pods" && states.some((pod) => mayBeCollected(history, views, pod as Pod))) return undefined
   return { owner, views }
+}
+
+/** The key of the owner whose controller has made this creation or deletion. A recording shows only creations. */
+export const keyOfOwner = (of: Resource, history: History, line: Line): string | undefined => {
+  const { object, type } = line.event as { readonly object: ApiObject; readonly type: string }
+  const owner = controllerOf(object)
+  if (owner?.kind !== kinds[of].kind || owner.apiVersion !== apiVersionOf(kinds[of])) return undefined
+  const isOwn = type === "object.created" || deletionBy(of, history, line) !== undefined
+  return isOwn ? `${object.metadata.namespace}/${owner.name}` : undefined
+}
+
+/** The pods that the owner has before it adopts the orphans in the view, and after that if there are any. */
+export const podSetsOf = (
+  owner: ApiObject,
+  selector: LabelSelector | undefined,
+  pods: Stored["pods"]
+): ReadonlyArray<ReadonlyArray<Pod>> => {
+  // A recording of another implementation may omit the selector.
+  if (selector === undefined) return [pods.by("owner", owner.metadata.uid)]
+  const owned = pods.by("owner", owner.metadata.uid).filter((pod) => isSelected(selector, pod))
+  const orphans = pods
+    .by("orphan", owner.metadata.namespace ?? "")
+    .filter((pod) => !hasDeletionTimestamp(pod) && isSelected(selector, pod))
+  return orphans.length === 0 ? [owned] : [owned, [...owned, ...orphans]]
 }
 
 /** For the `only` of a read: the pods that the owner controls or may adopt. */

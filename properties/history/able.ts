@@ -343,12 +343,15 @@ export class Able {
       .some(({ from_ms }) => this.observedUntil_ms(client, resource, from_ms) <= committed_ms)
   }
 
-  /** The time by which the client has acted on a response that it was sent at `at_ms`. Infinity during a delay. */
-  actedBy_ms(client: ClientKind, at_ms: number): number {
+  /**
+   * The time by which the client has acted on a response, or on an event of the `watched` resource, that it was sent at
+   * `at_ms`. Infinity during a delay.
+   */
+  actedBy_ms(client: ClientKind, at_ms: number, watched?: string): number {
     let by_ms = at_ms + viewLag_ms
     for (const delay of this.#delays(client)) {
       if (delay.from_ms > by_ms) break
-      if (delay.resource === undefined) by_ms = Math.max(by_ms, delay.to_ms + viewLag_ms)
+      if ((delay.resource ?? watched) === watched) by_ms = Math.max(by_ms, delay.to_ms + viewLag_ms)
     }
     return by_ms
   }

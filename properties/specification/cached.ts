@@ -7,6 +7,7 @@ import { externalWriter } from "#model/events/api-server.ts"
 import { type ApiObject, keyOf, type Objects, type Resource } from "#model/kinds.ts"
 import type { AnyWrite } from "#model/specification.ts"
 import { backoff_ms } from "#model/work-queue.ts"
+import { delayedWrite, recentOutage } from "#properties/controller/staleness.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { viewLag_ms } from "#properties/history/bounds.ts"
 import { writerOf } from "#properties/history/clients.ts"
@@ -24,6 +25,8 @@ export interface Origin<Write> {
   readonly history: History
   /** The Unix time on the controller's clock. */
   readonly now_ms: number
+  /** The Unix times between which it can have read its clock. */
+  readonly clock: Period
   /** The commit that is checked, and its write. Absent in the view of the committed state. */
   readonly line?: Line
   readonly write?: Write
@@ -47,6 +50,10 @@ type Described<View, Write extends AnyWrite> = Omit<Component<View, Write>, "bac
 
 export interface CachedController<View, Write extends AnyWrite> extends Described<View, Write> {
   readonly viewOf: (caches: Stored, subject: never, origin: Origin<Write>) => View
+  /** For a write: the views that the same caches can give, if the facts leave something open. */
+  readonly viewsOf?: (caches: Stored, subject: never, origin: Origin<Write>) => ReadonlyArray<View>
+  /** False for an object of its resource that never has work. It saves computing its view. */
+  readonly isSubject?: (object: never) => boolean
   /** For each other resource of `reads`: the keys of the subjects whose work this version of an object may change. */
   readonly subjectsOf?: { readonly [R in Resource]?: (object: Objects[R], now: Stored) => ReadonlyArray<string> }
   /** The same for any resource that `reads` lacks. Without it, the controller neither reads nor writes those. */
@@ -59,6 +66,8 @@ export interface CachedController<View, Write extends AnyWrite> extends Describe
   readonly writeOf: (commit: Commit, history: History) => Write | undefined
   /** For a commit that names no sync: the key of its subject. Undefined if another controller may have made it. */
   readonly madeFor: (write: Write, commit: Commit, history: History) => string | undefined
+  /** True if the write follows from changes within a recording, so that its caches hold nothing from before that. */
+  readonly followsRecorded?: (subject: never, write: Write, history: History) => boolean
   /** Narrows the possible views of a write. By default every object in the subject's namespace matters. */
   readonly readsFor?: (
     subject: never,
@@ -111,13 +120,17 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
     return this.#controller.subjectsOfOthers !== undefined || this.#controller.reads.includes(resource as Resource)
   }
 
-  #allows(subject: ApiObject, caches: Stored, clock: Period, origin: Omit<Origin<Write>, "now_ms">) {
-    const { instantsOf, variantsOf, viewOf } = this.#controller
-    const viewAt = (now_ms: number): View => viewOf(caches, subject as never, { ...origin, now_ms })
-    const inSomeVariant = (view: View, allows: (variant: View) => boolean): boolean =>
-      allows(view) || [...(variantsOf?.(view, caches, { ...origin, now_ms: clock.to_ms }) ?? none)].some(allows)
+  #allows(subject: ApiObject, caches: Stored, clock: Period, facts: Omit<Origin<Write>, "clock" | "now_ms">) {
+    const { instantsOf, variantsOf, viewOf, viewsOf } = this.#controller
+    const viewsAt = (now_ms: number): ReadonlyArray<View> => {
+      const origin = { ...facts, clock, now_ms }
+      if (viewsOf !== undefined) return viewsOf(caches, subject as never, origin)
+      const view = viewOf(caches, subject as never, origin)
+      return [view, ...(variantsOf?.(view, caches, origin) ?? none)]
+    }
+    const instants = (views: ReadonlyArray<View>): ReadonlyArray<number> => views.flatMap(instantsOf ?? (() => none))
     return (allows: (view: View) => boolean): boolean =>
-      atSomeTime(clock, viewAt, instantsOf, (view) => inSomeVariant(view, allows))
+      atSomeTime(clock, viewsAt, instants, (views) => views.some(allows))
   }
 
   #exactDecision({ line, object }: Commit, write: Write, sync: Sync<Request>): Decision<View, Write> {
@@ -137,7 +150,7 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
 
   #possibleDecision({ line, object }: Commit, write: Write, key: string): Decision<View, Write> {
     const history = this.#history
-    const { of, reads, readsFor } = this.#controller
+    const { followsRecorded, of, reads, readsFor } = this.#controller
     const [subject] = [...history.now[of].history(key)].flatMap((version) => version.object ?? [])
     if (subject === undefined) return { write, subject: object, isExact: false, someView: () => false }
     const { namespace = of === "namespaces" ? key : undefined } = subject.metadata as { readonly namespace?: string }
@@ -156,13 +169,18 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
         from_ms: history.epoch_ms + views.observedUntil_ms(of) - behind_ms,
         to_ms: history.epoch_ms + line.at_ms + viewLag_ms + ahead_ms
       }
-      return views.allow(concerned as never, (some) => {
+      const result = views.allow(concerned as never, (some) => {
         const caches = some as unknown as Stored
         const cached = caches[of].named(key)
         return (
           cached !== undefined && this.#allows(cached, caches, clock, { history, line, write, earlier: none })(allows)
         )
       })
+      if (result !== false || writerOf(line) !== undefined) return result
+      // A recording does not show what came before it, nor which leader wrote.
+      const unknown_ms = followsRecorded?.(subject as never, write, history) === true ? 0 : undefined
+      const delayed = delayedWrite(history, line, subject.metadata.uid, unknown_ms)
+      return delayed ?? recentOutage(history, line.at_ms, reads) ?? false
     }
     return { write, subject, isExact: false, someView }
   }
@@ -174,7 +192,7 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
   }
 
   readonly subjectsAt = (line: Line): ReadonlyArray<string> => {
-    const { matters, of } = this.#controller
+    const { isSubject, matters, of } = this.#controller
     const { entity, event } = line
     if (!isChange(event) || !this.#reads(event.resource)) return none
     const resource = event.resource as Resource
@@ -185,12 +203,13 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
       ...(previous ? this.#keysOf(resource, previous) : [])
     ]
     const uids = [...new Set(keys)].flatMap((key) => this.#history.now[of].named(key)?.metadata.uid ?? [])
-    return resource === of ? [...new Set([entity, ...uids])] : uids
+    return resource === of && isSubject?.(event.object as never) !== false ? [...new Set([entity, ...uids])] : uids
   }
 
   readonly viewOf = (store: Stored, subject: ApiObject): View => {
     const history = this.#history
-    const origin = { history, now_ms: history.epoch_ms + history.at_ms, earlier: none }
+    const now_ms = history.epoch_ms + history.at_ms
+    const origin = { history, now_ms, clock: { from_ms: now_ms, to_ms: now_ms }, earlier: none }
     return this.#controller.viewOf(store, subject as never, origin)
   }
 

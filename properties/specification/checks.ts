@@ -72,7 +72,7 @@ const describe = ({ isExact, subject, unmet, write }: Verdict, name: string, lin
   const object = writtenAt(line, subject)
   const target = object.metadata.uid === subject.metadata.uid ? "" : ` (${nameOf(object)})`
   const view = isExact ? "In its view" : "No view that it could have had allows that. In the closest one"
-  const requirements = unmet.map(({ requires }) => requires).join("; nor this: ")
+  const requirements = unmet.map(({ requires }) => requires.replaceAll(/\s+/g, " ")).join("; nor this: ")
   const made = `${nameOf(subject)}: ${name} made the write ${write.type}${target}`
   return `${made}. ${view}, the write does not meet this: ${requirements}`
 }

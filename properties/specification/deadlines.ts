@@ -267,7 +267,9 @@ export class Deadlines {
       const { items, object } = this.#current(uid, subject)
       for (const stored of items) {
         const item = { ...stored }
-        yield { subject: object!, item, obligation: this.#obligationOf(subject, object!, item, now_ms) }
+        const obligation = this.#obligationOf(subject, object!, item, now_ms)
+        if (item.work.isPeriodic !== true || startOf_ms(obligation) <= now_ms)
+          yield { subject: object!, item, obligation }
       }
     }
   }

@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
-import { type AnyWrite, type Unmet, unmetBy, type Work } from "#model/specification.ts"
+import { type AnyWrite, stateCondition, type Unmet, unmetBy, type Work } from "#model/specification.ts"
 import { type History, isChange, type Part } from "#properties/history.ts"
 import { caughtUp_ms, slow, viewLag_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
@@ -28,6 +28,9 @@ export const retryBackoff: Exemption = { name: "retry-backoff" }
 const noView: ReadonlyArray<Unmet> = [
   { condition: "hasSubject", requires: "the object for which it writes is in its informer cache" }
 ]
+/** A view in which no rule applies to the write is the furthest from allowing it. */
+const distanceOf = (unmet: ReadonlyArray<Unmet>): number =>
+  unmet[0]?.condition === stateCondition ? Infinity : unmet.length
 /** For the watch event, the request, and the time that a sample may lag. */
 const margin_ms = viewLag_ms + 2_000
 const shareSample_ms = 5_000
@@ -168,7 +171,7 @@ export class Watch implements Part {
     let closest: ReadonlyArray<Unmet> | undefined
     const isAllowed = someView((view) => {
       const unmet = unmetBy(chart, view, write)
-      if (closest === undefined || unmet.length < closest.length) closest = unmet
+      if (closest === undefined || distanceOf(unmet) < distanceOf(closest)) closest = unmet
       return unmet.length === 0
     })
     return typeof isAllowed === "object" ? isAllowed : (closest ?? noView)

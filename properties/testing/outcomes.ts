@@ -1,10 +1,12 @@
 /** Test helpers that check one property on written outcomes, or on a small simulated run with replaced parts. */
 import type { Parts } from "#impl/cluster.ts"
+import { epoch_ms } from "#model/limits.ts"
+import { timeOf } from "#model/objects/time.ts"
 import { properties } from "#properties/all.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
 import { Run } from "#properties/harness/run.ts"
-import { externalActor } from "#properties/history/clients.ts"
+import { externalActor, noWatch } from "#properties/history/clients.ts"
 import { externalOnly } from "#properties/replaced.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 
@@ -17,10 +19,12 @@ const only = (id: string) => [...properties, ...externalOnly].filter((property) 
 type Written = Parameters<Commits["put"]>[2]
 export const objectOf = (kind: string, name: string, fields: object = {}, meta: object = {}): Written =>
   ({ kind, spec: {}, status: {}, ...fields, metadata: { name, uid: name, generation: 1,
+    creationTimestamp: timeOf(epoch_ms),
     ...["Node", "Namespace", "PersistentVolume"].includes(kind) ? {} : { namespace: "default" }, ...meta } })
 export const ownedBy = (kind: string, name: string): object => ({ ownerReferences: [
-  { apiVersion: ["Pod", "ReplicationController"].includes(kind) ? "v1" : kind.endsWith("Job") ? "batch/v1" : "apps/v1",
-    kind, name, uid: name, controller: true }] })
+  { apiVersion: ["Pod", "ReplicationController", "Service"].includes(kind) ? "v1"
+    : kind.endsWith("Job") ? "batch/v1" : "apps/v1",
+    kind, name, uid: name, controller: true, blockOwnerDeletion: true }] })
 export const manager = "controller-manager/0"
 
 /** A trace of requests and committed changes. It has no event in which a controller reports what it does. */
@@ -37,6 +41,16 @@ export class Outcomes {
         .event(0, "machine/cp-0", { type: "process.started", process: manager })
     }
     this.put(0, "namespaces", objectOf("Namespace", "default"))
+  }
+
+  /** The controller manager leads and has its watches from the start, so that its deadlines run. */
+  led(): this {
+    const process = this.#isExternal ? "controller-manager/external" : manager
+    if (this.#isExternal) {
+      this.event(0, "world", { type: "process.started", process })
+        .event(0, "world", { type: "operator.continued", cause: noWatch })
+    }
+    return this.event(0, process, { type: "elector.acquired" }, "kube-controller-manager")
   }
 
   event(...given: Given): this {

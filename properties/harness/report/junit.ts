@@ -8,6 +8,7 @@ import { plainFindingText } from "#properties/harness/report/text.ts"
 
 /** A test keeps its class name when its property becomes one of another kind. */
 const releasedKinds: ReadonlyMap<string, Claim["kind"]> = new Map([
+  ["endpoint-slice.converges-promptly", "always"],
   ["replica-set.converges-promptly", "always"],
   ["replica-set.ready-pod-becomes-available", "always"],
   ["replica-set.ownership-changed-by-controller", "leadsTo"],

@@ -1,0 +1,54 @@
+/**
+ * A new list shows no trace of an object that was created and deleted while the informer had no watch. Its controller
+ * then does not replace it until another event triggers a sync.
+ * Source: client-go tools/cache/the_real_fifo.go Replace, v1.36.
+ */
+import type { Replaceable } from "#model/events/replaceable.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
+import { expectationsTimeout_ms } from "#model/limits/controller.ts"
+import type { History } from "#properties/history.ts"
+import { slow } from "#properties/history/bounds.ts"
+import type { Exemption } from "#properties/property/kinds.ts"
+import type { Postponement } from "#properties/specification/component.ts"
+
+const missedByRelist: Exemption = {
+  name: "missed-by-relist",
+  reason: "An object that existed only between two lists of an informer causes no event, and so no sync."
+}
+
+const wasMissed = (
+  { able, informers, now, views }: History,
+  part: Replaceable,
+  resource: Resource,
+  uid: string
+): boolean => {
+  const versions = now[resource].versions(uid)
+  if (versions.length === 0 || versions.at(-1)!.object !== undefined) return false
+  if (views.isExternal(part)) return views.mayHaveMissedObject(resource, uid)
+  const leader = able.actor("controller-manager") ?? ""
+  return informers.skipped(leader, resource, versions[0]!.revision, versions.at(-1)!.revision)
+}
+
+/** What the controller may wait for before it replaces the last object with this key. */
+export const unlessObserved = (
+  history: History,
+  part: Replaceable,
+  resource: Resource,
+  key: string
+): ReadonlyArray<Postponement> => {
+  const [, last] = history.now[resource].history(key)
+  const uid = last?.object?.metadata.uid
+  return uid !== undefined && wasMissed(history, part, resource, uid)
+    ? [{ exemption: missedByRelist, until_ms: Infinity }]
+    : []
+}
+
+/** A controller with expectations waits for such a pod until they expire. */
+export const missedPodsWait = (history: History, part: Replaceable, { metadata }: ApiObject): Postponement => {
+  const { pods } = history.now
+  const missed = [...pods.changedBy("owner", metadata.uid, -Infinity)].filter((uid) =>
+    wasMissed(history, part, "pods", uid)
+  )
+  const created_ms = Math.max(...missed.map((uid) => pods.first(uid)!.at_ms))
+  return { exemption: missedByRelist, until_ms: created_ms + slow(expectationsTimeout_ms) }
+}
