@@ -1,14 +1,15 @@
 /** Properties of EndpointSlice mirroring. The history keeps Endpoints only in simulated runs. */
 import { controllerOf } from "#model/controller.ts"
-import { isMirrored, targetsOfEndpoints, targetsOfSlices } from "#model/controllers/endpoint-slice-mirroring.ts"
-import { keyOf } from "#model/kinds.ts"
-import type { OpenObject } from "#model/kinds/catalogue.ts"
+import { specification, type View, type Write } from "#model/controllers/endpoint-slice-mirroring.ts"
+import { keyOf, type Resource } from "#model/kinds.ts"
+import { retry_ms, sliceChange_ms } from "#model/limits/controllers/endpoint-slice.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { type Endpoints, managedByLabel, mirroringManager, serviceNameLabel } from "#model/objects/endpoints.ts"
 import { equal } from "#model/objects/equality.ts"
-import { writersAndFaults } from "#properties/controller/decisions.ts"
-import { retried_ms } from "#properties/history/bounds.ts"
-import { type Context, eventually, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { beginsDeletion, writersAndFaults } from "#properties/controller/decisions.ts"
+import { eventually, type Property, sometimes } from "#properties/property.ts"
+import { cachedComponent } from "#properties/specification/cached.ts"
+import { allowed, prompt } from "#properties/specification/checks.ts"
 
 const isMirror = ({ metadata }: EndpointSlice): boolean =>
   metadata.labels?.[managedByLabel] === mirroringManager && metadata.deletionTimestamp === undefined
@@ -16,32 +17,52 @@ const isMirror = ({ metadata }: EndpointSlice): boolean =>
 const sourceKeyOf = ({ metadata }: EndpointSlice): string =>
   `${metadata.namespace}/${metadata.labels?.[serviceNameLabel]}`
 
-const difference = (object: OpenObject, { now }: Context): string | undefined => {
-  const source = object as Endpoints
-  const key = keyOf(source)
-  const slices = now.endpointslices.by("namespace", source.metadata.namespace)
-  const found = targetsOfSlices(slices.filter((slice) => isMirror(slice) && sourceKeyOf(slice) === key))
-  const expected = isMirrored(source, now.services.named(key)) ? targetsOfEndpoints(source) : []
-  return equal(found, expected) ? undefined : `its slices list [${found.join(", ")}]; expected [${expected.join(", ")}]`
-}
+const mirroringController = cachedComponent<View, Write>({
+  name: "the EndpointSlice mirroring controller",
+  part: "endpointslice-mirroring-controller",
+  queues: ["endpoint_slice_mirroring"],
+  of: "endpoints" as Resource,
+  reads: ["endpoints" as Resource, "services", "endpointslices"],
+  reaction_ms: sliceChange_ms + 3 * retry_ms,
+  specification,
+  viewOf: ({ endpointslices, services }, endpoints: Endpoints, { earlier }) => {
+    const cached = endpointslices.by("namespace", endpoints.metadata.namespace)
+    const slices = new Map(cached.map((slice) => [slice.metadata.name, slice]))
+    for (const { slice, verb } of earlier) {
+      if (verb === "delete") slices.delete(slice.metadata.name)
+      else slices.set(slice.metadata.name, slice)
+    }
+    const own = [...slices.values()].filter((slice) => isMirror(slice) && sourceKeyOf(slice) === keyOf(endpoints))
+    return { endpoints, service: services.named(keyOf(endpoints)), slices: own }
+  },
+  subjectsOf: { services: (service) => [keyOf(service)], endpointslices: (slice) => [sourceKeyOf(slice)] },
+  writeOf: ({ change, line, object, resource }, history) => {
+    if (resource !== "endpointslices") return undefined
+    const slice = object as EndpointSlice
+    if (beginsDeletion(history, line)) return { type: "slice.written", verb: "delete", slice }
+    return change === "deleted"
+      ? undefined
+      : { type: "slice.written", verb: change === "created" ? "create" : "update", slice }
+  },
+  // The garbage collector deletes these slices too, and changes their metadata.
+  madeFor: ({ slice, verb }, { previous }) => {
+    const isCopy = verb !== "delete" && !equal(slice.endpoints, (previous as EndpointSlice | undefined)?.endpoints)
+    return isCopy && isMirror(slice) ? sourceKeyOf(slice) : undefined
+  }
+})
 
 export const properties: ReadonlyArray<Property> = [
-  leadsTo({
+  allowed(mirroringController, {
+    id: "endpoint-slice-mirroring.writes-match-endpoints",
+    says: "a mirrored slice gets only addresses of its Endpoints, and is deleted only if none of them is lost",
+    needs: [writersAndFaults],
+    conditions: { "slice.written": "all" }
+  }),
+  prompt(mirroringController, {
     id: "endpoint-slice-mirroring.slices-match-endpoints",
-    says: "mirrored slices eventually list exactly the Endpoints of a Service without a selector",
-    each: "endpoints",
-    needs: ["services", "endpointslices", writersAndFaults],
-    while: (source, context) => !source.metadata.deletionTimestamp && difference(source, context) !== undefined,
-    restarts: () => true,
-    related: {
-      services: (service, { now }) => [now.endpoints.named(keyOf(service))],
-      endpointslices: (slice, { now }) => [now.endpoints.named(sourceKeyOf(slice))]
-    },
-    by: "controller-manager",
-    reads: ["endpoints", "services", "endpointslices"],
-    queue: "endpoint_slice_mirroring",
-    within_ms: retried_ms,
-    detail: (source, context) => difference(source, context) ?? ""
+    says: "mirrored slices list exactly the Endpoints of a Service without a selector within seconds",
+    needs: [writersAndFaults],
+    work: { slices: "slice.written" }
   }),
   eventually({
     id: "endpoint-slice-mirroring.no-stale-slice",

@@ -13,7 +13,7 @@ import { isOver, isReady } from "#model/pod/phase.ts"
 
 const managedBy = "endpointslice.kubernetes.io/managed-by"
 const serviceName = "kubernetes.io/service-name"
-const isHeadless = "service.kubernetes.io/headless"
+export const headlessLabel = "service.kubernetes.io/headless"
 
 /** True if this controller manages the slice, rather than a user, the mirroring controller or the API server. */
 export const isManaged = ({ metadata: { labels = {} } }: EndpointSlice): boolean =>
@@ -23,10 +23,10 @@ export const serviceKeyOf = ({ metadata: { labels = {}, namespace } }: EndpointS
   `${namespace}/${labels[serviceName]}`
 /** The Service's labels, plus service-name and managed-by, plus headless if the Service has no cluster IP. */
 export const labelsWanted = ({ metadata, spec }: Service): Readonly<Record<string, string>> => {
-  const { [managedBy]: _manager, [serviceName]: _service, [isHeadless]: _headless, ...own } = metadata.labels ?? {}
+  const { [managedBy]: _manager, [serviceName]: _service, [headlessLabel]: _headless, ...own } = metadata.labels ?? {}
   const hasAddress = spec.clusterIP !== undefined && spec.clusterIP !== "" && spec.clusterIP !== "None"
   return { ...own, [managedBy]: "endpointslice-controller.k8s.io", [serviceName]: metadata.name,
-    ...hasAddress ? {} : { [isHeadless]: "" } }
+    ...hasAddress ? {} : { [headlessLabel]: "" } }
 }
 /** An empty list of endpoints is serialized as null. */
 export const endpointsOf = ({ endpoints }: EndpointSlice): ReadonlyArray<Endpoint> => endpoints ?? []
@@ -79,13 +79,15 @@ const numberIn = ({ spec: { containers, initContainers = [] } }: Pod, port: Serv
   }
   return undefined
 }
+const suffixOf = (appProtocol: string | undefined): string => appProtocol === undefined ? "" : `/${appProtocol}`
 const portTexts = (ports: ReadonlyArray<string>): string => ports.toSorted().join(", ")
 /** The ports that the pod's slice must have. */
 export const portsWanted = ({ spec: { ports = [] } }: Service, pod: Pod): string =>
   portTexts(ports.map((port) => [port, numberIn(pod, port)] as const).filter(([, number]) => number !== undefined)
-    .map(([{ name = "", protocol }, number]) => `${name}:${number}/${protocol}`))
+    .map(([{ appProtocol, name = "", protocol }, number]) => `${name}:${number}/${protocol}${suffixOf(appProtocol)}`))
 export const portsListed = ({ ports }: EndpointSlice): string =>
-  portTexts((ports ?? []).map(({ name, port, protocol }) => `${name ?? ""}:${port}/${protocol ?? "TCP"}`))
+  portTexts((ports ?? []).map(({ appProtocol, name, port, protocol }) =>
+    `${name ?? ""}:${port}/${protocol ?? "TCP"}${suffixOf(appProtocol)}`))
 
 /** @deprecated Use `needsSlices`. */
 export const isTended = needsSlices

@@ -1,0 +1,212 @@
+/**
+ * endpoint-slice: what one sync of a Service may write. Every written slice is sent to every node, so a sync writes as
+ * little as it can.
+ *
+ * States: idle, managed, ignored (initial: idle).
+ * Time:   a change of a slice by another client is handled after sliceChange_ms.
+ * Errors: a sync ends at its first failed write. It also fails if its cache lacks its own writes, or a pod's Node. The
+ *         key is then retried with a back-off.
+ * Source: endpointslice/reconciler.go reconcileByAddressType, reconcileByPortMapping, finalize;
+ *         endpointslice/util/{endpointslice_tracker,trigger_time_tracker}.go, v1.36; invariants 98 to 100.
+ * Deviates: The rules for EndpointSlices allow any topology hints, and any order of filling several slices.
+ */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { conditionOf } from "#model/api-server/status-laws.ts"
+import { isNamedAfter } from "#model/controller.ts"
+import {
+  endpointsOf,
+  labelsWanted,
+  needsSlices,
+  portsListed,
+  portsWanted
+} from "#model/controllers/endpoint-slice/endpoints.ts"
+import {
+  contradiction,
+  due,
+  hasLabels,
+  isListable,
+  isOwn,
+  podOf,
+  type View,
+  words,
+  type Write
+} from "#model/controllers/endpoint-slice/view.ts"
+import { decisionChart } from "#model/decision-chart.ts"
+import type { Condition, Rule } from "#model/described.ts"
+import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
+import { equal } from "#model/objects/equality.ts"
+import { ownValue } from "#model/objects/own.ts"
+import { millisOf } from "#model/objects/time.ts"
+import type { Specification } from "#model/specification.ts"
+
+const triggerTime = "endpoints.kubernetes.io/last-change-trigger-time"
+
+const isAlike = (a: EndpointSlice, b: EndpointSlice): boolean =>
+  a.addressType === b.addressType && portsListed(a) === portsListed(b)
+const identityOf = ({ addresses, hostname = "", targetRef }: Endpoint): string =>
+  `${addresses} ${hostname} ${targetRef?.name}`
+const lists = (slice: EndpointSlice, endpoint: Endpoint): boolean =>
+  endpointsOf(slice).some((other) => identityOf(other) === identityOf(endpoint))
+
+const cachedSlice = ({ slices }: View, { slice }: Write): EndpointSlice | undefined =>
+  slices.find(({ metadata }) => metadata.name === slice.metadata.name)
+const othersThan = (view: View, slice: EndpointSlice): ReadonlyArray<EndpointSlice> =>
+  view.slices.filter((other) => other.metadata.name !== slice.metadata.name && isOwn(view, other))
+
+/** The endpoints of the slice that still belong in it, although their conditions may have changed. */
+const keptIn = (view: View, slice: EndpointSlice): ReadonlyArray<Endpoint> =>
+  endpointsOf(slice).filter((endpoint) => {
+    const pod = podOf(view, endpoint)
+    if (pod === undefined || !isListable(view, pod) || portsWanted(view.service, pod) !== portsListed(slice))
+      return false
+    const hostname = pod.spec.subdomain === view.service.metadata.name ? pod.spec.hostname : undefined
+    return (
+      endpoint.hostname === hostname &&
+      equal(
+        endpoint.addresses,
+        pod.status.podIPs?.map(({ ip }) => ip)
+      )
+    )
+  })
+
+const hasVerb = (verb: Write["verb"]): Condition<View, Write> => ({
+  requires: `event.verb is ${verb}`,
+  holds: (_, write) => write.verb === verb
+})
+
+const hasObservedOwnWrites: Condition<View, Write> = {
+  requires: "context.isBehindOwnWrites is false",
+  holds: ({ isBehindOwnWrites }) => !isBehindOwnWrites
+}
+
+const content: Rule<View, Write> = {
+  isOwned: {
+    requires: "the controller reference of event.slice has the uid of the Service",
+    holds: (view, { slice }) => isOwn(view, slice)
+  },
+  describesPods: {
+    requires: "each endpoint describes a pod, and the slice has the pod's ports",
+    holds: (view, { slice }) =>
+      endpointsOf(slice).every((endpoint) => contradiction(view, slice, endpoint) === undefined)
+  },
+  hasZones: {
+    requires:
+      "the zone of each endpoint is that of its Node in context.zones, and is absent if that is empty or absent",
+    holds: ({ zones }, { slice }) =>
+      endpointsOf(slice).every(({ nodeName = "", zone = "" }) => (ownValue(zones, nodeName) ?? "") === zone)
+  },
+  addsNoDuplicate: {
+    requires:
+      "no endpoint occurs twice in event.slice, and no other own slice has the same endpoint as one that it adds",
+    holds: (view, write) => {
+      const { slice } = write
+      const before = cachedSlice(view, write)
+      const others = othersThan(view, slice).filter((other) => isAlike(other, slice))
+      const added = endpointsOf(slice).filter((endpoint) => before === undefined || !lists(before, endpoint))
+      const isDistinct = new Set(endpointsOf(slice).map(identityOf)).size === endpointsOf(slice).length
+      return isDistinct && !added.some((endpoint) => others.some((other) => lists(other, endpoint)))
+    }
+  },
+  isWithinLimit: {
+    requires: "event.slice has no more endpoints than context.endpoints_max, or than the cached slice",
+    holds: (view, write) =>
+      endpointsOf(write.slice).length <=
+      Math.max(view.endpoints_max ?? Infinity, cachedSlice(view, write)?.endpoints?.length ?? 0)
+  },
+  hasTrueTriggerTime: {
+    requires: `the annotation ${triggerTime} is absent, or is the Service's creationTimestamp, or the
+      lastTransitionTime of the condition Ready of one of context.pods`,
+    holds: ({ pods, service }, { slice }) => {
+      const time = slice.metadata.annotations?.[triggerTime]
+      const changes = pods.flatMap(({ status }) => conditionOf(status.conditions, "Ready")?.lastTransitionTime ?? [])
+      return (
+        time === undefined || [service.metadata.creationTimestamp, ...changes].map(millisOf).includes(millisOf(time))
+      )
+    }
+  },
+  hasObservedOwnWrites
+}
+
+const dropsNoEndpoint: Condition<View, Write> = {
+  requires: `if the cached slice is an own slice, each listable pod that it lists with the pod's ports, addresses and
+    hostname stays in it, or another own slice has the same endpoint`,
+  holds: (view, write) => {
+    const before = cachedSlice(view, write)
+    if (before === undefined || !isOwn(view, before)) return true
+    const remaining = [...othersThan(view, before), ...(write.verb === "delete" ? [] : [write.slice])]
+    return keptIn(view, before).every((endpoint) =>
+      remaining.some((other) => isAlike(other, before) && lists(other, endpoint))
+    )
+  }
+}
+
+const isCached: Condition<View, Write> = {
+  requires: "the cached slice exists",
+  holds: (view, write) => cachedSlice(view, write) !== undefined
+}
+
+const creation: Rule<View, Write> = {
+  applies: hasVerb("create"),
+  isLive: { requires: "the Service has no deletionTimestamp", holds: ({ service }) => !hasDeletionTimestamp(service) },
+  isLabelled: {
+    requires: "event.slice has the Service's labels, and its name begins with the Service's name and a hyphen",
+    holds: ({ service }, { slice }) =>
+      equal(slice.metadata.labels, labelsWanted(service)) && isNamedAfter(service, slice)
+  },
+  ...content,
+  isNeeded: {
+    requires: `a placeholder is created only without an own slice of its addressType. Another slice is created only if
+      no own slice with its ports that keeps an endpoint has room for all listable pods that these slices lack`,
+    holds: (view, { slice }) => {
+      const others = othersThan(view, slice).filter(({ addressType }) => addressType === slice.addressType)
+      if (endpointsOf(slice).length === 0) return others.length === 0
+      const kept = others.filter((other) => isAlike(other, slice)).map((other) => keptIn(view, other))
+      const wanted = view.pods.filter(
+        (pod) => isListable(view, pod) && portsWanted(view.service, pod) === portsListed(slice)
+      )
+      const distinct = new Set(kept.flat().map(identityOf)).size
+      const missing = Math.max(endpointsOf(slice).length, wanted.length - distinct)
+      // A slice that only repeats endpoints of others may lose them all.
+      if (distinct < kept.flat().length) return true
+      return !kept.some(({ length }) => length > 0 && length + missing <= (view.endpoints_max ?? 0))
+    }
+  }
+}
+
+const update: Rule<View, Write> = {
+  applies: hasVerb("update"),
+  isCached,
+  isLabelled: { requires: "event.slice has the Service's labels", holds: (view, { slice }) => hasLabels(view, slice) },
+  ...content,
+  dropsNoEndpoint,
+  isChange: {
+    requires: "event.slice is a placeholder, or differs from the cached slice in its endpoints, ports or labels",
+    holds: (view, write) => {
+      const { slice } = write
+      const before = cachedSlice(view, write)
+      if (before === undefined || endpointsOf(slice).length === 0 || !isAlike(before, slice)) return true
+      return !equal(before.endpoints, slice.endpoints) || !equal(before.metadata.labels, slice.metadata.labels)
+    }
+  }
+}
+
+const deletion: Rule<View, Write> = { applies: hasVerb("delete"), isCached, dropsNoEndpoint, hasObservedOwnWrites }
+
+const chart = decisionChart<View, Write>({
+  ...words,
+  states: {
+    managed: {
+      when: {
+        requires: "the Service has a selector, and its type is not ExternalName",
+        holds: ({ service }) => needsSlices(service)
+      },
+      description: "The sync makes the slices list each pod once. A Service without pods gets one placeholder.",
+      allows: {
+        "slice.written": { createsNeededSlice: creation, updatesSlice: update, deletesUnneededSlice: deletion }
+      }
+    },
+    ignored: { description: "The Service keeps the slices that it has. The sync writes nothing." }
+  }
+})
+
+export const specification: Specification<View, Write> = { chart, due }

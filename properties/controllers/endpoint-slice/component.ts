@@ -1,0 +1,158 @@
+/** The EndpointSlice controller as the checks see it. */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { exponentialBackoff_ms } from "#model/backoff.ts"
+import { controllerOf } from "#model/controller.ts"
+import { specification } from "#model/controllers/endpoint-slice/decision.ts"
+import { isManaged, isWanted, selects, serviceKeyOf } from "#model/controllers/endpoint-slice/endpoints.ts"
+import type { View, Write } from "#model/controllers/endpoint-slice/view.ts"
+import { keyOf } from "#model/kinds.ts"
+import { retry_max_ms, retry_ms, sliceChange_ms } from "#model/limits/controllers/endpoint-slice.ts"
+import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import type { Service } from "#model/objects/service.ts"
+import { isOver, isReady } from "#model/pod/phase.ts"
+import { beginsDeletion, deletionBy } from "#properties/controller/decisions.ts"
+import type { History } from "#properties/history.ts"
+import { slow, viewLag_ms } from "#properties/history/bounds.ts"
+import { writerOf } from "#properties/history/clients.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { isNamespaceTerminating, namespaceTerminating } from "#properties/obstacles/creation.ts"
+import { cachedComponent, type Origin } from "#properties/specification/cached.ts"
+import type { Component, Postponement } from "#properties/specification/component.ts"
+import { retryBackoff } from "#properties/specification/watch.ts"
+
+export const queue = "endpoint_slice"
+const part = "endpointslice-controller"
+
+const zoneOf = ({ metadata }: Node): string => metadata.labels?.["topology.kubernetes.io/zone"] ?? ""
+const isOf = (service: Service, slice: EndpointSlice): boolean =>
+  isManaged(slice) && serviceKeyOf(slice) === keyOf(service)
+const podsOf = ({ pods }: Stored, service: Service): ReadonlyArray<Pod> =>
+  service.spec.selector === undefined
+    ? []
+    : pods.by("namespace", service.metadata.namespace).filter((pod) => selects(service, pod))
+
+const changesEndpoint = (before: Pod, after: Pod): boolean =>
+  isReady(before) !== isReady(after) ||
+  isOver(before) !== isOver(after) ||
+  hasDeletionTimestamp(before) !== hasDeletionTimestamp(after) ||
+  !equal(before.status.podIPs, after.status.podIPs) ||
+  !equal(before.metadata.labels, after.metadata.labels)
+
+/** The tracker compares generations, which a new trigger time alone does not change. */
+const isBehindOwnWrites = ({ metadata }: Service, { history, line, sync }: Origin<Write>): boolean => {
+  if (sync === undefined) return false
+  const views = history.views.of(line!)
+  return views.uncertain("endpointslices", metadata.uid).some((commit) => {
+    const { object, previous, revision, seq } = commit
+    if (revision <= sync.caches["endpointslices"]! || seq > sync.seq || !views.isAcknowledged(commit)) return false
+    return !hasDeletionTimestamp(object) && object.metadata.generation !== previous?.metadata.generation
+  })
+}
+
+const viewOf = (caches: Stored, service: Service, origin: Origin<Write>): View => {
+  const pods = podsOf(caches, service)
+  const nodes = pods.flatMap(({ spec }) => caches.nodes.named(spec.nodeName ?? "") ?? [])
+  const slices = caches.endpointslices.by("namespace", service.metadata.namespace)
+  return {
+    service,
+    slices: slices.filter((slice) => isOf(service, slice) && !hasDeletionTimestamp(slice)),
+    pods,
+    zones: Object.fromEntries(nodes.map((node) => [node.metadata.name, zoneOf(node)])),
+    endpoints_max: origin.sync && origin.history.endpointsPerSlice_max,
+    isBehindOwnWrites: isBehindOwnWrites(service, origin)
+  }
+}
+
+/** A sync fails for a pod without a Node, and a Node's events trigger none. The next retry may be the latest one. */
+const afterUnknownNode_ms = ({ now }: History, service: Service): number => {
+  const times = podsOf(now, service).map((pod) => {
+    if (!isWanted(service, pod)) return -Infinity
+    const node = now.nodes.named(pod.spec.nodeName ?? "")
+    if (node === undefined) return Infinity
+    const created = now.nodes.first(node.metadata.uid)!
+    return created.seq > now.pods.first(pod.metadata.uid)!.seq ? created.at_ms + slow(retry_max_ms) : -Infinity
+  })
+  return Math.max(...times)
+}
+
+/**
+ * Each sync fails while a fault keeps the controller's last write from its cache, and the arrival of that write
+ * triggers none. The retries and the changes of pods in that time each double the back-off.
+ */
+const afterStaleCache_ms = ({ able, now, views }: History, service: Service): number => {
+  const { namespace, uid } = service.metadata
+  const client = views.isExternal(part) ? "external" : "controller-manager"
+  const versions = [...now.endpointslices.changedBy("owner", uid, -Infinity)].flatMap((slice) =>
+    now.endpointslices.versions(slice)
+  )
+  const written_ms = versions.reduce((last_ms, { at_ms }) => Math.max(last_ms, at_ms), -Infinity)
+  if (!able.wasDelayed(client, written_ms - viewLag_ms, written_ms + viewLag_ms)) return -Infinity
+  const observed_ms = able.actedBy_ms(client, written_ms, "endpointslices")
+  const changes = [...now.pods.changedBy("namespace", namespace, written_ms)]
+    .flatMap((pod) => now.pods.versions(pod))
+    .filter(({ at_ms, object }) => at_ms >= written_ms && at_ms <= observed_ms && object && selects(service, object))
+  const retries = Math.log2(1 + (observed_ms - written_ms) / retry_ms)
+  return observed_ms + slow(exponentialBackoff_ms(retry_ms, retry_max_ms, Math.ceil(retries) + changes.length))
+}
+
+const waits = (history: History, service: Service): ReadonlyArray<Postponement> => {
+  // The controller takes a creation that a terminating namespace refuses for done.
+  if (isNamespaceTerminating(history, service.metadata.namespace)) {
+    return [{ exemption: namespaceTerminating, until_ms: Infinity }]
+  }
+  const until_ms = Math.max(afterUnknownNode_ms(history, service), afterStaleCache_ms(history, service))
+  return [{ exemption: retryBackoff, until_ms }]
+}
+
+export const endpointSliceController: Component<View, Write> = cachedComponent<View, Write>({
+  name: "the EndpointSlice controller",
+  part,
+  queues: [queue],
+  of: "services",
+  reads: ["services", "endpointslices", "pods", "nodes"],
+  // The first sync may find its own last write missing from its cache, and so may its retry.
+  reaction_ms: sliceChange_ms + 3 * retry_ms,
+  specification,
+  viewOf,
+  subjectsOf: {
+    endpointslices: (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []),
+    pods: (pod, { services }) =>
+      services
+        .by("namespace", pod.metadata.namespace)
+        .filter((service) => selects(service, pod))
+        .map(keyOf),
+    nodes: (_, { services }) => services.all().map(keyOf)
+  },
+  matters: ({ object, previous, resource }) =>
+    resource === "pods" ? changesEndpoint(previous as Pod, object as Pod) : resource !== "nodes",
+  writeOf: ({ change, line, object, resource }, history) => {
+    if (resource !== "endpointslices") return undefined
+    const slice = object as EndpointSlice
+    if (beginsDeletion(history, line)) return { type: "slice.written", verb: "delete", slice }
+    // The update that removes a terminating slice is not stored.
+    return change === "deleted"
+      ? undefined
+      : { type: "slice.written", verb: change === "created" ? "create" : "update", slice }
+  },
+  madeFor: ({ slice, verb }, { line, previous }, history) => {
+    const owner = controllerOf(slice)
+    if (verb === "create" && owner?.kind === "Service" && writerOf(line) !== undefined) {
+      return `${slice.metadata.namespace}/${owner.name}`
+    }
+    if (!isManaged(slice) || (verb === "delete" && deletionBy("services", history, line) === undefined))
+      return undefined
+    // The garbage collector changes only the metadata.
+    const isByOther = verb === "update" && equal(slice.endpoints, (previous as EndpointSlice).endpoints)
+    return isByOther ? undefined : serviceKeyOf(slice)
+  },
+  readsFor: (service: Service) => ({
+    endpointslices: { only: (slice) => isOf(service, slice), withOwnWrites: true },
+    pods: { only: ({ metadata }) => metadata.namespace === service.metadata.namespace, differs: changesEndpoint },
+    nodes: { differs: (before, after) => zoneOf(before) !== zoneOf(after) }
+  }),
+  relatedTo: (service: Service, { endpointslices }) => endpointslices.by("owner", service.metadata.uid),
+  waits: (history) => (service) => waits(history, service as Service)
+})
