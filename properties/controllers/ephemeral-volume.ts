@@ -1,57 +1,67 @@
 /** Properties of generic ephemeral volumes. Those of the garbage collector cover the deletion of the claims. */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { templatesOf, wrongField } from "#model/controllers/ephemeral-volume.ts"
+import { controllerOf } from "#model/controller.ts"
+import { specification, templatesOf, type View, type Write } from "#model/controllers/ephemeral-volume.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { creationBy, writersAndFaults } from "#properties/controller/decisions.ts"
-import { retried_ms } from "#properties/history/bounds.ts"
-import { always, type Context, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
+import { unlessObserved } from "#properties/controller/missed.ts"
+import { type Property, sometimes } from "#properties/property.ts"
+import { cachedComponent } from "#properties/specification/cached.ts"
+import { allowed, prompt } from "#properties/specification/checks.ts"
+import { unlessStarted } from "#properties/storage/absent.ts"
 
-const queue = "ephemeral_volume"
+const part = "ephemeral-volume-controller"
+const claimsOf = (pod: Pod): ReadonlyArray<string> => [...templatesOf(pod).keys()]
 
-const missingClaim = (pod: Pod, { now }: Context): string | undefined => {
-  if (pod.spec.volumes?.some(({ ephemeral }) => ephemeral) !== true) return undefined
-  const names = [...templatesOf(pod).keys()]
-  return names.find((name) => now.persistentvolumeclaims.named(`${pod.metadata.namespace}/${name}`) === undefined)
-}
-
-/** Admission may refuse a claim for ever. */
-const mayBeRefused = ({ metadata: { namespace } }: Pod, { now }: Context): boolean => {
-  const limits = now.limitranges.by("namespace", namespace).flatMap(({ spec }) => spec.limits ?? [])
-  const quotas = now.resourcequotas.by("namespace", namespace).flatMap(({ spec }) => Object.keys(spec.hard ?? {}))
-  return (
-    now.namespaces.named(namespace)?.status.phase === "Terminating" ||
-    limits.some(({ type }) => type === "PersistentVolumeClaim") ||
-    quotas.some((name) => /(persistentvolumeclaims|requests\.storage)$/.test(name))
-  )
-}
+const ephemeralVolumeController = cachedComponent<View, Write>({
+  name: "the ephemeral volume controller",
+  part,
+  queues: ["ephemeral_volume"],
+  of: "pods",
+  reads: ["pods", "persistentvolumeclaims"],
+  reaction_ms: 0,
+  specification,
+  isSubject: ({ spec }: Pod) => spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true,
+  viewOf: ({ persistentvolumeclaims }, pod: Pod) => ({
+    pod,
+    claims: claimsOf(pod).filter((name) => persistentvolumeclaims.named(`${pod.metadata.namespace}/${name}`))
+  }),
+  subjectsOf: {
+    persistentvolumeclaims: ({ metadata }, { pods }) =>
+      pods
+        .by("namespace", metadata.namespace)
+        .filter((pod) => claimsOf(pod).includes(metadata.name))
+        .map(keyOf)
+  },
+  writeOf: ({ change, object, resource }) =>
+    resource === "persistentvolumeclaims" && change === "created"
+      ? { type: "claim.created", claim: object as PersistentVolumeClaim }
+      : undefined,
+  madeFor: ({ claim }) => {
+    const owner = controllerOf(claim)
+    // A StatefulSet's claim gets its pod as the owner only later.
+    return owner?.kind === "Pod" ? `${claim.metadata.namespace}/${owner.name}` : undefined
+  },
+  waits: (history) => (pod) => [
+    ...unlessStarted(history),
+    ...claimsOf(pod as Pod).flatMap((name) =>
+      unlessObserved(history, part, "persistentvolumeclaims", `${pod.metadata.namespace}/${name}`)
+    )
+  ]
+})
 
 export const properties: ReadonlyArray<Property> = [
-  always({
+  allowed(ephemeralVolumeController, {
     id: "ephemeral-volume.claim-matches-template",
     says: "the claim of an ephemeral volume is named after the pod and the volume, and has its owner and template",
-    each: "persistentvolumeclaims.created",
-    needs: ["pods", writersAndFaults],
-    while: (_, { history, line }) => creationBy("pods", history, line) !== undefined,
-    check: (claim, { history, line }) => {
-      const pod = creationBy("pods", history, line)!.owner
-      const field = wrongField(pod, claim)
-      return field === undefined || `was created with a wrong ${field}`
-    }
+    needs: [writersAndFaults],
+    conditions: { "claim.created": "all" }
   }),
-  leadsTo({
+  prompt(ephemeralVolumeController, {
     id: "ephemeral-volume.claim-created",
-    says: "each ephemeral volume of a pod that is not terminating eventually has a claim",
-    each: "pods",
-    needs: ["persistentvolumeclaims"],
-    optional: ["limitranges", "resourcequotas", "namespaces"],
-    while: (pod, context) => !hasDeletionTimestamp(pod) && missingClaim(pod, context) !== undefined,
-    related: { persistentvolumeclaims: ({ metadata }, { now }) => now.pods.by("namespace", metadata.namespace) },
-    unless: [{ name: "admission-limits-claims", when: mayBeRefused }],
-    by: "controller-manager",
-    reads: ["pods", "persistentvolumeclaims"],
-    queue,
-    within_ms: retried_ms,
-    detail: (pod, context) => `the claim ${missingClaim(pod, context)} does not exist`
+    says: "each ephemeral volume of a pod that is not terminating gets a claim within seconds",
+    work: { creation: "claim.created" }
   }),
   sometimes({
     id: "ephemeral-volume.mounted",

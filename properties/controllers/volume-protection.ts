@@ -1,24 +1,100 @@
 /**
- * Claim and volume protection eventually ends. properties/storage/durability.ts checks that it lasts while they are in
- * use.
+ * Properties of the protection of claims and volumes. properties/storage/durability.ts checks against the committed
+ * pods that it lasts while they are in use.
  */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { isReleasedBy, isUsedBy } from "#model/controllers/volume-protection.ts"
-import { claimProtection } from "#model/objects/volume-constants.ts"
+import {
+  claimSpecification,
+  isUsedBy,
+  type View,
+  volumeSpecification,
+  type Write
+} from "#model/controllers/volume-protection.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
+import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
+import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
+import { claimProtection, claimsOf, volumeProtection } from "#model/objects/volume-constants.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { volumeFinalizers } from "#properties/foreign-writes.ts"
-import { eventually, type Property, sharing, type Traits } from "#properties/property.ts"
+import { type Property, sharing } from "#properties/property.ts"
+import { cachedComponent, type Commit } from "#properties/specification/cached.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
+import { unlessStarted } from "#properties/storage/absent.ts"
 
-const traits: Traits = { releasedBy: volumeFinalizers }
+/** The update that removes the last finalizer is not stored, so the removed object still has it. */
+const writeOf = (finalizer: string, { change, object, previous }: Commit): Write | undefined => {
+  const has = (state: ApiObject | undefined): boolean => state?.metadata.finalizers?.includes(finalizer) === true
+  if (change === "deleted") return has(object) ? { type: "finalizer.removed" } : undefined
+  if (change === "created" || has(object) === has(previous)) return undefined
+  return { type: has(object) ? "finalizer.added" : "finalizer.removed" }
+}
 
-export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
-  id: "volume-protection.unused-claim-removed",
-  says: "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it",
-  invariants: [63], each: "persistentvolumeclaims", needs: ["pods"],
-  while: (claim) => hasDeletionTimestamp(claim) && claim.metadata.finalizers?.includes(claimProtection) === true,
-  // A simulated cluster without storage runs neither a driver nor this controller.
-  unless: [{ name: "no-storage", when: (_, { history: { processes } }) =>
-    processes.get("controller-manager/0") !== undefined && processes.get("csi-driver/0") === undefined }],
-  check: (claim, { now }) => now.pods.by("namespace", claim.metadata.namespace)
-    .some((pod) => isUsedBy(claim.metadata.namespace, claim.metadata.name, pod) && !isReleasedBy(pod, claim))
-    || `is terminating and unused, but still has the finalizer ${claimProtection}`
-})])
+const claimController = cachedComponent<View<PersistentVolumeClaim>, Write>({
+  name: "the claim protection controller",
+  part: "persistentvolumeclaim-protection",
+  queues: ["pvcprotection"],
+  of: "persistentvolumeclaims",
+  reads: ["persistentvolumeclaims", "pods"],
+  reaction_ms: 0,
+  specification: claimSpecification,
+  viewOf: ({ pods }, object: PersistentVolumeClaim) => {
+    const { name, namespace } = object.metadata
+    return { object, pods: pods.by("namespace", namespace).filter((pod) => isUsedBy(namespace, name, pod)) }
+  },
+  subjectsOf: { pods: claimsOf },
+  writeOf: (commit) => (commit.resource === "pods" ? undefined : writeOf(claimProtection, commit)),
+  waits: (history) => () => unlessStarted(history),
+  madeFor: (_, { object }) => keyOf(object),
+  readsFor: ({ metadata }: PersistentVolumeClaim) => ({
+    pods: { only: (pod) => isUsedBy(metadata.namespace, metadata.name, pod) }
+  })
+})
+
+const volumeController = cachedComponent<View<PersistentVolume>, Write>({
+  name: "the volume protection controller",
+  part: "persistentvolumeclaim-protection",
+  queues: ["pvprotection"],
+  of: "persistentvolumes",
+  reads: ["persistentvolumes"],
+  reaction_ms: 0,
+  specification: volumeSpecification,
+  viewOf: (_, object: PersistentVolume) => ({ object, pods: [] }),
+  writeOf: (commit) => writeOf(volumeProtection, commit),
+  waits: (history) => () => unlessStarted(history),
+  madeFor: (_, { object }) => keyOf(object)
+})
+
+const conditions = { "finalizer.added": "all", "finalizer.removed": "all" } as const
+const work = { protection: "finalizer.added", release: "finalizer.removed" } as const
+
+export const properties: ReadonlyArray<Property> = sharing({ releasedBy: volumeFinalizers }, [
+  allowed(claimController, {
+    id: "volume-protection.claim-released-when-unused",
+    says: "a claim loses its protection finalizer only if it is terminating, and unused in the controller's view",
+    invariants: [63],
+    needs: [writersAndFaults],
+    conditions
+  }),
+  prompt(claimController, {
+    id: "volume-protection.claim-handled-promptly",
+    says: "a live claim gets its protection finalizer, and an unused terminating one loses it, within seconds",
+    needs: [writersAndFaults],
+    work
+  }),
+  settled(claimController, {
+    id: "volume-protection.unused-claim-removed",
+    says: "at quiescence a terminating claim keeps its protection finalizer only if a pod uses it",
+    invariants: [63]
+  }),
+  allowed(volumeController, {
+    id: "volume-protection.volume-released-when-unbound",
+    says: "a volume loses its protection finalizer only if it is terminating, and not Bound in the controller's view",
+    needs: [writersAndFaults],
+    conditions
+  }),
+  prompt(volumeController, {
+    id: "volume-protection.volume-handled-promptly",
+    says: "a live volume gets its protection finalizer, and an unbound terminating one loses it, within seconds",
+    needs: [writersAndFaults],
+    work
+  })
+])

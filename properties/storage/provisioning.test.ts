@@ -43,7 +43,9 @@ it("a volume may be reachable only where its class allows", () => {
 it("an ephemeral claim must match its template", () => {
   const createdWith = (storageClassName) => {
     const volumes = [{ name: "tmp", ephemeral: { volumeClaimTemplate: { spec: { storageClassName: "fast" } } } }]
-    const ownerReferences = [{ kind: "Pod", uid: "web", controller: true, blockOwnerDeletion: true }]
+    const ownerReferences = [
+      { apiVersion: "v1", kind: "Pod", name: "web", uid: "web", controller: true, blockOwnerDeletion: true }
+    ]
     const claim = objectOf("PersistentVolumeClaim", "web-tmp", { spec: { storageClassName } }, { ownerReferences })
     return new Outcomes()
       .put(1, "pods", objectOf("Pod", "web", { spec: { containers: [], volumes } }))
@@ -51,5 +53,5 @@ it("an ephemeral claim must match its template", () => {
       .check("ephemeral-volume.claim-matches-template")
   }
   expect(createdWith("fast")).toBe("held")
-  expect(createdWith("slow")).toContain("spec.storageClassName")
+  expect(createdWith("slow")).toContain("that its volumeClaimTemplate gives")
 })
