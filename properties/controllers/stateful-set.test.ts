@@ -28,7 +28,7 @@ const atQuiescence = (id: string, spec: object, status: object, pods: ReadonlyAr
 it("a partition counts from the first ordinal", () => {
   const withPartition = (partition: number) => atQuiescence("stateful-set.converges",
     { replicas: 2, ordinals: { start: 5 }, updateStrategy: { rollingUpdate: { partition } } },
-    { replicas: 2, readyReplicas: 2, currentReplicas: 1, updatedReplicas: 1, currentRevision: "a",
+    { replicas: 2, readyReplicas: 2, availableReplicas: 2, currentReplicas: 1, updatedReplicas: 1, currentRevision: "a",
       updateRevision: "b" }, [pod(5, "a"), pod(6, "b")])
   expect(withPartition(1)).toBe(1)
   expect(withPartition(0)).toContain("db-5")
@@ -37,7 +37,7 @@ it("a partition counts from the first ordinal", () => {
 it("an ordered scale-down waits if the highest pod and a lower surplus pod are both not ready", () => {
   const withLower = (status: object) => atQuiescence("stateful-set.converges", { replicas: 0 },
     { replicas: 2, readyReplicas: Number(status === up), currentReplicas: 2, updatedReplicas: 2, currentRevision: "a",
-      updateRevision: "a" }, [pod(0, "a", status), pod(1, "a", {})])
+      updateRevision: "a", availableReplicas: Number(status === up) }, [pod(0, "a", status), pod(1, "a", {})])
   expect(withLower({})).toBe(1)
   expect(withLower(up)).toContain("db-1")
 })

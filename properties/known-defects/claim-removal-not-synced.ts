@@ -32,6 +32,6 @@ export const claimRemovalNotSynced: KnownDefect = {
   scenario: "examples/known-defects/claim-removal-not-synced.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
-  breaks: ["stateful-set.converges", "stateful-set.outdated-pod-replaced", "stateful-set.pods-managed-promptly"],
+  breaks: ["stateful-set.converges", "stateful-set.pods-managed-promptly"],
   cause
 }

@@ -6,24 +6,42 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import { type Decision, openCreations, openDeletions } from "#model/controllers/stateful-set/rules.ts"
-import { viewOf } from "#model/controllers/stateful-set/view.ts"
+import { revisionOf, viewOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { isReady } from "#model/pod/phase.ts"
 import type { Work } from "#model/specification.ts"
 
-export interface View {
+export interface Observed {
   readonly set: ObservedObjects["statefulsets"]
   /** The pods that the StatefulSet controls, selects and names. */
   readonly pods: ReadonlyArray<Pod>
 }
 
-export interface Write {
-  readonly type: "pod.created" | "pod.deleted" | "status.written"
+type Step = Omit<Work, "write"> & { readonly write: "pod.created" | "pod.deleted" | "status.written" }
+
+export const work = {
+  generation: "The state is managing, and status.observedGeneration is not metadata.generation.",
+  status: `The state is managing, and a count of the status is wrong, or the rollout is complete and currentRevision is
+    not updateRevision.`,
+  availability: "From when more pods are available than status.availableReplicas says.",
+  creation:
+    "The generation is observed, and the rules allow a creation. It is due from when enough pods are available.",
+  deletion: "The same for a deletion, if no creation is allowed."
+}
+
+/** The numbers of live pods at the two revisions that the status names. */
+export const revisionCounts = (
+  pods: ReadonlyArray<Pod>,
+  { currentRevision, updateRevision }: Observed["set"]["status"]
+): { readonly currentReplicas: number; readonly updatedReplicas: number } => {
+  const count = (revision: string | undefined): number =>
+    pods.filter((pod) => !hasDeletionTimestamp(pod) && revisionOf(pod) === revision).length
+  return { currentReplicas: count(currentRevision), updatedReplicas: count(updateRevision) }
 }
 
 /** The Unix time at which each ready pod is available, in ascending order. */
-const availableFrom_ms = ({ pods, set }: View): ReadonlyArray<number> => {
+export const availableFrom_ms = ({ pods, set }: Observed): ReadonlyArray<number> => {
   const wait_ms = 1_000 * (set.spec.minReadySeconds ?? 0)
   const ready = pods.filter((pod) => pod.status.phase === "Running" && isReady(pod))
   return wait_ms === 0
@@ -31,19 +49,20 @@ const availableFrom_ms = ({ pods, set }: View): ReadonlyArray<number> => {
     : ready.map((pod) => readySince_ms(pod) + wait_ms).sort((a, b) => a - b)
 }
 
-const wrongStatus = ({ pods, set: { metadata, status } }: View, ready: number): string | undefined => {
-  const { availableReplicas = 0, observedGeneration = 0, readyReplicas = 0, replicas = 0 } = status
-  if (observedGeneration < metadata.generation) {
-    return `it has observedGeneration ${observedGeneration}, expected ${metadata.generation}`
+const wrongStatus = ({ pods, set: { spec, status } }: Observed, ready: number): string | undefined => {
+  const counts = { replicas: pods.length, readyReplicas: ready, ...revisionCounts(pods, status) }
+  for (const [field, count] of Object.entries(counts)) {
+    const reported = status[field as keyof typeof counts] ?? 0
+    if (reported !== count) return `it has status.${field} ${reported}, expected ${count}`
   }
-  if (replicas !== pods.length) return `it has status.replicas ${replicas}, expected ${pods.length}`
-  if (readyReplicas !== ready) return `it has status.readyReplicas ${readyReplicas}, expected ${ready}`
-  return availableReplicas > ready
-    ? `it counts ${availableReplicas} available pods, and has ${ready} ready ones`
-    : undefined
+  const { availableReplicas = 0, currentRevision, updateRevision } = status
+  if (availableReplicas > ready) return `it counts ${availableReplicas} available pods, and has ${ready} ready ones`
+  const isComplete = [pods.length, ready, counts.updatedReplicas].every((count) => count === (spec.replicas ?? 1))
+  if (!isComplete || spec.updateStrategy?.type === "OnDelete" || currentRevision === updateRevision) return undefined
+  return `it has currentRevision ${currentRevision}, expected ${updateRevision}`
 }
 
-const stepOf = ({ set }: View, decision: Decision): Work<Write> | undefined => {
+const stepOf = ({ set }: Observed, decision: Decision): Step | undefined => {
   const [creation] = openCreations(decision)
   if (creation !== undefined) {
     return { name: "creation", write: "pod.created", detail: `it has no pod ${set.metadata.name}-${creation.ordinal}` }
@@ -54,7 +73,7 @@ const stepOf = ({ set }: View, decision: Decision): Work<Write> | undefined => {
 }
 
 /** The first step that the rules allow, now or once more pods are available. */
-const nextStep = (view: View, instants_ms: ReadonlyArray<number>): Work<Write> | undefined => {
+const nextStep = (view: Observed, instants_ms: ReadonlyArray<number>): Step | undefined => {
   const { pods, set } = view
   const revisions = { current: set.status.currentRevision, update: set.status.updateRevision }
   for (const from_ms of new Set([-Infinity, ...instants_ms])) {
@@ -65,9 +84,14 @@ const nextStep = (view: View, instants_ms: ReadonlyArray<number>): Work<Write> |
 }
 
 /** A terminating StatefulSet leaves its pods to the garbage collector. */
-export function* due(view: View): Generator<Work<Write>> {
+export function* due(view: Observed): Generator<Step> {
   const { metadata, status } = view.set
   if (hasDeletionTimestamp(view.set)) return
+  if (status.observedGeneration !== metadata.generation) {
+    const detail = `it has observedGeneration ${status.observedGeneration ?? "unset"}, expected ${metadata.generation}`
+    // Only then does the status name the revisions that the other work needs.
+    return yield { name: "generation", write: "status.written", detail }
+  }
   const instants_ms = availableFrom_ms(view)
   const detail = wrongStatus(view, instants_ms.length)
   if (detail !== undefined) yield { name: "status", write: "status.written", field: "status", detail }
@@ -77,7 +101,6 @@ export function* due(view: View): Generator<Work<Write>> {
     const counted = `it has status.availableReplicas ${availableReplicas}, and a further pod is available`
     yield { name: "availability", write: "status.written", field: "status", from_ms, detail: counted }
   }
-  // Only then does the status name the revisions that the rules need.
-  const step = status.observedGeneration === metadata.generation ? nextStep(view, instants_ms) : undefined
+  const step = nextStep(view, instants_ms)
   if (step !== undefined) yield step
 }

@@ -153,7 +153,7 @@ export const surplusDeletion: Rule<Decision, Deletion> = {
   desiredPodsAreHealthy,
   isHighest: {
     requires: "with OrderedReady, no surplus pod has a higher ordinal",
-    holds: ({ view }, { ordinal }) => !isOrdered(view) || summaryOf(view).surplus.at(-1)!.ordinal === ordinal
+    holds: ({ view }, { ordinal }) => !isOrdered(view) || summaryOf(view).surplus.at(-1)?.ordinal === ordinal
   },
   isOnlyUnhealthyOne: {
     requires: "with OrderedReady, the pod is healthy, or it is the only surplus pod that is unavailable or terminating",

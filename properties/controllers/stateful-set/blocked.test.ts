@@ -5,7 +5,10 @@ const withSet = (spec: object, status: object = {}) =>
   new Outcomes().put(
     0,
     "statefulsets",
-    objectOf("StatefulSet", "db", { spec: { replicas: 1, selector: { matchLabels: { app: "db" } }, ...spec }, status })
+    objectOf("StatefulSet", "db", {
+      spec: { replicas: 1, selector: { matchLabels: { app: "db" } }, ...spec },
+      status: { observedGeneration: 1, ...status }
+    })
   )
 const owned = ownedBy("StatefulSet", "db")
 
@@ -15,19 +18,22 @@ it("a missing pod is excused only while its claim is terminating", () => {
       .put(0, "persistentvolumeclaims", objectOf("PersistentVolumeClaim", "data-db-0", {}, meta))
       .check("stateful-set.converges")
   expect(withClaim({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBe("claim-terminating")
-  expect(withClaim({})).toContain("has no pod 0")
+  expect(withClaim({})).toContain("has no pod db-0")
 })
 
 it("an outdated pod is excused only while a foreign pod has a replica's name", () => {
+  const status = { updateRevision: "new", replicas: 1, readyReplicas: 1, availableReplicas: 1 }
+  const up = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] }
+  const labels = { app: "db", "controller-revision-hash": "old" }
   const start = () =>
-    withSet({ replicas: 2, podManagementPolicy: "Parallel" }, { updateRevision: "new" }).put(
+    withSet({ replicas: 2, podManagementPolicy: "Parallel" }, status).put(
       0,
       "pods",
-      objectOf("Pod", "db-1", {}, owned)
+      objectOf("Pod", "db-1", { status: up }, { ...owned, labels })
     )
-  const id = "stateful-set.outdated-pod-replaced"
+  const id = "stateful-set.converges"
   expect(start().put(0, "pods", objectOf("Pod", "db-0")).check(id)).toBe("name-taken")
-  expect(start().check(id)).toContain("leaves db-1")
+  expect(start().check(id)).toContain("has no pod db-0")
 })
 
 it("the revision that is rolled out is in use, even if another has its number", () => {

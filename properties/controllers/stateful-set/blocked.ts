@@ -6,8 +6,14 @@ import { controllerOf, isSelected } from "#model/controller.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { claimKeys } from "#properties/controllers/stateful-set/claims.ts"
 import { nameOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
+import { nameTaken } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
 import type { Exemption } from "#properties/property.ts"
+
+export const claimTerminating: Exemption = {
+  name: "claim-terminating",
+  reason: "A sync ends at a replica whose claim is terminating, or still belongs to an earlier pod."
+}
 
 const cannotAdopt = (set: StatefulSet, pod: Pod): boolean => {
   const owner = controllerOf(pod)
@@ -19,10 +25,10 @@ export const blockedSync = ({ now }: History, set: StatefulSet): Exemption | und
     now.persistentvolumeclaims.named(claim)?.metadata.deletionTimestamp !== undefined
   for (let ordinal = startOf(set); ordinal < startOf(set) + (set.spec.replicas ?? 1); ordinal++) {
     const pod = now.pods.named(nameOf(set, ordinal))
-    if (pod !== undefined && cannotAdopt(set, pod)) return { name: "name-taken" }
+    if (pod !== undefined && cannotAdopt(set, pod)) return nameTaken
     if (pod !== undefined && pod.status.phase !== "Pending") continue
     const claims = claimKeys(set, `${set.metadata.name}-${ordinal}`)
-    if (claims.some(isTerminating)) return { name: "claim-terminating" }
+    if (claims.some(isTerminating)) return claimTerminating
   }
   return undefined
 }

@@ -4,12 +4,11 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
-import { ordinalOf, revisionOf } from "#model/controllers/stateful-set/view.ts"
+import { revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
-import { isActive } from "#model/pod/phase.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
-import { isOrdered, isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
+import { isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
 import { about, always, eventually, type Property } from "#properties/property.ts"
 
@@ -34,25 +33,13 @@ const podMatchesRevision = always({
 
 const outdatedPodReplaced = eventually({
   id: "stateful-set.outdated-pod-replaced",
-  says: "at quiescence a StatefulSet's rolling update has ended or waits for a pod that it must not replace",
-  each: "statefulsets", needs: ["pods"], optional: ["persistentvolumeclaims"],
+  says: "at quiescence a StatefulSet's rolling update does not wait for a pod that it has to replace",
+  each: "statefulsets", needs: ["pods"],
   while: (set) => !hasDeletionTimestamp(set) && set.spec.updateStrategy?.type !== "OnDelete",
-  check: (set, { history, now }) => {
-    const pods = now.pods.by("owner", set.metadata.uid)
-    const stuck = stuckRollbackPod(set, pods)
-    if (stuck !== undefined) {
-      return `waits for ${stuck.metadata.name} at revision ${revisionOf(stuck)}, which is not Ready, instead of `
-        + `replacing it with revision ${set.status.updateRevision}`
-    }
-    const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0
-    const desired = ordinalsOf(set).map((ordinal) => pods.find((pod) => ordinalOf(pod, set) === ordinal))
-    if (history.end_ms !== undefined) return { name: "recording-ended" }
-    if (isOrdered(set) && (pods.length !== desired.length || !desired.every(isHealthy))) return true
-    const next = desired.slice(partition).toReversed()
-      .filter((pod) => !isHealthy(pod) || revisionOf(pod!) !== set.status.updateRevision)[0]
-    return next === undefined || !isActive(next) || revisionOf(next) === set.status.updateRevision
-      || blockedSync(history, set)
-      || `leaves ${next.metadata.name} at revision ${revisionOf(next)}, expected ${set.status.updateRevision}`
+  check: (set, { now }) => {
+    const stuck = stuckRollbackPod(set, now.pods.by("owner", set.metadata.uid))
+    return stuck === undefined || `waits for ${stuck.metadata.name} at revision ${revisionOf(stuck)}, which is not `
+      + `Ready, instead of replacing it with revision ${set.status.updateRevision}`
   }
 })
 
