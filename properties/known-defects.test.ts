@@ -103,7 +103,7 @@ it("a Job that reports no active pods is known only in a recording, soon after a
 })
 
 it("a DaemonSet's stale count is known only in a recording, if a NoSchedule taint is the last change", () => {
-  const status = { desiredNumberScheduled: 1, currentNumberScheduled: 1 }
+  const status = { observedGeneration: 1, desiredNumberScheduled: 1, currentNumberScheduled: 1 }
   const tainted = (at_ms: number, isRecording: boolean) => {
     const outcomes = new Outcomes({ isRecording }).put(0, "nodes", objectOf("Node", "one"))
       .put(0, "pods", objectOf("Pod", "agent-1", { spec: { nodeName: "one" } }, ownedBy("DaemonSet", "agent")))

@@ -43,11 +43,9 @@ describe("a real Kubernetes", () => {
       forget: () => {}, disturbed: () => {}
     })
   })
-  it("exercises every property, except those whose scenario was not recorded", () => {
+  it("exercises every property, and every situation whose scenario was recorded", () => {
     const demands = recordedOnly.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id)
-    expect(demands.filter((name) => times.get(name) === 0)).toEqual([
-      "stateful-set.pod-mounts-own-claims", "daemon-set.duplicate-pod-deleted"
-    ])
+    expect(demands.filter((name) => times.get(name) === 0)).toEqual([])
     expect(times.get(lastStateProperties[0]!.id)).toBeGreaterThan(100)
     const situations = recordedOnly.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
     expect(situations.filter((name) => !reached.has(name))).toEqual([

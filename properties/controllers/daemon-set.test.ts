@@ -12,7 +12,8 @@ import { Commits, lined, named, nodeOf, podOf } from "#properties/testing/histor
 const violationsOf = (effect: string, podChanged_ms: number) => {
   const commits = new Commits()
   const ownerReferences = [{ apiVersion: "apps/v1", kind: "DaemonSet", name: "agent", uid: "ds", controller: true }]
-  const pod = podOf("agent-a", "pod", { nodeName: "n" }, {}, { ownerReferences })
+  const pod = podOf("agent-a", "pod", { nodeName: "n" }, {},
+    { ownerReferences, creationTimestamp: "2026-01-01T00:00:00Z" })
   const changes = [
     [0, "nodes", nodeOf("n")], [podChanged_ms, "pods", pod],
     [1_000, "daemonsets", { kind: "DaemonSet", metadata: { name: "agent", namespace: "default", uid: "ds" },
@@ -49,11 +50,12 @@ it.each([
         { conditions: [{ type: "Ready", status: "True" }] }, { ownerReferences, creationTimestamp })),
       commits.put(0, "daemonsets", { kind: "DaemonSet", metadata: { name: "agent", namespace: "default", uid: "ds" },
         spec: { template: { spec: {} }, updateStrategy: { rollingUpdate: { maxSurge: 1 } } },
-        status: { desiredNumberScheduled: 1, currentNumberScheduled: 1, numberReady } })
+        status: { desiredNumberScheduled: 1, currentNumberScheduled: 1, numberReady, numberAvailable: numberReady } })
     ]))
-    return monitors.atEnd(600_000, { faultFreeSince_ms: 0, isAtRest: true }).length
+    return monitors.atEnd(600_000, { faultFreeSince_ms: 0, isAtRest: true })[0]?.message
   }
-  expect([0, 1].map(violations)).toEqual([1, 0])
+  expect(violations(0)).toContain("status.numberReady 0, expected 1")
+  expect(violations(1)).toContain("has not deleted agent-z")
 })
 
 it("does not evict a DaemonSet's pod in a drain, and scales down a node that has only such pods", () => {

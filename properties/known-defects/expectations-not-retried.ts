@@ -61,6 +61,8 @@ export const expectationsNotRetried: KnownDefect = {
     "job.converges",
     "daemon-set.generation-observed",
     "daemon-set.converges",
+    "daemon-set.failed-pod-deleted",
+    "daemon-set.pods-managed-promptly",
     "cluster.workloads-converge",
     "cluster.replicas-survive-machine-loss"
   ],

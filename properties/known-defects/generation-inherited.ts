@@ -25,6 +25,11 @@ export const generationInherited: KnownDefect = {
   scenario: "examples/known-defects/generation-inherited.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
-  breaks: ["daemon-set.generation-observed", "stateful-set.generation-observed"],
+  breaks: [
+    "daemon-set.generation-observed",
+    "daemon-set.converges",
+    "stateful-set.generation-observed",
+    "stateful-set.converges"
+  ],
   cause
 }

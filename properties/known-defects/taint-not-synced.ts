@@ -2,13 +2,13 @@
  * A change of a node enqueues a DaemonSet only if a pod must be created or deleted, or its status reports a
  * misscheduled pod. So the status can miss a NoSchedule taint, or a Node that returns to its pod.
  */
+import { due, wrongCount } from "#model/controllers/daemon-set/due.ts"
 import { targetOf } from "#model/controllers/daemon-set/view.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { checkStatusCounts } from "#properties/controller/dependents.ts"
-import { countsOf } from "#properties/controllers/daemon-set.ts"
-import { isUpdated, runsOn } from "#properties/controllers/daemon-set/pods.ts"
+import { objectsIn } from "#properties/controllers/daemon-set/component.ts"
+import { runsOn } from "#properties/controllers/daemon-set/pods.ts"
 import type { History } from "#properties/history.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { viewsSinceLastSync } from "#properties/known-defects/causes/last-sync.ts"
@@ -23,13 +23,14 @@ const nodeRevisionShownBy = ({ now }: History, pod: Pod): number => {
 const cause = (finding: Finding, history: History): boolean => {
   const set = objectOf(finding, history, "daemonsets")
   if (set === undefined || finding.field !== "status" || set.status.numberMisscheduled) return false
+  if ([...due(objectsIn(history.now, set))].some(({ write }) => write !== "status.written")) return false
   const owned = history.now.pods.by("owner", set.metadata.uid)
   const differs = (before: Node, after: Node): boolean => !equal(runsOn(set, before), runsOn(set, after))
   const atLeast = Math.max(0, ...owned.map((pod) => nodeRevisionShownBy(history, pod)))
   const views = viewsSinceLastSync(history, "daemonsets", set, sync_ms)
   const isExplained = views.allow(
     { nodes: { atLeast, differs } },
-    ({ nodes }) => checkStatusCounts(set, countsOf(set, nodes.all(), owned, isUpdated(history, set))) === undefined
+    ({ nodes }) => wrongCount({ ...objectsIn(history.now, set), nodes: nodes.all() }) === undefined
   )
   return isExplained === true
 }
@@ -42,6 +43,6 @@ export const taintNotSynced: KnownDefect = {
   scenario: "examples/known-defects/taint-not-synced.scenario.yaml",
   shownBy: { binaries: "Yes" },
   isSimulated: false,
-  breaks: ["daemon-set.converges"],
+  breaks: ["daemon-set.converges", "daemon-set.status-updated-promptly"],
   cause
 }

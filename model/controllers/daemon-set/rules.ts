@@ -201,13 +201,14 @@ export const supersededDeletion: Rule<Decision, Deletion> = {
   ),
   hasAvailableSuccessor: ofPod(
     "the first such pod is available, or the pod is not Ready",
-    (pod, { active }) => active.find((other) => other.isUpdated)!.isAvailable || !pod.isReady
+    (pod, { active }) => active.find((other) => other.isUpdated)?.isAvailable === true || !pod.isReady
   ),
   isChosenOnce
 }
 
 const isLimited = (view: DaemonSetView, name: string): boolean => {
-  const pod = podNamed(view, name)!
+  const pod = podNamed(view, name)
+  if (pod === undefined) return false
   const node = nodeNamed(view, pod.node)
   return !pod.isTerminating && node.fit !== "excluded" && isServedByOutdatedPod(node)
 }

@@ -2,18 +2,12 @@
  * What the DaemonSet controller may do to pods, from committed objects.
  * Source: pkg/controller/daemon/daemon_controller.go podsShouldBeOnNode, update.go rollingUpdate, v1.36; invariant 87.
  */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { targetOf } from "#model/controllers/daemon-set/view.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isActive, isOver, isReady } from "#model/pod/phase.ts"
-import { writersAndFaults } from "#properties/controller/decisions.ts"
+import { isActive, isOver } from "#model/pod/phase.ts"
 import type { Past } from "#properties/controller/past.ts"
-import { creationRejected, Restrictions } from "#properties/controller/rejections.ts"
 import { hashOf, hasTemplate } from "#properties/controller/revisions.ts"
-import { type DaemonSet, isSurging, isUpdated, runsOn } from "#properties/controllers/daemon-set/pods.ts"
-import {
-  eventually, type Property
-} from "#properties/property.ts"
+import { type DaemonSet, runsOn } from "#properties/controllers/daemon-set/pods.ts"
 
 const hasTemplateOf = (past: Past, set: DaemonSet, { metadata: { labels } }: Pod): boolean =>
   past.dependents("controllerrevisions", set).some(([revision]) =>
@@ -35,24 +29,3 @@ const hadSibling = (past: Past, set: DaemonSet, pod: Pod): boolean => {
 export const isSurplusOfDaemonSet = (past: Past, pod: Pod): boolean => past.owner("daemonsets", pod).some((set) =>
   isOver(pod) || past.named("nodes", targetOf(pod) ?? "").some((node) => !node || !runsOn(set, node).mayKeepRunning)
   || (set.spec.updateStrategy.type !== "OnDelete" && !hasTemplateOf(past, set, pod)) || hadSibling(past, set, pod))
-
-/** An old pod that is not Ready is replaced whatever maxUnavailable and maxSurge are. */
-const unreadyPodReplaced = eventually({
-  id: "daemon-set.unready-old-pod-replaced",
-  says: "at quiescence a rolling DaemonSet has begun to replace every outdated pod that is not Ready",
-  each: "daemonsets", needs: ["pods", "nodes", "controllerrevisions", writersAndFaults],
-  uses: [Restrictions], unless: [creationRejected],
-  while: (set) => !hasDeletionTimestamp(set) && set.spec.updateStrategy.type !== "OnDelete",
-  check: (set, { history, now }) => {
-    const pods = now.pods.by("owner", set.metadata.uid)
-    // The controller handles failed pods and deleted nodes first.
-    if (pods.some((pod) => !isActive(pod) || now.nodes.named(targetOf(pod) ?? "") === undefined)) return true
-    const isCurrent = isUpdated(history, set)
-    const stuck = pods.find((pod) => !isReady(pod) && isCurrent?.(pod) === false
-      && runsOn(set, now.nodes.named(targetOf(pod)!)!).shouldRun
-      && !(isSurging(set) && pods.some((other) => other !== pod && targetOf(other) === targetOf(pod))))
-    return stuck && `keeps the outdated pod ${stuck.metadata.name}, which is not Ready`
-  }
-})
-
-export const outcomes: ReadonlyArray<Property> = [unreadyPodReplaced]

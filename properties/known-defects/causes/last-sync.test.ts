@@ -23,8 +23,8 @@ it("a missing pod is known only if the last sync can have found a scaled-down po
       .put(at_ms, "statefulsets", statefulSet({ whenScaled: "Delete" }))
       .check("stateful-set.converges")
   expect(scaledAt(10_000, external())).toBe("claim-removal-not-synced")
-  expect(scaledAt(20_000, external())).toContain("has no pod 0")
-  expect(scaledAt(10_000, new Outcomes())).toContain("has no pod 0")
+  expect(scaledAt(20_000, external())).toContain("has no pod db-0")
+  expect(scaledAt(10_000, new Outcomes())).toContain("has no pod db-0")
 })
 
 it("a claim without its owner is known only if the last sync can have found another owner", () => {
@@ -56,17 +56,25 @@ it("a missing revision is known only if the last sync can have found it", () => 
 it("a DaemonSet may miss a Node that returns to its pod, but not one that needs a pod", () => {
   const withPodOn = (nodeName) =>
     external()
-      .put(0, "daemonsets", objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } } }))
+      .put(
+        0,
+        "daemonsets",
+        objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } }, status: { observedGeneration: 1 } })
+      )
       .put(0, "pods", objectOf("Pod", "agent-1", { spec: { nodeName } }, ownedBy("DaemonSet", "agent")))
       .put(30_000, "nodes", objectOf("Node", "one"))
       .check("daemon-set.converges")
   expect(withPodOn("one")).toBe("taint-not-synced")
-  expect(withPodOn("other")).toContain("has no pod for one")
+  expect(withPodOn("other")).toContain("expected 1")
 })
 
 it("a DaemonSet must count a new Node for which it has created a pod", () => {
   const outcomes = external()
-    .put(0, "daemonsets", objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } } }))
+    .put(
+      0,
+      "daemonsets",
+      objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } }, status: { observedGeneration: 1 } })
+    )
     .put(30_000, "nodes", objectOf("Node", "one"))
     .put(30_000, "pods", objectOf("Pod", "agent-1", { spec: { nodeName: "one" } }, ownedBy("DaemonSet", "agent")))
   expect(outcomes.check("daemon-set.converges")).toContain("expected 1")

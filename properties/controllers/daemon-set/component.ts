@@ -1,0 +1,143 @@
+/** The DaemonSet controller as the checks see it. */
+import { exponentialBackoff_ms } from "#model/backoff.ts"
+import { controllerOf } from "#model/controller.ts"
+import { instantsOf, type Objects } from "#model/controllers/daemon-set/due.ts"
+import { targetOf, viewOf } from "#model/controllers/daemon-set/view.ts"
+import { specification, type View, type Write } from "#model/controllers/daemon-set/writes.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
+import { failedPodBackoff_max_ms, failedPodBackoff_ms } from "#model/limits/controllers/daemon-set.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { beginsDeletion, isClaimable, keyOfOwner, podSetsOf } from "#properties/controller/decisions.ts"
+import { missedPodsWait } from "#properties/controller/missed.ts"
+import { ownCreations, ownDeletions } from "#properties/controller/own-batch.ts"
+import { hashOf, hasTemplate, revisionsWithTemplate } from "#properties/controller/revisions.ts"
+import type { DaemonSet } from "#properties/controllers/daemon-set/pods.ts"
+import type { History } from "#properties/history.ts"
+import { slow } from "#properties/history/bounds.ts"
+import type { Stored } from "#properties/history/store.ts"
+import { isNamespaceTerminating, namespaceTerminating } from "#properties/obstacles/creation.ts"
+import { cachedComponent, type Commit, type Origin } from "#properties/specification/cached.ts"
+import type { Component, Postponement } from "#properties/specification/component.ts"
+import { retryBackoff } from "#properties/specification/watch.ts"
+
+const part = "daemonset-controller"
+const hashLabel = "controller-revision-hash"
+
+const ownerKeys = (object: ApiObject): ReadonlyArray<string> => {
+  const owner = controllerOf(object)
+  return owner?.kind === "DaemonSet" ? [`${object.metadata.namespace}/${owner.name}`] : []
+}
+
+const changesFit = (before: Node, after: Node): boolean =>
+  !equal(before.metadata.labels, after.metadata.labels) || !equal(before.spec.taints, after.spec.taints)
+
+const writeOf = ({ change, line, object, previous, resource }: Commit, history: History): Write | undefined => {
+  if (resource === "daemonsets") {
+    if (change !== "updated") return undefined
+    const [{ status }, before] = [object as DaemonSet, (previous as DaemonSet).status]
+    // The write after a collision of hashes repeats the cached counts.
+    const isReport = status.collisionCount === before.collisionCount && !equal(status, before)
+    return isReport ? { type: "status.written", status, previous: before } : undefined
+  }
+  if (resource !== "pods") return undefined
+  if (change === "created") return { type: "pod.created", node: targetOf(object as Pod) ?? "", pod: object as Pod }
+  return beginsDeletion(history, line) ? { type: "pod.deleted", pod: object.metadata.name, clock_ms: 0 } : undefined
+}
+
+/** What the rules read of a state. The newest revision with the template is the one that the controller rolls out. */
+export const objectsIn = ({ controllerrevisions, nodes, pods }: Stored, set: DaemonSet): Objects => {
+  const revisions = controllerrevisions
+    .by("owner", set.metadata.uid)
+    .filter((one) => hasTemplate(one, set.spec.template))
+  const [newest] = revisions.toSorted((a, b) => b.revision - a.revision)
+  return { set, hash: newest && hashOf(newest), nodes: nodes.all(), pods: podSetsOf(set, set.spec.selector, pods)[0]! }
+}
+
+const possibleHashes = (
+  set: DaemonSet,
+  pods: ReadonlyArray<Pod>,
+  { history }: Origin<Write>
+): ReadonlyArray<string | undefined> => {
+  const hashes = revisionsWithTemplate(history, set).map(hashOf)
+  if (history.requests.hasFaults && hashes.length > 0) return hashes
+  // A recorded cluster may store the template with other defaults, and a recording may lack the revisions.
+  return [...new Set([...hashes, undefined, ...pods.map(({ metadata }) => metadata.labels?.[hashLabel])])]
+}
+
+const viewsOf = ({ nodes, pods: cached }: Stored, set: DaemonSet, origin: Origin<Write>): ReadonlyArray<View> => {
+  const { earlier, history, line, now_ms, write } = origin
+  const own = { owner: set, views: history.views.of(line!, { isUntilCommit: true }) }
+  const created =
+    write!.type === "pod.created" ? ownCreations(history, own)(cached).map((pod) => targetOf(pod) ?? "") : []
+  const deleted =
+    write!.type === "pod.deleted" ? ownDeletions(history, own)(cached).map((pod) => pod.metadata.name) : []
+  const creations = [
+    ...new Set([...created, ...earlier.flatMap((one) => (one.type === "pod.created" ? one.node : []))])
+  ]
+  const deletions = [...new Set([...deleted, ...earlier.flatMap((one) => (one.type === "pod.deleted" ? one.pod : []))])]
+  return podSetsOf(set, set.spec.selector, cached).flatMap((pods) =>
+    possibleHashes(set, pods, origin).map((hash) => {
+      const objects = { set, hash, nodes: nodes.all(), pods }
+      return { ...objects, view: viewOf({ ...objects, wall_ms: now_ms }), creations, deletions, backOffs: [] }
+    })
+  )
+}
+
+/** Each deletion of a failed pod doubles its node's back-off, and a sync during that waits for a whole one again. */
+const failedPodsWait = ({ now: { pods } }: History, { metadata }: DaemonSet): Postponement => {
+  const byNode = new Map<string | undefined, { readonly count: number; readonly last_ms: number }>()
+  for (const uid of pods.changedBy("owner", metadata.uid, -Infinity)) {
+    const pod = pods.known(uid)
+    if (pod?.status.phase !== "Failed") continue
+    const { count = 0, last_ms = 0 } = byNode.get(targetOf(pod)) ?? {}
+    byNode.set(targetOf(pod), { count: count + 1, last_ms: Math.max(last_ms, pods.versions(uid).at(-1)!.at_ms) })
+  }
+  const ends = Array.from(
+    byNode.values(),
+    ({ count, last_ms }) =>
+      last_ms + 2 * slow(exponentialBackoff_ms(failedPodBackoff_ms, failedPodBackoff_max_ms, count))
+  )
+  return { exemption: retryBackoff, until_ms: Math.max(...ends) }
+}
+
+const waits = (history: History, set: DaemonSet, work: string): ReadonlyArray<Postponement> => {
+  if (isNamespaceTerminating(history, set.metadata.namespace)) {
+    return [{ exemption: namespaceTerminating, until_ms: Infinity }]
+  }
+  if (work === "status" || work === "availability") return []
+  return [missedPodsWait(history, part, set), ...(work === "failure" ? [failedPodsWait(history, set)] : [])]
+}
+
+export const daemonSetController: Component<View, Write> = cachedComponent<View, Write>({
+  name: "the DaemonSet controller",
+  part,
+  queues: ["daemonset"],
+  of: "daemonsets",
+  reads: ["daemonsets", "pods", "nodes", "controllerrevisions"],
+  optional: ["controllerrevisions"],
+  reaction_ms: 0,
+  specification,
+  viewOf: (store, set: DaemonSet, { now_ms }) => {
+    const objects = objectsIn(store, set)
+    return { ...objects, view: viewOf({ ...objects, wall_ms: now_ms }), creations: [], deletions: [], backOffs: [] }
+  },
+  viewsOf,
+  instantsOf,
+  subjectsOf: {
+    pods: ownerKeys,
+    controllerrevisions: ownerKeys,
+    nodes: (_, { daemonsets }) => daemonsets.all().map(keyOf)
+  },
+  matters: ({ object, previous, resource }) => resource !== "nodes" || changesFit(previous as Node, object as Node),
+  writeOf,
+  madeFor: (_, { line, object, resource }, history) =>
+    resource === "daemonsets" ? keyOf(object) : keyOfOwner("daemonsets", history, line),
+  readsFor: (set: DaemonSet) => ({
+    pods: { only: isClaimable(set) },
+    nodes: { differs: changesFit },
+    controllerrevisions: { only: () => false }
+  }),
+  waits: (history) => (set, work) => waits(history, set as DaemonSet, work.name)
+})
