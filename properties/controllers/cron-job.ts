@@ -2,39 +2,43 @@
  * Properties of the CronJob controller, over committed objects.
  * Source: pkg/controller/cronjob/cronjob_controllerv2.go, v1.36.
  */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
-import { hasCondition } from "#model/objects/conditions.ts"
+import { keyOf } from "#model/kinds.ts"
 import { type CronJob, scheduledAnnotation } from "#model/objects/cron-job.ts"
-import { isFinished } from "#model/objects/job.ts"
 import { millisOf } from "#model/objects/time.ts"
+import { creationBy, writersAndFaults } from "#properties/controller/decisions.ts"
 import { keyIn } from "#properties/controller/description.ts"
-import { decisions } from "#properties/controllers/cron-job/decisions.ts"
-import { dueJobStarted, queue } from "#properties/controllers/cron-job/schedule.ts"
-import { caughtUp_ms } from "#properties/history/bounds.ts"
-import { always, type Context, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
+import { cronJobController, isRunning, queue } from "#properties/controllers/cron-job/component.ts"
+import { nameTaken } from "#properties/exemptions.ts"
+import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
+import { allowed, prompt } from "#properties/specification/checks.ts"
 
 const each = "cronjobs.updated"
 /** A status is written on the version that the sync read, so it comes with the spec that the Job was started for. */
 const startsJob = ({ status }: CronJob, { previous }: { readonly previous: CronJob }): boolean =>
   (status.active ?? []).some(({ uid }) => previous.status.active?.some((one) => one.uid === uid) !== true)
 
-/** What the controller has yet to do about finished Jobs; undefined if nothing. */
-const leftOver = ({ metadata, spec, status: { active = [] } }: CronJob, { now }: Context): string | undefined => {
-  const jobs = now.jobs.by("owner", metadata.uid)
-  const listed = jobs.find((job) => isFinished(job) && active.some(({ uid }) => uid === job.metadata.uid))
-  if (listed !== undefined) return `lists the finished Job ${listed.metadata.name} as active`
-  // The deletion of a Job that the CronJob no longer controls does not enqueue it.
-  const gone = active.find(({ name, uid = "" }) => now.jobs.named(`${metadata.namespace}/${name}`) === undefined
-    && controllerOf(now.jobs.known(uid) ?? { metadata })?.uid === metadata.uid)
-  if (gone !== undefined) return `lists the deleted Job ${gone.name} as active`
-  const limits = { Complete: spec.successfulJobsHistoryLimit, Failed: spec.failedJobsHistoryLimit }
-  for (const [outcome, limit = Infinity] of Object.entries(limits)) {
-    const kept = jobs.filter((job) => !hasDeletionTimestamp(job) && hasCondition(job.status, outcome)).length
-    if (kept > limit) return `keeps ${kept} ${outcome} Jobs, expected at most ${limit}`
+/** Unlike the rules, it does not let the controller drop a running Job from status.active. */
+const noOverlap = always({
+  id: "cron-job.forbidden-jobs-do-not-overlap",
+  says: "unless the policy is Allow, a CronJob creates no Job while an earlier one that it has recorded still runs",
+  invariants: [93],
+  each: "jobs.created",
+  needs: ["cronjobs", writersAndFaults],
+  while: (_, { history, line }) => creationBy("cronjobs", history, line) !== undefined,
+  check: (_, { history, line, now }) => {
+    const { owner, views } = creationBy("cronjobs", history, line)!
+    if (views.versions("cronjobs", keyOf(owner)).some((one) => one?.spec.concurrencyPolicy === "Allow")) return true
+    const observed = now.cronjobs
+      .versions(owner.metadata.uid)
+      .filter(({ at_ms }) => at_ms <= views.observedUntil_ms("cronjobs"))
+    const recorded = new Set(observed.flatMap(({ object }) => object?.status.active ?? []).map(({ uid }) => uid))
+    const other = now.jobs
+      .by("owner", owner.metadata.uid)
+      .find((job) => isRunning(job) && recorded.has(job.metadata.uid))
+    return other && `was created while ${other.metadata.name} is still running, which the concurrencyPolicy forbids`
   }
-  return undefined
-}
+})
 
 const existingJobRecorded = always({
   id: "cron-job.existing-job-recorded",
@@ -51,7 +55,7 @@ const existingJobRecorded = always({
     const later = now.jobs.by("namespace", namespace).filter(({ metadata }) => metadata.name.startsWith(`${name}-`)
       && millisOf(metadata.annotations?.[scheduledAnnotation] ?? cronJob.metadata.creationTimestamp)
         > millisOf(lastScheduleTime ?? cronJob.metadata.creationTimestamp))
-    if (later.some((job) => controllerOf(job)?.uid !== uid)) return { name: "job-of-another-owner" }
+    if (later.some((job) => controllerOf(job)?.uid !== uid)) return nameTaken
     return later.length === 0 || `found that ${later.at(-1)!.metadata.name} exists, but did not record it in ${name}`
   }
 })
@@ -77,14 +81,31 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     }
   }),
   existingJobRecorded,
-  dueJobStarted, ...decisions,
-  leadsTo({
+  allowed(cronJobController, {
+    id: "cron-job.job-created-only-when-due",
+    says: "a CronJob creates a Job only for the latest due time, once, within its deadline and as its policy allows",
+    invariants: [92, 93],
+    needs: [writersAndFaults],
+    conditions: { "job.created": "all" }
+  }),
+  noOverlap,
+  allowed(cronJobController, {
+    id: "cron-job.job-deleted-only-by-policy",
+    says: "a CronJob deletes a Job only if it is beyond a history limit, or to replace it when a time is due",
+    needs: [writersAndFaults],
+    conditions: { "job.deleted": "all" }
+  }),
+  // A recording does not show the controller's time zone, which a CronJob without `timeZone` follows.
+  prompt(cronJobController, {
+    id: "cron-job.due-job-started",
+    says: "a CronJob starts a Job within seconds of its time, unless Forbid, suspend or its deadline forbids it",
+    needs: [writersAndFaults],
+    work: { start: "job.created" }
+  }),
+  prompt(cronJobController, {
     id: "cron-job.history-limited",
-    says: "a CronJob's finished or deleted Jobs eventually leave its active list, and its history limits are enforced",
-    each: "cronjobs", while: (cronJob, context) => leftOver(cronJob, context) !== undefined,
-    related: { jobs: (job, { now }) => [now.cronjobs.get(controllerOf(job)?.uid ?? "")] },
-    by: "controller-manager", reads: ["cronjobs", "jobs"], queue, within_ms: caughtUp_ms,
-    detail: (cronJob, context) => `it ${leftOver(cronJob, context)}`
+    says: "a CronJob's finished or deleted Jobs leave its active list, and its history limits apply, within seconds",
+    work: { status: "status.written", cleanup: "job.deleted" }
   }),
   sometimes({ id: "cron-job.job-started", says: "a CronJob starts a Job", each, while: startsJob }),
   sometimes({ id: "cron-job.job-replaced", says: "a CronJob replaces a Job that is still running",
