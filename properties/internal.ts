@@ -96,7 +96,6 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "garbage-collector.finalizer-removal-reported",
     "job.sync-matches-cache",
     "job.no-redundant-status-write",
-    "endpoint-slice.slices-match-cache",
     "resource-quota.status-matches-cache",
     "cron-job.existing-job-recorded",
     "horizontal-pod-autoscaler.follows-metrics"

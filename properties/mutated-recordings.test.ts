@@ -78,7 +78,7 @@ describe("a mutated recording violates the expected property", () => {
       "stateful-set.ordered-creation"],
     ["a pod has an ordinal that is not wanted", "statefulset", of("statefulsets", "db", "created", (set) => {
       set.spec.replicas = 0
-    }), "stateful-set.pod-has-owner-and-ordinal"],
+    }), "stateful-set.ordered-creation"],
     ["a StatefulSet says that more are ready", "statefulset", of("statefulsets", "db", "updated", (set) => {
       set.status.readyReplicas = 2
     }, 2), "stateful-set.status-matches-recent-pods"],
@@ -87,7 +87,7 @@ describe("a mutated recording violates the expected property", () => {
       "daemon-set.status-matches-recent-state"],
     ["a DaemonSet's pod is for no node", "daemonset", of("pods", "ds-", "created", (pod) => {
       delete pod.spec.affinity
-    }), "daemon-set.pod-has-owner-and-node"],
+    }), "daemon-set.new-pod-for-eligible-node"],
     ["a Job's list loses a pod", "job", of("jobs", "good", "updated", (job) => {
       job.status.uncountedTerminatedPods = {}
     }, 3), "job.finalizer-removed-after-recording"],
@@ -102,13 +102,13 @@ describe("a mutated recording violates the expected property", () => {
     ["a Job's pod is not tracked", "job", of("pods", "good-", "created", (pod) => { delete pod.metadata.finalizers }),
       "job.pod-has-owner-and-finalizer"],
     ["an endpoint's pod is not ready", "statefulset", of("pods", "db-1", "updated", unready, 1, false),
-      "endpoint-slice.endpoint-matches-recent-pod"],
+      "endpoint-slice.slices-match-cache"],
     ["an endpoint is ready and terminating", "statefulset", of("endpointslices", "db-", "updated", (slice) => {
       for (const { conditions } of slice.endpoints ?? []) if (conditions.terminating) conditions.ready = true
-    }, 4), "endpoint-slice.endpoint-matches-recent-pod"],
+    }, 4), "endpoint-slice.slices-match-cache"],
     ["a Service keeps an address", "namespace", of("endpointslices", "web-", "updated", (slice) => {
       slice.endpoints = [{ addresses: ["10.0.0.9"], conditions: {}, targetRef: { uid: "gone", name: "gone" } }]
-    }, 2), "endpoint-slice.endpoint-matches-recent-pod"],
+    }, 2), "endpoint-slice.slices-match-cache"],
     ["nobody took a permit", "pdb-drain", of("poddisruptionbudgets", "web", "updated", (budget) => {
       delete budget.status.disruptedPods
     }, 1, false), "disruption.eviction-consumes-budget"],

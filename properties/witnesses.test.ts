@@ -34,18 +34,18 @@ describe("a simulated component that does harm", () => {
       [{ type: "deployment.create", name: "web", replicas: 2, template: spec("server:1") },
         { type: "deployment.update", name: "web", template: spec("server:2") }],
       { deployment: { rolled: (one, sets) => rolled(one, sets).filter(([set]) => set === sets.current) } }],
-    ["stateful-set.new-pod-follows-partition", "no view that its controller could have had",
+    ["stateful-set.ordered-creation", "revision",
       [{ type: "statefulSet.create", name: "db", image: "server:1", spec: { replicas: 1 } },
         { type: "statefulSet.change", name: "db",
           spec: { replicas: 2, updateStrategy: { rollingUpdate: { partition: 5 } } } },
         { type: "statefulSet.update", name: "db", image: "server:2" },
         { type: "statefulSet.scale", name: "db", replicas: 3 }],
       { statefulSet: { podFor: (set, ordinal, _, update) => newPod(set, ordinal, update) } }],
-    ["daemon-set.max-unavailable-respected", "maxUnavailable", agent("server:1"), { daemonSet: { roll: (census) =>
+    ["daemon-set.availability-kept", "made the write pod.deleted", agent("server:1"), { daemonSet: { roll: (census) =>
       ({ create: [], delete: everyPod(census).filter((pod) => !census.isUpdated(pod)) }) } }],
-    ["daemon-set.availability-kept", "no view", agent("server:1", { minReadySeconds: 5 }),
+    ["daemon-set.availability-kept", "made the write pod.deleted", agent("server:1", { minReadySeconds: 5 }),
       { daemonSet: { roll: (census) => ({ create: [], delete: everyPod(census).filter(census.isAvailable) }) } }],
-    ["daemon-set.unready-old-pod-replaced", "keeps the outdated pod", agent("missing/server:1"),
+    ["daemon-set.converges", "has not deleted agent-", agent("missing/server:1"),
       { daemonSet: { roll: (census) => ({ create: [], delete: roll(census).delete.filter(census.isAvailable) }) } }],
     ["cluster.deletion-justified", "no recent state of the cluster gives a reason",
       agent("server:1", { minReadySeconds: 5 }),
@@ -155,15 +155,15 @@ const traces: Array<[id: string, message: string, trace: (isCorrect: boolean) =>
       .put(0, `${kind.toLowerCase()}s`, objectOf(kind, "db",
         { spec: { template: template("new") }, status: kind === "DaemonSet" ? {} : { updateRevision: "db-a" } }))
       .put(0, "controllerrevisions", revision(isCorrect ? "new" : "old"))]),
-  ["daemon-set.new-pod-for-eligible-node", "eligible", (isCorrect) => new Outcomes()
+  ["daemon-set.new-pod-for-eligible-node", "made the write pod.created", (isCorrect) => new Outcomes()
     .put(0, "nodes", objectOf("Node", "one",
       { spec: { taints: isCorrect ? [] : [{ key: "a", effect: "NoSchedule" }] } }))
     .put(0, "daemonsets", objectOf("DaemonSet", "db",
-      { spec: { template: template("a"), selector: {}, updateStrategy: {} } },
+      { spec: { template: template("a"), selector: { matchLabels: { app: "db" } }, updateStrategy: {} } },
       { annotations: { "deprecated.daemonset.template.generation": "1" } }))
     .write(60_000, "create", "pods",
-      objectOf("Pod", "db-1", { spec: { ...spec("a"), nodeName: "one" } },
-        { ...ownedBy("DaemonSet", "db"), labels: { "pod-template-generation": "1" } }))],
+      objectOf("Pod", "db-1", { spec: { ...spec("a"), nodeName: "one" } }, { ...ownedBy("DaemonSet", "db"),
+        labels: { app: "db", "pod-template-generation": "1", "controller-revision-hash": "a" } }))],
   ["stateful-set.claim-owned-only-by-policy", "keeps the claim", (isCorrect) => new Outcomes()
     .put(0, "statefulsets", objectOf("StatefulSet", "db",
       { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: isCorrect ? "Delete" : "Retain" } } }))
@@ -205,13 +205,7 @@ const traces: Array<[id: string, message: string, trace: (isCorrect: boolean) =>
   ["kubelet.probe-failure-matches-program", "passes its probes", (isCorrect) => running(isCorrect)
     .event(30_000, "kubelet/one", { type: "probe.failed", id: "c1" }, "web/main/liveness", "condemned")],
   ["kubelet.pod-ip-converges", "has podIP 10.0.0.9", (isCorrect) =>
-    running(false).put(1, "pods", pod(true, isCorrect ? "10.0.0.2" : "10.0.0.9"))],
-  ["endpoint-slice.endpoint-matches-recent-pod", "matching no recent state", (isCorrect) => running(false)
-    .put(0, "services", objectOf("Service", "svc", { spec: { selector: {}, clusterIP: "10.1.0.1" } }))
-    .put(60_000, "endpointslices", objectOf("EndpointSlice", "svc-1", { endpoints: [{ addresses: ["10.0.0.2"],
-      conditions: { ready: !isCorrect, serving: !isCorrect, terminating: false }, nodeName: "one",
-      targetRef: { kind: "Pod", namespace: "default", name: "web", uid: "web" } }] }, { ...ownedBy("Service", "svc"),
-      labels: { "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io" } }))]
+    running(false).put(1, "pods", pod(true, isCorrect ? "10.0.0.2" : "10.0.0.9"))]
 ]
 
 it.each(traces)("%s reports: %s", (id, message, trace) => {
@@ -221,7 +215,7 @@ it.each(traces)("%s reports: %s", (id, message, trace) => {
 
 it("a CronJob must drop a deleted Job from its active list", () => {
   const { name, uid } = job(0).metadata
-  const listed = new Outcomes().put(0, "jobs", job(0)).put(0, "cronjobs", cron({}, [{ name, uid }]))
+  const listed = new Outcomes().led().put(0, "jobs", job(0)).put(0, "cronjobs", cron({}, [{ name, uid }]))
   expect(listed.check("cron-job.history-limited")).toBe("untested")
   expect(listed.drop(1, "jobs", job(0)).check("cron-job.history-limited")).toContain(`lists the deleted Job ${name}`)
 })

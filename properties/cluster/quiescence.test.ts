@@ -172,8 +172,15 @@ const ofBatch: Which = (line) => change("pods")(line)
 const aside = others.find(({ event }) => event.type === "container.started" && event.name === "aside")!.entity
 const withFields = (resource: string, part: string, fields: object): Lie =>
   altered(change(resource), (one) => ({ ...one, [part]: { ...one[part], ...fields } }))
-const withPrefix = (resource: string, prefix: string): Which => (line) =>
-  change(resource)(line) && (line.event as { readonly object: any }).object.metadata.name.startsWith(prefix)
+/** The controller creates db-0 again at the end, with a revision that it should no longer use. */
+const withLateOutdatedPod: Lie = (told) => {
+  const { event } = told.findLast(named("pods", "db-0")) as { readonly event: any }
+  const labels = { ...event.object.metadata.labels, "controller-revision-hash": "old" }
+  const object = { ...event.object, metadata: { ...event.object.metadata, uid: "late", labels }, status: {} }
+  const last = told.at(-1)!
+  const created = { type: "object.created", resource: "pods", key: event.key, revision: 1e6, object }
+  return [...told, { ...last, seq: last.seq + 1, entity: "late", event: created } as Line]
+}
 const withOtherTemplate = (resource: string): Lie => altered(change(resource), (one) => ({ ...one, spec: { ...one.spec,
   template: { ...one.spec.template, spec: { containers: [{ name: "main", image: "other" }] } } } }))
 /** Adds an older revision beside the set's only one. */
@@ -210,10 +217,10 @@ const liesOfOthers: typeof lies = {
     [withFields("customresourcedefinitions", "metadata", { deletionTimestamp: "2026-01-01T00:00:00Z",
       finalizers: ["customresourcecleanup.apiextensions.k8s.io"] }), /waits although no object is terminating/]],
   "stateful-set.converges": [
-    [withFields("statefulsets", "spec", { replicas: 2 }), /has no pod 1/],
+    [withFields("statefulsets", "spec", { replicas: 2 }), /has no pod db-1/],
     [withFields("statefulsets", "status", { readyReplicas: 7 }), /readyReplicas 7/]],
   "stateful-set.outdated-pod-replaced": [
-    [withFields("statefulsets", "status", { updateRevision: "db-next" }), /leaves db-0 at .*, expected db-next/]],
+    [withLateOutdatedPod, /waits for db-0 at revision old/]],
   "stateful-set.claims-follow-retention-policy": [
     [withFields("statefulsets", "spec", { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }),
       /does not own data-db-0, but whenDeleted is Delete/]],
@@ -221,18 +228,13 @@ const liesOfOthers: typeof lies = {
   "stateful-set.newest-revision-matches-template": [[withOtherTemplate("statefulsets"), /has another template/]],
   "stateful-set.claims-created": [[without(named("persistentvolumeclaims", "data-db-0")), /never created .*data-db-0/]],
   "daemon-set.newest-revision-matches-template": [[withOtherTemplate("daemonsets"), /has another template/]],
-  "daemon-set.unready-old-pod-replaced": [
-    [altered(withPrefix("pods", "logger-"), (one) => ({ ...one, status: { ...one.status, conditions: [] },
-      metadata: { ...one.metadata, labels: { app: "logger", "controller-revision-hash": "old" } } })),
-      /keeps the outdated pod logger-/]],
   "deployment.rollout-advances": [
     [withFields("deployments", "spec", { replicas: 3 }), /has not scaled shop-0-.* from 2 toward 3/]],
   "endpoint-slice.visible-to-proxies": [
     [altered(change("endpointslices"), (one) => ({ ...one, metadata: { ...one.metadata,
       labels: { ...one.metadata.labels, "service.kubernetes.io/headless": "" } } })), /is not headless/]],
   "daemon-set.converges": [
-    [withFields("daemonsets", "status", { numberReady: 7 }), /numberReady 7/]],
-  "daemon-set.rollout-finishes": [
+    [withFields("daemonsets", "status", { numberReady: 7 }), /numberReady 7/],
     [withFields("daemonsets", "status", { updatedNumberScheduled: 1 }), /updatedNumberScheduled 1/]],
   "daemon-set.history-limited": [[withUnusedRevision("logger"), /has 1 unused revisions, expected at most 0/]],
   "kubelet.static-pods-converge": [
@@ -268,7 +270,7 @@ const liesOfOthers: typeof lies = {
     [altered(change("volumeattachments"), (one) => ({ ...one, status: { ...one.status, attached: false } })),
       /lists 1 volumes in volumesAttached.* 0/]],
   "volume-protection.unused-claim-removed": [
-    [without(named("pods", "writer-0")), /data-0 is terminating and unused, but/]],
+    [without(named("pods", "writer-0")), /data-0: .*finalizer/]],
   "kubelet.node-registered": [
     [without(of("kubelet.synced")), /has not synced/]],
   "kubelet.dead-containers-collected": [

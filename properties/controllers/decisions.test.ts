@@ -38,6 +38,14 @@ const replicated = [
   ["replication-controller", "ReplicationController", "replicationcontrollers", replicationController]
 ] as const
 
+const member = (ordinal: number, status: object = running) =>
+  podOf("StatefulSet", `web-${ordinal}`, status, {
+    labels: {
+      ...labels,
+      "statefulset.kubernetes.io/pod-name": `web-${ordinal}`,
+      "apps.kubernetes.io/pod-index": `${ordinal}`
+    }
+  })
 const statefulSet = (replicas: number) =>
   objectOf("StatefulSet", "web", {
     spec: { replicas, selector, template, podManagementPolicy: "OrderedReady", updateStrategy: { type: "OnDelete" } }
@@ -58,11 +66,25 @@ const finishedJob = (name: string, started_ms: number) =>
     ownedBy("CronJob", "web")
   )
 const tracked = { finalizers: ["batch.kubernetes.io/job-tracking"] }
-const sliceOf = (name: string, pod: string) =>
+const service = (meta: object = {}) =>
+  objectOf("Service", "web", { spec: { selector: labels, clusterIP: "10.1.0.1", ipFamilies: ["IPv4"] } }, meta)
+const served = (name: string, ip: string, status: object = running) =>
+  podOf("ReplicaSet", name, { ...status, podIP: ip, podIPs: [{ ip }] })
+const sliceOf = (name: string, pod: string, ip: string) =>
   objectOf(
     "EndpointSlice",
     name,
-    { addressType: "IPv4", endpoints: [{ addresses: ["10.0.0.2"], targetRef: { uid: pod } }] },
+    {
+      addressType: "IPv4",
+      endpoints: [
+        {
+          addresses: [ip],
+          conditions: { ready: true, serving: true, terminating: false },
+          nodeName: "one",
+          targetRef: { kind: "Pod", namespace: "default", name: pod, uid: pod }
+        }
+      ]
+    },
     {
       ...ownedBy("Service", "web"),
       labels: {
@@ -108,13 +130,13 @@ const replicaCases = replicated.flatMap(([component, kind, resource, setOf]): Ar
 const cases: Array<Case> = [
   ...replicaCases,
   [
-    "stateful-set.new-pod-follows-partition",
+    "stateful-set.ordered-creation",
     "the pods of all lower desired ordinals are healthy",
     (isCorrect) =>
       cluster()
         .put(0, "statefulsets", statefulSet(2))
-        .put(0, "pods", podOf("StatefulSet", "web-0", isCorrect ? running : unready))
-        .write(late_ms, "create", "pods", podOf("StatefulSet", "web-1"))
+        .put(0, "pods", member(0, isCorrect ? running : unready))
+        .write(late_ms, "create", "pods", member(1))
   ],
   [
     "stateful-set.ordered-deletion",
@@ -161,7 +183,7 @@ const cases: Array<Case> = [
   ],
   [
     "job.deletes-only-surplus-pods",
-    "than it wants",
+    "the surplus exceeds the expected deletions",
     (isCorrect) =>
       cluster()
         .put(0, "jobs", objectOf("Job", "web", { spec: { selector, template, parallelism: isCorrect ? 0 : 1 } }))
@@ -193,20 +215,31 @@ const cases: Array<Case> = [
     }
   ],
   [
-    "endpoint-slice.written-only-for-owner",
-    "its owner is the Service default/web",
+    "endpoint-slice.slices-match-cache",
+    "has the uid of the Service",
     (isCorrect) =>
       cluster()
-        .put(0, "services", objectOf("Service", "web", {}, isCorrect ? {} : { uid: "recreated" }))
-        .write(late_ms, "create", "endpointslices", sliceOf("web-a", "a"))
+        .put(0, "services", service(isCorrect ? {} : { uid: "recreated" }))
+        .put(0, "pods", served("a", "10.0.0.2"))
+        .write(late_ms, "create", "endpointslices", sliceOf("web-a", "a", "10.0.0.2"))
   ],
   [
-    "endpoint-slice.no-redundant-slice",
-    "web-a does not make it redundant",
+    "endpoint-slice.slices-match-cache",
+    "each endpoint describes a pod",
     (isCorrect) =>
       cluster()
-        .write(late_ms, "create", "endpointslices", sliceOf("web-a", "a"))
-        .write(late_ms + 1, "create", "endpointslices", sliceOf("web-b", isCorrect ? "b" : "a"))
+        .put(0, "services", service())
+        .put(0, "pods", served("a", "10.0.0.2", isCorrect ? running : unready))
+        .write(late_ms, "create", "endpointslices", sliceOf("web-a", "a", "10.0.0.2"))
+  ],
+  [
+    "endpoint-slice.slices-match-cache",
+    "no other own slice has the same endpoint",
+    (isCorrect) => {
+      const outcomes = cluster().put(0, "services", service()).put(0, "pods", served("a", "10.0.0.2"))
+      if (!isCorrect) outcomes.put(0, "endpointslices", sliceOf("web-a", "a", "10.0.0.2"))
+      return outcomes.write(late_ms, "create", "endpointslices", sliceOf("web-b", "a", "10.0.0.2"))
+    }
   ]
 ]
 

@@ -160,9 +160,10 @@ it("a DaemonSet may count a node that was deleted just before its creation", () 
       .drop(20_000, "nodes", node)
       .put(at_ms, "daemonsets", set({}))
       .put(at_ms, "daemonsets", set({ observedGeneration: 1, desiredNumberScheduled: 1, numberUnavailable: 1 }))
+      .writtenBy("external/manager")
       .check("daemon-set.status-matches-recent-state")
   expect(createdAt(20_100)).toBe("held")
-  expect(createdAt(40_000)).toContain("matching no recent state")
+  expect(createdAt(40_000)).toContain("made the write status.written")
 })
 
 it("a budget's old size is known only if no pod has changed since the scaling", () => {
@@ -287,9 +288,8 @@ it("a CronJob may fall behind only after its controller has found that a due Job
   const request = { type: "request.sent", verb: "create", resource: "jobs", key: "default/web-1" }
   const answered = (code: number): string =>
     external()
+      .led()
       .put(0, "cronjobs", objectOf("CronJob", "web", { spec: { schedule: "* * * * *" } }, { creationTimestamp }))
-      .event(0, "world", { type: "process.started", process: "controller-manager/external" })
-      .event(0, "controller-manager/external", { type: "elector.acquired" }, "kube-controller-manager")
       .put(60_000, "jobs", objectOf("Job", "web-1", {}, ownedBy("CronJob", "web")))
       .event(60_000, externalActor, request, "1.0")
       .event(60_000, externalActor, { type: "request.answered", code }, "1.0")
@@ -313,22 +313,23 @@ it("a renewal within the second of the previous one does not delay a takeover", 
   expect(afterRenewal("01.000000")).toContain("after 1000 ms")
 })
 
-it("a Service may keep an earlier Service's placeholder only if that is an orphan", () => {
+it("a Service may keep an earlier Service's placeholder, but no slice with endpoints", () => {
   const managed = {
     "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
     "kubernetes.io/service-name": "web"
   }
-  const keeping = (meta: object): string =>
+  const keeping = (meta: object, endpoints: Array<object> = []): string =>
     external()
       .put(
         0,
         "endpointslices",
-        objectOf("EndpointSlice", "web-1", { addressType: "IPv4" }, { ...meta, labels: managed })
+        objectOf("EndpointSlice", "web-1", { addressType: "IPv4", endpoints }, { ...meta, labels: managed })
       )
       .put(0, "services", objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }))
       .check("endpoint-slice.converges")
   expect(keeping({})).toBe("held")
-  expect(keeping(ownedBy("Service", "earlier"))).toContain("another owner")
+  expect(keeping(ownedBy("Service", "earlier"))).toBe("held")
+  expect(keeping(ownedBy("Service", "earlier"), [{ addresses: ["10.0.0.2"] }])).toContain("web-1")
 })
 
 it.each([
@@ -338,9 +339,10 @@ it.each([
   const earlier = objectOf(kind, "web", {}, { uid: "old", generation: 3 })
   const observing = (observedGeneration: number): string =>
     external()
+      .led()
       .put(0, resource, earlier)
       .drop(0, resource, earlier)
-      .put(0, resource, objectOf(kind, "web", { status: { observedGeneration } }))
+      .put(0, resource, objectOf(kind, "web", { spec: { template }, status: { observedGeneration } }))
       .check(`${component}.generation-observed`, 3_600_000)
   expect(observing(3)).toBe("generation-inherited")
   expect(observing(4)).toContain("observedGeneration 4")
@@ -433,7 +435,13 @@ it("a ReplicaSet must not count an orphan that it adopts only later", () => {
 
 it.each([
   ["job", "Job", "jobs", { startTime: creationTimestamp, active: 5 }, "status.active 5"],
-  ["daemon-set", "DaemonSet", "daemonsets", { desiredNumberScheduled: 5 }, "desiredNumberScheduled 5"]
+  [
+    "daemon-set",
+    "DaemonSet",
+    "daemonsets",
+    { observedGeneration: 1, desiredNumberScheduled: 5 },
+    "desiredNumberScheduled 5"
+  ]
 ])("%s: a missed pod does not excuse a wrong status", (component, kind, resource, status, found) => {
   const pod = podOf(kind, "web-a")
   const outcomes = held(external(), 0, "pods")

@@ -4,10 +4,12 @@
  * Source: pkg/controller/podautoscaler/horizontal.go, v1.36.
  */
 import type { HorizontalPodAutoscaler as Autoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { followsMetrics } from "#properties/controllers/horizontal-pod-autoscaler/decisions.ts"
 import { followsLoad } from "#properties/controllers/horizontal-pod-autoscaler/convergence.ts"
-import { scalingJustified } from "#properties/controllers/horizontal-pod-autoscaler/scalings.ts"
+import { autoscalerController } from "#properties/controllers/horizontal-pod-autoscaler/scalings.ts"
 import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
+import { allowed, prompt } from "#properties/specification/checks.ts"
 
 const each = "horizontalpodautoscalers.updated"
 /** The change of replicas that this update reports; 0 if it reports none. */
@@ -35,7 +37,16 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     }
   }),
   followsMetrics,
-  scalingJustified,
+  allowed(autoscalerController, {
+    id: "horizontal-pod-autoscaler.scaling-justified",
+    says: "a HorizontalPodAutoscaler scales its target only as its metrics, stabilization windows and policies allow",
+    needs: [writersAndFaults], conditions: { "target.scaled": "all" }
+  }),
+  prompt(autoscalerController, {
+    id: "horizontal-pod-autoscaler.bounds-enforced-promptly",
+    says: "a target with too few or too many replicas for its HorizontalPodAutoscaler is scaled within two periods",
+    needs: [writersAndFaults], work: { bounds: "target.scaled" }
+  }),
   followsLoad,
   sometimes({ id: "horizontal-pod-autoscaler.scaled-up", says: "a HorizontalPodAutoscaler scales its target up",
     each, while: (autoscaler, context) => changeOf(autoscaler, context) > 0 }),

@@ -28,6 +28,8 @@ const autoscaler = (spec) =>
     }
   })
 
+const notNormalized = "is the stabilized replicas"
+
 class Trace extends Outcomes {
   constructor(spec = {}) {
     super({ isExternal: true })
@@ -54,25 +56,27 @@ class Trace extends Outcomes {
 it("a scale-up goes as far as the metrics call for", () => {
   const to = (replicas) => new Trace().read(60, 150).scale(60, replicas).check(id)
   expect(to(6)).toBe("held")
-  expect(to(7)).toContain("the replicas are 6:")
-  expect(to(5)).toContain("the replicas are 6:")
+  expect(to(7)).toContain(notNormalized)
+  expect(to(5)).toContain(notNormalized)
 })
 
 it("a usage within the tolerance changes nothing", () => {
-  expect(new Trace().read(60, 105).scale(60, 5).check(id)).toContain("the metrics call for 4")
+  expect(new Trace().read(60, 105).scale(60, 5).check(id)).toContain(notNormalized)
 })
 
 it("only a move to a bound needs no metrics", () => {
   expect(new Trace({ maxReplicas: 3 }).scale(60, 3).check(id)).toBe("held")
-  expect(new Trace({ maxReplicas: 3 }).scale(60, 2).check(id)).toContain("the nearer bound")
-  expect(new Trace().read(30, 75).scale(60, 3).check(id)).toContain("has read the metrics")
+  expect(new Trace({ maxReplicas: 3 }).scale(60, 2).check(id)).toContain(
+    "is the bound that the current replicas exceed"
+  )
+  expect(new Trace().read(30, 75).scale(60, 3).check(id)).toContain(notNormalized)
 })
 
 it("a scale-down waits for the stabilization window, which a restart may empty", () => {
   const downAt = (trace, at_s) => trace.read(at_s, 50).scale(at_s, 2).check(id)
   const fault = { id: 1, type: "process.crash", process: "external/controller-manager" }
   expect(downAt(new Trace().read(60, 100), 375)).toBe("held")
-  expect(downAt(new Trace().read(60, 100), 345)).toContain("the replicas are 4:")
+  expect(downAt(new Trace().read(60, 100), 345)).toContain(notNormalized)
   expect(downAt(new Trace().read(60, 100).event(90_000, "world", { type: "fault.injected", fault }), 345)).toBe("held")
 })
 
@@ -80,14 +84,14 @@ it("a policy counts the earlier changes of its period", () => {
   const rules = { stabilizationWindowSeconds: 0, policies: [{ type: "Pods", value: 1, periodSeconds: 60 }] }
   const first = () => new Trace({ behavior: { scaleUp: rules, scaleDown: rules } }).read(60, 300).scale(60, 5)
   expect(first().read(135, 300).scale(135, 6).check(id)).toBe("held")
-  expect(first().read(90, 300).scale(90, 6).check(id)).toContain("the replicas are 5:")
+  expect(first().read(90, 300).scale(90, 6).check(id)).toContain(notNormalized)
 })
 
 it("a deleted autoscaler may scale only while a view still has it", () => {
   const deletedAt = (at_ms) =>
     new Trace().drop(at_ms, "horizontalpodautoscalers", autoscaler({})).read(60, 150).scale(60, 6).check(id)
   expect(deletedAt(59_000)).toBe("held")
-  expect(deletedAt(30_000)).toContain("has it as its target")
+  expect(deletedAt(30_000)).toContain("is in its informer cache")
 })
 
 it("an autoscaler that reads the metrics and never scales does not follow its load", () => {

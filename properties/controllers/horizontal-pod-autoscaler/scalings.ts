@@ -4,15 +4,17 @@
  * both, so the extremes give the least and the most replicas that a write may set.
  * Source: pkg/controller/podautoscaler/horizontal.go reconcileAutoscaler, storeScaleEvent, v1.36.
  */
-import { normalized, type Series, withinBounds } from "#model/controllers/horizontal-pod-autoscaler/normalization.ts"
+import { type Series, withinBounds } from "#model/controllers/horizontal-pod-autoscaler/normalization.ts"
 import { viewOf } from "#model/controllers/horizontal-pod-autoscaler/view.ts"
+import { specification, type View, type Write } from "#model/controllers/horizontal-pod-autoscaler/writes.ts"
 import type { Line } from "#model/events.ts"
 import type { AutoscalerView } from "#model/events/controllers/horizontal-pod-autoscaler.ts"
 import { keyOf } from "#model/kinds.ts"
-import { downscaleStabilization_s } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
+import { downscaleStabilization_s, syncPeriod_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
 import { fastestClock, slowestClock } from "#model/limits/hardware.ts"
 import { equal } from "#model/objects/equality.ts"
-import { forSome, inNoView, isManagersWrite, writersAndFaults } from "#properties/controller/decisions.ts"
+import type { HorizontalPodAutoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+import { isManagersWrite } from "#properties/controller/decisions.ts"
 import {
   type Budget,
   possibleRecommendation,
@@ -28,11 +30,11 @@ import {
   targetResourceOf,
   targetsInViews
 } from "#properties/controllers/horizontal-pod-autoscaler/targets.ts"
-import type { History } from "#properties/history.ts"
+import { type History, isChange } from "#properties/history.ts"
 import { type ClientKind, kindOfProcess, kindOfWriter, writerOf } from "#properties/history/clients.ts"
 import { type Commit, type PossibleViews, tooManyViews } from "#properties/history/possible-views.ts"
 import type { Request } from "#properties/history/requests.ts"
-import { always, type Property } from "#properties/property.ts"
+import type { Component, Decision, Observer } from "#properties/specification/component.ts"
 
 /** A recommendation or a change that the controller made at about this time. */
 interface Entry extends Range {
@@ -46,8 +48,6 @@ type Bound = keyof Range
 const precision_ms = 100 // ASSUMED
 
 const views_max = 20_000 // ASSUMED: a fraction of a second.
-
-const textOf = ({ least, most }: Range): string => (least === most ? `${least}` : `${least} to ${most}`)
 
 const areToScale = (requests: ReadonlyArray<Request>): boolean =>
   requests.length > 0 && requests.every(({ event }) => event.subresource === "scale")
@@ -76,33 +76,26 @@ class PossibleSync {
     this.#began_ms = views.observedUntil_ms("horizontalpodautoscalers")
   }
 
-  /** Returns true, or the requirement that a write of these replicas violates. */
-  allows(replicas: number, budget: Budget): true | string {
-    const current = this.#view.replicas
-    if (current === 0) return "a target without replicas is left alone"
-    const bounded = withinBounds(this.#view, current)
-    if (bounded !== current) return replicas === bounded || `the target moves to the nearer bound, which is ${bounded}`
-    if (replicas === current) return "the replicas change"
-    const recommendations = this.#recommendations(budget)
+  /** The view for a write of these replicas. */
+  viewFor(replicas: number, budget: Budget): View {
+    const view = this.#view
+    const needsMetrics = view.replicas > 0 && withinBounds(view, view.replicas) === view.replicas
+    const recommendations = needsMetrics ? this.#recommendations(budget) : []
     const own = recommendations.filter(({ at_ms }) => at_ms >= this.#began_ms)
-    if (own.length === 0) return "the sync has read the metrics"
-    const recommended = unionOf(own)
+    if (own.length === 0) return { view, memories: [] }
     const remembered = [...recommendations, ...this.#firstRecommendations()]
-    const changes = this.#changes(Math.sign(replicas - current))
-    const least = Math.min(...this.#extremes("least", recommended, remembered, changes))
-    const most = Math.max(...this.#extremes("most", recommended, remembered, changes))
-    if (least <= replicas && replicas <= most) return true
-    const why = `the metrics call for ${textOf(recommended)}, before stabilization, policies and bounds`
-    return `the replicas are ${textOf({ least, most })}: ${why}`
+    const changes = this.#changes(Math.sign(replicas - view.replicas))
+    const bounds: ReadonlyArray<Bound> = ["least", "most"]
+    return { view, memories: bounds.flatMap((bound) => this.#extremes(bound, unionOf(own), remembered, changes)) }
   }
 
-  /** The results with the fewest and with the most remembered recommendations. One of the two is the bound. */
+  /** The memories with the fewest and with the most recommendations. One of the two gives the bound. */
   #extremes(
     bound: Bound,
     recommended: Range,
     remembered: ReadonlyArray<Entry>,
     all: ReadonlyArray<Entry>
-  ): ReadonlyArray<number> {
+  ): View["memories"] {
     // A remembered scale-up lowers the limits of the policies, and a scale-down raises them.
     const isFavourable = ({ least }: Entry): boolean => (bound === "least" ? least > 0 : least < 0)
     const changes = [
@@ -112,9 +105,11 @@ class PossibleSync {
         bound
       )
     ]
-    return [this.#certain(remembered, bound), this.#possible(remembered, bound)].map((recommendations) =>
-      normalized(this.#view, { recommendations, changes }, recommended[bound], 0)
-    )
+    return [this.#certain(remembered, bound), this.#possible(remembered, bound)].map((recommendations) => ({
+      recommendations,
+      changes,
+      recommendation: recommended[bound]
+    }))
   }
 
   /** The certain entries, as old as they can be. Times count from the decision. */
@@ -209,27 +204,69 @@ const autoscalersOf = ({ now }: History, views: PossibleViews, scaled: Target): 
 
 const clientOf = (line: Line): ClientKind => kindOfWriter(writerOf(line) ?? "")
 
-export const scalingJustified: Property = always({
-  id: "horizontal-pod-autoscaler.scaling-justified",
-  says: "a HorizontalPodAutoscaler scales its target only as its metrics, stabilization windows and policies allow",
-  each: ["deployments.updated", "replicasets.updated", "statefulsets.updated"],
-  needs: ["horizontalpodautoscalers", "pods", writersAndFaults],
-  uses: [Readings],
-  while: ({ spec }, { history, line, previous }) =>
-    spec.replicas !== previous.spec.replicas &&
-    isManagersWrite(history, line) &&
-    areToScale(history.requests.of(line).filter(({ actor }) => kindOfProcess(actor) === clientOf(line))),
-  check: (scaled, { history, line, previous }) => {
-    const { replicas } = (scaled as Target).spec
-    const what = `was scaled from ${previous.spec.replicas} to ${replicas}`
-    const views = history.views.of(line, { subresource: "scale" })
-    const candidates = autoscalersOf(history, views, scaled as Target)
-    if (candidates.length === 0) return inNoView(what, "a HorizontalPodAutoscaler has it as its target")
+const targetResources: ReadonlyArray<string> = ["deployments", "replicasets", "statefulsets"]
+
+const decisionAt = (history: History, line: Line): Decision<View, Write> | undefined => {
+  const { event } = line
+  if (event.type !== "object.updated" || !targetResources.includes(event.resource)) return undefined
+  const scaled = event.object as Target
+  const { replicas } = scaled.spec
+  if (replicas === (event.previous as Target).spec.replicas || !isManagersWrite(history, line)) return undefined
+  if (!areToScale(history.requests.of(line).filter(({ actor }) => kindOfProcess(actor) === clientOf(line))))
+    return undefined
+  const views = history.views.of(line, { subresource: "scale" })
+  const candidates = autoscalersOf(history, views, scaled)
+  const someView: Decision<View, Write>["someView"] = (allows) => {
     const budget = { left: views_max }
-    const result = forSome(candidates, (observed) =>
-      new PossibleSync(history, clientOf(line), views, observed).allows(replicas, budget)
+    const isAllowed = candidates.some((observed) =>
+      allows(new PossibleSync(history, clientOf(line), views, observed).viewFor(replicas, budget))
     )
-    if (budget.left < 0) return tooManyViews
-    return result === true || inNoView(what, result)
+    return budget.left < 0 ? tooManyViews : isAllowed
   }
-})
+  const subject = history.now.horizontalpodautoscalers.named(candidates[0]?.key ?? "") ?? scaled
+  return { write: { type: "target.scaled", replicas }, subject, isExact: false, someView }
+}
+
+const scaling = ({ now }: History, resource: string, key: string): ReadonlyArray<HorizontalPodAutoscaler> =>
+  now.horizontalpodautoscalers
+    .by("namespace", key.split("/")[0]!)
+    .filter(
+      ({ metadata, spec }) =>
+        targetResourceOf(spec) === resource && `${metadata.namespace}/${spec.scaleTargetRef.name}` === key
+    )
+
+const observer = (history: History): Observer<View, Write> => {
+  history.part(Readings)
+  return {
+    decisionAt: (line) => decisionAt(history, line),
+    subjectsAt: ({ entity, event }) => {
+      if (!isChange(event)) return []
+      if (event.resource === "horizontalpodautoscalers") return [entity]
+      if (!targetResources.includes(event.resource)) return []
+      return scaling(history, event.resource, keyOf(event.object)).map(({ metadata }) => metadata.uid)
+    },
+    viewOf: (store, subject) => {
+      const { metadata, spec } = subject as HorizontalPodAutoscaler
+      const resource = targetResourceOf(spec)
+      const target = resource && store[resource].named(`${metadata.namespace}/${spec.scaleTargetRef.name}`)
+      return { view: viewOf(spec, (target as Target | undefined)?.spec.replicas ?? 0), memories: [] }
+    },
+    keysOf: ({ event: { key, resource } }) =>
+      resource === "horizontalpodautoscalers" ? [key] : scaling(history, resource, key).map(keyOf)
+  }
+}
+
+export const autoscalerController: Component<View, Write> = {
+  name: "the HorizontalPodAutoscaler controller",
+  part: "horizontal-pod-autoscaler-controller",
+  process: "controller-manager",
+  queues: ["horizontalpodautoscaler"],
+  of: "horizontalpodautoscalers",
+  reads: ["horizontalpodautoscalers", "pods", "deployments", "replicasets", "statefulsets"],
+  optional: ["deployments", "replicasets", "statefulsets"],
+  // A period whose read of the scale fails passes without a write.
+  reaction_ms: 2 * syncPeriod_ms,
+  backoff_ms: () => syncPeriod_ms,
+  specification,
+  observer
+}

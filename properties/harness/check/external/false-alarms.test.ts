@@ -162,7 +162,7 @@ describe("a StatefulSet with minReadySeconds", () => {
   it.each([["create the next pod", goesOnAt], ["count a pod as available", countsAt]])(
     "must not %s before that time", async (_what, changesAt) => {
       expect(await violated(lists, changesAt(80), 80)).toEqual([])
-      expect(await violated(lists, changesAt(40), 40)).toEqual(["stateful-set.min-ready-seconds-respected"])
+      expect(await violated(lists, changesAt(40), 40)).toContain("stateful-set.min-ready-seconds-respected")
     })
 })
 

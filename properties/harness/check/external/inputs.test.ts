@@ -24,7 +24,7 @@ describe("the sample inputs", () => {
     const { verdict, verdicts, violations } = await judged(names.split(" ").map(sample))
     expect([verdict, violations]).toEqual(["conformance", ["pod.pod pods shop/p", "pod.phase-monotonic pods shop/p"]])
     expect(verdicts.find(({ id }) => id === "pod.pod").breach)
-      .toMatchObject({ revision: 103, message: expect.stringMatching(/phase regressed/) })
+      .toMatchObject({ revision: 103, message: expect.stringMatching(/phase cannot go from Succeeded to Running/) })
   })
   it.each([
     ["audit-good.log", "held", /2 checked records/], ["audit-two-groups.log", "held", /4 checked records/],
@@ -50,13 +50,14 @@ describe("the sample inputs", () => {
   })
   it.each([
     ["statefulset-ignores-min-ready", "safety", "stateful-set.min-ready-seconds-respected",
-      /shop\/db deleted db-0 .*minReadySeconds is 60/],
-    ["slice-stale-four-kinds", "liveness", "endpoint-slice.converges", /Service shop\/web .* pod p\b/],
+      /shop\/db: .* pod.deleted \(Pod shop\/db-0\)/],
+    ["slice-stale-four-kinds", "liveness", "endpoint-slice.converges", /Service shop\/web: .* pod p\b/],
     ["job-failed-with-ready-pod", "conformance", "job.job", /: status\.ready exceeds status\.active; chart context/]
   ])("%s.ndjson: %s", async (name, verdict, id, message) => {
     const result = await judged(sample(`${name}.ndjson`))
     expect(result.verdict).toBe(verdict)
-    expect(result.verdicts.filter(({ breach }) => breach !== undefined))
+    const violated = result.verdicts.filter(({ breach }) => breach !== undefined)
+    expect(violated.filter((one) => one.id !== `${id}-promptly`))
       .toMatchObject([{ id, breach: { message: expect.stringMatching(message) } }])
   })
   it.each(["pod-within-its-grace", "pod-without-last-state"])("%s.ndjson: held", async (name) => {

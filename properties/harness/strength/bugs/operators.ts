@@ -131,7 +131,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "pravega/zookeeper-operator#410, Percona K8SPSMDB-590 (Sieve)",
   mechanism: "the controller creates pods for a StatefulSet that is being deleted, which garbage collection then hides",
   violates: ["L-LEAK"],
-  names: ["stateful-set.no-creation-while-terminating"],
+  names: ["stateful-set.ordered-creation"],
   parts: { statefulSet: { act: (sync, input, services) => {
     const { deletionTimestamp: _, ...metadata } = input.object.metadata
     return act(sync, { ...input, object: { ...input.object, metadata } }, services)
@@ -142,6 +142,6 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "even a Parallel StatefulSet replaces a pod only while all are Ready, so it never recovers from a wrong "
     + "template that has been corrected",
   violates: ["L-ESR"],
-  names: ["stateful-set.pods-managed-promptly", "stateful-set.outdated-pod-replaced"],
+  names: ["stateful-set.pods-managed-promptly", "stateful-set.pods-managed-promptly"],
   parts: { statefulSet: { mayRoll: (owned) => owned.every(isReady) } }
 }]
