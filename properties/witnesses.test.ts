@@ -179,19 +179,6 @@ const traces: Array<[id: string, message: string, trace: (isCorrect: boolean) =>
       cron({ concurrencyPolicy: "Forbid" }))
     .put(0, "jobs", job(0, { conditions: isCorrect ? [{ type: "Complete", status: "True" }] : [] }))
     .write(120_000, "create", "jobs", job(1))],
-  ["service.needed-load-balancer-kept", "still has the type LoadBalancer", (isCorrect) => new Outcomes()
-    .put(0, "services", objectOf("Service", "web", { spec: { type: isCorrect ? "ClusterIP" : "LoadBalancer" } }))
-    .event(600_000, "cloud-provider/cloud", { type: "balancer.deleted" }, "aweb")],
-  ["service.load-balancers-converge", "ports 80:30001, expected 81:30001", (isCorrect) => new Outcomes()
-    .event(0, "world", { type: "run.started", workers: [], cloud: {} })
-    .put(0, "services", objectOf("Service", "web", { status: { loadBalancer: { ingress: [{ ip: "1" }] } },
-      spec: { type: "LoadBalancer", ports: [{ port: isCorrect ? 80 : 81, nodePort: 30_001 }] } }))
-    .event(0, "cloud-provider/cloud",
-      { type: "balancer.ensured", ip: "1", hosts: [], ports: [{ port: 80, nodePort: 30_001 }] }, "aweb")],
-  ["route.needed-route-kept", "still has that podCIDR", (isCorrect) => new Outcomes()
-    .put(0, "nodes", objectOf("Node", "one", { spec: { podCIDR: isCorrect ? "b" : "a" } }))
-    .event(0, "cloud-provider/cloud", { type: "route.created", node: "one", range: "a" }, "r")
-    .event(600_000, "cloud-provider/cloud", { type: "route.deleted" }, "r")],
   ["storage.retained-volume-not-deleted", "reclaim policy is Retain", (isCorrect) => new Outcomes()
     .put(0, "persistentvolumes", volume({ persistentVolumeReclaimPolicy: isCorrect ? "Delete" : "Retain" }))
     .event(1, "storage/array", { type: "volume.deleted" }, "h")],

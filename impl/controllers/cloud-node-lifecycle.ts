@@ -6,6 +6,7 @@
  * `spec.providerID` once that is set. A conflicting taint write is retried in the next pass instead of at once.
  */
 import { Effect } from "effect"
+import { inSync } from "#impl/client/current-sync.ts"
 import { reasonOf } from "#impl/client/errors.ts"
 import { periodic, type Services } from "#impl/controller.ts"
 import { journalOf } from "#impl/journal.ts"
@@ -62,6 +63,11 @@ export const controller = (replaced: Partial<Parts> = {}): CloudController => ({
   run: Effect.flatMap(Cloud, (cloud) => periodic(name, limits.period_ms, ["nodes"], (on) => Effect.sync(() => {
     const check = checkNode(cloud, on, { ...defaultParts, ...replaced })
     const nodes = on.informers.of("nodes")
-    return { round: Effect.suspend(() => Effect.forEach([...nodes.values()], check, { discard: true })) }
+    const round = Effect.suspend(() => {
+      const facts = on.informers.syncOf("", ["nodes"])
+      return Effect.forEach([...nodes.values()], (node) =>
+        inSync({ ...facts, key: `cloud-node-lifecycle:${node.metadata.name}` }, check(node)), { discard: true })
+    })
+    return { round }
   })).run)
 })

@@ -12,6 +12,7 @@
  */
 import { Effect } from "effect"
 import { exponentialBackoff_ms } from "#impl/backoff.ts"
+import { inSync } from "#impl/client/current-sync.ts"
 import { periodic, type Services } from "#impl/controller.ts"
 import { scaleUpFor, type Simulate, templateOf } from "#impl/controllers/node-group/scale-up.ts"
 import {
@@ -72,15 +73,17 @@ class Autoscaler {
 
   /** One pass. A failed cloud call ends it. */
   readonly round: Effect.Effect<void> = Effect.ignore(Effect.gen({ self: this }, function*() {
-    const groups = yield* this.#cloud.groups
-    const instances = (yield* this.#cloud.instances).filter(({ id }) => !this.#removedIds.has(id))
     const { informers } = this.#on
+    const listing = informers.syncOf("node-group:", [])
+    const groups = yield* inSync(listing, this.#cloud.groups)
+    const instances = (yield* inSync(listing, this.#cloud.instances)).filter(({ id }) => !this.#removedIds.has(id))
     const nodes = [...informers.of("nodes").values()]
     const late = this.#lateOf(unregisteredOf(instances, nodes))
     const census = censusOf(groups, instances, nodes, [...informers.of("pods").values()], late)
+    const facts = informers.syncOf("node-group:", watched)
     for (const group of groups) this.#updateGroupState(group, census)
-    if (yield* this.#removeUnprovisioned(census)) return
-    if (yield* this.#scaleUp(census)) return
+    if (yield* inSync(facts, this.#removeUnprovisioned(census))) return
+    if (yield* inSync(facts, this.#scaleUp(census))) return
     yield* this.#scaleDown.evaluate(census)
   }))
 

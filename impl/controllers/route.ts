@@ -10,6 +10,7 @@
  * route but no podCIDR.
  */
 import { Effect } from "effect"
+import { inSync } from "#impl/client/current-sync.ts"
 import { periodic, type Services } from "#impl/controller.ts"
 import { journalOf } from "#impl/journal.ts"
 import { Cloud, type Route } from "#impl/ports/cloud.ts"
@@ -33,20 +34,24 @@ class Router {
 
   /** One pass. It is skipped if the routes cannot be listed. */
   readonly round: Effect.Effect<void> = Effect.ignore(Effect.gen({ self: this }, function*() {
-    const routes = yield* this.#cloud.routes
+    const routes = yield* inSync(this.#on.informers.syncOf("route:", []), this.#cloud.routes)
+    const facts = this.#on.informers.syncOf("", ["nodes"])
+    const forNode = <A, E>(name: string, effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+      inSync({ ...facts, key: `route:${name}` }, effect)
     const nodes = [...this.#on.informers.of("nodes").values()].filter(({ spec }) => spec.podCIDR !== undefined)
     const isRouteOf = ({ metadata, spec }: Node) => ({ node, range }: Route): boolean =>
       node === metadata.name && range === spec.podCIDR
     for (const route of routes) {
       if (nodes.some((node) => isRouteOf(node)(route))) continue
-      yield* Effect.match(this.#cloud.unroute(route.name), {
+      yield* Effect.match(forNode(route.node, this.#cloud.unroute(route.name)), {
         onFailure: () => {},
         onSuccess: () => this.#record(route.node, { type: "nodeRoute.removed", range: route.range })
       })
     }
     for (const node of nodes) {
-      const isRouted = routes.some(isRouteOf(node)) || (yield* this.#create(node))
-      yield* this.#updateCondition(node, isRouted)
+      const { name } = node.metadata
+      const isRouted = routes.some(isRouteOf(node)) || (yield* forNode(name, this.#create(node)))
+      yield* forNode(name, this.#updateCondition(node, isRouted))
     }
   }))
 

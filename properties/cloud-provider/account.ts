@@ -11,23 +11,14 @@ export interface Machine {
   readonly name: string
   readonly group: string
   readonly since_ms: number
-  readonly state: "coming" | "running" | "leaving"
-  readonly hasRun: boolean
-}
-export interface GroupState {
-  readonly size: number
-  /** When the size last changed. */
-  readonly resized_ms: number
-  /** When one of its machines last failed to be created. */
-  readonly failed_ms: number
+  readonly state: "coming" | "running" | "failed" | "leaving"
 }
 interface State {
   /** By id. Terminated machines are removed. */
   readonly machines: ReadonlyMap<string, Machine>
-  readonly groups: ReadonlyMap<string, GroupState>
-  readonly changed_ms: number
+  /** By the name of each group. */
+  readonly sizes: ReadonlyMap<string, number>
 }
-const unknownGroup: GroupState = { size: 0, resized_ms: -Infinity, failed_ms: -Infinity }
 
 /** A part of the history. */
 export class Account {
@@ -35,7 +26,7 @@ export class Account {
     "instance.stopping", "instance.terminated", "instanceGroup.joined", "instanceGroup.resized",
     "instanceGroup.shrank"] as const
   readonly #moment: Moment
-  readonly #states = new ValueHistory<State>({ machines: new Map(), groups: new Map(), changed_ms: -Infinity })
+  readonly #states = new ValueHistory<State>({ machines: new Map(), sizes: new Map() })
   /** Undefined if the cluster has no cloud. */
   cloud: Cloud | undefined
 
@@ -45,40 +36,29 @@ export class Account {
 
   onEvent({ at_ms, entity, event, seq }: Line): void {
     if (event.type === "run.started") return void (this.cloud = event.cloud)
-    const [machines, groups] = [new Map(this.#states.newest.machines), new Map(this.#states.newest.groups)]
+    const [machines, sizes] = [new Map(this.#states.newest.machines), new Map(this.#states.newest.sizes)]
     const machine = machines.get(entity)!
-    const change = (name: string, to: Partial<GroupState>) =>
-      groups.set(name, { ...groups.get(name) ?? unknownGroup, ...to })
     if (event.type === "instance.joined" || event.type === "instance.requested") {
-      const hasRun = event.type === "instance.joined"
-      const { group, name } = event
-      machines.set(entity, { name, group, since_ms: at_ms, state: hasRun ? "running" : "coming", hasRun })
-    } else if (event.type === "instance.started") machines.set(entity, { ...machine, state: "running", hasRun: true })
+      const state = event.type === "instance.joined" ? "running" : "coming"
+      machines.set(entity, { name: event.name, group: event.group, since_ms: at_ms, state })
+    } else if (event.type === "instance.started") machines.set(entity, { ...machine, state: "running" })
     else if (event.type === "instance.terminated") machines.delete(entity)
     else if (event.type === "instance.failed" || event.type === "instance.stopping") {
-      machines.set(entity, { ...machine, state: "leaving" })
-      if (event.type === "instance.failed") change(machine.group, { failed_ms: at_ms })
+      machines.set(entity, { ...machine, state: event.type === "instance.failed" ? "failed" : "leaving" })
     } else if (event.type === "instanceGroup.joined" || event.type === "instanceGroup.resized") {
-      change(entity, { size: event.size, resized_ms: at_ms })
-    } else change(entity, { size: groups.get(entity)!.size - 1, resized_ms: at_ms })
-    this.#states.set(seq, { machines, groups, changed_ms: at_ms })
+      sizes.set(entity, event.size)
+    } else sizes.set(entity, sizes.get(entity)! - 1)
+    this.#states.set(seq, { machines, sizes })
   }
 
-  /** When a machine or a size last changed. */
-  get changed_ms(): number {
-    return this.#states.at(this.#moment).changed_ms
-  }
   get machines(): ReadonlyArray<Machine> {
     return [...this.#states.at(this.#moment).machines.values()]
   }
   machine(id: string): Machine | undefined {
     return this.#states.at(this.#moment).machines.get(id)
   }
-  group(name: string): GroupState {
-    return this.#states.at(this.#moment).groups.get(name) ?? unknownGroup
-  }
   sizeOf(name: string): number {
-    return this.group(name).size
+    return this.#states.at(this.#moment).sizes.get(name) ?? 0
   }
   configOf(name: string): Group {
     return this.cloud!.groups.find((group) => group.name === name)!

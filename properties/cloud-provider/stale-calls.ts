@@ -8,8 +8,9 @@ import type { Line } from "#model/events.ts"
 import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
 import type { History } from "#properties/history.ts"
 
-export const staleCallEvents = ["balancer.ensured", "balancer.deleted", "cloudManager.led"]
-export const deposedLeader = { name: "deposed-leader" }
+export const staleCallEvents = ["balancer.ensured", "balancer.deleted", "cloudManager.led"] as const
+export const deposedLeader = { name: "deposed-leader",
+  reason: "Calls to the cloud are not fenced, and a new leader does not repeat a call that has succeeded." }
 
 export class StaleCalls {
   readonly #processes: History["processes"]

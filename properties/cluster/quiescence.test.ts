@@ -241,8 +241,8 @@ const liesOfOthers: typeof lies = {
     [altered(named("pods", "agent-worker-1"), (one) => ({ ...one, status: { ...one.status, phase: "Pending" } })),
       /its mirror pod is Pending/]],
   "service.load-balancers-converge": [
-    [without(of("balancer.")), /svc-1 has no balancer/],
-    [without(change("services")), /./]],
+    [without(of("balancer.")), /svc-1: it has no load balancer/],
+    [altered(named("services", "svc-1"), (one) => ({ ...one, status: { loadBalancer: {} } })), /lacks the IP/]],
   "cloud-node-lifecycle.ready-node-has-no-shutdown-taint": [
     [altered(change("nodes"), (one) => ({ ...one, spec: { ...one.spec,
       taints: [{ key: "node.cloudprovider.kubernetes.io/shutdown", effect: "NoSchedule" }] } })),
@@ -252,7 +252,7 @@ const liesOfOthers: typeof lies = {
       machineID: "another" } } })), /reports machine ID another, boot/]],
   "route.routes-converge": [
     [withoutLast(of("route.created")), /has no route for its podCIDR/],
-    [without(change("nodes")), /the stale route from .* to worker-/]],
+    [altered(change("nodes"), (one) => ({ ...one, spec: {} })), /the stale route from .* to worker-/]],
   "resource-quota.usage-converges": [
     [altered(change("resourcequotas"), (one) => ({ ...one, status: { ...one.status, used: { pods: "19" } } })),
       /reports 19 of pods used/]],

@@ -64,18 +64,6 @@ describe("a pod may be bound to a Node that the cloud has not confirmed", () => 
   })
 })
 
-const deletes = (at_ms: number, agent: string, resource: string, key: string): Given => [at_ms, "api-server/0",
-  { type: "write.requested", agent, verb: "delete", resource, key: `/registry/${resource}/${key}`, uid: "" }]
-
-it("a Node is not deleted because of a state that ended long ago", () => {
-  const at = (at_ms: number) =>
-    play("cloud-node-lifecycle.node-deletion-justified", (commits) => [
-      commits.put(0, "nodes", nodeOf("n", "False")), commits.put(1, "nodes", nodeOf("n")),
-      deletes(at_ms, "cloud-controller-manager", "nodes", "n")])
-  expect(at(soon_ms)).toBeUndefined()
-  expect(at(late_ms)).toContain("which has long been Ready")
-})
-
 it("a user's request removes the taint that it names, while it can still take effect", () => {
   const tainted = nodeOf("n", "True", { taints: [{ key: "a.test/one", effect: "NoExecute" }] })
   const after = (key: string, outcome?: string, isOvertaken = false) => {

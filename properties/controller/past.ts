@@ -5,11 +5,9 @@
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
-import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
 import { isManagersWrite } from "#properties/controller/decisions.ts"
 import { lag_ms, recentStates, recentStatesByName } from "#properties/controller/recent.ts"
 import type { History } from "#properties/history.ts"
-import { request_ms, retried_ms } from "#properties/history/bounds.ts"
 import type { Request } from "#properties/history/requests.ts"
 import type { View } from "#properties/history/versioned.ts"
 
@@ -49,16 +47,6 @@ export class Past {
   }
 }
 
-/** Extends the period over the pauses and informer outages that reach into it. `work_ms` precedes each of them. */
-const extended = ({ informers, processes }: History, actor: string, from_ms: number, work_ms: number): number =>
-  [...processes.get(actor)!.pauses, ...informers.of(actor).flatMap((entity) => informers.outages(actor, entity))]
-    .filter((period) => period.to_ms - period.from_ms > request_ms).toSorted((a, b) => b.from_ms - a.from_ms)
-    .reduce((since_ms, period) => period.to_ms < since_ms ? since_ms : Math.min(since_ms, period.from_ms - work_ms),
-      from_ms)
-
-/** During a fault a sync may wait for a read and a write until they time out. */
-const work_ms = (isFaultFree: boolean): number => isFaultFree ? lag_ms : 2 * retried_ms
-
 /**
  * Undefined unless the controller manager made the change. The period covers the views that it could have had, also if
  * it took a whole sync from its decision to the write.
@@ -69,13 +57,3 @@ export const pastOfWrite = (history: History, line: Line): Past | undefined => {
   return new Past(history, (resource) => views.observedUntil_ms(resource))
 }
 export const isUpdate = ({ verb }: Request["event"]): boolean => verb === "update" || verb === "patch"
-
-/** For the cloud's current event. A call names no caller, so every cloud controller manager counts. */
-export const pastOfCloudCall = (history: History): Past => {
-  const { at_ms, faultFree, processes } = history
-  const own_ms = 2 * callTimeout_ms + work_ms(faultFree.isSinceStart)
-  const from_ms = Math.min(at_ms - own_ms, ...[...processes.of("cloud-controller-manager")].map(([actor]) =>
-    processes.periods(actor, "over").some(({ from_ms }) => at_ms - from_ms <= callTimeout_ms) ? -Infinity
-      : extended(history, actor, at_ms - own_ms, own_ms)))
-  return new Past(history, () => from_ms)
-}

@@ -6,29 +6,81 @@
  * still have observed an earlier, initialized Node with the same name.
  */
 import { Iterable } from "effect"
-import { isUninitialised, invalidInitialization } from "#model/controllers/cloud-node.ts"
+import {
+  initializationTo, isUninitialised, specification, type View, type Write
+} from "#model/controllers/cloud-node.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
-import * as limits from "#model/limits/cloud-provider.ts"
-import { retry_ms, tries_max, uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
+import type { Line } from "#model/events.ts"
+import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
+import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { ByActor } from "#properties/by-actor.ts"
+import { backoff_ms } from "#model/work-queue.ts"
+import { cloudComponent, decided, syncIn } from "#properties/cloud-controller-manager/component.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
-import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
-import { keyIn } from "#properties/controller/description.ts"
 import { unansweredEvents, unexpired, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
-  always, type Context, leadsTo, type MonitorResult, needing, type Property, satisfied, sharing, sometimes, type Traits
+  always, type Exemption, type MonitorResult, needing, type Property, satisfied, sharing, sometimes, type Traits
 } from "#properties/property.ts"
-import type { Line } from "#model/events.ts"
-import { clockGrain_ms } from "#model/limits/client.ts"
-import type { Node } from "#model/objects/node.ts"
-import { retried_ms } from "#properties/history/bounds.ts"
+import { allowed, prompt } from "#properties/specification/checks.ts"
+
+const queue = "cloud_node"
 
 const isInitialization = (node: Node, { previous }: { readonly previous: Node }): boolean =>
   isUninitialised(previous) && !isUninitialised(node)
-const uninitializedNodes = (_: unknown, { now }: Context) => now.nodes.all().filter(isUninitialised)
+
+const cloudNodeController = cloudComponent<View, Write>({
+  name: "the cloud node controller",
+  queues: [queue],
+  of: "nodes",
+  reads: ["nodes"],
+  events: ["cloudCall.sent", "instance.terminated", "machine.vanished"],
+  outputs: ["nodes.updated", "cloudCall.sent"],
+  specification,
+  reaction_ms: 0,
+  backoff_ms: (failures) => backoff_ms(queue, failures),
+  observer: (history) => {
+    const machines = history.part(CloudMachines)
+    const instanceOf = ({ metadata }: Node): View["instance"] => {
+      const known = machines.get(metadata.name)
+      return known && { id: known.id, type: known.type, zone: known.zone }
+    }
+    return {
+      decisionAt: (line) => {
+        const sync = syncIn(history, line, queue)
+        const change = committed(line, "nodes")
+        if (change?.type === "object.updated" && (sync !== undefined || isInitialization(change.object, change))) {
+          const refusals = (sync?.requests ?? []).slice(0, -1).map(({ response }) => response?.code ?? 0)
+          const view = { node: change.previous, instance: instanceOf(change.object), refusals }
+          return decided<View, Write>(initializationTo(change.object), change.object, view)
+        }
+        const node = line.event.type === "cloudCall.sent" && sync && history.views.cachesOf(sync).nodes.named(sync.key)
+        return node ? decided<View, Write>({ type: "instance.requested" }, node, { node, refusals: [] }) : undefined
+      },
+      subjectsAt: (line) => {
+        if (committed(line, "nodes") !== undefined) return [line.entity]
+        if (line.event.type !== "instance.terminated" && line.event.type !== "machine.vanished") return []
+        return history.now.nodes.all().filter(isUninitialised).map(({ metadata }) => metadata.uid)
+      },
+      viewOf: (_, subject) => {
+        const { name } = subject.metadata
+        // A Node without a machine is deleted instead, once it is not ready.
+        const exists = machines.get(name)?.exists === true && machines.gone(name) === undefined
+        return { node: subject as Node, instance: exists ? instanceOf(subject as Node) : undefined, refusals: [] }
+      }
+    }
+  }
+})
+
+const nameReused: Exemption = {
+  name: "name-reused",
+  reason: "A binding names its Node without a uid, so the scheduler may have chosen an earlier Node with that name."
+}
+const boundByUser: Exemption = {
+  name: "bound-by-user",
+  reason: "The API server accepts any client's binding, and checks no taint."
+}
 
 const tolerates = ({ spec: { tolerations = [] } }: Pod): boolean => tolerations.some(({ effect, key, operator }) =>
   (key === uninitializedTaint || ((key ?? "") === "" && operator === "Exists"))
@@ -54,85 +106,31 @@ const keepsPodsOff = (history: History) => {
       hasClaims(change.object) ? bindTimeout_ms : 0)
     const hadAnother = Iterable.some(seen, ({ object }) =>
       object !== undefined && object.metadata.uid !== node.metadata.uid && !isUninitialised(object))
-    if (hadAnother) return { name: "name-reused" }
-    return ofUsers.arrived(`${namespace}/${name}`, line.at_ms).length > 0 ? { name: "bound-by-user" }
+    if (hadAnother) return nameReused
+    return ofUsers.arrived(`${namespace}/${name}`, line.at_ms).length > 0 ? boundByUser
       : `${name} was bound to ${nodeName}, which is not initialized`
-  }
-}
-
-interface Writing {
-  readonly tries: number
-  /** The reason that the last attempt failed; undefined if it succeeded. */
-  readonly reason: string | undefined
-  readonly clock_ms: number
-}
-const nothing: Writing = { tries: 0, reason: undefined, clock_ms: 0 }
-
-/** Source: RetryOnConflict with UpdateNodeSpecBackoff in syncNode, node_controller.go, v1.36. */
-const triesAfterConflicts = () => {
-  const writings = new ByActor<Writing>()
-  return ({ actor, clock_ms, entity, event }: Line): string | number | undefined => {
-    const name = keyIn("cloud_node", entity)
-    if (entity.startsWith(":")) return `${actor} emitted a sync event without a queue name`
-    if (name === undefined) return undefined
-    if (event.type === "sync.began") writings.take(actor, entity)
-    const { clock_ms: last_ms, reason, tries } = writings.get(actor, entity) ?? nothing
-    if (event.type === "sync.ended") {
-      return event.outcome === "done" || reason !== "Conflict" || tries === tries_max ? undefined
-        : `${actor} gave up on ${name} after ${tries} conflicts, expected ${tries_max} attempts`
-    }
-    if (event.type !== "sync.wrote" && event.type !== "sync.failed") return undefined
-    if (event.verb !== "update" || event.resource !== "nodes") {
-      return `${actor} initialized ${name} with ${event.verb} on ${event.resource}, expected update on nodes`
-    }
-    writings.set(actor, entity,
-      { tries: tries + 1, reason: event.type === "sync.failed" ? event.reason : undefined, clock_ms })
-    if (tries === 0) return undefined
-    return reason === "Conflict" && tries < tries_max && clock_ms - last_ms >= retry_ms - 2 * clockGrain_ms ? satisfied
-      : `${actor} updated ${name} again ${clock_ms - last_ms} ms after ${reason ?? "a success"} (attempt ${tries + 1})`
   }
 }
 
 const traits: Traits = { releasedBy: ["nodes/status"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  always({
-    id: "cloud-node.initialized-with-instance-data", invariants: [77],
+  allowed(cloudNodeController, {
+    id: "cloud-node.initialized-with-instance-data",
+    aliases: ["cloud-node.queries-only-uninitialized-nodes", "cloud-node.conflict-retries-bounded"],
+    invariants: [77],
     says: "a Node loses the uninitialized taint only together with the cloud's data about its machine",
-    each: "nodes.updated", needs: ["cloud"], uses: [CloudMachines], while: isInitialization,
-    check: (node, { history, previous }) => {
-      const reason = invalidInitialization(previous, node, history.part(CloudMachines).get(node.metadata.name))
-      return reason === undefined || `lost the uninitialized taint, ${reason}`
-    }
+    conditions: { "node.initialized": "all", "instance.requested": "all" }
+  }),
+  prompt(cloudNodeController, {
+    id: "cloud-node.node-initialized",
+    invariants: [77],
+    says: "the Node of every cloud machine is initialized within seconds",
+    work: { initialization: "node.initialized" }
   }),
   needing(["pods", "nodes"], always("cloud-node.no-pod-before-initialization",
     "no pod is bound to a Node that the cloud controller has not initialized", [77], keepsPodsOff,
     ["pods.updated", ...unansweredEvents])),
-  leadsTo({
-    id: "cloud-node.node-initialized", invariants: [77],
-    says: "the Node of every cloud machine is eventually initialized",
-    each: "nodes", needs: ["cloud"], uses: [CloudMachines],
-    // A Node without a machine is deleted instead, once it is not ready.
-    while: (node, { history }) => isUninitialised(node)
-      && history.part(CloudMachines).get(node.metadata.name)?.exists === true
-      && history.part(CloudMachines).gone(node.metadata.name) === undefined,
-    related: { "machine.vanished": uninitializedNodes, "instance.terminated": uninitializedNodes },
-    by: "cloud-controller-manager", queue: "cloud_node",
-    within_ms: retried_ms + limits.staleness_ms_max + limits.callTimeout_ms,
-    detail: () => `still has the taint ${uninitializedTaint}`
-  }),
-  always("cloud-node.queries-only-uninitialized-nodes", "the cloud node controller works only on uninitialized Nodes",
-    [], noNeedlessWork("cloud_node", "nodes",
-    (node) => isUninitialised(node) ? undefined : "is already initialized"), needlessWorkEvents, {
-      trust: { unchecked: "that it works on the Node: a write must be planned and reported, but a cloud query emits "
-        + "no event" }
-    }),
-  always("cloud-node.conflict-retries-bounded",
-    "the cloud node controller retries a Node update only after a conflict, at most 20 times", [],
-    triesAfterConflicts, ["sync.began", "sync.wrote", "sync.failed", "sync.ended"], {
-      trust: { unchecked: "its attempts: an unreported rejected write is not counted, because its client's event "
-        + "does not name the sync" }
-    }),
   sometimes({ id: "cloud-node.new-node-initialized", says: "a Node that was added during the run is initialized",
     each: "nodes.updated", needs: ["cloud"], uses: [CloudMachines],
     while: (node, context) => isInitialization(node, context)

@@ -5,115 +5,148 @@
  * Exemption: cloud calls are not fenced, so a paused leader may make one after another has taken over (StaleCalls). A
  * call in flight when its sender exited is not exempt: it takes under a second, and a Lease lasts fifteen.
  */
-import { balancerOf, isBalanced, isHost } from "#model/controllers/service.ts"
-import { cleanupFinalizer } from "#model/limits/controllers/service.ts"
-import type { Line } from "#model/events.ts"
-import { keyOf } from "#model/kinds.ts"
-import { deposedLeader, staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
-import { needlessWorkEvents, noNeedlessWork } from "#properties/controller/needless-work.ts"
-import { pastOfCloudCall } from "#properties/controller/past.ts"
-import type { History } from "#properties/history.ts"
-import type { Referent } from "#properties/object-ref.ts"
+import { exponentialBackoff_ms } from "#model/backoff.ts"
 import {
-  about, always, type CountExemption, eventually, type Property, sharing, sometimes, type Traits, type Violation
-} from "#properties/property.ts"
+  balancerOf,
+  hasFinalizer,
+  ipsOf,
+  isBalanced,
+  isHost,
+  specification,
+  type View,
+  type Write
+} from "#model/controllers/service.ts"
+import type { Line } from "#model/events.ts"
+import { cleanupFinalizer, retry_ms, retry_ms_max } from "#model/limits/controllers/service.ts"
+import type { Balancer } from "#model/objects/cloud.ts"
+import type { Service } from "#model/objects/service.ts"
+import type { CloudCalls } from "#properties/cloud-controller-manager/calls.ts"
+import { cloudComponent, type CloudObserver, decided, syncIn } from "#properties/cloud-controller-manager/component.ts"
+import { deposedLeader, staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
+import { committed, type History } from "#properties/history.ts"
+import { type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 
-const portsOf = (ports: ReadonlyArray<{ readonly port: number; readonly nodePort?: number }> = []): string =>
-  ports.flatMap(({ nodePort, port }) => nodePort === undefined ? [] : `${port}:${nodePort}`).toSorted().join()
+const queue = "service_lb"
 
-const balancersMatch = (history: History, _?: unknown, exempted?: CountExemption) => {
+/**
+ * A patch that adds the finalizer counts when it is sent, because the API server refuses one for a terminating Service.
+ */
+const writeAt = (line: Line, cached: Service): Write | undefined => {
+  const { event } = line
+  if (event.type === "cloudCall.sent") {
+    if (event.call.verb === "deleteBalancer") return { type: "balancer.deleted", name: event.call.name }
+    if (event.call.verb !== "ensureBalancer") return undefined
+    const { verb: _, ...balancer } = event.call
+    return { type: "balancer.ensured", balancer }
+  }
+  if (event.type === "request.sent") {
+    return event.subresource === undefined && !hasFinalizer(cached) ? { type: "finalizer.added" } : undefined
+  }
+  const change = committed(line, "services")
+  if (change?.type !== "object.updated") return change && { type: "finalizer.removed" }
+  const { object, previous } = change
+  if (hasFinalizer(object) === hasFinalizer(previous)) return { type: "status.written", ips: ipsOf(object) }
+  return hasFinalizer(object) ? undefined : { type: "finalizer.removed" }
+}
+
+const observer = (history: History, calls: CloudCalls): CloudObserver<View, Write> => {
   const { now } = history
-  const balancers = new Map<string, Extract<Line["event"], { readonly type: "balancer.ensured" }>>()
+  const balancers = new Map<string, Balancer>()
+  /** By the name of a load balancer: the uid of its Service, which it may outlive. */
+  const owners = new Map<string, string>()
   const staleCalls = new StaleCalls(history)
-  /** By the name of its load balancer, which may outlive it. */
-  const services = new Map<string, Referent | undefined>()
-  let hasCloud = false
   return {
-    line: (line: Line): void => {
-      const { entity, event } = line
-      staleCalls.onEvent(line)
-      if (event.type === "balancer.ensured" && !services.has(entity)) {
-        services.set(entity, now.services.all().find((service) => balancerOf(service) === entity))
-      }
-      if (event.type === "run.started") hasCloud = event.cloud !== undefined
-      else if (event.type === "balancer.ensured") balancers.set(entity, event)
-      else if (event.type === "balancer.deleted") balancers.delete(entity)
+    decisionAt: (line) => {
+      const sync = syncIn(history, line, queue)
+      const caches = sync && history.views.cachesOf(sync)
+      const cached = caches?.services.named(sync!.key)
+      const write = cached && writeAt(line, cached)
+      if (sync === undefined || cached === undefined || write === undefined) return undefined
+      const patch = write.type === "balancer.ensured" ? sync.requests[0]?.response?.revision : undefined
+      const service = (patch !== undefined && now.services.written(cached.metadata.uid, patch)?.object) || cached
+      const response = calls.of(sync).calls.at(-1)?.response
+      const ensured = response?.type === "balancer" ? response.balancer : undefined
+      const balancer = response?.type === "done" ? "deleted" : ensured
+      return decided<View, Write>(write, cached, { service, isRemoved: false, nodes: caches!.nodes.all(), balancer })
     },
-    holds: (): Violation | number => {
-      if (!hasCloud) return 0
-      const unmatchedBalancers = new Set(balancers.keys())
-      const hosts = now.nodes.all().filter(isHost).map(({ metadata }) => metadata.name).toSorted()
-      let count = 0
-      for (const service of now.services.all()) {
-        const [{ deletionTimestamp, finalizers }, name] = [service.metadata, `Service ${keyOf(service)}`]
-        if (!isBalanced(service) || deletionTimestamp !== undefined) {
-          if (finalizers?.includes(cleanupFinalizer) === true) return about([service],
-            `${name} keeps the finalizer of a balancer`)
-          continue
-        }
-        const balancer = balancers.get(balancerOf(service))
-        unmatchedBalancers.delete(balancerOf(service))
-        if (staleCalls.has(balancerOf(service))) {
-          exempted?.(deposedLeader)
-          continue
-        }
-        if (balancer === undefined) return about([service], `${name} has no balancer`)
-        if (balancer.hosts.join() !== hosts.join()) {
-          return about([service],
-            `${name} has the load balancer hosts ${balancer.hosts.join()}, expected ${hosts.join()}`)
-        }
-        const check = service.spec.externalTrafficPolicy === "Local" ? service.spec.healthCheckNodePort : undefined
-        if (balancer.check !== check) return about([service],
-          `${name} has health check port ${balancer.check}, expected ${check}`)
-        const [ports, expected] = [portsOf(balancer.ports), portsOf(service.spec.ports)]
-        if (ports !== expected) return about([service],
-          `${name} has the load balancer ports ${ports}, expected ${expected}`)
-        if (service.status.loadBalancer.ingress?.[0]?.ip !== balancer.ip) return about([service],
-          `${name} lacks the IP ${balancer.ip}`)
-        count++
+    subjectsAt: (line) => {
+      const { entity, event } = line
+      const service = committed(line, "services")?.object
+      if (service !== undefined && isBalanced(service)) owners.set(balancerOf(service), entity)
+      if (service !== undefined) return [entity]
+      const node = committed(line, "nodes")
+      if (node !== undefined) {
+        const isSame = node.type === "object.updated" && isHost(node.object) === isHost(node.previous)
+        return isSame ? [] : owners.values()
       }
-      const leaked = [...unmatchedBalancers].find((name) => !staleCalls.has(name))
-      return leaked === undefined ? count : about([services.get(leaked)],
-        `${leaked} is a load balancer without a Service`)
-    }
+      staleCalls.onEvent(line)
+      if (event.type === "balancer.ensured") balancers.set(entity, { ...event, name: entity, check: event.check })
+      else if (event.type === "balancer.deleted") balancers.delete(entity)
+      else return []
+      return [owners.get(entity) ?? []].flat()
+    },
+    subjectOf: ({ services }, uid) => services.known(uid),
+    viewOf: ({ nodes, services }, subject) => ({
+      service: subject as Service,
+      isRemoved: services.get(subject.metadata.uid) === undefined,
+      nodes: nodes.all(),
+      balancer: balancers.get(balancerOf(subject as Service))
+    }),
+    waits: (service) =>
+      staleCalls.has(balancerOf(service as Service)) ? [{ exemption: deposedLeader, until_ms: Infinity }] : []
   }
 }
 
-/** A controller that has observed the Service terminating must not add a finalizer, which would always be rejected. */
-const skipsFinalizedServices = noNeedlessWork("service_lb", "services", ({ metadata }) =>
-  metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(cleanupFinalizer) !== true
-    ? "is being deleted and has no balancer" : undefined)
-
-/** At quiescence the load balancer would be back, but with another address and after an outage. */
-const balancerKept = always({
-  id: "service.needed-load-balancer-kept", says: "a load balancer is deleted only if its Service no longer needs it",
-  each: "balancer.deleted", needs: ["services", "informers"],
-  check: (_, { entity, history, now }) => {
-    const service = now.services.all().find((one) => balancerOf(one) === entity)
-    return service === undefined || pastOfCloudCall(history).versions("services", service.metadata.uid)
-      .some((one) => !isBalanced(one) || one.metadata.deletionTimestamp !== undefined)
-      || `deleted the load balancer of Service ${service.metadata.name}, which still has the type LoadBalancer`
-  }
+const serviceController = cloudComponent<View, Write>({
+  name: "the service controller",
+  queues: [queue],
+  of: "services",
+  reads: ["services", "nodes"],
+  events: ["cloudCall.sent", "request.sent", ...staleCallEvents],
+  outputs: ["services.", "cloudCall.sent", "request.sent"],
+  specification,
+  reaction_ms: 0,
+  backoff_ms: (failures) => exponentialBackoff_ms(retry_ms, retry_ms_max, failures - 1),
+  observer
 })
 
 const traits: Traits = { releasedBy: ["services/status"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  eventually("service.load-balancers-converge",
-    "at quiescence each Service of type LoadBalancer has its load balancer, and no other load balancer remains", [],
-    balancersMatch, ["run.started", ...staleCallEvents], {
-      trust: { taken: "that the leader changed: the new leader must have been committed as the Lease's holder" }
-    }),
-  balancerKept,
-  always("service.no-sync-of-finalized-service",
-    "the service controller does nothing for a terminating Service that has no load balancer", [22],
-    skipsFinalizedServices, needlessWorkEvents, {
-      trust: { unchecked: "that it works on the Service: a successful write must be reported, but a cloud call that "
-        + "changes nothing emits no event" }
-    }),
+  allowed(serviceController, {
+    id: "service.needed-load-balancer-kept",
+    aliases: ["service.no-sync-of-finalized-service"],
+    invariants: [22],
+    says: "a load balancer is ensured, published and deleted only as its Service requires, under its finalizer",
+    conditions: {
+      "finalizer.added": "all",
+      "balancer.ensured": "all",
+      "status.written": "all",
+      "balancer.deleted": "all",
+      "finalizer.removed": "all"
+    }
+  }),
+  prompt(serviceController, {
+    id: "service.load-balancers-follow-services",
+    says: "a load balancer and its Service's status and finalizer follow the Service and the Nodes within seconds",
+    work: {
+      provision: "balancer.ensured",
+      status: "status.written",
+      deletion: "balancer.deleted",
+      release: "finalizer.removed"
+    }
+  }),
+  settled(serviceController, {
+    id: "service.load-balancers-converge",
+    says: "at quiescence each Service of type LoadBalancer has its load balancer, and no other load balancer remains"
+  }),
   sometimes({ id: "service.load-balancer-created", says: "a Service gets a load balancer", each: "balancer.ensured" }),
-  sometimes({ id: "service.deletion-waited-for-load-balancer",
-    says: "a terminating Service still has the load balancer cleanup finalizer", each: "services.updated",
-    while: ({ metadata }) => metadata.deletionTimestamp !== undefined
-      && metadata.finalizers?.includes(cleanupFinalizer) === true })
+  sometimes({
+    id: "service.deletion-waited-for-load-balancer",
+    says: "a terminating Service still has the load balancer cleanup finalizer",
+    each: "services.updated",
+    while: ({ metadata }) =>
+      metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(cleanupFinalizer) === true
+  })
 ])

@@ -82,10 +82,15 @@ export const toStart: ReadonlyArray<Obstacle<Pod>> = [
   }
 ]
 
+export const machineGone = {
+  name: "machine-gone",
+  reason: "Nothing can run on a machine that no longer exists, and the cloud routes nothing to it."
+}
+
 /** No kubelet is left to act. A run heals every machine that it has not destroyed, but a recording may end earlier. */
 export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
   {
-    name: "machine-gone",
+    ...machineGone,
     uses: [CloudMachines],
     applies: ({ spec }, { history }) => history.part(CloudMachines).goneSince_ms(spec.nodeName!) !== undefined
   },

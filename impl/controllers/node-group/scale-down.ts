@@ -11,6 +11,7 @@
  * too.
  */
 import { Effect } from "effect"
+import { inSync } from "#impl/client/current-sync.ts"
 import { reasonOf } from "#impl/client/errors.ts"
 import { controllerOf, type Services } from "#impl/controller.ts"
 import { type Census, hasTaint, isDaemon, isOver } from "#impl/controllers/node-group/census.ts"
@@ -71,6 +72,9 @@ export class ScaleDown {
   #recordRevisions(): void {
     for (const kind of watched) this.#on.informers.of(kind).tell()
   }
+  #inSync(name: string, effect: Effect.Effect<void, string>): Effect.Effect<void, string> {
+    return inSync(this.#on.informers.syncOf(`node-drain:${name}`, watched), effect)
+  }
   #record(name: string) {
     return journalOf(this.#on.journal, "node-group.node", name)
   }
@@ -82,7 +86,7 @@ export class ScaleDown {
       census.nodes.filter((node) => hasTaint(node, taint.key) && census.instances.has(node.metadata.name))
     return taintedNodes.length === 0 ? Effect.sync(() => this.#choose(census))
       : Effect.forEach(taintedNodes, ({ metadata }) =>
-        Effect.ignore(this.#setTaint(metadata.name, false)), { discard: true })
+        Effect.ignore(this.#inSync(metadata.name, this.#setTaint(metadata.name, false))), { discard: true })
   }
 
   #choose(census: Census): void {
@@ -127,7 +131,7 @@ export class ScaleDown {
     this.#idleSince_ms.delete(name)
     this.#recordRevisions()
     this.#record(name)({ type: "idleNode.drained" }, "draining")
-    return Effect.map(Effect.match(this.#drain(name, id), {
+    return Effect.map(Effect.match(this.#inSync(name, this.#drain(name, id)), {
       onSuccess: () => this.#record(name)({ type: "idleNode.returned" }, "needed"),
       onFailure: (reason) => this.#record(name)({ type: "idleNode.kept", reason }, "needed")
     }), () => {

@@ -6,22 +6,19 @@
  * pending or can be requested: the group is below its maximum and the account below its quota. The obligation lasts
  * while all of this holds.
  */
-import { controllerOf } from "#model/controller.ts"
+import { emptyOf, isDaemon, usedOn } from "#model/controllers/node-group/placement.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
 import * as hardware from "#model/limits/hardware.ts"
 import * as groups from "#model/limits/controllers/node-group.ts"
 import type { Line } from "#model/events.ts"
-import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
 import { caughtUp_ms, elected_ms, noticed_ms, relist_ms } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
 import { leadsTo, type Obligation } from "#properties/property.ts"
 import { isBlockedByPods } from "#model/scheduler/inter-pod-constraints.ts"
-import { add, fits, hasDefaultScheduler, nodeOf, type Sums } from "#model/scheduler/fit.ts"
-import { platformLabels } from "#model/limits/kubelet.ts"
+import { fits, hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { keyOf } from "#model/kinds.ts"
 import { clockSkew } from "#properties/exemptions.ts"
@@ -34,25 +31,6 @@ const join_ms = limits.provision_ms_max + boot_ms_max + noticed_ms + hardware.di
 /** The time until a scheduler leads and has observed the new Node. */
 const schedule_ms = elected_ms + caughtUp_ms
 const scheduled_ms = request_ms + join_ms + schedule_ms
-
-/** The Node that an empty, ready and initialized machine of the group would have. */
-export const emptyOf = ({ capacity, labels, name, taints, zone }: Group): Node => ({
-  apiVersion: "v1", kind: "Node",
-  metadata: {
-    name: `a machine of ${name}`, uid: "", resourceVersion: "", creationTimestamp: "",
-    labels: { ...platformLabels, ...labels, "topology.kubernetes.io/zone": zone,
-      "kubernetes.io/hostname": `a machine of ${name}` }
-  },
-  spec: { ...taints && { taints } }, status: { allocatable: { pods: "110", ...capacity } } as unknown as Node["status"]
-})
-
-export const isDaemon = (pod: Pod): boolean => controllerOf(pod)?.kind === "DaemonSet"
-
-export const usedOn = ({ metadata: { name } }: Node, pods: ReadonlyArray<Pod>): Sums => {
-  const used: Sums = new Map()
-  for (const pod of pods) if (nodeOf(pod) === name && !isOver(pod)) add(used, requestsOf(pod.spec), 1)
-  return used
-}
 
 const isWaiting = (pod: Pod): boolean => nodeOf(pod) === "" && !isOver(pod)
   && pod.metadata.deletionTimestamp === undefined && (pod.spec.schedulingGates?.length ?? 0) === 0
@@ -121,7 +99,8 @@ export class Places {
 }
 
 /** The volume plugins reject such a pod on every node, in the autoscaler's simulation too (VolumeBinding PreFilter). */
-const unusableClaim = { exemption: { name: "unusable-claim" }, until_ms: Infinity }
+const unusableClaim = { until_ms: Infinity, exemption: { name: "claim-unusable",
+  reason: "No node can run a pod whose claim is missing, terminating, another pod's or waiting to be bound." } }
 const hasUnusableClaim = ({ now }: History, pod: Pod): boolean =>
   claimsOf(pod).some((key) => {
     const claim = now.persistentvolumeclaims.named(key)

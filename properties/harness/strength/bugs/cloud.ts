@@ -2,7 +2,7 @@
 import { Effect, Schedule } from "effect"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
-const balancers = "service.load-balancers-converge"
+const balancers = ["service.needed-load-balancer-kept", "service.load-balancers-follow-services"]
 
 export const bugs: ReadonlyArray<Bug> = [{
   id: "CCM-01",
@@ -11,7 +11,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "the Service has no finalizer, so a controller that starts after the deletion never deletes its load "
     + "balancer",
   violates: ["L-LEAK"],
-  names: [balancers],
+  names: balancers,
   parts: { cloud: { service: {
     hold: (_holding, service, { informers, process }, remove) => Effect.sync(() => {
       const { uid } = service.metadata
@@ -28,7 +28,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "the finalizer is removed first and the load balancer's deletion is retried only from memory, so a "
     + "restart loses it",
   violates: ["L-LEAK"],
-  names: [balancers],
+  names: balancers,
   parts: { cloud: { service: {
     release: (remove, releasing, { process }) => Effect.map(releasing, () =>
       process.fork(Effect.ignore(Effect.retry(remove, Schedule.spaced("5 seconds")))))

@@ -1,0 +1,62 @@
+/** What the specifications of all cloud controllers have in common, as components. */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { retry_ms_max } from "#model/limits/controllers/service.ts"
+import type { AnyWrite } from "#model/specification.ts"
+import { CloudCalls } from "#properties/cloud-controller-manager/calls.ts"
+import type { History } from "#properties/history.ts"
+import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
+import type { Request } from "#properties/history/requests.ts"
+import type { Sync } from "#properties/history/syncs.ts"
+import type { Component, Decision, Observer } from "#properties/specification/component.ts"
+import { retryBackoff } from "#properties/specification/watch.ts"
+
+export const cloudManager = "cloud-controller-manager"
+
+export type CloudObserver<View, Write extends AnyWrite> = Omit<Observer<View, Write>, "keysOf">
+
+interface CloudController<View, Write extends AnyWrite> extends Omit<Component<View, Write>, "observer" | "process"> {
+  readonly observer: (history: History, calls: CloudCalls) => CloudObserver<View, Write>
+}
+
+/** The sync that made this commit, request or call, if it is of that queue. */
+export const syncIn = ({ requests }: History, line: Line, queue: string): Sync<Request> | undefined => {
+  const sync = requests.syncAt(line) ?? requests.at(line)?.sync
+  return sync?.queue === queue ? sync : undefined
+}
+
+/** A write whose one view the facts give. */
+export const decided = <View, Write extends AnyWrite>(
+  write: Write,
+  subject: ApiObject,
+  view: View | undefined
+): Decision<View, Write> => ({
+  write,
+  subject,
+  isExact: true,
+  someView: (allows) => view !== undefined && allows(view)
+})
+
+export const cloudComponent = <View, Write extends AnyWrite>(
+  controller: CloudController<View, Write>
+): Component<View, Write> => ({
+  needs: ["cloud"],
+  ...controller,
+  process: cloudManager,
+  isIn: ({ cloud }) => cloud !== undefined,
+  observer: (history) => {
+    const calls = history.part(CloudCalls)
+    const observer = controller.observer(history, calls)
+    return {
+      ...observer,
+      keysOf: ({ event }) => [event.key],
+      waits: (subject, work, cause) => {
+        const own = observer.waits?.(subject, work, cause) ?? []
+        if (calls.areRecorded) return own
+        // Such a trace shows no failed call, so any fault may have started the longest back-off.
+        const until_ms = history.able.lastFault_ms("other") + caughtUp_ms + slow(retry_ms_max)
+        return [...own, { exemption: retryBackoff, until_ms }]
+      }
+    }
+  }
+})
