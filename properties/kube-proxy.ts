@@ -1,9 +1,9 @@
 /** Properties of kube-proxy: each node's rules match its proxy's view of the Services, and eventually the API. */
 import type { Line } from "#model/events.ts"
 import type { ServiceRule, Verdict } from "#model/objects/service-rule.ts"
-import { converge } from "#properties/kube-proxy/converge.ts"
-import { syncs } from "#properties/kube-proxy/syncs.ts"
-import { type Property, sometimes } from "#properties/property.ts"
+import { kubeProxy } from "#properties/kube-proxy/component.ts"
+import { type Property, sharing, sometimes } from "#properties/property.ts"
+import { allowed, prompt } from "#properties/specification/checks.ts"
 
 const backendsOf = (verdict: Verdict): string =>
   verdict.type === "backends" ? verdict.backends.map(({ ip, port }) => `${ip}:${port}`).join() : verdict.type
@@ -44,8 +44,30 @@ const writes = (id: string, says: string, type: Verdict["type"]): Property => so
   id, says, each: "proxier.synced", while: ({ rules }) => rules.some(({ internal }) => internal.type === type)
 })
 
+const trust = {
+  witnessed: "which table it wrote: the kernel emits no event for that, so only rules that traffic uses are tested",
+  by: ["node-network.verdicts-follow-slices", "node-network.rule-kept"]
+}
+
+const specified: ReadonlyArray<Property> = [
+  allowed(kubeProxy, {
+    id: "kube-proxy.rules-match-cache",
+    aliases: ["kube-proxy.min-sync-period-respected", "kube-proxy.no-rules-before-services-synced",
+      "kube-proxy.no-rules-before-slices-synced"],
+    invariants: [101],
+    says: "the rules that kube-proxy writes match the Services and EndpointSlices in its informer caches",
+    conditions: { "rules.written": "all" }
+  }),
+  prompt(kubeProxy, {
+    id: "kube-proxy.rules-converge",
+    invariants: [101],
+    says: "every running kube-proxy's rules match the Services and their EndpointSlices within seconds",
+    work: { sync: "rules.written" }
+  })
+]
+
 export const properties: ReadonlyArray<Property> = [
-  ...syncs, converge,
+  ...sharing({ trust }, specified),
   sometimes("kube-proxy.endpoints-changed-while-down",
     "a restarted kube-proxy finds that endpoints changed while it was down", findsStaleRules,
     ["proxier.synced", "process.started"]),

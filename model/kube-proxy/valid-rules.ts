@@ -88,27 +88,33 @@ const checkVerdict = (verdict: Verdict, addresses: Addresses, isLocal: boolean):
   }
 }
 
-const checkRule = (rule: ServiceRule, { spec }: Service, port: Port, addresses: Addresses): string | undefined => {
-  const isExternal = spec.type === "NodePort" || spec.type === "LoadBalancer"
+/** A way in which a node's rules are wrong. */
+export interface Flaw {
+  readonly part: "missing" | "extra" | "frontend" | "internal" | "external" | "externalFromHere"
+  readonly detail: string
+}
+
+function* flawsOfRule(rule: ServiceRule, { spec }: Service, port: Port, addresses: Addresses): Generator<Flaw> {
+  const ofRule = (part: Flaw["part"], problem: string): Flaw => ({ part, detail: `the rule for ${rule.service}
+    ${problem}` })
   const affinity_s = spec.sessionAffinity === "ClientIP"
     ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds : undefined
   if (rule.clusterIP !== spec.clusterIP || rule.port !== port.port || (rule.nodePort ?? 0) !== (port.nodePort ?? 0)) {
-    return `is at ${rule.clusterIP}:${rule.port} and node port ${rule.nodePort}`
+    yield ofRule("frontend", `is at ${rule.clusterIP}:${rule.port} and node port ${rule.nodePort}`)
   }
-  if (rule.affinity_s !== affinity_s) return `has a session affinity of ${rule.affinity_s} s`
+  if (rule.affinity_s !== affinity_s) yield ofRule("frontend", `has a session affinity of ${rule.affinity_s} s`)
   const internal = checkVerdict(rule.internal, addresses, spec.internalTrafficPolicy === "Local")
-  if (internal !== undefined) return `${internal}, from within`
-  if (!isExternal) return undefined
+  if (internal !== undefined) yield ofRule("internal", `${internal}, from within`)
+  if (spec.type !== "NodePort" && spec.type !== "LoadBalancer") return
   const external = checkVerdict(rule.external, addresses, spec.externalTrafficPolicy === "Local")
-  if (external !== undefined) return `${external}, from outside`
+  if (external !== undefined) yield ofRule("external", `${external}, from outside`)
   const fromHere = checkVerdict(rule.externalFromHere, addresses, false)
-  return fromHere === undefined ? undefined : `${fromHere}, from the node to its own port`
+  if (fromHere !== undefined) yield ofRule("externalFromHere", `${fromHere}, from the node to its own port`)
 }
 
-/** Says what is wrong with a node's rules, given the objects in its informer caches; undefined if nothing is. */
-export const wrongRules = (
+export function* flawsOf(
   node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, rules: ReadonlyArray<ServiceRule>
-): string | undefined => {
+): Generator<Flaw> {
   const unmatched = new Map(rules.map((rule) => [rule.service, rule]))
   for (const service of services) {
     if (!isProxied(service)) continue
@@ -117,14 +123,22 @@ export const wrongRules = (
       if ((port.protocol ?? "TCP") !== "TCP") continue
       const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? ""}`
       const rule = unmatched.get(name)
-      if (rule === undefined) return `there is no rule for ${name}`
       unmatched.delete(name)
-      const problem = checkRule(rule, service, port, addressesOf(node, serviceSlices, port))
-      if (problem !== undefined) return `the rule for ${name} ${problem}`
+      if (rule === undefined) yield { part: "missing", detail: `there is no rule for ${name}` }
+      else yield* flawsOfRule(rule, service, port, addressesOf(node, serviceSlices, port))
     }
   }
-  const [extra] = unmatched.keys()
-  return extra === undefined ? undefined : `there is a rule for ${extra}, which is not a Service port`
+  for (const name of unmatched.keys()) {
+    yield { part: "extra", detail: `there is a rule for ${name}, which is not a Service port` }
+  }
+}
+
+/** Says what is wrong with a node's rules, given the objects in its informer caches; undefined if nothing is. */
+export const wrongRules = (
+  node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, rules: ReadonlyArray<ServiceRule>
+): string | undefined => {
+  const [first] = flawsOf(node, services, slices, rules)
+  return first?.detail
 }
 
 /** Says what is wrong with a node's health check responses to load balancers; undefined if nothing is. */

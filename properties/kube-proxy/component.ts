@@ -1,0 +1,120 @@
+/**
+ * Connects the specification of kube-proxy to the facts of a run. Its subjects are machines, with or without a Node.
+ */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { specification, type View, type Write } from "#model/kube-proxy/decision.ts"
+import { clockGrain_ms } from "#model/limits/client.ts"
+import { minSyncPeriod_ms, syncPeriod_ms } from "#model/limits/kube-proxy.ts"
+import type { ServiceRule } from "#model/objects/service-rule.ts"
+import { machineOf } from "#properties/faults.ts"
+import type { History } from "#properties/history.ts"
+import { slow } from "#properties/history/bounds.ts"
+import { latestOf } from "#properties/history/versioned.ts"
+import type { Decision } from "#properties/specification/component.ts"
+import { nodeComponent, type NodeObserver } from "#properties/specification/node-component.ts"
+import { retryBackoff } from "#properties/specification/watch.ts"
+
+const reads = ["services", "endpointslices"] as const
+const memoryLost = ["machine.powerLost", "machine.panicked", "machine.reset", "machine.poweredOff"] as const
+
+/** One running process. */
+interface Proxy {
+  /** The start of its last sync. */
+  began?: Line
+  /** Its first sync and a forced one bypass the rate limit. */
+  isUnlimited: boolean
+  limitedClock_ms?: number
+  failed_ms: number
+}
+
+const observer = (history: History): NodeObserver<View, Write> => {
+  /** By machine. */
+  const proxies = new Map<string, Proxy>()
+  const tables = new Map<string, ReadonlyArray<ServiceRule>>()
+  const subjectOf = (name: string): ApiObject =>
+    latestOf(history.now.nodes.history(name)) ??
+    ({ kind: "Node", metadata: { name, uid: name } } as unknown as ApiObject)
+
+  const decisionAt = ({ actor, clock_ms, entity: node, event }: Line): Decision<View, Write> | undefined => {
+    if (event.type !== "proxier.synced") return undefined
+    const { began = { seq: -1 }, isUnlimited = true, limitedClock_ms } = proxies.get(node) ?? {}
+    const view: View = {
+      node,
+      hasListed: reads.every((resource) => history.informers.last(actor, resource, began.seq) !== undefined),
+      services: history.view(actor, "services", began).all(),
+      slices: history.view(actor, "endpointslices", began).all(),
+      rules: tables.get(node) ?? [],
+      sinceLastSync_ms:
+        isUnlimited || limitedClock_ms === undefined ? undefined : clock_ms - limitedClock_ms + clockGrain_ms
+    }
+    const write: Write = { type: "rules.written", rules: event.rules, checks: event.checks ?? [] }
+    return { write, subject: subjectOf(node), isExact: true, someView: (allows) => allows(view) }
+  }
+
+  const noteSync = (proxy: Proxy, line: Line): void => {
+    const { at_ms, clock_ms, entity, event } = line
+    if (event.type === "proxier.syncFailed") proxy.failed_ms = at_ms
+    else if (event.type === "proxier.syncBegan") {
+      proxy.began = line
+      proxy.isUnlimited ||= event.forced === true
+    } else if (event.type === "proxier.synced") {
+      tables.set(entity, event.rules)
+      if (!proxy.isUnlimited) proxy.limitedClock_ms = clock_ms
+      proxy.isUnlimited = false
+    }
+  }
+
+  return {
+    decisionAt,
+    subjectsAt: (line) => {
+      const { entity, event } = line
+      if ("object" in event) return (reads as ReadonlyArray<string>).includes(event.resource) ? "all" : []
+      if (event.type.startsWith("proxier.")) {
+        if (proxies.has(entity)) noteSync(proxies.get(entity)!, line)
+        return event.type === "proxier.synced" ? [entity] : []
+      }
+      if ("process" in event && !event.process.startsWith("kube-proxy/")) return []
+      const machine = "process" in event ? machineOf(event.process) : entity
+      if (event.type === "process.started") proxies.set(machine, { isUnlimited: true, failed_ms: -Infinity })
+      else proxies.delete(machine)
+      if (!("process" in event)) tables.delete(machine)
+      return [machine]
+    },
+    isWaiting: () => true,
+    subjectOf: (_, machine) => (proxies.has(machine) ? subjectOf(machine) : undefined),
+    viewOf: ({ endpointslices, services }, { metadata: { name } }) => ({
+      node: name,
+      hasListed: true,
+      services: services.all(),
+      slices: endpointslices.all(),
+      rules: tables.get(name) ?? []
+    }),
+    waits: ({ metadata }) => [
+      { exemption: retryBackoff, until_ms: (proxies.get(metadata.name)?.failed_ms ?? -Infinity) + slow(syncPeriod_ms) }
+    ]
+  }
+}
+
+export const kubeProxy = nodeComponent<View, Write>({
+  name: "kube-proxy",
+  process: "kube-proxy",
+  machineOf: ({ metadata }) => metadata.name,
+  of: "nodes",
+  reads,
+  events: [
+    "proxier.syncBegan",
+    "proxier.synced",
+    "proxier.syncFailed",
+    "process.started",
+    "process.crashed",
+    "process.stopped",
+    "machine.vanished",
+    ...memoryLost
+  ],
+  outputs: ["proxier.synced"],
+  needs: ["proxies", "processes", "informers"],
+  specification,
+  reaction_ms: minSyncPeriod_ms,
+  observer
+})
