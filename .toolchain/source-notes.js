@@ -144,7 +144,31 @@ const limits = async () => {
 const deviations = () => sourcesIn("{impl,model,properties,traces}/**/*.ts")
   .flatMap((file) => notesIn(read(file)).map((text) => ({ text, file })))
 
+const exemptionKeys = new Set(["name", "reason", "when", "atMost_ms", "applies", "reads", "uses"])
+const isExemption = (node) => node.type === "ObjectExpression"
+  && /^[a-z]+(-[a-z0-9]+)*$/.test(valueOf(node, "name")?.value ?? "")
+  && node.properties.every(({ key }) => exemptionKeys.has(key?.name))
+const textOf = (node) => node.type === "BinaryExpression" ? textOf(node.left) + textOf(node.right)
+  : node.value ?? node.quasis.map(({ value }) => value.cooked).join("")
+
+/** The reason of an exemption is its field `reason`, or else the docstring of its literal or its constant. */
+const exemptions = () => {
+  const files = sourcesIn(["properties/**/*.ts", "!properties/{harness,testing,expectations,known-defects}"])
+  return files.filter((file) => /name: "[a-z]/.test(read(file))).flatMap((file) => {
+    const { docOf, program } = parse(file)
+    const constants = constantsOf(program)
+    return nodesOf(program).filter(isExemption).map((node) => {
+      const constant = constants.find(({ init }) => init === node || init?.body === node)
+      const given = valueOf(node, "reason")
+      const reason = given ? textOf(given).replace(/\s+/g, " ") : docOf(constant?.statement ?? node)
+      const imported = constant && new RegExp(`\\b${constant.name}\\b[^}]*\\} from "#${file}"`)
+      const users = imported ? files.filter((user) => imported.test(read(user))) : []
+      return { name: valueOf(node, "name").value, reason, files: [file, ...users] }
+    })
+  })
+}
+
 export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json", JSON.stringify({
   headers: headers(), charts: charts(), events: events(), records: records(), limits: await limits(),
-  deviations: deviations()
+  deviations: deviations(), exemptions: exemptions()
 }))

@@ -47,6 +47,8 @@ export interface Named extends Traits {
   readonly work?: ReadonlyArray<string>
   /** For the check "prompt": its deadline on the running clock. */
   readonly deadline_ms?: number
+  /** For another `leadsTo` property: its bound in milliseconds, or what the bound is if it depends on the case. */
+  readonly within?: number | string
 }
 
 /** A reason for which a case is not checked, although the premise is true. Reports count the cases by this name. */

@@ -21,6 +21,8 @@ interface Bound<S> extends Declaration {
   readonly reads?: ReadonlyArray<string>
   /** The time allowed. With `by`, only time in which that component was able to work counts. */
   readonly within_ms: Given<number, S>
+  /** What a `within_ms` that is a function gives, for the exported specification. */
+  readonly within?: string
   /** The deadline is not counted before this simulated time, such as the end of a timer that the object sets. */
   readonly from_ms?: (subject: S, context: Context) => number
   /** The work queue whose retry backoff extends the deadline, and the key in it (default: the object's). */
@@ -190,9 +192,11 @@ export const declaredLeadsTo = <R extends ObjectResource, E extends EventType>(
 ): LeadsTo => {
   const { each, id, within_ms } = declaration
   if (typeof within_ms !== "function" && !(within_ms >= 0)) throw new TypeError(`the property ${id} needs "within_ms"`)
+  const within = typeof within_ms === "number" ? within_ms : declaration.within
+  const kind = { kind: "leadsTo", ...within !== undefined && { within } } as const
   if ("until" in declaration) {
     const named = described(declaration, [...listOf(declaration.each), ...listOf(declaration.until)], processEnds)
-    return { kind: "leadsTo", ...named, make: (history) => ofEvents(declaration, history) }
+    return { ...kind, ...named, make: (history) => ofEvents(declaration, history) }
   }
   if (!isResource(declaration.each) || typeof declaration.while !== "function") {
     throw new TypeError(`the property ${id} needs a resource as "each" and a function "while", or events and "until"`)
@@ -202,5 +206,5 @@ export const declaredLeadsTo = <R extends ObjectResource, E extends EventType>(
   const isOptional = (name: Each): boolean => declaration.optional?.some((one) => one === sourceOf(name)) === true
   const named = described(declaration, [each as R, ...related.filter((name) => !isOptional(name))],
     related.filter(isOptional).map((name) => isResource(name) ? `${name}.` : name))
-  return { kind: "leadsTo", ...named, make: (history) => ofObjects(declaration, history) }
+  return { ...kind, ...named, make: (history) => ofObjects(declaration, history) }
 }

@@ -1,44 +1,121 @@
-/** The decision charts as data: which state a view calls for, and which writes each state allows. */
+/** The decision charts as data: the view, which state it calls for, the writes that each state allows, and the work. */
+import type { AnyStateMachine } from "xstate"
+import type { Words } from "#model/decision-chart.ts"
 import { rulesOf } from "#model/specification.ts"
-import type { DecisionSpec } from "#properties/harness/spec/shape.ts"
+import { properties as allProperties } from "#properties/all.ts"
+import { componentOfFile } from "#properties/harness/spec/components.ts"
+import type { DecisionSpec, LimitSpec } from "#properties/harness/spec/shape.ts"
+import { headerOf, sourceNotes } from "#properties/harness/spec/source-notes.ts"
 import type { Property } from "#properties/property.ts"
 import type { AnyComponent } from "#properties/specification/component.ts"
+import { deadlineOf_ms } from "#properties/specification/watch.ts"
+
+/** A component that has a decision chart, with the properties that follow from it. */
+export interface Decider {
+  /** "job-controller". */
+  readonly name: string
+  readonly component: AnyComponent
+  readonly chart: AnyStateMachine
+  readonly properties: ReadonlyArray<Property>
+}
+
+export const deciders = (): ReadonlyArray<Decider> => {
+  const components = new Set(allProperties.flatMap(({ specified }) => (specified as AnyComponent | undefined) ?? []))
+  return [...components].flatMap((component) => {
+    const { chart } = component.specification
+    if (chart === undefined) return []
+    const name = component.name.replace(/^the /, "").replaceAll(" ", "-").toLowerCase()
+    return { name, component, chart, properties: allProperties.filter(({ specified }) => specified === component) }
+  })
+}
 
 const oneLine = (text: string): string => text.replace(/\s+/g, " ")
+const inOneLine = (texts: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
+  Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, oneLine(text)]))
 
-/** `properties` are those of the component. Undefined for a component without a decision chart. */
-export const decisionSpec = (properties: ReadonlyArray<Property>): DecisionSpec | undefined => {
-  const chart = (properties.find(({ specified }) => specified)?.specified as AnyComponent | undefined)?.specification
-    .chart
-  if (chart === undefined) return undefined
+const statesOf = ({ chart }: Decider): DecisionSpec["states"] => {
   const all = rulesOf(chart)
   const initial = all.find(({ state }) => state === chart.config.initial)!
-  const checking = (write: string, name: string): ReadonlyArray<string> =>
-    properties
-      .filter(({ conditions = {} }) => conditions[write] === "all" || conditions[write]?.includes(name))
-      .map(({ id }) => id)
-  const states = initial.on.map(({ rule, target }) => {
+  return initial.on.map(({ rule, target }) => {
     const { description, on, state } = all.find((other) => other.state === target)!
     const writes = on.filter(({ type }) => !type.startsWith("view."))
     return {
       name: state,
-      description,
+      description: oneLine(description),
       when: Object.values(rule).map(({ requires }) => oneLine(requires)),
       allows: writes.map(({ guard, type }) => ({ write: type, ...(guard !== undefined && { rule: guard }) }))
     }
   })
-  const guarded = all.flatMap(({ on }) => on).filter(({ guard, type }) => guard && !type.startsWith("view."))
-  const rules = [...new Map(guarded.map((transition) => [transition.guard!, transition]))].map(
-    ([name, { rule, type }]) => ({
-      name,
-      write: type,
-      conditions: Object.entries(rule).map(([condition, { requires }]) => ({
-        name: condition,
-        requires: oneLine(requires),
-        properties: checking(type, condition)
-      }))
-    })
-  )
-  const terms = Object.entries((chart.root.meta?.terms ?? {}) as Readonly<Record<string, string>>)
-  return { states, rules, terms: Object.fromEntries(terms.map(([term, definition]) => [term, oneLine(definition)])) }
+}
+
+const writeRulesOf = ({ chart, properties }: Decider): DecisionSpec["rules"] => {
+  const checking = (write: string, name: string): ReadonlyArray<string> =>
+    properties
+      .filter(({ conditions = {} }) => conditions[write] === "all" || conditions[write]?.includes(name))
+      .map(({ id }) => id)
+  const guarded = rulesOf(chart)
+    .flatMap(({ on }) => on)
+    .filter(({ guard, type }) => guard !== undefined && !type.startsWith("view."))
+  return [...new Map(guarded.map((transition) => [transition.guard!, transition]))].map(([name, { rule, type }]) => ({
+    name,
+    write: type,
+    conditions: Object.entries(rule).map(([condition, { requires }]) => ({
+      name: condition,
+      requires: oneLine(requires),
+      properties: checking(type, condition)
+    }))
+  }))
+}
+
+/** The model file whose header lists the chart's states. Some components use the chart of another. */
+const fileOf = (component: string, states: DecisionSpec["states"]): string => {
+  const { headers } = sourceNotes()
+  const listing = Object.keys(headers).filter((file) => {
+    const listed = new Set(headerOf(headers[file]!).states.match(/\w+/g))
+    return listed.has("idle") && states.every(({ name }) => listed.has(name))
+  })
+  const file = listing.find((one) => componentOfFile(one, [component]) === component) ?? listing[0]
+  if (file === undefined) throw new TypeError(`no model file lists the states of a decision chart of ${component}`)
+  return file
+}
+
+/** The delays double, so this many show the first, the factor and the maximum. */
+const retries = 30
+
+export const decisionSpec = (decider: Decider, limitsOf: (component: string) => Iterable<LimitSpec>): DecisionSpec => {
+  const { chart, component, name, properties } = decider
+  const { terms = {}, view, work, writes } = chart.root.meta as Words
+  const owner = properties[0]!.id.split(".")[0]!
+  const states = statesOf(decider)
+  const file = fileOf(owner, states)
+  const described = {
+    view: inOneLine(view),
+    writes: inOneLine(writes),
+    states,
+    rules: writeRulesOf(decider),
+    work: Object.entries(work).map(([kind, due]) => ({
+      name: kind,
+      due: oneLine(due),
+      properties: properties.filter((property) => property.work?.includes(kind)).map(({ id }) => id)
+    })),
+    terms: inOneLine(terms)
+  }
+  const header = headerOf(sourceNotes().headers[file]!)
+  const words = new Set(JSON.stringify([header, described]).match(/\w+/g))
+  const delays = new Set(Array.from({ length: retries }, (_, failures) => Math.ceil(component.backoff_ms(failures))))
+  return {
+    name,
+    title: component.name,
+    component: owner,
+    file,
+    header,
+    subject: component.of,
+    reads: component.reads,
+    ...described,
+    deadline_ms: Math.ceil(deadlineOf_ms(component)),
+    retries_ms: [...delays],
+    limits: Object.fromEntries(
+      [...limitsOf(owner)].filter((one) => words.has(one.name)).map((one) => [one.id, one.value])
+    )
+  }
 }

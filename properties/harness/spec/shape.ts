@@ -11,11 +11,14 @@ export interface Specification {
   readonly version: string
   /** In the order of the table in docs/architecture.md. */
   readonly components: ReadonlyArray<ComponentSpec>
+  readonly decisions: ReadonlyArray<DecisionSpec>
   readonly charts: ReadonlyArray<ChartSpec>
   readonly events: ReadonlyArray<EventSpec>
   readonly limits: ReadonlyArray<LimitSpec>
   readonly properties: ReadonlyArray<PropertySpec>
   readonly invariants: ReadonlyArray<InvariantSpec>
+  readonly exemptions: ReadonlyArray<ExemptionSpec>
+  readonly defects: ReadonlyArray<DefectSpec>
 }
 
 /** The opening comment of a model file. A label that the comment lacks is "". */
@@ -29,6 +32,21 @@ export interface HeaderSpec {
 
 /** A decision chart. */
 export interface DecisionSpec {
+  /** "job-controller". */
+  readonly name: string
+  /** "the Job controller". */
+  readonly title: string
+  readonly component: string
+  readonly file: string
+  readonly header: HeaderSpec
+  /** The resource of the objects for which it decides. */
+  readonly subject: string
+  /** The resources that it watches. */
+  readonly reads: ReadonlyArray<string>
+  /** What each field of the view holds. */
+  readonly view: Readonly<Record<string, string>>
+  /** By the type of a write: its request and its fields. */
+  readonly writes: Readonly<Record<string, string>>
   /** The first whose `when` all hold applies. It allows a write if one of its rules for that write does. */
   readonly states: ReadonlyArray<{
     readonly name: string
@@ -46,11 +64,44 @@ export interface DecisionSpec {
       readonly properties: ReadonlyArray<string>
     }>
   }>
+  /** When each kind of work is due, and the ids of the properties that require it promptly. */
+  readonly work: ReadonlyArray<{
+    readonly name: string
+    readonly due: string
+    readonly properties: ReadonlyArray<string>
+  }>
   readonly terms: Readonly<Record<string, string>>
+  /** The time on a running clock within which it must attempt work that is due. */
+  readonly deadline_ms: number
+  /** The longest delay after the first failed attempt, after the second, and so on. The last one repeats. */
+  readonly retries_ms: ReadonlyArray<number>
+  /** By id: the values of the limits that its texts name. */
+  readonly limits: Readonly<Record<string, Json>>
+}
+
+export interface ExemptionSpec {
+  readonly name: string
+  readonly reason: string
+  /** The components whose properties use it. Those of "cluster" also apply to every deadline. */
+  readonly components: ReadonlyArray<string>
+}
+
+/** A defect that Kubernetes has. An implementation need not have it. */
+export interface DefectSpec {
+  readonly name: string
+  /** The symptom. */
+  readonly says: string
+  /** What a trace must show for a violation to count as this defect. */
+  readonly requires: string
+  readonly source: string
+  /** A scenario that shows it, from the root of the repository. */
+  readonly scenario: string
+  readonly isSimulated: boolean
+  /** The ids of the properties that it violates. */
+  readonly breaks: ReadonlyArray<string>
 }
 
 export interface ComponentSpec {
-  readonly decisions?: DecisionSpec
   /** "leader-election". It is the first part of the names of its charts and of the ids of its properties. */
   readonly name: string
   /** "Client libraries". */
@@ -60,6 +111,8 @@ export interface ComponentSpec {
   /** Its model file, from the root of the repository. */
   readonly file: string
   readonly header: HeaderSpec
+  /** The names of its decision charts. */
+  readonly decisions: ReadonlyArray<string>
   readonly charts: ReadonlyArray<string>
   /** The events that it defines, and those that its charts accept. */
   readonly events: ReadonlyArray<string>
@@ -68,6 +121,9 @@ export interface ComponentSpec {
   readonly properties: ReadonlyArray<string>
   /** The invariants that its properties cite. */
   readonly invariants: ReadonlyArray<number>
+  readonly exemptions: ReadonlyArray<string>
+  /** The known defects that violate its properties. */
+  readonly defects: ReadonlyArray<string>
   readonly deviations: ReadonlyArray<DeviationSpec>
 }
 
@@ -179,7 +235,9 @@ export interface LimitSpec {
 }
 
 export interface PropertySpec {
-  /** The deadline of a property with a running clock. */
+  /** The deadline of a `leadsTo` property, as a sentence. */
+  readonly deadline?: string
+  /** Its length, if that is the same in every case. */
   readonly deadline_ms?: number
   readonly id: string
   readonly component: string

@@ -45,6 +45,30 @@ describe("the site", () => {
       .toEqual([])
   })
 
+  it("has the text of every condition, kind of work, exemption and known defect", () => {
+    const expected = [
+      ...spec.decisions.flatMap(({ component, rules, work }) =>
+        [...rules.flatMap(({ conditions }) => conditions.map(({ requires }) => requires)), ...work.map(({ due }) => due)]
+          .map((text) => [component, text])),
+      ...spec.exemptions.flatMap(({ components, reason }) => components.map((component) => [component, reason])),
+      ...spec.defects.map(({ breaks, says }) => [breaks[0].split(".")[0], says])
+    ]
+    const texts = new Map(pages.map(([path, text]) => [path, lettersOf(text)]))
+    expect(expected.filter(([component, text]) =>
+      !texts.get(`components/${component}.html`).includes(letters(text.slice(1))))).toEqual([])
+  })
+
+  it("gives a reason for every exemption, and a deadline for every property that has one", () => {
+    expect(spec.exemptions.length).toBeGreaterThan(50)
+    expect(spec.exemptions.filter(({ reason }) => reason === "").map(({ name }) => name)).toEqual([])
+    expect(spec.properties.filter(({ deadline, kind }) => kind === "leadsTo" && !deadline).map(({ id }) => id))
+      .toEqual([])
+  })
+
+  it("begins with a trace that violates a rule and then follows it", () => {
+    expect(all(files.get("index.html"), /class="badge \w+">(\w+)</g)).toEqual(["violation", "allowed"])
+  })
+
   it.each([
     ["guard-elector-isOverdue", "limit-shared.renewDeadline_ms"], ["guard-elector-mayAcquire", "transition-elector-1"],
     ...spec.properties.filter(({ component, invariants }) => component === "leader-election" && invariants.length > 0)

@@ -22,6 +22,10 @@ export interface SourceNotes {
     readonly users: ReadonlyArray<string>
   }>
   readonly deviations: ReadonlyArray<DeviationSpec>
+  /** One for each place that defines an exemption. `files` has that file and those that import it. */
+  readonly exemptions: ReadonlyArray<{
+    readonly name: string; readonly reason: string; readonly files: ReadonlyArray<string>
+  }>
 }
 
 let notes: SourceNotes | undefined

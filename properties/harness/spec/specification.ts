@@ -5,8 +5,9 @@ import { properties as allProperties } from "#properties/all.ts"
 import { version } from "#properties/harness/package-files.ts"
 import { chartSpec } from "#properties/harness/spec/charts.ts"
 import { componentOfFile, listedComponents } from "#properties/harness/spec/components.ts"
-import { decisionSpec } from "#properties/harness/spec/decisions.ts"
+import { deciders, decisionSpec } from "#properties/harness/spec/decisions.ts"
 import { eventSpecs } from "#properties/harness/spec/events.ts"
+import { defectSpecs, exemptionSpecs } from "#properties/harness/spec/exemptions.ts"
 import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
 import { headerOf, limitId, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
 import { defectsOf } from "#properties/known-defects.ts"
@@ -14,32 +15,62 @@ import type { Property } from "#properties/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { isSource, needsOf, prefixesOf, sources } from "#properties/required-events.ts"
 
-const units: ReadonlyArray<readonly [RegExp, string]> =
-  [[/_per_s(_|$)/, "per second"], [/_us(_|$)/, "µs"], [/_ms(_|$)/, "ms"], [/_s(_|$)/, "s"], [/_bytes(_|$)/, "bytes"]]
+const units: ReadonlyArray<readonly [RegExp, string]> = [
+  [/_per_s(_|$)/, "per second"],
+  [/_us(_|$)/, "µs"],
+  [/_ms(_|$)/, "ms"],
+  [/_s(_|$)/, "s"],
+  [/_bytes(_|$)/, "bytes"]
+]
 
 const limitSpec = (limit: SourceNotes["limits"][number]): LimitSpec => {
   const { doc, file, name, note, value } = limit
-  return { id: limitId(limit), name, value, unit: units.find(([suffix]) => suffix.test(name))?.[1] ?? "",
-    description: doc, source: note === "" ? /(ASSUMED|Source:).*/.exec(doc)?.[0] ?? "" : note,
-    isAssumed: `${doc} ${note}`.includes("ASSUMED"), file }
+  return {
+    id: limitId(limit),
+    name,
+    value,
+    unit: units.find(([suffix]) => suffix.test(name))?.[1] ?? "",
+    description: doc,
+    source: note === "" ? (/(ASSUMED|Source:).*/.exec(doc)?.[0] ?? "") : note,
+    isAssumed: `${doc} ${note}`.includes("ASSUMED"),
+    file
+  }
+}
+
+const deadlineOf = ({ deadline_ms: running_ms, within }: Property): Pick<PropertySpec, "deadline" | "deadline_ms"> => {
+  if (typeof within === "string") return { deadline: within.replace(/\s+/g, " ") }
+  if ((running_ms ?? within) === undefined) return {}
+  const deadline_ms = Math.ceil(running_ms ?? within!)
+  const counted = running_ms === undefined ? "from the end of the faults" : "on a running clock"
+  return { deadline: `${deadline_ms} ms, counted ${counted}`, deadline_ms }
 }
 
 const propertySpec = (property: Property): PropertySpec => ({
-  id: property.id, component: property.id.split(".")[0]!, says: property.says, kind: property.kind,
-  invariants: property.invariants, subscribesTo: property.hears ?? [],
-  needs: needsOf(property).map((name) => isSource(name)
-    ? { name, description: sources[name], events: prefixesOf(name) }
-    : { name, description: `committed ${name}`, events: [] }),
-  exemptions: [...property.exemptions ?? [], ...defectsOf(property.id)].map(({ atMost_ms, name }) =>
-    ({ name, ...atMost_ms !== undefined && { atMost_ms } })),
-  aliases: property.aliases ?? [], isSimulatorOnly: property.isOurs === true,
+  id: property.id,
+  component: property.id.split(".")[0]!,
+  says: property.says,
+  kind: property.kind,
+  invariants: property.invariants,
+  subscribesTo: property.hears ?? [],
+  needs: needsOf(property).map((name) =>
+    isSource(name)
+      ? { name, description: sources[name], events: prefixesOf(name) }
+      : { name, description: `committed ${name}`, events: [] }
+  ),
+  exemptions: [...(property.exemptions ?? []), ...defectsOf(property.id)].map(({ atMost_ms, name }) => ({
+    name,
+    ...(atMost_ms !== undefined && { atMost_ms })
+  })),
+  aliases: property.aliases ?? [],
+  isSimulatorOnly: property.isOurs === true,
   isJudgeOnly: recordedOnly.includes(property),
-  ...property.deadline_ms !== undefined && { deadline_ms: Math.ceil(property.deadline_ms) }
+  ...deadlineOf(property)
 })
 
 const invariantSpecs = (properties: ReadonlyArray<PropertySpec>): ReadonlyArray<InvariantSpec> =>
   Object.entries(invariants).map(([key, invariant]) => ({
-    number: Number(key), ...invariant,
+    number: Number(key),
+    ...invariant,
     properties: properties.filter((one) => one.invariants.includes(Number(key))).map(({ id }) => id)
   }))
 
@@ -48,26 +79,56 @@ export const specification = (): Specification => {
   const listed = listedComponents()
   const names = listed.map(({ name }) => name)
   const charts = Object.entries(machines).map(([name, machine]) =>
-    chartSpec(name, machine, listed.find((one) => name.startsWith(`${one.name}.`))!.file))
+    chartSpec(name, machine, listed.find((one) => name.startsWith(`${one.name}.`))!.file)
+  )
   const events = eventSpecs(charts)
   const limits = notes.limits.map(limitSpec)
   const limitUsers = notes.limits.map(({ file, users }) => [file, ...users].map((one) => componentOfFile(one, names)))
   const properties = [...allProperties, ...recordedOnly].map(propertySpec)
   const allDeviations = sourceNotes().deviations
+  const limitsOf = (component: string): ReadonlyArray<LimitSpec> =>
+    limits.filter((_, i) => limitUsers[i]!.includes(component))
+  const isUnique = ({ name }: LimitSpec): boolean => limits.filter((other) => other.name === name).length === 1
+  const unambiguous = limits.filter(isUnique)
+  const decisions = deciders().map((one) => decisionSpec(one, (component) => [...limitsOf(component), ...unambiguous]))
+  const exemptions = exemptionSpecs(names, [...allProperties, ...recordedOnly])
+  const defects = defectSpecs()
   const components = listed.map((component) => {
     const isOwn = (one: { readonly component: string }): boolean => one.component === component.name
     const ownCharts = charts.filter(isOwn).map(({ name }) => name)
-    const own = allProperties.filter(({ id }) => id.startsWith(`${component.name}.`))
-    const decisions = decisionSpec(own)
+    const ownDecisions = decisions.filter(isOwn)
+    const ownLimits = [
+      ...limitsOf(component.name).map(({ id }) => id),
+      ...ownDecisions.flatMap((one) => Object.keys(one.limits))
+    ]
     return {
-      ...component, ...decisions && { decisions }, header: headerOf(notes.headers[component.file]!), charts: ownCharts,
-      events: events.filter((event) => isOwn(event) || event.charts.some((chart) => ownCharts.includes(chart)))
+      ...component,
+      header: headerOf(notes.headers[component.file]!),
+      decisions: ownDecisions.map(({ name }) => name),
+      charts: ownCharts,
+      events: events
+        .filter((event) => isOwn(event) || event.charts.some((chart) => ownCharts.includes(chart)))
         .map(({ type }) => type),
-      limits: limits.filter((_, i) => limitUsers[i]!.includes(component.name)).map(({ id }) => id),
+      limits: [...new Set(ownLimits)],
       properties: properties.filter(isOwn).map(({ id }) => id),
       invariants: [...new Set(properties.filter(isOwn).flatMap((one) => one.invariants))].toSorted((a, b) => a - b),
+      exemptions: exemptions.filter((one) => one.components.includes(component.name)).map(({ name }) => name),
+      defects: defects
+        .filter(({ breaks }) => breaks.some((id) => id.startsWith(`${component.name}.`)))
+        .map(({ name }) => name),
       deviations: allDeviations.filter(({ file }) => componentOfFile(file, names) === component.name)
     }
   })
-  return { version, components, charts, events, limits, properties, invariants: invariantSpecs(properties) }
+  return {
+    version,
+    components,
+    decisions,
+    charts,
+    events,
+    limits,
+    properties,
+    invariants: invariantSpecs(properties),
+    exemptions,
+    defects
+  }
 }

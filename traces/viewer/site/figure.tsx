@@ -6,6 +6,10 @@ import { Chart } from "#traces/viewer/chart/chart.tsx"
 import { globals, useScripts } from "#traces/viewer/site/assets.ts"
 import { Stepper } from "#traces/viewer/site/stepper.tsx"
 
+/** A decision chart has no stepper, because its one step takes a whole view. */
+export const Drawing = ({ chart }: { readonly chart: ChartDrawing }): JSX.Element | null =>
+  useScripts(["elk.js"], true) === true ? <Chart chart={chart} /> : null
+
 export const Figure = ({ chart }: { readonly chart: ChartDrawing }): JSX.Element => {
   const [isStepping, setStepping] = useState(false)
   const bar = useRef<HTMLParagraphElement>(null)

@@ -3,7 +3,7 @@ import { render } from "preact"
 import type { ChartDrawing } from "#traces/page-data/chart.ts"
 import { ThemeButton } from "#traces/viewer/theme.tsx"
 import { Search } from "#traces/viewer/site/search.tsx"
-import { Figure } from "#traces/viewer/site/figure.tsx"
+import { Drawing, Figure } from "#traces/viewer/site/figure.tsx"
 import "#traces/viewer/site/site.css"
 
 const themeKey = "plimsoll-theme"
@@ -27,7 +27,7 @@ document.addEventListener("DOMContentLoaded", () => {
   for (const place of document.querySelectorAll(".drawing")) {
     const chart = JSON.parse(place.textContent) as ChartDrawing
     place.replaceChildren()
-    render(<Figure chart={chart} />, place)
+    render(place.classList.contains("decisions") ? <Drawing chart={chart} /> : <Figure chart={chart} />, place)
   }
   const navigation = document.querySelector("nav")!
   const current = navigation.querySelector<HTMLElement>("[aria-current]")!

@@ -1,6 +1,6 @@
 /**
- * `npm run vectors -- [--fresh] [CHART…]` regenerates the stored vectors of these charts, or of all. `--fresh` ignores
- * the stored vectors instead of keeping those that are still valid.
+ * `npm run vectors -- [--fresh] [CHART…]` regenerates the stored vectors of these charts or decision charts, or of all.
+ * `--fresh` ignores the stored vectors instead of keeping those that are still valid.
  */
 import { existsSync, writeFileSync } from "node:fs"
 import { gzipSync } from "fflate"
@@ -12,6 +12,9 @@ import { harvest } from "#properties/harness/spec/chart-vectors/harvest.ts"
 import { unexplained } from "#properties/harness/spec/chart-vectors/missing.ts"
 import { rareSequences } from "#properties/harness/spec/chart-vectors/rare-sequences.ts"
 import { nameOf } from "#properties/harness/spec/chart-vectors/steps.ts"
+import { harvest as harvestViews } from "#properties/harness/spec/decision-vectors/harvest.ts"
+import { updateDecisionVectors } from "#properties/harness/spec/decision-vectors/update.ts"
+import { deciders } from "#properties/harness/spec/decisions.ts"
 
 const log = (line: string): void => void process.stdout.write(`${line}\n`)
 
@@ -37,9 +40,15 @@ const update = (names: ReadonlyArray<string>, isFresh: boolean): void => {
 }
 
 const given = process.argv.slice(2).filter((one) => one !== "--fresh")
-const unknown = given.find((name) => !Object.hasOwn(charts, name))
-if (unknown === undefined) update(given.length > 0 ? given : Object.keys(charts), process.argv.includes("--fresh"))
-else {
-  process.stderr.write(`There is no chart "${unknown}". The charts are: ${Object.keys(charts).toSorted().join(", ")}\n`)
+const isFresh = process.argv.includes("--fresh")
+const isChosen = (name: string): boolean => given.length === 0 || given.includes(name)
+const known = [...Object.keys(charts), ...deciders().map(({ name }) => name)]
+const unknown = given.find((name) => !known.includes(name))
+if (unknown === undefined) {
+  const [names, chosen] = [Object.keys(charts).filter(isChosen), deciders().filter(({ name }) => isChosen(name))]
+  if (names.length > 0) update(names, isFresh)
+  if (chosen.length > 0) updateDecisionVectors(chosen, harvestViews(chosen, log), { isFresh, log })
+} else {
+  process.stderr.write(`There is no chart "${unknown}". The charts are: ${known.toSorted().join(", ")}\n`)
   process.exitCode = 2
 }

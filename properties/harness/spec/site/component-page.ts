@@ -3,6 +3,7 @@ import type { ComponentSpec, EventSpec, LimitSpec, PropertySpec } from "#propert
 import { chartSection, headerFacts } from "#properties/harness/spec/site/chart-section.ts"
 import { limitsOf } from "#properties/harness/spec/site/conditions.ts"
 import { decisionSection } from "#properties/harness/spec/site/decision-section.ts"
+import { defectTable, exemptionTable } from "#properties/harness/spec/site/exemption-sections.ts"
 import { framed, permalink, type Section } from "#properties/harness/spec/site/frame.ts"
 import { invariantTable } from "#properties/harness/spec/site/invariants-page.ts"
 import { anchors, dataFiles, type Links, pageOf, shortName } from "#properties/harness/spec/site/links.ts"
@@ -82,6 +83,9 @@ const propertyKinds: Readonly<Record<PropertySpec["kind"], string>> = {
 const propertyRow = (links: Links, property: PropertySpec): Markup => {
   const { exemptions, invariants, isJudgeOnly, isSimulatorOnly, needs, says, subscribesTo } = property
   const id = anchors.property(property.id)
+  const { defects } = links.catalogue.specification
+  const anchorOf = (name: string): string =>
+    defects.some((one) => one.name === name) ? anchors.defect(name) : anchors.exemption(name)
   const subscriptions = subscribesTo.map((prefix) => {
     const [first] = links.catalogue.eventsOf(prefix)
     const text = prefix.replace(/\.$/, ".*")
@@ -92,9 +96,10 @@ const propertyRow = (links: Links, property: PropertySpec): Markup => {
   return html`<tr id="${id}"><th scope="row">${permalink(id, html`<code>${property.id}</code>`)}</th><td>
     <p>${sentence(says)} ${isSimulatorOnly && html`<span class="badge">simulator only</span>`}${
       isJudgeOnly && html`<span class="badge">judge only</span>`}</p>
-    ${property.deadline_ms !== undefined && html`<p>Deadline: ${property.deadline_ms} ms on a running clock.</p>`}
-    ${exemptions.length > 0 && html`<p>Exemptions: ${joined(exemptions.map(({ atMost_ms, name }) =>
-      [prose(name), atMost_ms !== undefined && ` (at most ${atMost_ms} ms)`]), "; ")}.</p>`}
+    ${property.deadline !== undefined && html`<p>Deadline: ${prose(property.deadline)}.</p>`}
+    ${exemptions.length > 0 && html`<p>Exemptions: ${joined(exemptions.map(({ atMost_ms, name }) => [
+      links.to(links.page, anchorOf(name), name), atMost_ms !== undefined && ` (at most ${atMost_ms} ms)`
+    ]), "; ")}.</p>`}
     ${related("Checks", invariants.map((number) => links.invariant(number)))}
     <details class="related"><summary>Inputs</summary>
     <p>Events: ${subscriptions.length === 0 ? "all" : joined(subscriptions)}</p>
@@ -111,20 +116,25 @@ const propertyTable = (links: Links, properties: ReadonlyArray<PropertySpec>): M
 
 export const componentPage = (links: Links, component: ComponentSpec): string => {
   const { catalogue } = links
-  const { charts, decisions, deviations, events, file, header, invariants, limits, name, properties } = component
+  const { charts, defects, deviations, events, exemptions, invariants, limits, properties } = component
+  const { file, header, name } = component
+  const decisions = catalogue.specification.decisions.filter((one) => component.decisions.includes(one.name))
   const section = (title: string, { length }: ReadonlyArray<unknown>, body: Content): ReadonlyArray<Section> =>
-    length === 0 ? [] : [{ id: title.toLowerCase(), title: `${title} (${length})`, body }]
+    length === 0 ? [] : [{ id: title.toLowerCase().replace(" ", "-"), title: `${title} (${length})`, body }]
   const opening = html`<p class="lead">${prose(header.summary)}</p>
     ${facts([["States", charts.length === 0 && sentence(header.states)], ...headerFacts(header),
       ["Model", html`<code>${file}</code>`]])}`
   const parts = charts.map((chart) => ({ id: anchors.chart(chart), title: shortName(chart) }))
   return framed(links, name, opening, [
-    ...decisions === undefined ? [] : section("Decisions", decisions.rules, decisionSection(links, decisions)),
+    ...section("Decisions", decisions, decisions.map((one) => decisionSection(links, one))).map((one) =>
+      ({ ...one, parts: decisions.map((chart) => ({ id: anchors.decisions(chart.name), title: chart.name })) })),
     ...section("Charts", charts, charts.map((chart) => chartSection(links, catalogue.charts.get(chart)!)))
       .map((one) => ({ ...one, parts })),
     ...section("Events", events, eventTable(links, component)),
     ...section("Limits", limits, limitTable(links, component)),
     ...section("Properties", properties, propertyTable(links, properties.map((id) => catalogue.properties.get(id)!))),
+    ...section("Exemptions", exemptions, exemptionTable(links, component)),
+    ...section("Known defects", defects, defectTable(links, component)),
     ...section("Invariants", invariants,
       invariantTable(links, catalogue.specification.invariants.filter(({ number }) => invariants.includes(number)))),
     ...section("Deviations", deviations, html`<p>Where Plimsoll differs from Kubernetes.</p>${bullets(

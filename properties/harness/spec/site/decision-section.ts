@@ -1,14 +1,62 @@
-/** The section of a decision chart: its states, the rules for each write, and their terms. */
+/** The section of a decision chart: its view, its states, the rules for each write, the work, and their terms. */
 import type { DecisionSpec } from "#properties/harness/spec/shape.ts"
+import { headerFacts } from "#properties/harness/spec/site/chart-section.ts"
 import { permalink } from "#properties/harness/spec/site/frame.ts"
-import type { Links } from "#properties/harness/spec/site/links.ts"
-import { bullets, html, type Markup, prose, related, sentence, table } from "#properties/harness/spec/site/markup.ts"
+import { anchors, dataFiles, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import {
+  bullets,
+  type Content,
+  facts,
+  html,
+  joined,
+  type Markup,
+  prose,
+  related,
+  sentence,
+  table
+} from "#properties/harness/spec/site/markup.ts"
+import type { ChartDrawing } from "#traces/page-data/chart.ts"
 
-const stateRow = ({ allows, description, name, when }: DecisionSpec["states"][number]): Markup => {
-  const writes = allows.map(
-    ({ rule, write }) =>
-      html`<code>${write}</code>${rule !== undefined && html` by <a href="#rule-${rule}"><code>${rule}</code></a>`}`
+/** The place at which the site's script draws the chart. A write stays in its state, so it is drawn inside it. */
+export const decisionDrawing = ({ name, rules, states, terms }: DecisionSpec): Markup => {
+  const guardOf = (state: string): string => `is${state[0]!.toUpperCase()}${state.slice(1)}`
+  const drawing: ChartDrawing = {
+    name,
+    isParallel: false,
+    states: [
+      { path: "idle", kind: "atomic", description: "The component is not deciding.", isInitial: true },
+      ...states.map(({ description, name: path }) => ({ path, kind: "atomic" as const, description, isInitial: false }))
+    ],
+    transitions: states.flatMap(({ allows, name: state, when }) => [
+      { source: "idle", event: "view.observed", target: state, ...(when.length > 0 && { guard: guardOf(state) }) },
+      ...allows.map(({ rule, write }) => ({ source: state, event: write, ...(rule !== undefined && { guard: rule }) }))
+    ]),
+    guards: Object.fromEntries([
+      ...states.map((state) => [guardOf(state.name), state.when.join("; ")]),
+      ...rules.map((rule) => [rule.name, rule.conditions.map(({ requires }) => requires).join("; ")])
+    ]) as Record<string, string>,
+    terms
+  }
+  const json = JSON.stringify(drawing).replaceAll("<", "\\u003c")
+  return html`<div class="drawing decisions"><script type="application/json">${{ markup: json }}</script></div>`
+}
+
+const definitions = (title: string, heading: string, texts: Readonly<Record<string, string>>): Content => {
+  const rows = Object.entries(texts).map(
+    ([name, text]) =>
+      html`<tr>
+        <th scope="row">${title === "Terms" ? name : html`<code>${name}</code>`}</th>
+        <td>${prose(text)}</td>
+      </tr> `
   )
+  return rows.length > 0 && [html`<h4>${title}</h4>`, table("terms", [heading, "Meaning"], rows)]
+}
+
+const stateRow = (chart: string, { allows, description, name, when }: DecisionSpec["states"][number]): Markup => {
+  const writes = allows.map(({ rule, write }) => [
+    html`<code>${write}</code>`,
+    rule !== undefined && html` by <a href="#${anchors.rule(chart, rule)}"><code>${rule}</code></a>`
+  ])
   return html`<tr>
     <th scope="row">${name}</th>
     <td>
@@ -19,47 +67,71 @@ const stateRow = ({ allows, description, name, when }: DecisionSpec["states"][nu
   </tr> `
 }
 
-const ruleRows = (links: Links, { conditions, name, write }: DecisionSpec["rules"][number]): Markup => {
-  const id = `rule-${name}`
-  const rows = conditions.map((condition) => {
-    const checks = condition.properties.map((property) => links.property(property))
+export const conditionRows = (links: Links, { conditions }: DecisionSpec["rules"][number]): ReadonlyArray<Markup> =>
+  conditions.map(({ name, properties, requires }) => {
+    const checks = properties.map((property) => links.property(property))
     return html`<tr>
-      <th scope="row"><code>${condition.name}</code></th>
+      <th scope="row"><code>${name}</code></th>
       <td>
-        <p>${sentence(condition.requires)}</p>
+        <p>${sentence(requires)}</p>
         ${related("Checked by", checks)}
       </td>
     </tr> `
   })
+
+const ruleRows = (links: Links, chart: string, rule: DecisionSpec["rules"][number]): Markup => {
+  const id = anchors.rule(chart, rule.name)
   return html`<tr class="group" id="${id}">
-      <td colspan="2"><b>${permalink(id, name)}</b>, for <code>${write}</code></td>
+      <td colspan="2"><b>${permalink(id, rule.name)}</b>, for <code>${rule.write}</code></td>
     </tr>
-    ${rows}`
+    ${conditionRows(links, rule)}`
 }
 
-export const decisionSection = (links: Links, { rules, states, terms }: DecisionSpec): Markup => {
-  const definitions = Object.entries(terms).map(
-    ([term, definition]) =>
-      html`<tr>
-        <th scope="row">${term}</th>
-        <td>${prose(definition)}</td>
-      </tr> `
-  )
-  return html`<p>
-      A sync or a scheduling cycle is in the first state that its view calls for. It may make a write if that state
-      lists it, and every condition of the rule holds. <code>context</code> is the view, and <code>event</code> is the
-      write.
-    </p>
-    ${table("decisions", ["State", "When", "Allows"], states.map(stateRow))}
-    <h4>Rules</h4>
-    ${table(
-      "rules",
-      ["Condition", "Requires"],
-      rules.map((rule) => ruleRows(links, rule))
-    )}
-    ${
-      definitions.length > 0 &&
-      html`<h4>Terms</h4>
-        ${table("terms", ["Term", "Definition"], definitions)}`
-    }`
+const workRow = (links: Links, chart: string, { due, name, properties }: DecisionSpec["work"][number]): Markup => {
+  const id = anchors.work(chart, name)
+  const checks = properties.map((property) => links.property(property))
+  return html`<tr id="${id}">
+    <th scope="row">${permalink(id, html`<code>${name}</code>`)}</th>
+    <td>
+      <p>${prose(due)}</p>
+      ${related("Checked by", checks)}
+    </td>
+  </tr> `
+}
+
+const deadlineOf = (links: Links, { deadline_ms, retries_ms }: DecisionSpec): Markup => {
+  const exemptions = links.to(pageOf("cluster"), "exemptions", "exemptions")
+  const retries = retries_ms.length > 3 ? [...retries_ms.slice(0, 2), "…", retries_ms.at(-1)] : retries_ms
+  return html`It attempts work within ${deadline_ms} ms on a running clock, apart from the ${exemptions}. After failed
+  attempts it may wait ${joined(retries)} ms more.`
+}
+
+export const decisionSection = (links: Links, decisions: DecisionSpec): Markup => {
+  const { header, limits, name, reads, rules, states, subject, terms, title, view, work, writes } = decisions
+  const values = Object.entries(limits).map(([id, value]) => [links.limit(id), ` = ${JSON.stringify(value)}`])
+  const files = [
+    links.file(dataFiles.decisions(name), "Rules as JSON"),
+    links.file(dataFiles.decisionVectors(name), "Test vectors")
+  ]
+  const stateRows = states.map((state) => stateRow(name, state))
+  const allRules = rules.map((rule) => ruleRows(links, name, rule))
+  const workRows = work.map((one) => workRow(links, name, one))
+  return html`<section class="chart-section">
+    <h3 id="${anchors.decisions(name)}">${permalink(anchors.decisions(name), title.replace(/^the/, "The"))}</h3>
+    <p>${prose(header.summary)}</p>
+    ${facts([
+      ["Watches", `${reads.join(", ")}. It decides for one of the ${subject} at a time.`],
+      ["Deadline", deadlineOf(links, decisions)],
+      ...headerFacts(header),
+      ["Limits", values.length > 0 && joined(values)],
+      ["Files", joined(files, " · ")]
+    ])}
+    ${decisionDrawing(decisions)} ${definitions("View", "Field of context", view)}
+    ${definitions("Writes", "Type of event", writes)}
+    <h4>States</h4>
+    ${table("decisions", ["State", "When", "Allows"], stateRows)}
+    ${rules.length > 0 && [html`<h4>Rules</h4>`, table("rules", ["Condition", "Requires"], allRules)]}
+    ${work.length > 0 && [html`<h4>Work</h4>`, table("rules", ["Work", "Is due if"], workRows)]}
+    ${definitions("Terms", "Term", terms)}
+  </section> `
 }

@@ -17,6 +17,11 @@ export const anchors = {
   guard: (chart: string, guard: string): string => `guard-${shortName(chart)}-${guard}`,
   action: (chart: string, action: string): string => `action-${shortName(chart)}-${action}`,
   term: (chart: string, term: string): string => `term-${shortName(chart)}-${term.replace(/\W+/g, "-")}`,
+  decisions: (name: string): string => `decisions-${name}`,
+  rule: (decisions: string, rule: string): string => `rule-${decisions}-${rule}`,
+  work: (decisions: string, work: string): string => `work-${decisions}-${work}`,
+  exemption: (name: string): string => `exemption-${name}`,
+  defect: (name: string): string => `defect-${name}`,
   event: (type: string): string => `event-${type}`,
   limit: (id: string): string => `limit-${id}`,
   property: (id: string): string => `property-${id}`,
@@ -27,6 +32,8 @@ export const anchors = {
 export const dataFiles = {
   chart: (chart: string): string => `data/charts/${chart}.json`,
   vectors: (chart: string): string => `data/vectors/charts/${chart}.json`,
+  decisions: (name: string): string => `data/decisions/${name}.json`,
+  decisionVectors: (name: string): string => `data/vectors/decisions/${name}.json`,
   event: (type: string): string => `data/schemas/events/${type}.json`
 }
 

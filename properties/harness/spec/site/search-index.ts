@@ -1,10 +1,36 @@
 /** The entries that the site's search finds. */
+import type { Specification } from "#properties/harness/spec/shape.ts"
 import { anchors, type Catalogue, invariantsPage, pageOf } from "#properties/harness/spec/site/links.ts"
 import type { SearchEntry } from "#traces/page-data/site.ts"
 
 const entry = (kind: SearchEntry["kind"], name: string, owner: string, text: string, url: string): SearchEntry =>
   ({ kind, name, owner, text: text.replaceAll("`", "").trim(), url })
 const at = (component: string, anchor: string): string => `${pageOf(component)}#${anchor}`
+
+const ruleEntries = ({ components, decisions, defects, exemptions }: Specification): ReadonlyArray<SearchEntry> => [
+  ...decisions.flatMap(({ component, header, name, rules, terms, work }) => [
+    entry("chart", name, component, header.summary, at(component, anchors.decisions(name))),
+    ...rules.flatMap((rule) =>
+      rule.conditions.map(({ name: condition, requires }) =>
+        entry("guard", `${rule.name}.${condition}`, name, requires, at(component, anchors.rule(name, rule.name)))
+      )
+    ),
+    ...work.map((one) => entry("work", one.name, name, one.due, at(component, anchors.work(name, one.name)))),
+    ...Object.entries(terms).map(([term, text]) =>
+      entry("term", term, name, text, at(component, anchors.decisions(name)))
+    )
+  ]),
+  ...components.flatMap((component) => [
+    ...exemptions
+      .filter(({ components: [first] }) => first === component.name)
+      .map(({ name, reason }) =>
+        entry("exemption", name, component.name, reason, at(component.name, anchors.exemption(name)))
+      ),
+    ...defects
+      .filter(({ name }) => component.defects.includes(name))
+      .map(({ name, says }) => entry("defect", name, component.name, says, at(component.name, anchors.defect(name))))
+  ])
+]
 
 export const searchIndex = (catalogue: Catalogue): ReadonlyArray<SearchEntry> => {
   const { charts, components, events, invariants, limits, properties } = catalogue.specification
@@ -13,6 +39,7 @@ export const searchIndex = (catalogue: Catalogue): ReadonlyArray<SearchEntry> =>
       entry("component", name, group, `${covers}. ${header.summary}`, pageOf(name)),
       ...deviations.map(({ file, text }) => entry("deviation", file, name, text, at(name, "deviations")))
     ]),
+    ...ruleEntries(catalogue.specification),
     ...charts.flatMap(({ actions, component, guards, header, name, states, terms }) => [
       entry("chart", name, component, header?.summary ?? `States: ${states.map(({ key }) => key).join(", ")}`,
         at(component, anchors.chart(name))),

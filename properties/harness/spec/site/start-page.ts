@@ -1,6 +1,15 @@
-/** The start page: how to read a chart, the components by group, and the data files. */
+/** The start page: an example, what is specified for each component, how to read a chart, and the data files. */
+import type { ComponentSpec } from "#properties/harness/spec/shape.ts"
+import { firstExample } from "#properties/harness/spec/site/first-example.ts"
 import { framed, groupsOf } from "#properties/harness/spec/site/frame.ts"
-import { anchors, dataFiles, invariantsPage, type Links, shortName } from "#properties/harness/spec/site/links.ts"
+import {
+  anchors,
+  dataFiles,
+  invariantsPage,
+  type Links,
+  pageOf,
+  shortName
+} from "#properties/harness/spec/site/links.ts"
 import { facts, html, joined, type Markup, prose, table } from "#properties/harness/spec/site/markup.ts"
 
 const example = "leader-election.elector"
@@ -24,41 +33,105 @@ const howToRead = (links: Links): Markup => facts([
     ignores it, and is forgotten if the process has ended.`]
 ])
 
-const componentTable = (links: Links): Markup => table("components", ["Component", "Covers", "Charts", "Properties"],
-  groupsOf(links.catalogue.specification).map(([group, components]) =>
-    html`<tr class="group"><td colspan="4"><b>${group}</b></td></tr>
-      ${components.map(({ charts, covers, name, properties }) =>
-        html`<tr><th scope="row">${links.component(name)}</th><td>${prose(covers)}</td>
-          <td>${joined(charts.map((chart) => links.inChart(chart, anchors.chart(chart), shortName(chart))))}</td>
-          <td>${properties.length}</td></tr>\n`)}`))
+const componentRow = (links: Links, component: ComponentSpec): Markup => {
+  const { charts, covers, defects, exemptions, name, properties } = component
+  const decisions = links.catalogue.specification.decisions.filter((one) => one.component === name)
+  const count = (anchor: string, { length }: ReadonlyArray<unknown>): Markup =>
+    html`<td>${length === 0 ? "–" : links.to(pageOf(name), anchor, length)}</td>`
+  const conditions = decisions.flatMap(({ rules }) => rules.flatMap((rule) => rule.conditions))
+  return html`<tr>
+    <td><b>${links.component(name)}</b>
+      <p class="muted">${prose(covers)}</p></td>
+    ${count("decisions", conditions)}${count(
+      "decisions",
+      decisions.flatMap(({ work }) => work)
+    )}
+    <td>${joined(charts.map((chart) => links.inChart(chart, anchors.chart(chart), shortName(chart))))}</td>
+    ${count("properties", properties)}${count("exemptions", exemptions)}${count("known-defects", defects)}
+  </tr> `
+}
+
+const headings = [
+  "Component",
+  "Conditions on writes",
+  "Kinds of work",
+  "Event charts",
+  "Properties",
+  "Exemptions",
+  "Known defects"
+]
+
+const componentTable = (links: Links): Markup =>
+  table(
+    "components",
+    headings,
+    groupsOf(links.catalogue.specification).map(
+      ([group, components]) =>
+        html`<tr class="group">
+            <td colspan="${headings.length}"><b>${group}</b></td>
+          </tr>
+          ${components.map((component) => componentRow(links, component))}`
+    )
+  )
 
 const dataTable = (links: Links): Markup => {
   const row = (path: string, holds: string, pattern: string = path): Markup =>
-    html`<tr><th scope="row">${links.file(path, html`<code>${pattern}</code>`)}</th><td>${holds}</td></tr>\n`
-  return table("data", ["File", "Content"], [
-    row("data/README.md", "The formats of these files and of a trace."),
-    row("data/index.json", "The version of the export, and the list of its files, with the vectors of the pure rules."),
-    ...["components", "events", "limits", "properties", "invariants"].map((list) =>
-      row(`data/${list}.json`, `All ${list}.`)),
-    ...["header", "line", "footer"].map((record) =>
-      row(`data/schemas/${record}.json`, `The JSON Schema of a trace's ${record}.`)),
-    row(dataFiles.chart(example), "A chart, as an XState 5 machine configuration.", dataFiles.chart("CHART")),
-    row(dataFiles.vectors(example), "Event sequences that a chart accepts, and events that it refuses.",
-      dataFiles.vectors("CHART")),
-    row(dataFiles.event("elector.acquired"), "The JSON Schema of an event.", dataFiles.event("TYPE"))
-  ])
+    html`<tr>
+      <th scope="row">${links.file(path, html`<code>${pattern}</code>`)}</th>
+      <td>${holds}</td>
+    </tr> `
+  return table(
+    "data",
+    ["File", "Content"],
+    [
+      row("data/README.md", "The formats of these files and of a trace."),
+      row(
+        "data/index.json",
+        "The version of the export, and the list of its files, with the vectors of the pure rules."
+      ),
+      ...["components", "events", "limits", "properties", "invariants", "exemptions", "defects"].map((list) =>
+        row(`data/${list}.json`, `All ${list}.`)
+      ),
+      ...["header", "line", "footer"].map((record) =>
+        row(`data/schemas/${record}.json`, `The JSON Schema of a trace's ${record}.`)
+      ),
+      row(
+        dataFiles.decisions("ttl-controller"),
+        "A decision chart: its view, rules, work, deadline and terms.",
+        dataFiles.decisions("NAME")
+      ),
+      row(
+        dataFiles.decisionVectors("ttl-controller"),
+        "Views on both sides of each condition, state and kind of work.",
+        dataFiles.decisionVectors("NAME")
+      ),
+      row(dataFiles.chart(example), "An event chart, as an XState 5 machine configuration.", dataFiles.chart("CHART")),
+      row(
+        dataFiles.vectors(example),
+        "Event sequences that a chart accepts, and events that it refuses.",
+        dataFiles.vectors("CHART")
+      ),
+      row(dataFiles.event("elector.acquired"), "The JSON Schema of an event.", dataFiles.event("TYPE"))
+    ]
+  )
 }
 
 export const startPage = (links: Links): string => {
-  const { charts, events, invariants, limits, properties } = links.catalogue.specification
-  const opening = html`<p class="lead">What each component of a Kubernetes cluster may do: ${charts.length} statecharts
-    over ${events.length} events, with ${limits.length} limits, ${properties.length} properties and
-    ${links.file(invariantsPage, `${invariants.length} invariants`)}.</p>
-    <p>To implement a component, read its charts, pass their test vectors, record its events as a trace, and check the
-    trace with <code>plimsoll judge</code>. ${links.chart(example)} is a small chart to begin with.</p>`
+  const { charts, decisions, invariants, properties } = links.catalogue.specification
+  const opening = html`<p class="lead">
+      What each component of a Kubernetes cluster may do, and what it must do by when: ${decisions.length} decision
+      charts, ${charts.length} event charts, ${properties.length} properties and
+      ${links.file(invariantsPage, `${invariants.length} invariants`)}.
+    </p>
+    <p>
+      To implement a controller, read its decision chart, pass its test vectors, and run it with
+      <code>plimsoll check --without</code>. Any other component can record its events as a trace for
+      <code>plimsoll judge</code>; ${links.chart(example)} is a small event chart to begin with.
+    </p>`
   return framed(links, "A Kubernetes cluster, specified", opening, [
-    { id: "reading", title: "How to read a chart", body: howToRead(links) },
-    { id: "components", title: "Components", body: componentTable(links) },
+    { id: "example", title: "A chart, a rule and a trace", body: firstExample(links) },
+    { id: "components", title: "What is specified", body: componentTable(links) },
+    { id: "reading", title: "How to read an event chart", body: howToRead(links) },
     { id: "data", title: "Data files", body: dataTable(links) }
   ])
 }

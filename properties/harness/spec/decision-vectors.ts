@@ -1,0 +1,73 @@
+/**
+ * The test vectors of the decision charts: views with the writes that they allow and the work that is due in them.
+ * `npm run vectors` generates them (decision-vectors/generate.ts), and docs/test-vectors.md describes the format.
+ */
+import { readFileSync } from "node:fs"
+import { gunzipSync } from "node:zlib"
+import { packageFile } from "#properties/harness/package-files.ts"
+import type { Collections } from "#properties/harness/spec/decision-vectors/json-form.ts"
+import type { JsonObject } from "#properties/harness/spec/shape.ts"
+
+export interface WriteResult {
+  readonly state: string
+  /** The rule that allows the write, or else the one that applies to it. Absent if there is none. */
+  readonly rule?: string
+  /** The conditions of that rule that are false. Empty exactly if the write is allowed. */
+  readonly unmet: ReadonlyArray<string>
+}
+
+export interface WorkResult {
+  readonly state: string
+  readonly due: ReadonlyArray<{
+    readonly name: string
+    readonly write: string
+    readonly from_ms?: number
+    readonly timer_ms?: number
+  }>
+}
+
+export interface WriteVector extends WriteResult {
+  readonly name: string
+  readonly view: JsonObject
+  readonly write: JsonObject
+}
+
+export interface WorkVector extends WorkResult {
+  readonly name: string
+  readonly view: JsonObject
+}
+
+export interface DecisionVectors {
+  readonly format: 1
+  readonly decisions: string
+  readonly writes: ReadonlyArray<WriteVector>
+  readonly work: ReadonlyArray<WorkVector>
+  /** The conditions, states and work that have no pair of vectors. */
+  readonly missing: ReadonlyArray<string>
+}
+
+export interface Stored extends DecisionVectors {
+  readonly collections: Collections
+}
+
+/** Gzipped. Each line holds the vectors of one decision chart as JSON. */
+export const decisionVectorsFile: string = packageFile("properties/harness/spec/decision-vectors/vectors.ndjson.gz")
+
+export const storedDecisionVectors = (): ReadonlyMap<string, Stored> => {
+  const lines = gunzipSync(readFileSync(decisionVectorsFile)).toString("utf8").split("\n")
+  const all = lines.filter((line) => line !== "").map((line) => JSON.parse(line) as Stored)
+  return new Map(all.map((vectors) => [vectors.decisions, vectors]))
+}
+
+const listOf = (vectors: ReadonlyArray<object>): string =>
+  `[${vectors.map((vector) => `\n    ${JSON.stringify(vector)}`).join(",")}\n  ]`
+
+/** The exported file has one vector on each line, because indented views would be ten times as long. */
+export const decisionVectorsText = ({ decisions, format, missing, work, writes }: DecisionVectors): string =>
+  [
+    `{\n  "format": ${format}`,
+    `"decisions": ${JSON.stringify(decisions)}`,
+    `"missing": ${JSON.stringify(missing)}`,
+    `"writes": ${listOf(writes)}`,
+    `"work": ${listOf(work)}\n}\n`
+  ].join(",\n  ")

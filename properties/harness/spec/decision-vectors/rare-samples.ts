@@ -1,0 +1,47 @@
+/** Samples that generated runs rarely or never give, each made from one that they do give. */
+import { edited } from "#properties/harness/spec/decision-vectors/edits.ts"
+import type { Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
+import type { Json, JsonObject } from "#properties/harness/spec/shape.ts"
+
+type Derive = (samples: ReadonlyArray<Sample>) => ReadonlyArray<Sample>
+
+const withFields = (json: Json, fields: Readonly<Record<string, Json | undefined>>): Json =>
+  Object.entries(fields).reduce<Json>((result, [path, value]) => edited(result, path.split("."), value)!, json)
+
+/** The first sample with a write of that type, or with none, and with these fields changed. */
+const changed =
+  (type: string | undefined, fields: Readonly<Record<string, Json | undefined>>): Derive =>
+  (samples) =>
+    samples
+      .filter(({ write }) => write?.["type"] === type)
+      .slice(0, 1)
+      .map((sample) => withFields(sample as Json, fields) as Sample)
+
+/** The owner adopts, and releases, a pod like one that it has created. */
+const claims: Derive = (samples) => {
+  const creation = samples.find(({ write }) => write?.["type"] === "pod.created")
+  if (creation === undefined) return []
+  const pod = creation.write!["pod"] as JsonObject
+  const orphan = withFields(pod, { "metadata.ownerReferences": undefined, "metadata.finalizers": undefined })
+  const [stray, released] = [pod, orphan].map((one) => withFields(one, { "metadata.labels": undefined })) as [Json, Json]
+  return [
+    withFields(creation as Json, {
+      "view.cached.orphans": [orphan],
+      "view.sync.hasConfirmedOwner": true,
+      write: { type: "pod.adopted", previous: orphan, pod }
+    }),
+    withFields(creation as Json, {
+      "view.cached.unselected": [stray],
+      write: { type: "pod.released", previous: stray, pod: released }
+    })
+  ] as ReadonlyArray<Sample>
+}
+
+const derivations: Readonly<Record<string, ReadonlyArray<Derive>>> = {
+  "job-controller": [claims, changed(undefined, { "view.cached.owner.spec.managedBy": "example.com/queue" })],
+  "replicaset-controller": [claims],
+  "replication-controller": [claims]
+}
+
+export const rareSamples = (name: string, samples: ReadonlyArray<Sample>): ReadonlyArray<Sample> =>
+  (derivations[name] ?? []).flatMap((derive) => derive(samples))

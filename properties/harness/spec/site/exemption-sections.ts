@@ -1,0 +1,36 @@
+/** The tables of a component's exemptions, and of the known defects that violate its properties. */
+import type { ComponentSpec } from "#properties/harness/spec/shape.ts"
+import { permalink } from "#properties/harness/spec/site/frame.ts"
+import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
+import { html, type Markup, prose, related, sentence, table } from "#properties/harness/spec/site/markup.ts"
+
+export const exemptionTable = (links: Links, component: ComponentSpec): Markup => {
+  const own = links.catalogue.specification.exemptions.filter(({ name }) => component.exemptions.includes(name))
+  const rows = own.map(
+    ({ name, reason }) =>
+      html`<tr id="${anchors.exemption(name)}">
+        <th scope="row">${permalink(anchors.exemption(name), html`<code>${name}</code>`)}</th>
+        <td>${prose(reason)}</td>
+      </tr> `
+  )
+  return html`<p>In these cases a property is not checked, or its deadline is postponed. Reports count them by name.</p>
+    ${table("rules", ["Exemption", "Reason"], rows)}`
+}
+
+export const defectTable = (links: Links, component: ComponentSpec): Markup => {
+  const own = links.catalogue.specification.defects.filter(({ name }) => component.defects.includes(name))
+  const rows = own.map(({ breaks, name, requires, says, scenario, source }) => {
+    const violated = breaks.filter((id) => links.catalogue.properties.has(id)).map((id) => links.property(id))
+    return html`<tr id="${anchors.defect(name)}">
+      <th scope="row">${permalink(anchors.defect(name), html`<code>${name}</code>`)}</th>
+      <td>
+        <p>${sentence(says)}</p>
+        <p class="muted">Recognized if: ${sentence(requires)}</p>
+        <p class="related">Source: ${prose(source)}. Scenario: <code>${scenario}</code></p>
+        ${related("Violates", violated)}
+      </td>
+    </tr> `
+  })
+  return html`<p>Kubernetes violates its properties in these ways. Another implementation need not do the same.</p>
+    ${table("rules", ["Defect", "Symptom and cause"], rows)}`
+}
