@@ -4,7 +4,6 @@ import type { Line } from "#model/events.ts"
 import { componentsIn } from "#model/events/replaceable.ts"
 import { properties as answers } from "#properties/cluster/responses.ts"
 import { deletionJustified } from "#properties/cluster/deletions.ts"
-import { specObservedPromptly } from "#properties/cluster/spec-observed.ts"
 import { userFields } from "#properties/cluster/user-fields.ts"
 import { hotLoops } from "#properties/cluster/hot-loops.ts"
 import { properties as knowledge } from "#properties/cluster/cited-revisions.ts"
@@ -98,7 +97,7 @@ export const properties: ReadonlyArray<Property> = [
     [12],
     coreWorks, ["run.started", "phase.began", "machine.vanished", "nodes.", "leases.created", "leases.updated"], true),
   ...processes, ...knowledge, ...answers, ...ownWrites, ...hotLoops, ...machineLoss, deletionJustified, ...userFields,
-  specObservedPromptly, ownershipMatchesSelector, rejectedPodsBounded,
+  ownershipMatchesSelector, rejectedPodsBounded,
   sometimes({ id: "cluster.operation-succeeded", says: "a user operation succeeds",
     each: "operation.completed", while: ({ outcome }) => outcome === "ok" }),
   sometimes({ id: "cluster.operation-outcome-unknown", says: "the outcome of a user operation is unknown",

@@ -88,23 +88,17 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "replication-controller.writes-match-cache",
     "replication-controller.no-redundant-status-write",
     "service-account.writes-match-cache",
-    "deployment.writes-match-cache",
     "garbage-collector.live-owner-respected",
-    "garbage-collector.foreground-waits-for-dependents",
-    "garbage-collector.orphans-before-finalizing",
-    "garbage-collector.finalizer-removal-retried",
-    "garbage-collector.finalizer-removal-reported",
     "job.sync-matches-cache",
     "job.no-redundant-status-write",
-    "resource-quota.status-matches-cache",
     "cron-job.existing-job-recorded",
     "horizontal-pod-autoscaler.follows-metrics"
   ],
   "the timing and naming of the simulated controllers": [
     "job.finite-job-finishes",
     "resource-quota.admission-charges-quota",
-    "cluster.spec-observed-promptly",
     "node-ipam.pod-cidr-assigned",
+    "node-ipam.converges",
     "node-ipam.pod-cidrs-disjoint",
     "node-ipam.pod-cidr-in-cluster-cidr"
   ]

@@ -9,39 +9,30 @@ import { smallRun } from "#properties/testing/small-run.ts"
 import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const templateOf = (image: string) => ({ metadata: { labels: {} }, spec: { containers: [{ name: "main", image }] } })
+const selector = { matchLabels: { app: "web" } }
 const rolling = { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }
 const deployment = (replicas: number, image: string, strategy: object = rolling, paused = false) =>
-  objectOf("Deployment", "web", { spec: { replicas, strategy, paused, template: templateOf(image) } })
+  objectOf("Deployment", "web", { spec: { replicas, strategy, paused, selector, template: templateOf(image) } })
 const set = (image: string, replicas: number, desired?: number, availableReplicas = replicas) =>
   objectOf("ReplicaSet", image, { spec: { replicas, template: templateOf(image) }, status: { availableReplicas } },
-    { ...ownedBy("Deployment", "web"), creationTimestamp: image, annotations: desired === undefined ? {} : {
+    { ...ownedBy("Deployment", "web"), creationTimestamp: image, labels: selector.matchLabels,
+      annotations: desired === undefined ? {} : {
       "deployment.kubernetes.io/desired-replicas": `${desired}`,
       "deployment.kubernetes.io/max-replicas": `${desired}` } })
-/** The API server's events show that no user has written a ReplicaSet. */
-const served = () => new Outcomes().event(0, "api-server/0", { type: "write.requested", resource: "pods" })
-
 describe("a Deployment that is stuck in scaling", () => {
   const id = "deployment.rollout-advances"
-  it("is known if a rollout had reached the new size, and not if the controller left the annotation out", () => {
-    const start = () => served().put(0, "deployments", deployment(3, "a")).put(0, "replicasets", set("a", 3, 3))
-    expect(start().put(20_000, "deployments", deployment(3, "b"))
-      .put(20_000, "replicasets", set("b", 0, 3), set("a", 2, 3))
-      .put(20_001, "deployments", deployment(2, "b")).check(id)).toBe("stuck-in-scaling")
-    expect(start().put(20_000, "deployments", deployment(2, "a")).put(20_000, "replicasets", set("a", 2, 3))
-      .put(40_000, "deployments", deployment(2, "b")).put(40_000, "replicasets", set("b", 0, 2)).check(id))
-      .toContain("has not scaled down")
-  })
-  it("is known if a rolling update became Recreate, and not if Recreate itself left two ReplicaSets active", () => {
-    const from = (strategy: object) => served().put(0, "deployments", deployment(3, "a", strategy))
-      .put(0, "replicasets", set("a", 2, 3)).put(20_000, "replicasets", set("b", 1, 3))
-      .put(40_000, "deployments", deployment(2, "b", { type: "Recreate" })).check(id)
-    expect(from(rolling)).toBe("stuck-in-scaling")
-    expect(from({ type: "Recreate" })).toContain("has not scaled down")
+  const after = (strategy: object, ...sets: ReadonlyArray<ReturnType<typeof set>>) =>
+    new Outcomes().put(0, "deployments", deployment(2, "b", strategy)).put(0, "replicasets", ...sets).check(id)
+  it("is known only if scaling has nothing to change", () => {
+    expect(after(rolling, set("b", 0, 3), set("a", 2, 3))).toBe("stuck-in-scaling")
+    expect(after({ type: "Recreate" }, set("b", 1, 3), set("a", 2, 3))).toBe("stuck-in-scaling")
+    expect(after(rolling, set("b", 0, 3), set("a", 3, 3))).toContain("has not scaled a")
+    expect(after(rolling, set("b", 0, 2), set("a", 2, 2))).toContain("has not scaled a")
   })
   it("occurs in the simulator, after an adoption", () => {
     const create = (replicas: number, image: string) => ({ type: "deployment.create", name: "shop", replicas,
       template: templateOf(image).spec, strategy: { type: "Recreate" } })
-    expect(checkRun("deployment.converges", [create(1, "missing/web:1"),
+    expect(checkRun(id, [create(1, "missing/web:1"),
       { type: "deployment.pause", name: "shop", paused: true },
       { type: "deployment.imitate", name: "shop", replicas: 3 },
       { type: "deployment.delete", name: "shop", policy: "Orphan" }, create(4, "web:2")])).toBe("stuck-in-scaling")
@@ -49,17 +40,18 @@ describe("a Deployment that is stuck in scaling", () => {
 })
 
 it("exceeding maxUnavailable is known only if an old ReplicaSet counted more pods than it requests", () => {
-  const withAvailable = (available: number) => served().put(0, "deployments", deployment(4, "c"))
+  const withAvailable = (available: number) => new Outcomes().put(0, "deployments", deployment(4, "c"))
     .put(0, "replicasets", set("a", 1, 4, 0), set("b", 3, 4, available), set("c", 0, 4))
-    .put(20_000, "replicasets", set("b", 2, 4, available)).check("deployment.max-unavailable-respected")
+    .write(20_000, "update", "replicasets", set("b", 2, 4, available))
+    .check("deployment.max-unavailable-respected")
   expect(withAvailable(4)).toBe("stale-available-count")
   expect(withAvailable(3)).toContain("expected at least 3")
 })
 
 it("exceeding maxSurge is known only if a scaled ReplicaSet had no size annotations", () => {
-  const from = (desired?: number) => served().put(0, "deployments", deployment(3, "b", rolling, true))
+  const from = (desired?: number) => new Outcomes().put(0, "deployments", deployment(3, "b", rolling, true))
     .put(0, "replicasets", set("a", 2, desired), set("b", 1, 3))
-    .put(20_000, "replicasets", set("a", 5, 3)).check("deployment.max-surge-respected")
+    .write(20_000, "update", "replicasets", set("a", 5, 3)).check("deployment.max-surge-respected")
   expect(from()).toBe("guessed-share")
   expect(from(3)).toContain("expected at most 3")
 })
@@ -235,7 +227,7 @@ it("a cycle of foreground deletions is known only if the garbage collector did n
   const waiting = { deletionTimestamp: "2026-01-01T00:00:01Z", finalizers: ["foregroundDeletion"] }
   const completedBy = (writer: string) => new Outcomes().put(0, "replicasets", member("a", "b"), member("b", "a"))
     .put(1_000, "replicasets", member("a", "b", waiting), member("b", "a", waiting)).writtenBy(writer)
-    .check("garbage-collector.owner-finalized")
+    .check("garbage-collector.converges")
   expect(completedBy("kubectl")).toBe("foreground-cycle")
   expect(completedBy("kube-controller-manager")).toContain("it has the finalizers")
 })

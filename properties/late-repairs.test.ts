@@ -17,9 +17,9 @@ const repairs: Readonly<Record<RepairRun, Readonly<Record<string, string>>>> = {
   workloads: {
     "api-server.write-handled-on-arrival": "kv.invoked",
     "client.request-ends-by-timeout": "request.answered",
-    "cluster.spec-observed-promptly": "deployments.updated",
     "container-runtime.exit-reported-promptly": "container.exited",
     "container-runtime.node-oom-kill-prompt": "container.exited",
+    "deployment.progress-reported": "deployments.updated",
     "endpoint-slice.converges-promptly": "endpointslices.created",
     "kubelet.admission-prompt": "podWorker.started",
     "kubelet.container-started-promptly": "container.started",

@@ -64,16 +64,16 @@ describe("a mutated recording violates the expected property", () => {
     }, 1, false), "deployment.max-unavailable-respected"],
     ["old pods are still there", "recreate", (event) => isOf("pods", "deleted")(event) ? undefined
       : of("pods", "web-", "updated", (pod) => { pod.status.phase = "Running" })(event),
-      "deployment.recreate-waits-for-old-pods"],
+      "deployment.writes-match-cache"],
     ["a Deployment has more than its sets", "scale", of("deployments", "web", "updated", (deployment) => {
       deployment.status.replicas = (deployment.status.replicas ?? 0) + 7
     }, 5), "deployment.status-matches-recent-replica-sets"],
     ["a set has no owner that there is", "scale", of("replicasets", "web-", "created", (set) => {
       set.metadata.ownerReferences[0].uid = "other"
-    }), "deployment.replica-set-has-owner"],
+    }), "deployment.writes-match-cache"],
     ["a generation is not observed", "scale", of("deployments", "web", "updated", (deployment) => {
       deployment.status.observedGeneration = 1
-    }, 1, false), "deployment.generation-observed"],
+    }, 1, false), "deployment.converges"],
     ["the first pod was never ready", "statefulset", of("pods", "db-0", "updated", unready, 1, false),
       "stateful-set.ordered-creation"],
     ["a pod has an ordinal that is not wanted", "statefulset", of("statefulsets", "db", "created", (set) => {

@@ -2,6 +2,7 @@
  * Properties of pods that hold for every writer, checked on the committed history and on API requests.
  * Invariants 36, 37, 40, 41, 42, 45 and 111 of model/invariants.ts.
  */
+import { keyOf } from "#model/kinds.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Pod, PodPhase } from "#model/objects/pod.ts"
 import { initsOf } from "#model/objects/pod/roles.ts"
@@ -9,7 +10,7 @@ import { isMirror } from "#model/objects/pod/static.ts"
 import { isOver, isReady, isTerminal } from "#model/pod/phase.ts"
 import { at } from "#properties/api-server/history.ts"
 import { wasRecently } from "#properties/controller/recent.ts"
-import { Collectable } from "#properties/controllers/pod-gc/collectable.ts"
+import { mayCollect } from "#properties/controllers/pod-gc/collectable.ts"
 import { committed } from "#properties/history.ts"
 import { failedByPodGc } from "#properties/kubelet/facts.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
@@ -73,7 +74,6 @@ const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
  */
 const terminalIsNotReady = needing(["pods", "nodes", "times"], always("pod.terminal-not-ready",
   "a pod in a terminal phase is not Ready", [45], (history) => {
-    const collectable = new Collectable(history)
     return (line) => {
       const change = committed(line, "pods")
       if (change?.type !== "object.updated" || !isOver(change.object)) return undefined
@@ -82,7 +82,7 @@ const terminalIsNotReady = needing(["pods", "nodes", "times"], always("pod.termi
       if (ready.length === 0) return satisfied
       const isByPodGc = ready.every((one) => readyOf(previous).includes(one))
         && (isOver(previous)
-          || (pod.status.phase === "Failed" && collectable.checkCollectable(pod, line.at_ms) === undefined))
+          || (pod.status.phase === "Failed" && mayCollect(history, keyOf(pod))))
       return isByPodGc ? failedByPodGc
         : `${at(change)} is ${pod.status.phase} but has ${ready.join(", ")}; expected False`
     }

@@ -11,7 +11,7 @@ import { jobName } from "#model/controllers/cron-job/rules.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { scheduledAnnotation } from "#model/objects/cron-job.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
-import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+import { checkRun, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const spec = (image: string) => ({ containers: [{ name: "main", image }] })
 const template = (image: string) => ({ metadata: {}, spec: spec(image) })
@@ -30,7 +30,7 @@ describe("a simulated component that does harm", () => {
     .flatMap((rule) => rule.internal.backends?.length === 2 ? change(rule) : rule) } })
 
   it.each([
-    ["deployment.rollout-advances", "has not scaled down",
+    ["deployment.rollout-advances", "has not scaled",
       [{ type: "deployment.create", name: "web", replicas: 2, template: spec("server:1") },
         { type: "deployment.update", name: "web", template: spec("server:2") }],
       { deployment: { rolled: (one, sets) => rolled(one, sets).filter(([set]) => set === sets.current) } }],
@@ -87,25 +87,6 @@ describe("cluster.deletion-justified", () => {
   })
 })
 
-it("a write long after its sync began is exempt only if a fault or the client's requests explain the delay", () => {
-  const annotations = { "deployment.kubernetes.io/max-replicas": "1", "deployment.kubernetes.io/desired-replicas": "1" }
-  const set = (replicas: number) =>
-    objectOf("ReplicaSet", "web-1", { spec: { replicas } }, { ...ownedBy("Deployment", "web"), annotations })
-  const after = (meanwhile: (outcomes: Outcomes) => void) => {
-    const outcomes = new Outcomes().event(0, "api-server/0", { type: "write.requested" })
-      .put(0, "deployments", objectOf("Deployment", "web", { spec: { strategy: { type: "RollingUpdate" } } }))
-      .put(0, "replicasets", set(1)).event(0, manager, { type: "sync.began", uid: "web" }, "deployment:default/web")
-    meanwhile(outcomes)
-    return outcomes.write(20_000, "update", "replicasets", set(3)).check("deployment.max-surge-respected")
-  }
-  expect(after(() => {})).toContain("expected at most 1")
-  expect(after((outcomes) => outcomes.event(0, "world",
-    { type: "fault.injected", fault: { id: 1, type: "process.pause", process: "api-server/0" } }))).toBe("stale-cache")
-  expect(after((outcomes) => {
-    for (let s = 1; s < 400; s++) outcomes.write(50 * s, "create", "configmaps", objectOf("ConfigMap", `${s}`))
-  })).toBe("stale-cache")
-})
-
 const held = { finalizers: ["example.com/hold"] }
 const revision = (image: string) => objectOf("ControllerRevision", "db-a",
   { revision: 1, data: { spec: { template: template(image) } } }, ownedBy("DaemonSet", "db"))
@@ -143,9 +124,6 @@ const traces: Array<[id: string, message: string, trace: (isCorrect: boolean) =>
   ["cluster.finalizer-removal-requested", "whose owner had sent no update", (isCorrect) => new Outcomes()
     .put(0, "pods", objectOf("Pod", "web", {}, held))
     .write(1, isCorrect ? "remove" : "delete", "pods", objectOf("Pod", "web", {}, held), "user/0")],
-  ["cluster.spec-observed-promptly", "after 40000 ms", (isCorrect) => new Outcomes()
-    .put(20_000, "deployments", objectOf("Deployment", "web")).write(isCorrect ? 21_000 : 60_000, "update",
-      "deployments", objectOf("Deployment", "web", { status: { observedGeneration: 1 } }))],
   ["controller.ownership-matches-selector", "has no controller", (isCorrect) => new Outcomes()
     .put(0, "daemonsets", objectOf("DaemonSet", "db", { spec: { selector: { matchLabels: { app: "db" } } } }))
     .put(0, "pods", objectOf("Pod", "db-1", {},

@@ -102,14 +102,14 @@ const updateVolumesAttached = (
 
 /** Deletes the attachment. If the node has to unmount the volume first, returns the delay before the next sync. */
 const detach = (
-  sync: Sync<Volumes>, { memory, object: volume, parts, view }: SyncInput, on: Services, attachment: VolumeAttachment
+  sync: Sync<Volumes>, { memory, object: volume, parts }: SyncInput, on: Services, attachment: VolumeAttachment,
+  node: Node | undefined
 ): Effect.Effect<number | undefined, ApiError> => Effect.gen(function*() {
   const { metadata: { name, uid }, spec: { nodeName } } = attachment
   const uniqueName = uniqueNameOf(volume)!
   const now_ms = on.process.monotonic_ms()
   if (!memory.has(uid)) memory.set(uid, now_ms)
   const unneeded_ms = now_ms - memory.get(uid)!
-  const node = view.of("nodes").get(nodeName)
   const isForced = parts.forces(node, unneeded_ms)
   const unmountWaitRemaining_ms = unneeded_ms < unmountTimeout_ms ? unmountTimeout_ms - unneeded_ms : undefined
   if (!isForced && (node === undefined || isInUse(node, uniqueName))) return unmountWaitRemaining_ms
@@ -138,24 +138,26 @@ const act = (sync: Sync<Volumes>, input: SyncInput, on: Services): Effect.Effect
     const uniqueName = uniqueNameOf(volume)
     if (uniqueName === undefined) return undefined
     const desiredNodes = desiredNodesOf(volume, view)
-    const attachments = view.of("volumeattachments").index("volume", volumeOf)(volume.metadata.name)
+    const attachments = view.of("volumeattachments").index("volume", volumeOf)(volume.metadata.name).slice()
+    // The caches change while the sync waits for a response, so it reads them first.
+    const nodes = attachments.map(({ spec }) => view.of("nodes").get(spec.nodeName))
+    const attachable = [...desiredNodes].filter((nodeName) => mayAttach(volume, nodeName, view))
     let again_ms = Infinity
-    for (const attachment of attachments) {
+    for (const [index, attachment] of attachments.entries()) {
       const { metadata: { deletionTimestamp, uid }, spec: { nodeName }, status } = attachment
       if (desiredNodes.has(nodeName)) memory.delete(uid)
       if (deletionTimestamp !== undefined) continue
       if (!desiredNodes.has(nodeName)) {
-        again_ms = Math.min(again_ms, (yield* detach(sync, input, on, attachment)) ?? Infinity)
+        again_ms = Math.min(again_ms, (yield* detach(sync, input, on, attachment, nodes[index])) ?? Infinity)
       } else if (status.attached) {
-        const attachedVolumes = view.of("nodes").get(nodeName)?.status.volumesAttached
+        const attachedVolumes = nodes[index]?.status.volumesAttached
         if (attachedVolumes?.some(({ name }) => name === uniqueName) === true) continue
         sync.acts()
         yield* updateVolumesAttached(on, nodeName, uniqueName, true)
       }
     }
-    for (const nodeName of desiredNodes) {
+    for (const nodeName of attachable) {
       if (attachments.some(({ spec }) => spec.nodeName === nodeName)) continue
-      if (!mayAttach(volume, nodeName, view)) continue
       // Deviates: No FailedAttachVolume Event is written while a single-node volume is attached to another node.
       if (isForOneNode(volume) && attachments.some(parts.excludes)) continue
       yield* attach(sync, volume, nodeName)

@@ -45,6 +45,8 @@ class Rollout {
   readonly #sync: Sync<"deployments">
   readonly #input: SyncInput
   readonly #client: Services["client"]
+  /** For Recreate: the uids of the ReplicaSets that have unfinished pods when the sync begins. */
+  readonly #withPods: ReadonlyArray<string>
   #deployment: Deployment
   #began = false
 
@@ -53,6 +55,8 @@ class Rollout {
     this.#input = input
     this.#client = client
     this.#deployment = input.object
+    this.#withPods = isRolling(input.object) ? [] : input.owned.map(({ metadata }) => metadata.uid)
+      .filter((uid) => !input.view.of("pods").index("controller", byController)(uid).every(isOver))
   }
 
   get run(): Effect.Effect<number | undefined, ApiError> {
@@ -86,9 +90,8 @@ class Rollout {
       const scaleDowns: Sizes = sets.old.filter(({ spec }) => spec.replicas > 0).map((set) => [set, 0])
       yield* this.#resize(scaleDowns)
       if (scaleDowns.length > 0) return yield* this.#report(sets, true)
-      const pods = this.#input.view.of("pods").index("controller", byController)
       const hasOldPods = sets.old.some(({ metadata, status }) => status.replicas > 0
-        || pods(metadata.uid).some((pod) => !isOver(pod)))
+        || this.#withPods.includes(metadata.uid))
       if (hasOldPods) return yield* this.#report(sets, true)
       const all = sets.current === undefined ? yield* this.#sets(true) : sets
       const { replicas } = this.#deployment.spec

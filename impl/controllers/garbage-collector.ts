@@ -8,6 +8,7 @@
  * removes the references regardless.
  */
 import { Effect, Result } from "effect"
+import { inSync } from "#impl/client/current-sync.ts"
 import { reasonOf } from "#impl/client/errors.ts"
 import { type Services, services } from "#impl/controller.ts"
 import { Mapper, watchDefinitions } from "#impl/controller/discovery.ts"
@@ -23,6 +24,7 @@ import { type Journal, linesOf } from "#impl/journal.ts"
 import type { PropagationPolicy } from "#impl/ports/api.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { make as makeQueue, run as runQueue, type WorkQueue } from "#impl/work-queue.ts"
+import type { SyncFacts } from "#model/events/client.ts"
 import { type ApiObject, type Resource, resources } from "#model/kinds.ts"
 import { definitions } from "#model/kinds/catalogue.ts"
 import * as limits from "#model/limits/controllers/garbage-collector.ts"
@@ -130,7 +132,7 @@ class Collector {
   readonly attemptToDelete = (uid: string): Effect.Effect<void, Failure | StillVirtual> => Effect.suspend(() => {
     const node = this.#graph.get(uid)
     if (node === undefined || (node.isBeingDeleted && !node.isDeletingDependents)) return Effect.void
-    return Effect.gen({ self: this }, function*() {
+    return inSync(this.#factsOf(deletionsName, uid), Effect.gen({ self: this }, function*() {
       const { identity } = node
       const latest = yield* this.#requests.live(identity)
       if (latest === undefined) return yield* this.#miss(identity)
@@ -138,8 +140,12 @@ class Collector {
       if ((latest.metadata.ownerReferences ?? []).length > 0) yield* this.#checkOwners(node, latest)
       // Requeue, or an object created and deleted during a watch gap would stay in the graph forever.
       if (node.isVirtual) return yield* Effect.fail(new StillVirtual())
-    }).pipe(Effect.catchTag("NeverResolved", () => Effect.void))
+    }).pipe(Effect.catchTag("NeverResolved", () => Effect.void)))
   })
+
+  #factsOf(queue: string, uid: string): SyncFacts {
+    return this.#on.informers.syncOf(`${queue}:${uid}`, this.#served)
+  }
 
   #miss(identity: Identity): Effect.Effect<void, StillVirtual> {
     // During the GET, the object may have been observed, deleted and referenced again.
@@ -229,7 +235,7 @@ class Collector {
     const node = this.#graph.get(uid)
     if (node === undefined) return Effect.void
     const { identity } = node
-    return Effect.flatMap(this.#requests.live(identity), (latest) => {
+    return inSync(this.#factsOf(orphaningsName, uid), Effect.flatMap(this.#requests.live(identity), (latest) => {
       if (latest === undefined) return Effect.void
       const dependents = [...node.dependents]
       this.#record.orphaning(uid, { type: "garbageOrphaning.began", dependents: dependents.length }, "orphaning")
@@ -238,7 +244,7 @@ class Collector {
         Effect.tap(() => Effect.sync(() => this.#record.orphaning(uid, { type: "garbageOrphaning.ended" }, "held"))),
         Effect.tapError((failure) => Effect.sync(() =>
           this.#record.orphaning(uid, { type: "garbageOrphaning.failed", reason: failureReason(failure) }, "held"))))
-    })
+    }))
   })
 
   /** Removes the owner reference from every dependent, even if some patches fail. */

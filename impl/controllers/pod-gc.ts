@@ -4,6 +4,7 @@
  * concurrently. A pod is marked Failed only if it is unchanged since it was observed; Kubernetes checks only its UID.
  */
 import { Effect } from "effect"
+import { inSync } from "#impl/client/current-sync.ts"
 import { reasonOf } from "#impl/client/errors.ts"
 import { periodic, type Services } from "#impl/controller.ts"
 import { podsByNode } from "#impl/controller/indexes.ts"
@@ -114,11 +115,16 @@ class Collector {
   readonly round = Effect.gen({ self: this }, function*() {
     const unscheduled = Array.from(this.#indexes.unscheduledTerminating.values())
     const suspects = this.#suspects()
-    for (const pod of surplusOf(this.#indexes.terminated, this.#terminated_max)) yield* this.#collect(pod, "terminated")
+    const surplus = surplusOf(this.#indexes.terminated, this.#terminated_max)
+    if (unscheduled.length + suspects.size + surplus.length === 0) return
+    const pass = this.#on.informers.syncOf("pod_gc:", ["nodes", "pods"])
+    const collect = (pod: Pod, reason: Reason): Effect.Effect<void> =>
+      inSync({ ...pass, key: pass.key + keyOf(pod) }, this.#collect(pod, reason))
+    for (const pod of surplus) yield* collect(pod, "terminated")
     const orphans: Array<Pod> = []
-    for (const [name, pods] of suspects) if (yield* this.#isMissing(name)) orphans.push(...pods)
-    for (const pod of orphans) yield* this.#collect(pod, "orphaned")
-    for (const pod of unscheduled) yield* this.#collect(pod, "unscheduledTerminating")
+    for (const [name, pods] of suspects) if (yield* inSync(pass, this.#isMissing(name))) orphans.push(...pods)
+    for (const pod of orphans) yield* collect(pod, "orphaned")
+    for (const pod of unscheduled) yield* collect(pod, "unscheduledTerminating")
   })
 
   /** The nodes that were missing for the whole quarantine, with their pods. A live GET then confirms each one. */

@@ -19,7 +19,7 @@ import { quantity } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 
 /** Compares quantities by value, whatever their notation. */
-const areAlike = (a: Quantities = {}, b: Quantities = {}): boolean =>
+export const areAlike = (a: Quantities = {}, b: Quantities = {}): boolean =>
   [...Object.keys(a), ...Object.keys(b)].every((name) =>
     a[name] !== undefined && b[name] !== undefined && quantity(a[name]) === quantity(b[name]))
 

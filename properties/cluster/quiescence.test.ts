@@ -229,7 +229,7 @@ const liesOfOthers: typeof lies = {
   "stateful-set.claims-created": [[without(named("persistentvolumeclaims", "data-db-0")), /never created .*data-db-0/]],
   "daemon-set.newest-revision-matches-template": [[withOtherTemplate("daemonsets"), /has another template/]],
   "deployment.rollout-advances": [
-    [withFields("deployments", "spec", { replicas: 3 }), /has not scaled shop-0-.* from 2 toward 3/]],
+    [withFields("deployments", "spec", { replicas: 3 }), /has not scaled shop-0-.* from 2 to 3/]],
   "endpoint-slice.visible-to-proxies": [
     [altered(change("endpointslices"), (one) => ({ ...one, metadata: { ...one.metadata,
       labels: { ...one.metadata.labels, "service.kubernetes.io/headless": "" } } })), /is not headless/]],
@@ -254,11 +254,16 @@ const liesOfOthers: typeof lies = {
     [withoutLast(of("route.created")), /has no route for its podCIDR/],
     [altered(change("nodes"), (one) => ({ ...one, spec: {} })), /the stale route from .* to worker-/]],
   "resource-quota.usage-converges": [
-    [altered(change("resourcequotas"), (one) => ({ ...one, status: { ...one.status, used: { pods: "19" } } })),
-      /reports 19 of pods used/]],
+    [withFields("resourcequotas", "status", { hard: { pods: "19" } }), /status.hard differs/]],
   "persistent-volume.binding-bidirectional": [
-    [altered(change("persistentvolumes"), (one) => ({ ...one, status: { ...one.status, phase: "Available" } })),
-      /is Available/]],
+    [withFields("persistentvolumeclaims", "status", { phase: "Pending" }), /is Pending, and not yet bound/]],
+  "attach-detach.converges": [[without(change("volumeattachments")), /has no VolumeAttachment for worker-/]],
+  "garbage-collector.converges": [[withObject("configmaps", { kind: "ConfigMap", metadata: { ...stray,
+    ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "gone", uid: "gone" }] } }), /its owners are gone/]],
+  "namespace.converges": [[withObject("namespaces", { kind: "Namespace", spec: { finalizers: ["kubernetes"] },
+    metadata: { name: "stray", uid: "stray", deletionTimestamp: "2026-01-01T00:00:00Z" }, status: {} }), /is empty/]],
+  "node-ipam.converges": [[withFields("nodes", "spec", { podCIDRs: [] }), /has no podCIDR/]],
+  "pod-gc.converges": [[without(change("nodes")), /its Node worker-. does not exist/]],
   "persistent-volume.phase-converges": [
     [altered(change("persistentvolumes"), (one) => ({ ...one, status: { ...one.status, phase: "Released" } })),
       /Released/]],
@@ -286,7 +291,7 @@ const liesOfOthers: typeof lies = {
   "deployment.converges": [
     [altered(change("deployments"), (one) => ({ ...one, status: { ...one.status, replicas: 7 } })),
       /has status.replicas 7/],
-    [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected at least 3/]],
+    [withFields("deployments", "spec", { replicas: 3 }), /its conditions do not follow/]],
   "horizontal-pod-autoscaler.follows-load": [
     [altered(change("deployments"), (one) => ({ ...one, spec: { ...one.spec, replicas: 3 } })), /expected 2 for/],
     [without(of("metrics.served")), /has not read the metrics/]],

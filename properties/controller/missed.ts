@@ -11,7 +11,7 @@ import { slow } from "#properties/history/bounds.ts"
 import type { Exemption } from "#properties/property/kinds.ts"
 import type { Postponement } from "#properties/specification/component.ts"
 
-const missedByRelist: Exemption = {
+export const missedByRelist: Exemption = {
   name: "missed-by-relist",
   reason: "An object that existed only between two lists of an informer causes no event, and so no sync."
 }

@@ -12,7 +12,6 @@ import type { ApiObject } from "#model/kinds.ts"
 import { queueBackoff_max_ms, slowestRetry_ms } from "#model/limits/client.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import type { LimitRange } from "#model/objects/limit-range.ts"
-import { quantity } from "#model/objects/quantity.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
 import type { KeptResource } from "#model/observed.ts"
@@ -88,23 +87,6 @@ export const recovery_ms = (history: History, { metadata }: Placed, queue: strin
 
 export const creationRejected: Unless<Placed> =
   { name: "creation-rejected", when: (object, { history }) => mayBeRejected(history, object) }
-
-const setCount = "count/replicasets.apps"
-/** True if a ResourceQuota has no room for another ReplicaSet, or its usage has not been calculated yet. */
-export const areSetsOverQuota = ({ now }: History, { metadata }: Placed): boolean =>
-  now.resourcequotas.by("namespace", metadata.namespace ?? "").some(({ status: { hard = {}, used = {} } }) => {
-    const bound = hard[setCount]
-    return bound !== undefined && quantity(used[setCount] ?? bound) >= quantity(bound)
-  })
-
-/**
- * A sync ends at the rejected creation of a Deployment's ReplicaSet, before it computes the status (getNewReplicaSet in
- * pkg/controller/deployment/sync.go, v1.36). A `leadsTo` with this exemption relates resourcequotas by `deploymentsOf`.
- */
-export const setCreationRejected: Unless<Placed> =
-  { name: "creation-rejected", when: (deployment, { history }) => areSetsOverQuota(history, deployment) }
-export const deploymentsOf = ({ metadata }: Placed, { now }: Context): ReadonlyArray<Subject<"deployments">> =>
-  now.deployments.by("namespace", metadata.namespace ?? "")
 
 export const restrictingKinds = ["resourcequotas", "limitranges", "serviceaccounts", "namespaces"] as const
 

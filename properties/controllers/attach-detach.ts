@@ -1,25 +1,25 @@
 /**
- * Properties of the attach/detach controller: at quiescence a Node's status lists exactly its attached volumes.
+ * Properties of the attach/detach controller. Its rules are in model/controllers/attach-detach/decision.ts.
  * properties/storage/ has the properties of the volumes themselves.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { uniqueNameOf } from "#model/objects/volume-constants.ts"
+import { attacher } from "#properties/controllers/attach-detach/component.ts"
 import type { History } from "#properties/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import { eventually, type Property, sharing, type Traits } from "#properties/property.ts"
+import { allowed, prompt, recordingEnded, settled } from "#properties/specification/checks.ts"
 import { isUnmanaged, unmanagedNode } from "#properties/storage/attachments.ts"
 
 const attachedTo = ({ now }: History, node: string) =>
   now.volumeattachments.all().filter(({ spec, status }) => spec.nodeName === node && status.attached)
 
-const traits: Traits = { releasedBy: ["volumeattachments/status"] }
-
-export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
+const listsAttachedVolumes = eventually({
   id: "attach-detach.volumes-attached-converges",
   says: "at quiescence a Node's status.volumesAttached lists the volumes that are attached to it",
   each: "nodes", needs: ["volumeattachments", "persistentvolumes", "times"],
   // The Node's status follows an attachment by a poll, and drops a volume before the driver has detached it.
-  unless: [{ name: "not-yet-due", when: ({ metadata }, { history, now }) => history.end_ms !== undefined
+  unless: [{ ...recordingEnded, when: ({ metadata }, { history, now }) => history.end_ms !== undefined
     && attachedTo(history, metadata.name).some((one) =>
       hasDeletionTimestamp(one) || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)) },
   { ...unmanagedNode, when: (node, { history }) => isUnmanaged(history, node) }],
@@ -32,4 +32,25 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [eventually({
       .map(uniqueNameOf).find((name) => name !== undefined && volumesAttached.every((one) => one.name !== name))
     return missing === undefined || `does not list the attached volume ${missing} in volumesAttached`
   }
-})])
+})
+
+const traits: Traits = { releasedBy: ["volumeattachments/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
+  listsAttachedVolumes,
+  allowed(attacher, {
+    id: "attach-detach.writes-follow-pods",
+    says: "a volume is attached only for a pod, and is detached only once its node no longer needs or uses it",
+    conditions: { "attachment.created": "all", "attachment.deleted": "all", "volume.listed": "all",
+      "volume.unlisted": "all" }
+  }),
+  prompt(attacher, {
+    id: "attach-detach.converges-promptly",
+    says: "within seconds a needed volume is attached and listed on its Node, and a released one is detached",
+    work: { attachment: "attachment.created", listing: "volume.listed", detachment: "attachment.deleted" }
+  }),
+  settled(attacher, {
+    id: "attach-detach.converges",
+    says: "at quiescence every needed volume has its VolumeAttachment, and no released volume has one"
+  })
+])

@@ -24,7 +24,8 @@ it("an eviction needs a disruptedPods entry, however long ago the controller syn
 })
 
 it("an unanswered eviction that predates the budget needs no entry until the exemption expires", () => {
-  const asked: Given = [0, "user", { type: "request.sent", subresource: "eviction", key: "default/web" }, "1.1"]
+  const asked: Given = [0, "user",
+    { type: "request.sent", verb: "create", resource: "pods", subresource: "eviction", key: "default/web" }, "1.1"]
   const evicted = (at_ms: number) => {
     const commits = new Commits()
     return broken(property, [[0, "world", { type: "run.started" }], commits.put(0, "pods", pod()), asked,
@@ -37,7 +38,9 @@ it("an unanswered eviction that predates the budget needs no entry until the exe
 it("a terminating pod's entry is removed only by a sync that has observed the termination", () => {
   const says = named(properties,
     "disruption.status-matches-recent-pods")
-  const budget = (status: object) => ({ ...budgetOf({ observedGeneration: 1, ...status }),
+  const conditions = [{ type: "DisruptionAllowed", status: "False", reason: "InsufficientPods" }]
+  const counts = { observedGeneration: 1, desiredHealthy: 1, disruptionsAllowed: 0, conditions }
+  const budget = (status: object) => ({ ...budgetOf({ ...counts, ...status }),
     metadata: { ...budgetOf({}).metadata, generation: 1 }, spec: { selector: {}, minAvailable: 1 } })
   const going = (...more: ReadonlyArray<object>) =>
     ({ ...pod(...more), metadata: { ...pod().metadata, deletionTimestamp: timeOf(epoch_ms + 90_000) } })
@@ -51,5 +54,5 @@ it("a terminating pod's entry is removed only by a sync that has observed the te
       commits.put(at_ms, "poddisruptionbudgets", budget({ currentHealthy: 0, expectedPods }))])
   }
   expect([counted(3), counted(2)]).toEqual([undefined, undefined])
-  expect(counted(1)).toContain("matching no recent state")
+  expect(counted(1)).toContain("No view that it could have had")
 })

@@ -125,7 +125,9 @@ it("the dependent of a re-created owner is known to stay only if the delayed col
       .drop(1_000, "replicasets", owner("web"))
       .put(1_000, "replicasets", owner("new"))
       .list(2_000, listed)
-      .check("garbage-collector.ownerless-object-collected")
+      .event(3_000, "world", { type: "fault.ended", fault: { id: 1, type: "watch.hold" } })
+      .put(900_000, "leases", lease)
+      .check("garbage-collector.converges")
   expect(replaced(held(external(), 0, "replicasets"))).toBe("recreated-owner-missed")
   expect(replaced(held(external(), 0, "replicasets"), "pods")).toContain("web (gone)")
   expect(replaced(external())).toContain("web (gone)")
@@ -272,16 +274,29 @@ it("a ReplicaSet may lack pods that would have no labels", () => {
 
 it("a Deployment may count an adopted ReplicaSet as it was in the cache", () => {
   const set = (replicas: number, meta = {}) =>
-    objectOf("ReplicaSet", "old", { spec: { replicas: 1, template: { metadata: {} } }, status: { replicas } }, meta)
-  const deployment = (status: object) => objectOf("Deployment", "web", { spec: { template }, status })
+    objectOf(
+      "ReplicaSet",
+      "old",
+      { spec: { replicas: 1, template: { metadata: {} } }, status: { replicas } },
+      { labels, ...meta }
+    )
+  const spec = { replicas: 1, paused: true, selector, strategy: { type: "Recreate" }, template }
+  const conditions = [{ type: "Available", status: "False", reason: "MinimumReplicasUnavailable" }]
+  const deployment = (status: object) => objectOf("Deployment", "web", { spec, status: { conditions, ...status } })
   const counting = (replicas: number): string =>
     external()
       .put(60_000, "deployments", deployment({}))
       .put(60_000, "replicasets", set(0), set(1), set(1, ownedBy("Deployment", "web")))
-      .put(60_000, "deployments", deployment({ observedGeneration: 1, replicas, unavailableReplicas: 1 }))
+      .write(
+        60_000,
+        "update",
+        "deployments",
+        deployment({ observedGeneration: 1, replicas, unavailableReplicas: 1 }),
+        externalActor
+      )
       .check("deployment.status-matches-recent-replica-sets")
   expect(counting(0)).toBe("held")
-  expect(counting(2)).toContain("matching no recent state")
+  expect(counting(2)).toContain("the status has the counts")
 })
 
 it("a CronJob may fall behind only after its controller has found that a due Job exists", () => {

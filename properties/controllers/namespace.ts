@@ -4,119 +4,156 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"
-import type { Line } from "#model/events.ts"
-import { type ApiObject, isKind } from "#model/kinds.ts"
+import { type Content, specification, type View, type Write } from "#model/controllers/namespace/decision.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { slowestRetry_ms } from "#model/limits/client.ts"
 import { syncDelay_ms } from "#model/limits/controllers/namespace.ts"
-import { contentFinalizer } from "#model/objects/namespace.ts"
-import { beginsDeletion, isManagersWrite, writersAndFaults } from "#properties/controller/decisions.ts"
-import { recentFault } from "#properties/exemptions.ts"
-import { caughtUp_ms, slow, sync_ms } from "#properties/history/bounds.ts"
-import { resourcesIn } from "#properties/history/store.ts"
-import { committed, type History, isChange } from "#properties/history.ts"
+import type { Namespace } from "#model/objects/namespace.ts"
+import { beginsDeletion, writersAndFaults } from "#properties/controller/decisions.ts"
+import { objectsOf } from "#properties/controller/description.ts"
+import type { History } from "#properties/history.ts"
+import { slow, sync_ms } from "#properties/history/bounds.ts"
+import { resourcesIn, type Stored } from "#properties/history/store.ts"
 import type { Version } from "#properties/history/versioned.ts"
-import {
-  always, leadsTo, type LeadsTo, type MonitorResult, needing, type Property, satisfied, sharing, sometimes, type Traits
-} from "#properties/property.ts"
-import { nameOf } from "#properties/property/declaration.ts"
+import { type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
+import { cachedComponent, type Commit, liveIn, type Origin } from "#properties/specification/cached.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
+import type { Postponement } from "#properties/specification/component.ts"
+import { afterFailedReads, awaitsResync } from "#properties/specification/waits.ts"
 
-/** The objects in the namespace whose first version `isCounted` accepts. */
+const deletionOf = ({ namespaces }: Stored, { metadata }: ApiObject): Version<Namespace> | undefined =>
+  namespaces.versions(metadata.uid).find(({ object }) => object !== undefined && hasDeletionTimestamp(object))
+
+/** The objects in the namespace whose first version `isListed` accepts. */
 const contentOf = (
-  { now }: History, namespace: string, isCounted: (first: Version<unknown>) => boolean = () => true
-): ReadonlyArray<ApiObject> =>
-  resourcesIn(now).flatMap((resource) => (now[resource].by("namespace", namespace) as ReadonlyArray<ApiObject>)
-    .filter(({ metadata }) => isCounted(now[resource].first(metadata.uid)!)))
+  store: Stored,
+  { metadata }: Namespace,
+  isListed: (first: Version<unknown>) => boolean
+): ReadonlyArray<Content> =>
+  resourcesIn(store).flatMap((resource) => {
+    const objects = objectsOf(store, resource)
+    return objects
+      .by("namespace", metadata.name)
+      .filter((object) => isListed(objects.first(object.metadata.uid)!))
+      .map((object) => ({ resource, name: object.metadata.name, isTerminating: hasDeletionTimestamp(object) }))
+  })
 
-/** The controller syncs again after half of the pods' longest grace period, or after its backoff. */
-const nextSync_ms = ({ now: { pods } }: History, namespace: string): number => syncDelay_ms + Math.max(
-  slowestRetry_ms["namespace"]!, ...[...pods.changedBy("namespace", namespace, 0)]
-    .map((uid) => 500 * (pods.known(uid)?.spec.terminationGracePeriodSeconds ?? 0)))
-
-/**
- * The controller waits only for terminating objects that a finalizer or a kubelet still holds. Any change in the
- * namespace is progress, and starts the deadline again.
- */
-const deletionCompletes: LeadsTo["make"] = (history) => {
-  const changed = new Map<string, Line>()
-  return {
-    line: (line) => {
-      if (!isChange(line.event)) return 0
-      const { name, namespace } = (line.event.object as ApiObject).metadata
-      const change = committed(line, "namespaces")
-      changed.set(change === undefined ? namespace ?? "" : name, line)
-      return change?.type === "object.updated" && hasDeletionTimestamp(change.object)
-        && !hasDeletionTimestamp(change.previous) ? 1 : 0
-    },
-    open: () => history.now.namespaces.all().flatMap((namespace) => {
-      if (!hasDeletionTimestamp(namespace) || namespace.spec.finalizers?.includes(contentFinalizer) !== true) return []
-      const { name } = namespace.metadata
-      const content = contentOf(history, name)
-      const pods = content.filter((one) => isKind(one, "Pod"))
-      if (content.length > 0 && (pods.length > 0 ? pods : content).every(hasDeletionTimestamp)) return []
-      const { at_ms: since_ms, seq } = changed.get(name)!
-      return { objects: [namespace],
-        entity: `Namespace ${name}`, since_ms, seq, by: "controller-manager", reads: ["namespaces"],
-        within_ms: slow(nextSync_ms(history, name)) + caughtUp_ms,
-        detail: `it has ${content.length} objects, and waits for no finalizer or grace period` }
-    })
+/** No event shows a list. One has every object that is older than the deletion or than the sync, and still exists. */
+const viewOf = (caches: Stored, cached: Namespace, origin: Origin<Write>): View => {
+  const { history, line, sync } = origin
+  if (line === undefined) {
+    const content = hasDeletionTimestamp(cached) ? contentOf(caches, cached, () => true) : []
+    return { namespace: cached, content, hasFailedRequest: false }
   }
+  const namespace = liveIn(caches, origin, "namespaces", cached.metadata.name) ?? cached
+  const views = history.views.of(line, { decidedSince_ms: sync?.at_ms ?? line.at_ms - sync_ms })
+  const synced_ms = sync?.at_ms ?? views.observedUntil_ms("namespaces")
+  const deleted = deletionOf(history.now, namespace)?.seq ?? -1
+  const content = contentOf(history.now, namespace, ({ at_ms, seq }) => seq < deleted || at_ms < synced_ms)
+  return { namespace, content, hasFailedRequest: views.wasDelayed(line.at_ms) }
 }
 
-/** The content that the controller's lists have shown: it is older than the deletion, or than the sync. */
-const knownContentOf = (history: History, namespace: ApiObject, line: Line): ReadonlyArray<ApiObject> => {
-  const { now, views } = history
-  const { name, uid } = namespace.metadata
-  const deleted = now.namespaces.versions(uid)
-    .find(({ object }) => object !== undefined && hasDeletionTimestamp(object))
-  const synced_ms = views.of(line, { decidedSince_ms: line.at_ms - sync_ms }).observedUntil_ms("namespaces")
-  return contentOf(history, name, ({ at_ms, seq }) => seq < (deleted?.seq ?? -1) || at_ms < synced_ms)
-}
-
-const deletesInOrder = (history: History) => (line: Line): MonitorResult => {
-  const { event } = line
-  if (!isChange(event) || !isManagersWrite(history, line)) return undefined
-  const requests = history.requests.of(line).map((request) => request.event)
+const writeOf = ({ change, line, object, resource }: Commit, history: History): Write | undefined => {
+  const known = history.requests.at(line)
+  const requests = (known === undefined ? history.requests.of(line) : [known]).map(({ event }) => event)
   if (requests.length === 0) return undefined
-  if (event.resource === "namespaces" && requests.every(isFinalize)) {
-    const [leftover] = knownContentOf(history, event.object, line)
-    return leftover === undefined ? satisfied
-      : `${nameOf(event.object)} was finalized, although ${nameOf(leftover)} still exists`
+  if (resource !== "namespaces") {
+    const isCollective = requests.every(({ verb }) => verb === "deletecollection")
+    return isCollective && beginsDeletion(history, line) ? { type: "content.deleted", resource } : undefined
   }
-  if (event.resource === "pods" || !beginsDeletion(history, line)) return undefined
-  const namespace = history.now.namespaces.named(event.object.metadata.namespace ?? "")
-  if (namespace === undefined || !requests.every(({ verb }) => verb === "deletecollection")) return undefined
-  const pod = knownContentOf(history, namespace, line).find((object) => isKind(object, "Pod"))
-  if (pod === undefined) return satisfied
-  // If listing or deleting pods fails, the controller continues with the other content (deleteAllContent).
-  return history.views.of(line).wasDelayed(line.at_ms) ? recentFault
-    : `${nameOf(event.object)} was deleted with its namespace, although ${nameOf(pod)} still exists`
+  if (!requests.every(isFinalize)) return known?.sync && { type: "status.written" }
+  return {
+    type: "namespace.finalized",
+    finalizers: change === "deleted" ? [] : ((object as Namespace).spec.finalizers ?? [])
+  }
 }
 
 const isFinalize = ({ subresource }: { readonly subresource?: string }): boolean => subresource === "finalize"
 
+/** Once it has deleted some content, the controller syncs again after half a grace period, or after its back-off. */
+const waitsOf = (history: History, namespace: ApiObject): ReadonlyArray<Postponement> => {
+  const { now } = history
+  const { name } = namespace.metadata
+  const deleted_ms = deletionOf(now, namespace)?.at_ms ?? 0
+  const changes_ms = resourcesIn(now).flatMap((resource) =>
+    Array.from(
+      now[resource].changedBy("namespace", name, deleted_ms),
+      (uid) => now[resource].versions(uid).at(-1)?.at_ms ?? 0
+    )
+  )
+  const graces_ms = Array.from(
+    now.pods.changedBy("namespace", name, 0),
+    (uid) => 1_000 * (now.pods.known(uid)?.spec.terminationGracePeriodSeconds ?? 0)
+  )
+  const wait_ms = slow(Math.max(slowestRetry_ms["namespace"]!, Math.max(0, ...graces_ms) / 2))
+  return [afterFailedReads(history, wait_ms), { exemption: awaitsResync, until_ms: Math.max(...changes_ms) + wait_ms }]
+}
+
+const terminatingAround = ({ metadata }: ApiObject, { namespaces }: Stored): ReadonlyArray<string> => {
+  const namespace = namespaces.named(metadata?.namespace ?? "")
+  return namespace !== undefined && hasDeletionTimestamp(namespace) ? [namespace.metadata.name] : []
+}
+
+const namespaceController = cachedComponent<View, Write>({
+  name: "the namespace controller",
+  part: "namespace-controller",
+  queues: ["namespace"],
+  of: "namespaces",
+  reads: ["namespaces", "pods"],
+  reaction_ms: syncDelay_ms,
+  specification,
+  viewOf,
+  writeOf,
+  subjectsOf: { pods: terminatingAround },
+  subjectsOfOthers: terminatingAround,
+  madeFor: (_, { object: { metadata } }) => metadata.namespace ?? metadata.name,
+  readsFor: () => ({ pods: { only: () => false } }),
+  waits: (history) => (namespace) => waitsOf(history, namespace)
+})
+
 const traits: Traits = { releasedBy: ["namespaces/status", "namespaces/finalizers"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  needing(["namespaces", "pods", "times"], leadsTo("namespace.deletion-completes",
-    "a terminating namespace is eventually finalized, unless it waits for terminating content", [97], deletionCompletes,
-    ["object."], { renewals: "ticks" })),
-  needing(["objects", writersAndFaults], always("namespace.content-deleted-in-order",
-    "a namespace's content is removed before the namespace, and its pods before its other content", [97],
-    deletesInOrder, ["object.updated", "object.deleted"], { renewals: "none" })),
-  sometimes({
-    id: "namespace.waited-for-finalizers", says: "a terminating namespace waits for finalizers on its content",
-    each: "namespaces.updated", while: ({ status }) => isTrue(status.conditions, "NamespaceFinalizersRemaining")
+  allowed(namespaceController, {
+    id: "namespace.content-deleted-in-order",
+    says: "only a terminating namespace is emptied, its pods first, and it is finalized only after its content is gone",
+    invariants: [97],
+    needs: ["objects", writersAndFaults],
+    conditions: { "content.deleted": "all", "status.written": "all", "namespace.finalized": "all" }
+  }),
+  prompt(namespaceController, {
+    id: "namespace.deletion-completes",
+    says: "a terminating namespace is emptied and finalized by the controller's next sync, unless its content is held",
+    invariants: [97],
+    work: { deletion: "content.deleted", finalization: "namespace.finalized" }
+  }),
+  settled(namespaceController, {
+    id: "namespace.converges",
+    says: "at quiescence a terminating namespace waits only for terminating content",
+    invariants: [97]
   }),
   sometimes({
-    id: "namespace.content-deletion-failed", says: "deleting the content of a namespace fails",
-    each: "namespaces.updated", while: ({ status }) => isTrue(status.conditions, "NamespaceDeletionContentFailure")
+    id: "namespace.waited-for-finalizers",
+    says: "a terminating namespace waits for finalizers on its content",
+    each: "namespaces.updated",
+    while: ({ status }) => isTrue(status.conditions, "NamespaceFinalizersRemaining")
   }),
   sometimes({
-    id: "namespace.finalized-with-content", says: "the namespace controller finalizes a namespace",
-    each: "sync.wrote", while: isFinalize
+    id: "namespace.content-deletion-failed",
+    says: "deleting the content of a namespace fails",
+    each: "namespaces.updated",
+    while: ({ status }) => isTrue(status.conditions, "NamespaceDeletionContentFailure")
   }),
   sometimes({
-    id: "namespace.create-rejected-while-terminating", says: "a create in a terminating namespace is rejected",
-    each: "sync.failed", while: ({ reason }) => reason === "NamespaceTerminating"
+    id: "namespace.finalized-with-content",
+    says: "the namespace controller finalizes a namespace",
+    each: "sync.wrote",
+    while: isFinalize
+  }),
+  sometimes({
+    id: "namespace.create-rejected-while-terminating",
+    says: "a create in a terminating namespace is rejected",
+    each: "sync.failed",
+    while: ({ reason }) => reason === "NamespaceTerminating"
   })
 ])

@@ -7,6 +7,7 @@
  * Source: pkg/controller/nodeipam/ipam/range_allocator.go, v1.36.
  */
 import { rangesOf } from "#model/controllers/node-ipam.ts"
+import { isBare, specification, type View, type Write } from "#model/controllers/node-ipam/decision.ts"
 import type { Line } from "#model/events.ts"
 import { clusterCidr, listRetry_ms, nodeMaskSize } from "#model/limits/controllers/node-ipam.ts"
 import { overlap, parseRange, type Range, sizeOf } from "#model/objects/ip.ts"
@@ -14,12 +15,11 @@ import type { Node } from "#model/objects/node.ts"
 import { unansweredEvents, Unanswered } from "#properties/controller/expiry.ts"
 import { committed, type History } from "#properties/history.ts"
 import {
-  about, always, leadsTo, type MonitorResult, type Property, satisfied, sometimes
+  about, always, type Exemption, type MonitorResult, type Property, satisfied, sometimes
 } from "#properties/property.ts"
-import { retried_ms, slow } from "#properties/history/bounds.ts"
-
-const clusterRange = parseRange(clusterCidr)!
-const cidrs_max = 2 ** (nodeMaskSize - clusterRange.prefix)
+import { cachedComponent } from "#properties/specification/cached.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
+import { afterFailedReads } from "#properties/specification/waits.ts"
 
 const cidrsOf = (node: Node): ReadonlyArray<Range> =>
   rangesOf(node).map(parseRange).filter((cidr) => cidr !== undefined)
@@ -80,6 +80,11 @@ class AssignedRanges {
   }
 }
 
+const deposedLeader: Exemption = {
+  name: "deposed-leader",
+  reason: "Leader election is no fence, so a former leader's patch may commit after the new one's list."
+}
+
 const isDisjoint = (history: History) => {
   const { now } = history
   const late = new LatePatches(history)
@@ -97,7 +102,7 @@ const isDisjoint = (history: History) => {
     const cidrs = cidrsOf(node)
     const other = now.nodes.all().find((one) => one.metadata.uid !== uid && !doubtful.has(one.metadata.uid)
       && cidrsOf(one).some((otherCidr) => cidrs.some((own) => overlap(own, otherCidr))))
-    return other === undefined ? satisfied : doubtful.has(uid) ? { name: "deposed-leader" }
+    return other === undefined ? satisfied : doubtful.has(uid) ? deposedLeader
       : about([node, other],
         `${name} gets ${rangesOf(node).join()}, while ${other.metadata.name} has ${rangesOf(other).join()}`)
   }
@@ -107,30 +112,39 @@ const isDisjoint = (history: History) => {
 const isAssignment = (_: Node, { line }: { readonly line: Line }): boolean =>
   line.event.type === "object.updated" && assignedBy(line) !== undefined
 
+// A real cluster need not run this controller, and only the simulated cluster's CIDR is known.
+const allocator = cachedComponent<View, Write>({
+  name: "the node IPAM controller", part: "node-ipam-controller", queues: ["cidrallocator_node"], of: "nodes",
+  reads: ["nodes"], needs: ["controllers"], specification,
+  // At its start the controller lists the Nodes, and tries that again after this time.
+  reaction_ms: listRetry_ms,
+  viewOf: ({ nodes }, node: Node) =>
+    ({ node, taken: isBare(node) ? nodes.all().flatMap(rangesOf) : [], clusterCidr, maskSize: nodeMaskSize }),
+  matters: ({ object, previous }) => isBare(object as Node) !== isBare(previous as Node),
+  writeOf: ({ change, line }) => {
+    const node = change === "updated" ? assignedBy(line) : undefined
+    return node && { type: "cidr.assigned", podCIDRs: rangesOf(node) }
+  },
+  madeFor: (_, { object }) => object.metadata.name,
+  waits: (history) => () => [afterFailedReads(history, 0)]
+})
+
 export const properties: ReadonlyArray<Property> = [
   always("node-ipam.pod-cidrs-disjoint", "no two Nodes have overlapping podCIDRs", [], isDisjoint,
     ["nodes.", ...unansweredEvents, "controllerManager.led"], {
       trust: { taken: "that the leader changed: it may report that only in the instant in which its elector "
         + "acquires the committed Lease" }
     }),
-  // Only the simulated cluster's CIDR is known.
-  always({
-    id: "node-ipam.pod-cidr-in-cluster-cidr",
-    says: "a Node's podCIDR lies within the cluster CIDR and has the configured size",
-    each: "nodes", needs: ["controllers"], while: isAssignment,
-    check: (node) => (rangesOf(node).length === 1
-      && cidrsOf(node).some((own) => own.prefix === nodeMaskSize && overlap(own, clusterRange)))
-      || `gets ${rangesOf(node).join()}, expected one /${nodeMaskSize} within ${clusterCidr}`
+  allowed(allocator, {
+    id: "node-ipam.pod-cidr-in-cluster-cidr", conditions: { "cidr.assigned": "all" },
+    says: "a Node's podCIDR lies within the cluster CIDR, has the configured size, and is free in the view"
   }),
-  // A real cluster need not run this controller.
-  leadsTo({
-    id: "node-ipam.pod-cidr-assigned",
-    says: "every non-terminating Node is eventually assigned a podCIDR, unless none is free",
-    each: "nodes", needs: ["controllers"], isOurs: true,
-    while: (node) => node.metadata.deletionTimestamp === undefined && rangesOf(node).length === 0,
-    unless: [{ name: "no-free-cidr", when: (_, { now }) => now.nodes.all().length > cidrs_max }],
-    by: "controller-manager", queue: "cidrallocator_node", within_ms: retried_ms + slow(listRetry_ms),
-    detail: () => "has no podCIDR"
+  prompt(allocator, {
+    id: "node-ipam.pod-cidr-assigned", work: { assignment: "cidr.assigned" },
+    says: "every non-terminating Node is assigned a podCIDR promptly, unless none is free"
+  }),
+  settled(allocator, {
+    id: "node-ipam.converges", says: "at quiescence every non-terminating Node has a podCIDR, unless none is free"
   }),
   sometimes("node-ipam.pod-cidr-reused", "a Node is assigned the podCIDR of a deleted Node", () => {
     const owners = new Map<string, string>()

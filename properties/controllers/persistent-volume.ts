@@ -6,17 +6,21 @@ import { keyOf } from "#model/kinds.ts"
 import { driverRetry_ms_max } from "#model/limits/storage.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
-import { equal } from "#model/objects/equality.ts"
-import { annotationOf, bindCompleted, boundByController, claimsOf } from "#model/objects/volume-constants.ts"
+import { annotationOf, boundByController, claimsOf } from "#model/objects/volume-constants.ts"
+import { claimBinder, volumeBinder } from "#properties/controllers/persistent-volume/component.ts"
 import { volumeFinalizers } from "#properties/foreign-writes.ts"
 import { settled_ms, slow } from "#properties/history/bounds.ts"
 import { committed, type History } from "#properties/history.ts"
-import { changedBeforeEnd, reaction_ms } from "#properties/history/deadlines.ts"
 import {
-  always, eventually, leadsTo, type Property, satisfied, sharing, type Traits, type Unless
+  always, type Exemption, leadsTo, type Property, satisfied, sharing, type Traits
 } from "#properties/property.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 import { meetsRequest, namesUnusableVolume } from "#properties/storage/attachments.ts"
 import { classNotObserved, isBoundWithoutClass } from "#properties/storage/unobserved-class.ts"
+
+const unusableVolume: Exemption = {
+  name: "unusable-volume", reason: "A claim that names a missing, taken or unsuitable volume is never bound to another."
+}
 
 const immediateIsBound = leadsTo({
   id: "persistent-volume.immediate-claim-bound",
@@ -24,31 +28,13 @@ const immediateIsBound = leadsTo({
   invariants: [61], each: "persistentvolumeclaims", needs: ["storageclasses"], optional: ["persistentvolumes"],
   while: (claim, { now }) => !hasDeletionTimestamp(claim) && claim.status.phase === "Pending"
     && now.storageclasses.named(claim.spec.storageClassName ?? "")?.volumeBindingMode === "Immediate",
-  unless: [{ name: "unusable-volume", when: (claim, { history }) => namesUnusableVolume(history, claim) }],
+  unless: [{ ...unusableVolume, when: (claim, { history }) => namesUnusableVolume(history, claim) }],
   // After several failures in a row, the driver waits for its longest backoff.
   by: "controller-manager", within_ms: settled_ms + slow(driverRetry_ms_max),
   detail: () => "it is Pending, expected Bound"
 })
 
-/** A failed sync of a volume or claim is repeated only at the next resync. */
-const resync_ms = 15_000 // --pvclaimbinder-sync-period; pkg/controller/volume/persistentvolume/config/v1alpha1, v1.36
-const awaitsResync: Unless<PersistentVolume> = { name: "not-yet-due", when: (volume, { history, now }) =>
-  changedBeforeEnd(history, now.persistentvolumes, volume.metadata.uid, resync_ms + reaction_ms)
-  || changedBeforeEnd(history, now.persistentvolumeclaims, holderOf(volume), resync_ms + reaction_ms) }
-
 const claimOf = ({ now }: History, volume: PersistentVolume) => now.persistentvolumeclaims.get(holderOf(volume))
-
-const bindingIsBidirectional = eventually({
-  id: "persistent-volume.binding-bidirectional",
-  says: "at quiescence a claim and a volume that refer to each other are both in phase Bound",
-  invariants: [61], each: "persistentvolumes", needs: ["persistentvolumeclaims", "times"], unless: [awaitsResync],
-  while: (volume, { history }) => claimOf(history, volume)?.spec.volumeName === volume.metadata.name,
-  check: (volume, { history }) => {
-    const claim = claimOf(history, volume)!
-    return (volume.status.phase === "Bound" && claim.status.phase === "Bound")
-      || `is ${volume.status.phase} and its claim ${keyOf(claim)} is ${claim.status.phase}; expected both to be Bound`
-  }
-})
 
 /** The WaitForFirstConsumer claim that this event binds an available volume to, if any. */
 const givenTo = ({ now }: History, line: Line): Claim | undefined => {
@@ -87,52 +73,6 @@ const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod
 const isClaimedNow = ({ now }: History, key: string): boolean =>
   now.pods.all().some((pod) => claimsOf(pod).includes(key))
 
-/** bindClaimToVolume and updateClaimStatus (pv_controller.go) record what chose the volume and what it offers. */
-const statusMatchesVolume = always({
-  id: "persistent-volume.claim-status-matches-volume",
-  says: "a claim that becomes Bound reports its volume's capacity and access modes, and a Lost claim reports neither",
-  invariants: [61], each: "persistentvolumeclaims.updated", needs: ["persistentvolumes"],
-  while: ({ spec, status: { phase } }, { now, previous }) => phase !== previous.status.phase
-    && (phase === "Lost" || (phase === "Bound" && now.persistentvolumes.named(spec.volumeName ?? "") !== undefined)),
-  check: ({ spec, status }, { now }) => {
-    const volume = status.phase === "Lost" ? undefined : now.persistentvolumes.named(spec.volumeName!)!.spec
-    const [found, expected] = [status, volume].map((one) => [one?.accessModes, one?.capacity])
-    return equal(found, expected) || `is ${status.phase} with the accessModes and capacity ${JSON.stringify(found)}, `
-      + `expected ${JSON.stringify(expected)}`
-  }
-})
-
-const choiceIsAnnotated = always({
-  id: "persistent-volume.bound-by-controller-annotated",
-  says: "a claim has the bound-by-controller annotation exactly when the controller chose its volume",
-  invariants: [61], each: "persistentvolumeclaims.updated",
-  while: (claim, { previous }) => annotationOf(claim, bindCompleted) !== undefined
-    && [bindCompleted, boundByController].every((name) => annotationOf(previous, name) === undefined),
-  check: (claim, { previous }) => {
-    const wasChosen = previous.spec.volumeName === undefined
-    return (annotationOf(claim, boundByController) !== undefined) === wasChosen
-      || `${wasChosen ? "lacks" : "wrongly has"} the bound-by-controller annotation`
-  }
-})
-
-/** syncVolume. A binding that bypasses the controller may wait for it forever. */
-const phaseConverges = eventually({
-  id: "persistent-volume.phase-converges",
-  says: "at quiescence a volume's phase (Available, Bound or Released) matches the state of its claim",
-  invariants: [61], each: "persistentvolumes", needs: ["persistentvolumeclaims", "times"], unless: [awaitsResync],
-  while: (volume, { history }) => {
-    const claim = claimOf(history, volume)
-    return !hasDeletionTimestamp(volume) && (claim === undefined || claim.spec.volumeName !== undefined)
-  },
-  check: (volume, { history }) => {
-    const { metadata: { name }, status: { phase } } = volume
-    const expectedPhase = holderOf(volume) === "" ? "Available"
-      : claimOf(history, volume)?.spec.volumeName === name ? "Bound" : "Released"
-    // A volume whose reclaim failed stays Failed.
-    return (phase === "Failed" ? "Released" : phase) === expectedPhase || `is ${phase}, expected ${expectedPhase}`
-  }
-})
-
 /** A volume that a user reserved for the claim is bound whatever its class and modes are (FindMatchingVolume). */
 const choiceMeetsRequest = always({
   id: "persistent-volume.chosen-volume-meets-request",
@@ -149,5 +89,36 @@ const traits: Traits = {
 }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  immediateIsBound, bindingIsBidirectional, waitsForConsumer,
-  statusMatchesVolume, choiceIsAnnotated, choiceMeetsRequest, phaseConverges])
+  immediateIsBound, waitsForConsumer, choiceMeetsRequest,
+  allowed(claimBinder, {
+    id: "persistent-volume.claim-status-matches-volume", aliases: ["persistent-volume.bound-by-controller-annotated"],
+    says: "a claim is bound only to a best match, is provisioned only without one, and reports its volume",
+    invariants: [61],
+    conditions: { "volume.reserved": "all", "volume.bound": "all", "claim.completed": "all", "phase.written": "all",
+      "class.assigned": "all", "provisioning.requested": "all" }
+  }),
+  prompt(claimBinder, {
+    id: "persistent-volume.claim-synced-promptly", invariants: [61],
+    says: "a claim is bound, marked Lost, or given its class and provisioner by the binder's next resync",
+    work: { binding: "phase.written", loss: "phase.written", class: "class.assigned",
+      provisioning: "provisioning.requested" }
+  }),
+  settled(claimBinder, {
+    id: "persistent-volume.binding-bidirectional", invariants: [61],
+    says: "at quiescence a claim is Bound if a volume can be its own, and Lost if its volume is gone"
+  }),
+  allowed(volumeBinder, {
+    id: "persistent-volume.phase-follows-claim", invariants: [61],
+    says: "a volume is marked Available, Bound or Released, or is unbound, only as the state of its claim requires",
+    conditions: { "phase.written": "all", "volume.unbound": "all" }
+  }),
+  prompt(volumeBinder, {
+    id: "persistent-volume.volume-synced-promptly", invariants: [61],
+    says: "a volume's phase and claimRef follow its claim by the binder's next resync",
+    work: { phase: "phase.written", unbinding: "volume.unbound" }
+  }),
+  settled(volumeBinder, {
+    id: "persistent-volume.phase-converges", invariants: [61],
+    says: "at quiescence a volume's phase (Available, Bound or Released) matches the state of its claim"
+  })
+])

@@ -5,6 +5,7 @@ import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/t
 
 const forces = named(properties, "pod-gc.force-deletion-authorized")
 const marks = named(properties, "pod-gc.marks-only-orphaned-pods")
+const refusal = "no view allows its collection"
 const bound = { nodeName: "n" }
 const chosen: Given = [0, "controller-manager/0", { type: "podGc.chosen", pod: "default/web", node: "n",
   phase: "Running", reason: "orphaned" }, "u"]
@@ -13,12 +14,11 @@ const deletes = (at_ms: number, agent = "kube-controller-manager"): Given => [at
     uid: "", grace: 0 }]
 const collector = "controller-manager/0"
 /** The collector's informer stops receiving changes, and resumes at `to_ms` if that is given. */
-const stall = (resource: string, from_ms: number, to_ms?: number): ReadonlyArray<Given> => [
-  [0, "machine/0", { type: "process.started", process: collector }],
-  [from_ms, "world", { type: "fault.injected", fault: { type: "watch.hold", id: 1 } }],
-  [from_ms, collector, { type: "reflector.watchEnded" }, resource],
-  ...to_ms === undefined ? [] : [[to_ms, collector, { type: "reflector.watched" }, resource] as Given]
-]
+const stall = (resource: string, from_ms: number, to_ms?: number): ReadonlyArray<Given> => {
+  const fault = { type: "watch.hold", id: 1, process: collector, resource }
+  return [[-1, "world", { type: "run.started" }], [from_ms, "world", { type: "fault.injected", fault }],
+    ...to_ms === undefined ? [] : [[to_ms, "world", { type: "fault.ended", fault }] as Given]]
+}
 const inOrder = (...given: ReadonlyArray<Given>): ReadonlyArray<Given> => given.toSorted(([a], [b]) => a - b)
 const marked = podOf("web", "u", bound, { phase: "Failed",
   conditions: [{ type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC" }] })
@@ -33,11 +33,11 @@ const history = (deleted_ms: number | undefined, ...then: ReadonlyArray<(commits
 
 describe("the collector", () => {
   it("may not collect a pod whose node exists, whatever it reports", () => {
-    expect(broken(forces, history(undefined, () => chosen, () => deletes(300_000)))).toContain("its node n exists")
-    expect(broken(marks, history(undefined, (commits) => commits.put(300_000, "pods", marked)))).toContain("n exists")
+    expect(broken(forces, history(undefined, () => chosen, () => deletes(300_000)))).toContain(refusal)
+    expect(broken(marks, history(undefined, (commits) => commits.put(300_000, "pods", marked)))).toContain("kept")
   })
   it("waits until the node has been gone for its quarantine", () => {
-    expect(broken(forces, history(300_000, () => deletes(310_000)))).toContain("was deleted only 10000 ms ago")
+    expect(broken(forces, history(300_000, () => deletes(310_000)))).toContain(refusal)
     expect(broken(forces, history(300_000, () => deletes(341_000)))).toBeUndefined()
     expect(broken(marks, history(300_000, (commits) => commits.put(341_000, "pods", marked)))).toBeUndefined()
   })
@@ -51,9 +51,9 @@ describe("the collector", () => {
       ))
     }
     expect(collectedAfter(105_000, 220_000)).toBeUndefined()
-    // Before any quarantine can have ended; after the last; for a known node; and with the pod watch stalled.
-    for (const why of [collectedAfter(105_000, 120_000), collectedAfter(105_000, 280_000), collectedAfter(0, 160_000),
-      collectedAfter(105_000, 220_000, "pods")]) expect(why).toContain("was deleted only 1000 ms ago")
+    // After the last quarantine that the stall can have caused; for a known node; and with the pod watch stalled.
+    for (const why of [collectedAfter(105_000, 500_000), collectedAfter(0, 160_000),
+      collectedAfter(105_000, 220_000, "pods")]) expect(why).toContain(refusal)
   })
   it("waits for a node that it observed before its watch stalled, however long the stall lasts", () => {
     const collectedAfter = (created_ms: number) => {
@@ -64,24 +64,12 @@ describe("the collector", () => {
       ))
     }
     expect(collectedAfter(105_000)).toBeUndefined()
-    expect(collectedAfter(0)).toContain("was deleted only 1000 ms ago")
-  })
-  it("ends a quarantine within a short-lived node's life only if pods recently referred to it", () => {
-    const collectedAfter = (orphanGoes_ms: number) => {
-      const commits = new Commits()
-      const orphan = podOf("orphan", "o", bound)
-      return broken(forces, [[0, "world", { type: "run.started" }], commits.put(0, "pods", orphan),
-        commits.drop(orphanGoes_ms, "pods", orphan), commits.put(900_000, "nodes", nodeOf("n")),
-        commits.put(900_000, "pods", podOf("web", "u", bound)), commits.drop(910_000, "nodes", nodeOf("n")),
-        deletes(911_000)])
-    }
-    expect(collectedAfter(890_000)).toBeUndefined()
-    expect(collectedAfter(1_000)).toContain("was deleted only 1000 ms ago")
+    expect(collectedAfter(0)).toContain(refusal)
   })
   it("collects an unscheduled pod only while it is terminating", () => {
     const commits = new Commits()
     const pod = commits.put(0, "pods", podOf("web", "u"))
-    expect(broken(forces, [pod, deletes(1_000)])).toContain("not being deleted")
+    expect(broken(forces, [pod, deletes(1_000)])).toContain(refusal)
     const going = podOf("web", "u", {}, {}, { deletionTimestamp: "2026-01-01T00:00:00Z" })
     expect(broken(forces, [pod, commits.put(10, "pods", going), deletes(1_000)])).toBeUndefined()
   })
@@ -91,7 +79,7 @@ describe("the collector", () => {
       commits.drop(1_000, "pods", podOf("web", "u", { nodeName: "gone" })), commits.put(1_000, "nodes", nodeOf("n")),
       commits.put(1_000, "pods", podOf("web", "v", bound))]
     expect(broken(forces, [...lines, deletes(2_000)])).toBeUndefined()
-    expect(broken(forces, [...lines, deletes(600_000)])).toContain("its node n exists")
+    expect(broken(forces, [...lines, deletes(600_000)])).toContain(refusal)
   })
   it("may delete an already removed pod only while its pod watch is stalled", () => {
     const commits = new Commits()
@@ -99,7 +87,7 @@ describe("the collector", () => {
     const [came, went] = [commits.put(0, "pods", pod), commits.drop(60_000, "pods", pod)]
     expect(broken(forces, inOrder(came, went, ...stall("pods", 1_000), deletes(600_000)))).toBeUndefined()
     for (const lines of [stall("pods", 1_000, 300_000), stall("pods", 300_000), stall("nodes", 1_000)]) {
-      expect(broken(forces, inOrder(came, went, ...lines, deletes(600_000)))).toContain("no such pod")
+      expect(broken(forces, inOrder(came, went, ...lines, deletes(600_000)))).toContain(refusal)
     }
   })
   it("is the only component besides the kubelet that may force-delete", () => {

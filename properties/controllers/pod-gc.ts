@@ -1,59 +1,108 @@
-/** Properties of the pod garbage collector. Which pods it may collect is derived from committed pods and nodes. */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+/** Properties of the pod garbage collector. Its rules are in model/controllers/pod-gc/decision.ts. */
+import { specification, type View, type Write } from "#model/controllers/pod-gc/decision.ts"
+import { keyOf } from "#model/kinds.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { becomesMarked, Collectable, MissingNodes } from "#properties/controllers/pod-gc/collectable.ts"
-import { retried_ms, slow } from "#properties/history/bounds.ts"
-import { always, leadsTo, type Property, sometimes } from "#properties/property.ts"
+import {
+  becomesMarked,
+  exceedsThreshold,
+  mayBeGone,
+  mayCollect,
+  passBegan_ms
+} from "#properties/controllers/pod-gc/collectable.ts"
+import { slow } from "#properties/history/bounds.ts"
+import { writerOf } from "#properties/history/clients.ts"
+import { always, type Property, sometimes } from "#properties/property.ts"
+import { cachedComponent } from "#properties/specification/cached.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
+import { afterFailedReads } from "#properties/specification/waits.ts"
+
+/** The quarantine begins in one pass and ends in another. */
+const reaction_ms = quarantine_ms + 2 * podGcPeriod_ms
+
+const podCollector = cachedComponent<View, Write>({
+  name: "the pod garbage collector",
+  part: "pod-garbage-collector-controller",
+  queues: ["pod_gc"],
+  of: "pods",
+  reads: ["pods", "nodes"],
+  reaction_ms,
+  backoff_ms: () => 0,
+  specification,
+  viewOf: (caches, pod: Pod, { earlier, history, line, sync }) => {
+    const { nodeName = "" } = pod.spec
+    const node = caches.nodes.named(nodeName) ?? null
+    if (line === undefined) return { pod, node, isNodeGone: node === null, exceedsThreshold: false, hasMarked: false }
+    const since_ms = sync === undefined ? passBegan_ms(history) : Math.min(sync.at_ms, passBegan_ms(history))
+    const isNodeGone = mayBeGone(history, nodeName, since_ms)
+    return {
+      pod,
+      node,
+      isNodeGone,
+      exceedsThreshold: exceedsThreshold(history, caches, pod),
+      hasMarked: earlier.length > 0
+    }
+  },
+  subjectsOf: { nodes: ({ metadata }, { pods }) => pods.by("node", metadata.name).map(keyOf) },
+  matters: ({ object, previous, resource }) => {
+    if (resource !== "pods") return false
+    const [before, after] = [previous as Pod, object as Pod]
+    return (
+      after.metadata.deletionTimestamp !== undefined || isOver(after) || before.spec.nodeName !== after.spec.nodeName
+    )
+  },
+  writeOf: ({ line, object, previous, resource }, { requests }) => {
+    if (resource !== "pods") return undefined
+    if (requests.at(line)?.event.verb === "delete") return { type: "pod.deleted" }
+    if (previous === undefined || isOver(previous as Pod) || (object as Pod).status.phase !== "Failed") return undefined
+    return { type: "pod.failed", hasCondition: becomesMarked(line) !== undefined }
+  },
+  // Other controllers delete pods too, and a recording does not tell a kubelet's write from the collector's.
+  madeFor: (write, { line, object }) =>
+    write.type === "pod.failed" && (write.hasCondition || writerOf(line) !== undefined) ? keyOf(object) : undefined,
+  readsFor: ({ spec }: Pod) => ({ nodes: { only: ({ metadata }) => metadata.name === spec.nodeName } }),
+  waits: (history) => () => [afterFailedReads(history, slow(podGcPeriod_ms))]
+})
 
 export const properties: ReadonlyArray<Property> = [
-  leadsTo({
-    id: "pod-gc.orphaned-pod-removed", says: "a pod without finalizers whose Node was deleted is eventually removed",
-    each: "pods",
-    while: ({ metadata: { finalizers = [] }, spec: { nodeName = "" } }, { now }) =>
-      nodeName !== "" && finalizers.length === 0 && now.nodes.named(nodeName) === undefined,
-    related: { nodes: ({ metadata }, { now, previous }) => previous ? [] : now.pods.by("node", metadata.name) },
-    // The quarantine begins in one pass and ends in another, and starts again after a failure.
-    by: "controller-manager", reads: ["pods", "nodes"],
-    within_ms: 2 * slow(quarantine_ms + 2 * podGcPeriod_ms) + retried_ms,
-    detail: ({ spec }) => `it still exists, although its Node ${spec.nodeName} does not`
-  }),
   // The exception in invariant 40 covers pods whose Node has been absent for the whole quarantine.
-  always({
+  allowed(podCollector, {
     id: "pod-gc.marks-only-orphaned-pods",
-    says: "the pod garbage collector marks only pods that are unscheduled or whose Node was deleted",
-    invariants: [40], each: "pods.updated", needs: ["nodes", "times"], uses: [MissingNodes],
-    while: (_, { line }) => becomesMarked(line) !== undefined,
-    check: (pod, { at_ms, history }) => {
-      const violation = new Collectable(history).checkCollectable(pod, at_ms)
-      return violation && `was collected: ${violation}`
-    }
+    says: "the pod garbage collector marks and deletes only pods that no other component will remove",
+    invariants: [40],
+    conditions: { "pod.failed": "all", "pod.deleted": "all" }
+  }),
+  prompt(podCollector, {
+    id: "pod-gc.orphaned-pod-removed",
+    aliases: ["pod-gc.unscheduled-terminating-pod-failed"],
+    says: "a pod whose Node was deleted, or that terminates without one, is marked Failed and force-deleted in time",
+    work: { marking: "pod.failed", deletion: "pod.deleted" }
+  }),
+  settled(podCollector, {
+    id: "pod-gc.converges",
+    says: "at quiescence every pod whose Node was deleted is terminal and has been force-deleted"
   }),
   // Requesters are identified by user agent. In the controller manager only the pod garbage collector may force-delete.
   always({
     id: "pod-gc.force-deletion-authorized",
     says: "only kubelets, users and the pod garbage collector force-delete a pod",
-    invariants: [111], each: "write.requested", needs: ["pods", "nodes", "times"], uses: [MissingNodes],
+    invariants: [111],
+    each: "write.requested",
+    needs: ["pods", "nodes", "times"],
     while: ({ grace, resource, verb }) => verb === "delete" && resource === "pods" && grace === 0,
-    check: ({ agent, key }, { at_ms, history }) => {
+    check: ({ agent, key }, { history }) => {
       // Kubelets, including stand-ins, and users (kubectl) have other user agents.
       if (!agent.startsWith("kube-")) return true
-      const violation = agent !== "kube-controller-manager" ? "that component may never force-delete"
-        : new Collectable(history).checkCollectableByName(key.slice("/registry/pods/".length), at_ms)
-      return violation && `received a request in which ${agent} force deleted ${key}: ${violation}`
+      const request = `received a request in which ${agent} force deleted ${key}`
+      if (agent !== "kube-controller-manager") return `${request}: that component may never force-delete`
+      return mayCollect(history, key.slice("/registry/pods/".length)) || `${request}: no view allows its collection`
     }
   }),
-  // The collector marks such a pod Failed even if it has a finalizer, so that nothing waits for it.
-  leadsTo({
-    id: "pod-gc.unscheduled-terminating-pod-failed",
-    says: "a terminating pod that was never bound eventually reaches a terminal phase", each: "pods",
-    while: (pod) => hasDeletionTimestamp(pod) && (pod.spec.nodeName ?? "") === "" && !isOver(pod),
-    // A second pass follows a conflict.
-    by: "controller-manager", reads: ["pods", "nodes"], within_ms: 2 * slow(podGcPeriod_ms) + retried_ms,
-    detail: ({ status }) => `its phase is ${status.phase}, expected Failed`
-  }),
   sometimes({
-    id: "pod-gc.unscheduled-pod-collected", says: "the pod garbage collector collects an unscheduled terminating pod",
-    each: "podGc.chosen", while: ({ reason }) => reason === "unscheduledTerminating"
+    id: "pod-gc.unscheduled-pod-collected",
+    says: "the pod garbage collector collects an unscheduled terminating pod",
+    each: "podGc.chosen",
+    while: ({ reason }) => reason === "unscheduledTerminating"
   })
 ]

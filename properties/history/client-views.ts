@@ -213,6 +213,10 @@ export class ClientViews {
     return lists.some(({ at_ms, revision }) => revision >= last.revision && at_ms >= listedSince_ms)
   }
 
+  commitAt(resource: string, revision: number): Commit | undefined {
+    return this.#commits.get(resource)?.findLast((commit) => commit.revision === revision)
+  }
+
   /** True if the client that created the object was told so. */
   wasCreationConfirmed(resource: string, uid: string): boolean {
     const requests = this.#commits.get(resource)?.find((commit) => commit.uid === uid)?.requests ?? none

@@ -5,7 +5,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isOver, isReady } from "#model/pod/phase.ts"
+import { isReady } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import type { View } from "#properties/history/versioned.ts"
 
@@ -33,10 +33,6 @@ export const mayStillTerminate = (history: History, { metadata }: Pod): boolean 
   const grace_ms = 1_000 * (metadata.deletionGracePeriodSeconds ?? 0)
   return endsBefore(history, since_ms + grace_ms + nodeMonitorGracePeriod_ms + nodeMonitorPeriod_ms + reaction_ms)
 }
-
-/** True if a pod of the owner is terminating and has not stopped: some controllers wait for that, however long. */
-export const awaitsTermination = ({ end_ms, now }: History, owner: string): boolean =>
-  end_ms !== undefined && now.pods.by("owner", owner).some((pod) => hasDeletionTimestamp(pod) && !isOver(pod))
 
 /** True if a pod of the owner is Ready, and its controller need not have counted it as available yet. */
 export const awaitsAvailability = (history: History, owner: string, minReadySeconds = 0): boolean => {

@@ -1,16 +1,13 @@
 /**
  * For a change of a pod, Kubernetes syncs only one of the budgets that cover the pod's new state, and for a change of a
- * scale none. The simulator misses only the scales of StatefulSets and ReplicationControllers.
+ * scale none. The simulator misses only some changes of a scale.
  */
-import { controllerOf } from "#model/controller.ts"
-import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
+import { hasFailed, needsScale } from "#model/controllers/disruption/decision.ts"
+import { covers, type PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { covers } from "#properties/controllers/disruption/disrupted-pods.ts"
+import { podsOf, scalable, scaleIn } from "#properties/controllers/disruption/component.ts"
 import type { History } from "#properties/history.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
-
-const unwatched = ["statefulsets", "replicationcontrollers"] as const
-const scalable = [...unwatched, "replicasets", "deployments"] as const
 
 interface Change {
   readonly revision: number
@@ -22,7 +19,7 @@ const lastChangeOfPods = ({ now }: History, budget: Budget): Change | undefined 
   let last: Change | undefined
   for (const uid of now.pods.changedBy("namespace", budget.metadata.namespace, 0)) {
     const versions = now.pods.versions(uid)
-    const index = versions.findLastIndex(({ object }) => object !== undefined && covers(budget, object))
+    const index = versions.findLastIndex(({ object }) => object !== undefined && covers(budget, object.metadata))
     const covered = versions[index]
     if (covered === undefined) continue
     const { object, revision } = versions[index + 1] ?? covered
@@ -31,20 +28,18 @@ const lastChangeOfPods = ({ now }: History, budget: Budget): Change | undefined 
   return last
 }
 
-/** True if a controller of the budget's pods has other replicas than at that revision. */
-const wasScaledSince = (history: History, budget: Budget, revision: number): boolean => {
-  const { now, requests } = history
-  const before = history.at(revision)
-  const pods = now.pods.by("namespace", budget.metadata.namespace).filter((pod) => covers(budget, pod))
-  const owners = pods.flatMap((pod) => controllerOf(pod)?.uid ?? [])
-  const deployments = owners
-    .flatMap((uid) => now.replicasets.get(uid) ?? [])
-    .flatMap((set) => controllerOf(set)?.uid ?? [])
-  return (requests.isSimulated ? unwatched : scalable).some((resource) =>
-    [...owners, ...deployments].some(
-      (uid) => now[resource].get(uid)?.spec.replicas !== before[resource].get(uid)?.spec.replicas
+/** True if the status has a scale that the budget's pods have had since that revision, and no longer have. */
+const wasScaledSince = (history: History, budget: Budget, since: number): boolean => {
+  const { now } = history
+  const pods = podsOf(now, budget)
+  const reported = hasFailed(budget) ? null : budget.status.expectedPods
+  if (!needsScale(budget) || scaleIn(now, pods) === reported) return false
+  const revisions = scalable.flatMap((resource) =>
+    [...now[resource].changedBy("namespace", budget.metadata.namespace, 0)].flatMap((uid) =>
+      now[resource].versions(uid).map(({ revision }) => revision)
     )
   )
+  return revisions.some((revision) => revision > since && scaleIn(history.at(revision - 1), pods) === reported)
 }
 
 const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
@@ -55,12 +50,13 @@ const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
   const budgets = history.at(change.revision).poddisruptionbudgets.by("namespace", budget.metadata.namespace)
   const others = budgets.filter(({ metadata }) => metadata.uid !== budget.metadata.uid)
   if (others.length === budgets.length) return false
-  return !covers(budget, change.pod) || others.some((other) => covers(other, change.pod))
+  return !covers(budget, change.pod.metadata) || others.some((other) => covers(other, change.pod.metadata))
 }
 
 const cause = (finding: Finding, history: History): boolean => {
   const budget = objectOf(finding, history, "poddisruptionbudgets")
-  if (budget === undefined || budget.status.observedGeneration !== budget.metadata.generation) return false
+  if (budget === undefined || (budget.status.observedGeneration !== budget.metadata.generation && !hasFailed(budget)))
+    return false
   return mayHaveMissedChange(history, budget)
 }
 
@@ -72,6 +68,6 @@ export const budgetNotSynced: KnownDefect = {
   scenario: "examples/known-defects/budget-not-synced.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
-  breaks: ["disruption.status-converges"],
+  breaks: ["disruption.status-converges", "disruption.generation-observed"],
   cause
 }

@@ -2,61 +2,40 @@
  * The garbage collector breaks a cycle of blocking owner references only when it begins a member's deletion itself, and
  * has observed that a dependent of that member is terminating.
  */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import type { Line } from "#model/events.ts"
+import { isDeletedWith } from "#model/controllers/garbage-collector/decision.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { foregroundFinalizer } from "#model/objects/metadata-rules.ts"
-import { type AnyObject, hasFinalizer, OwnerGraph, ownersOf } from "#properties/controllers/garbage-collector/graph.ts"
+import { objectsOf } from "#properties/controller/description.ts"
+import { blocks, OwnerGraph } from "#properties/controllers/garbage-collector/graph.ts"
 import { objectWithUid } from "#properties/event-objects.ts"
-import type { History, Part } from "#properties/history.ts"
-import type { Moment } from "#properties/history/versioned.ts"
-import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
-
-/** The graph as of the last event, which is when obligations are checked. */
-class Ownership implements Part {
-  readonly hears = ["run.started", "object.created", "object.seen", "object.updated", "object.deleted"] as const
-  readonly graph: OwnerGraph
-
-  constructor(_: Moment, history: History) {
-    this.graph = new OwnerGraph(history)
-  }
-
-  onEvent(line: Line): void {
-    this.graph.onEvent(line)
-  }
-}
-
-const isWaiting = (object: AnyObject): boolean =>
-  hasDeletionTimestamp(object) && hasFinalizer(object, foregroundFinalizer)
+import type { History } from "#properties/history.ts"
+import { type Finding, type KnownDefect, resourceWithUid } from "#properties/property/known-defect.ts"
 
 /** True if the collector completed the cycle with its own deletion, and no fault can have made its graph stale. */
-const wasBreakable = ({ faultFree }: History, graph: OwnerGraph, cycle: ReadonlyArray<string>): boolean => {
-  const { event } = cycle.map((uid) => graph.changed(uid)!).reduce((last, line) => (line.seq > last.seq ? line : last))
-  if (!faultFree.isSinceStart || event.type !== "object.updated" || event.writer !== "kube-controller-manager")
-    return false
-  return event.previous.metadata.deletionTimestamp === undefined
+const wasBreakable = ({ faultFree, now, views }: History, cycle: ReadonlyArray<string>): boolean => {
+  const changes = cycle.map((uid) => {
+    const resource = resourceWithUid(now, uid)!
+    return { resource, revision: objectsOf(now, resource).versions(uid).at(-1)!.revision }
+  })
+  const last = changes.reduce((a, b) => (a.revision > b.revision ? a : b))
+  const commit = views.commitAt(last.resource, last.revision)
+  const previous = commit?.previous as ApiObject | undefined
+  if (!faultFree.isSinceStart || commit?.writer !== "kube-controller-manager") return false
+  return previous !== undefined && previous.metadata.deletionTimestamp === undefined
 }
 
 /** True if the owner waits, through its blocking dependents, for a cycle that Kubernetes never breaks. */
-const waitsForCycle = (
-  history: History,
-  graph: OwnerGraph,
-  owner: AnyObject,
-  path: ReadonlyArray<string> = []
-): boolean => {
+const waitsForCycle = (history: History, owner: ApiObject, path: ReadonlyArray<string> = []): boolean => {
   const { uid } = owner.metadata
-  if (path.includes(uid)) return !wasBreakable(history, graph, path.slice(path.indexOf(uid)))
-  if (!isWaiting(owner)) return false
-  return graph
-    .of(uid)
-    .filter(({ object }) =>
-      ownersOf(object).some((reference) => reference.uid === uid && reference.blockOwnerDeletion === true)
-    )
-    .some(({ object }) => waitsForCycle(history, graph, object, [...path, uid]))
+  if (path.includes(uid)) return !wasBreakable(history, path.slice(path.indexOf(uid)))
+  if (!isDeletedWith(owner, foregroundFinalizer)) return false
+  const dependents = history.part(OwnerGraph).dependentsIn(history.now, uid)
+  return dependents.some(({ object }) => blocks(object, uid) && waitsForCycle(history, object, [...path, uid]))
 }
 
 const cause = ({ objects: [subject] }: Finding, history: History): boolean => {
   const owner = subject?.uid === undefined ? undefined : objectWithUid(history.now, subject.uid)
-  return owner !== undefined && waitsForCycle(history, history.part(Ownership).graph, owner as AnyObject)
+  return owner !== undefined && waitsForCycle(history, owner as ApiObject)
 }
 
 export const foregroundCycle: KnownDefect = {
@@ -69,7 +48,7 @@ export const foregroundCycle: KnownDefect = {
   scenario: "examples/known-defects/foreground-cycle.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
-  breaks: ["garbage-collector.owner-finalized"],
-  uses: [Ownership],
+  breaks: ["garbage-collector.owner-finalized", "garbage-collector.converges"],
+  uses: [OwnerGraph],
   cause
 }

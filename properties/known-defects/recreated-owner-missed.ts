@@ -23,6 +23,6 @@ export const recreatedOwnerMissed: KnownDefect = {
   scenario: "examples/known-defects/recreated-owner-missed.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
-  breaks: ["garbage-collector.ownerless-object-collected", "garbage-collector.dangling-reference-removed"],
+  breaks: ["garbage-collector.ownerless-object-collected", "garbage-collector.converges"],
   cause
 }

@@ -2,35 +2,25 @@
  * An old ReplicaSet can have more available pods than replicas. If the unavailable replicas of an older one use up the
  * allowance, the controller scales down by that stale count.
  */
+import { controllerOf } from "#model/controller.ts"
+import { byAge, isActive } from "#model/controllers/deployment/sets.ts"
+import { availableOf } from "#model/controllers/deployment/sizes.ts"
+import { keyOf } from "#model/kinds.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { wasRecently } from "#properties/controller/recent.ts"
-import { deploymentOf, isOf } from "#properties/controllers/deployment/sets.ts"
-import { byAge } from "#properties/controllers/deployment/sizes.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 
 const cause = ({ line }: Finding, history: History): boolean => {
-  const { at_ms, now } = history
   const written = line && committed(line, "replicasets")?.object
-  const deployment = written && deploymentOf(history, written)
-  if (written === undefined || deployment === undefined || isOf(deployment, written)) return false
-  // Every scale-down leaves more available pods than replicas, so the write's own result is no cause.
-  const recentlyHad = (set: ReplicaSet, hasCount: (surplus: number) => boolean): boolean =>
-    wasRecently(
-      now.replicasets,
-      set.metadata.uid,
-      at_ms,
-      (state) =>
-        state !== written &&
-        state.spec.replicas > 0 &&
-        hasCount((state.status.availableReplicas ?? 0) - state.spec.replicas)
-    )
-  const old = now.replicasets
-    .by("owner", deployment.metadata.uid)
-    .filter((set) => !isOf(deployment, set))
-    .toSorted(byAge)
-  const unhealthy = old.findIndex((set) => recentlyHad(set, (surplus) => surplus < 0))
-  return unhealthy >= 0 && old.slice(unhealthy + 1).some((set) => recentlyHad(set, (surplus) => surplus > 0))
+  if (written === undefined) return false
+  const views = history.views.of(line!)
+  const surplusesOf = (set: ReplicaSet): ReadonlyArray<number> =>
+    views
+      .versions("replicasets", keyOf(set))
+      .flatMap((state) => (state !== undefined && isActive(state) ? availableOf(state) - state.spec.replicas : []))
+  const sets = history.now.replicasets.by("owner", controllerOf(written)?.uid ?? "").toSorted(byAge)
+  const unhealthy = sets.findIndex((set) => surplusesOf(set).some((surplus) => surplus < 0))
+  return unhealthy >= 0 && sets.slice(unhealthy + 1).some((set) => surplusesOf(set).some((surplus) => surplus > 0))
 }
 
 export const staleAvailableCount: KnownDefect = {

@@ -85,6 +85,12 @@ export interface CachedController<View, Write extends AnyWrite> extends Describe
 const changes = { "object.created": "created", "object.updated": "updated", "object.deleted": "deleted" } as const
 const none: ReadonlyArray<never> = []
 
+/** For the view of a committed state, at that simulated time. */
+export const originAt = (history: History, at_ms: number): Origin<never> => {
+  const now_ms = history.epoch_ms + at_ms
+  return { history, now_ms, clock: { from_ms: now_ms, to_ms: now_ms }, earlier: none }
+}
+
 class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Write> {
   readonly waits: NonNullable<Observer<View, Write>["waits"]>
   readonly #controller: CachedController<View, Write>
@@ -208,9 +214,7 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
 
   readonly viewOf = (store: Stored, subject: ApiObject): View => {
     const history = this.#history
-    const now_ms = history.epoch_ms + history.at_ms
-    const origin = { history, now_ms, clock: { from_ms: now_ms, to_ms: now_ms }, earlier: none }
-    return this.#controller.viewOf(store, subject as never, origin)
+    return this.#controller.viewOf(store, subject as never, originAt(history, history.at_ms))
   }
 
   readonly keysOf = ({ event: { key, resource } }: Request): ReadonlyArray<string> => {
@@ -245,7 +249,7 @@ const commitAt = (line: Line): Commit | undefined => {
  */
 export const liveIn = <R extends Resource>(
   caches: Stored,
-  { history, line, sync }: Origin<AnyWrite>,
+  { history, line, sync }: Pick<Origin<AnyWrite>, "history" | "line" | "sync">,
   resource: R,
   key: string
 ): Objects[R] | undefined => {

@@ -174,7 +174,7 @@ export const obligationDespiteRefusals = (
 
 const hasField = ({ item }: { readonly item: Item }): boolean => item.work.field !== undefined
 
-const recordingEnded: Exemption = { name: "recording-ended" }
+export const recordingEnded: Exemption = { name: "recording-ended" }
 
 /** Settled: at quiescence nothing is due. cluster/idle-writes.ts checks that no write without a change repeats. */
 export const settled = <View, Write extends AnyWrite>(typed: Component<View, Write>, claim: Claim): Eventually => {

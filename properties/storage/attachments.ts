@@ -140,7 +140,9 @@ export const isInZones = ({ metadata }: Node, zones: ReadonlyArray<string>): boo
  * Kubernetes' controller ignores the pods of a Node without the kubelet's annotation, such as one that a user has
  * re-created (addNodeToDswp, v1.36). The simulated controller manages every Node.
  */
-export const unmanagedNode: Exemption = { name: "unmanaged-node" }
+export const unmanagedNode: Exemption = {
+  name: "unmanaged-node", reason: "Kubernetes attaches volumes only to a Node that has the kubelet's annotation for it."
+}
 export const isUnmanaged = ({ views }: History, node: Node | undefined): boolean =>
   views.isExternal("persistentvolume-attach-detach-controller") && node !== undefined
   && node.metadata.annotations?.[managedByController] === undefined

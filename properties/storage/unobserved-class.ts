@@ -7,7 +7,10 @@ import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-cla
 import type { History } from "#properties/history.ts"
 import type { Exemption } from "#properties/property.ts"
 
-export const classNotObserved: Exemption = { name: "class-not-observed" }
+export const classNotObserved: Exemption = {
+  name: "class-not-observed",
+  reason: "The binder treats a claim whose StorageClass it has not observed as one that binds immediately."
+}
 
 /** True if the controller made this binding, and lacked the class when the claim and the free volume first existed. */
 export const isBoundWithoutClass = (history: History, binding: Line, claim: PersistentVolumeClaim): boolean => {

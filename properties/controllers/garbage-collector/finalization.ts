@@ -4,13 +4,13 @@
  * Source: pkg/controller/garbagecollector/garbagecollector.go processDeletingDependentsItem, attemptToOrphanWorker,
  * v1.36.
  */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { isDeletedWith } from "#model/controllers/garbage-collector/decision.ts"
 import type { Line } from "#model/events.ts"
-import { keyOf } from "#model/kinds.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { isCustom } from "#model/kinds/catalogue.ts"
 import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
 import { isManagersWrite, writersAndFaults } from "#properties/controller/decisions.ts"
-import { type AnyObject, hasFinalizer, OwnerGraph, ownersOf } from "#properties/controllers/garbage-collector/graph.ts"
+import { OwnerGraph, ownersOf } from "#properties/controllers/garbage-collector/graph.ts"
 import { type History, isChange } from "#properties/history.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { about, always, type MonitorResult, needing, type Property, satisfied } from "#properties/property.ts"
@@ -19,25 +19,23 @@ import { nameOf } from "#properties/property/declaration.ts"
 /** The finalizer that this commit removes from a terminating object, unless the other one takes its place. */
 const removedFinalizer = ({ event }: Line): string | undefined => {
   if (event.type !== "object.updated" && event.type !== "object.deleted") return undefined
-  const before = (event.type === "object.updated" ? event.previous : event.object) as AnyObject
-  if (!hasDeletionTimestamp(before)) return undefined
+  const before = (event.type === "object.updated" ? event.previous : event.object) as ApiObject
   const finalizers = [foregroundFinalizer, orphanFinalizer]
-  if (event.type === "object.updated" && finalizers.some((one) => hasFinalizer(event.object, one))) return undefined
-  return finalizers.find((one) => hasFinalizer(before, one))
+  if (event.type === "object.updated" && finalizers.some((one) => isDeletedWith(event.object, one))) return undefined
+  return finalizers.find((one) => isDeletedWith(before, one))
 }
 
 const waitsForDependents = (history: History) => {
-  const graph = new OwnerGraph(history)
+  const graph = history.part(OwnerGraph)
   return (line: Line): MonitorResult => {
     const { at_ms, entity, event } = line
-    graph.onEvent(line)
     const finalizer = removedFinalizer(line)
     if (finalizer === undefined || !isChange(event) || !isManagersWrite(history, line)) return undefined
     // A deletion with another policy removes the finalizer too.
     if (history.requests.of(line).some((request) => request.event.verb.startsWith("delete"))) return undefined
     // The collector reads the owner again, and retries on a conflict, after it has looked at the dependents.
     const views = history.views.of(line, { decidedSince_ms: at_ms - sync_ms })
-    const blocks = (dependent: AnyObject | undefined): boolean =>
+    const blocks = (dependent: ApiObject | undefined): boolean =>
       dependent !== undefined &&
       ownersOf(dependent).some(
         ({ blockOwnerDeletion, uid }) =>
@@ -45,12 +43,12 @@ const waitsForDependents = (history: History) => {
       )
     // The collector may not have discovered a custom resource yet.
     const blockers = graph
-      .of(entity)
+      .dependentsIn(history.now, entity)
       .filter(
         ({ object, resource }) =>
           object.metadata.uid !== entity &&
           !isCustom(resource) &&
-          views.versions(resource, keyOf(object)).every((state) => blocks(state as AnyObject | undefined))
+          views.versions(resource, keyOf(object)).every((state) => blocks(state as ApiObject | undefined))
       )
     const [blocker] = blockers
     if (blocker === undefined) return satisfied
@@ -70,7 +68,7 @@ export const finalization: Property = needing(
       "removed, or with Orphan after all are released",
     [95, 96],
     waitsForDependents,
-    ["run.started", "object."],
+    ["object.updated", "object.deleted"],
     { renewals: "none" }
   )
 )

@@ -93,7 +93,8 @@ describe("at the end of a recording", () => {
   it("a Recreate Deployment waits for its old pods", async () => {
     const deployment = { metadata: { name: "d" },
       spec: { replicas: 0, selector, strategy: { type: "Recreate" }, template: { ...template, spec: {} } },
-      status: { observedGeneration: 1, conditions: [{ type: "Available", status: "True" }] } }
+      status: { observedGeneration: 1,
+        conditions: [{ type: "Available", status: "True", reason: "MinimumReplicasAvailable" }] } }
     const check = (terminatingReplicas) => {
       const old = edited(replicaSet, { metadata: pod("web", "Deployment", "d").metadata, spec: { replicas: 0 },
         status: { ...counts(0), terminatingReplicas } })
@@ -132,7 +133,7 @@ describe("at the end of a recording", () => {
     }
     expect(await check({ secrets: "3" }, 900)).toEqual([])
     expect(await check({ pods: "1" }, 60)).toEqual([])
-    expect(await check({ pods: "1" }, 900)).toEqual(["resource-quota.usage-converges"])
+    expect(await check({ pods: "1" }, 900)).toEqual(["resource-quota.hard-limits-published"])
   })
 })
 

@@ -75,7 +75,8 @@ it("does not expect the collection of objects whose owners or dependents are in 
       { metadata: metadata("lock", { namespace: "other", ownerReferences }), spec: {} }],
     priorityclasses: ["scheduling.k8s.io/v1", "PriorityClass",
       { metadata: metadata("owner", { ...terminating, generation: 2 }), value: 1 }] })
-  expect((await judge(asWhole(recording))).broken).toEqual(["garbage-collector.owner-finalized"])
+  expect((await judge(asWhole(recording))).broken)
+    .toEqual(["garbage-collector.owner-finalized", "garbage-collector.converges"])
   expect((await judge(recording)).broken).toEqual([])
 })
 

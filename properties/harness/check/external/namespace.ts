@@ -6,7 +6,7 @@ export const needAllNamespaces: ReadonlySet<string> = new Set([
   "scheduler.feasible-pod-scheduled", "scheduler.bound-node-feasible", "storage.pod-with-claims-runs",
   "scheduler.pod-affinity-respected", "scheduler.binds-promptly", "scheduler.converges",
   // A cluster-scoped owner may wait for dependents in other namespaces.
-  "garbage-collector.owner-finalized"
+  "garbage-collector.owner-finalized", "garbage-collector.converges"
 ])
 
 export const withinOneNamespace = (one: Verdict): Verdict => {

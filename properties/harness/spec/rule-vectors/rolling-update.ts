@@ -1,9 +1,9 @@
-/** Vectors for the sizes of a Deployment's ReplicaSets, from properties/controllers/deployment/sizes.ts. */
+/** Vectors for the sizes of a Deployment's ReplicaSets, from model/controllers/deployment/sizes.ts. */
 import { maxUnavailableOf } from "#model/controllers/deployment.ts"
+import { newSetOf, prefix, sum, surgeOf } from "#model/controllers/deployment/sets.ts"
+import { scaleUpLimit, sizesOf } from "#model/controllers/deployment/sizes.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { newSetOf, prefix, sum } from "#properties/controllers/deployment/sets.ts"
-import { scaleUpLimit, sizesOf, surgeOf } from "#properties/controllers/deployment/sizes.ts"
 import { ago, container } from "#properties/harness/spec/rule-vectors/objects.ts"
 import { exactly, type Random, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
 

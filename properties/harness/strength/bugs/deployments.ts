@@ -3,8 +3,7 @@ import { isOfTemplate } from "#impl/controllers/deployment/sets.ts"
 import type { Bug } from "#properties/harness/strength/bugs/bug.ts"
 
 const deploymentProperties = [
-  "deployment.replica-set-has-owner", "deployment.recreate-waits-for-old-pods", "deployment.conditions-match-counts",
-  "deployment.status-matches-recent-replica-sets", "deployment.progress-reported",
+  "deployment.writes-match-cache", "deployment.status-matches-recent-replica-sets", "deployment.progress-reported",
   "replica-set.scale-down-prefers-crowded-nodes"
 ]
 
