@@ -8,12 +8,16 @@ export const clockSkew: Unless<unknown> =
   { name: "clock-skew", when: (_, { history }) => !history.faultFree.doClocksAgree }
 
 /** For claims that hold only until the first fault of a run. */
-export const afterFault: Unless<unknown> =
-  { name: "after-fault", when: (_, { history }) => !history.faultFree.isSinceStart }
+export const afterFault: Unless<unknown> = {
+  name: "after-fault",
+  reason: "A fault can fail a request that Kubernetes does not repeat, or that no event of the trace shows.",
+  when: (_, { history }) => !history.faultFree.isSinceStart
+}
 
 /** For claims that hold only while no fault is active, and every informer has caught up since the last one. */
 export const recentFault: Unless<unknown> = {
   name: "recent-fault",
+  reason: "During a fault, and until the informers have caught up after it, a component may act on a stale cache.",
   when: (_, { at_ms, history: { faultFree } }) => !faultFree.isSinceStart && !faultFree.hadLasted(caughtUp_ms, at_ms)
 }
 

@@ -174,7 +174,10 @@ export const obligationDespiteRefusals = (
 
 const hasField = ({ item }: { readonly item: Item }): boolean => item.work.field !== undefined
 
-export const recordingEnded: Exemption = { name: "recording-ended" }
+export const recordingEnded: Exemption = {
+  name: "recording-ended",
+  reason: "The recording ends before the component has had the time to act."
+}
 
 /** Settled: at quiescence nothing is due. cluster/idle-writes.ts checks that no write without a change repeats. */
 export const settled = <View, Write extends AnyWrite>(typed: Component<View, Write>, claim: Claim): Eventually => {

@@ -24,7 +24,10 @@ export interface Verdict {
   readonly unmet: ReadonlyArray<Unmet>
 }
 
-export const retryBackoff: Exemption = { name: "retry-backoff" }
+export const retryBackoff: Exemption = {
+  name: "retry-backoff",
+  reason: "After a failed attempt a component waits for a back-off before it tries again."
+}
 const noView: ReadonlyArray<Unmet> = [
   { condition: "hasSubject", requires: "the object for which it writes is in its informer cache" }
 ]

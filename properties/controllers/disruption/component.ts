@@ -90,6 +90,7 @@ const changesScale = (before: Workload, after: Workload): boolean =>
 const budgetsBeside = ({ metadata }: ApiObject, now: Stored): ReadonlyArray<string> =>
   now.poddisruptionbudgets.by("namespace", metadata.namespace ?? "").map(keyOf)
 
+/** A second eviction of a pod within one second leaves its entry as it is. */
 const isEviction = ({ after, before }: Write): boolean =>
   Object.entries(after.status.disruptedPods ?? {}).some(([pod, time]) => before.status.disruptedPods?.[pod] !== time) ||
   (before.status.disruptionsAllowed === after.status.disruptionsAllowed + 1 &&
