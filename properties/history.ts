@@ -86,7 +86,7 @@ export class History {
   readonly holders = new Holders(this.#now)
   readonly informers = new Informers(this.#now, () => this.part(CommittedSets))
   readonly backoffs = new Backoffs(this.#now)
-  readonly origins = new Origins()
+  readonly origins = new Origins(this.#now)
   readonly able = new Able(this.#now, this)
   readonly programs = new Programs()
   readonly requests: Requests
@@ -116,7 +116,7 @@ export class History {
     const { able, backoffs, faultFree, changes, containers, holders, informers, processes } = this
     this.#add(this.origins)
     this.#add(this.programs)
-    this.requests = new Requests()
+    this.requests = new Requests(able)
     this.#add(this.requests)
     this.views = new ClientViews(this.#now, this.#store, this.requests, able)
     this.#add(this.views)

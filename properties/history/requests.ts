@@ -5,6 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import type { Able } from "#properties/history/able.ts"
 import { externalActor, kindOfWriter } from "#properties/history/clients.ts"
 import { type Sync, Syncs } from "#properties/history/syncs.ts"
 
@@ -14,6 +15,8 @@ export interface Request extends Pick<Line, "actor" | "at_ms" | "entity" | "seq"
   readonly sync: Sync<Request> | undefined
   /** Since when the process has sent requests without a break, as it does while its rate limiter holds some back. */
   readonly busySince_ms: number
+  /** True if no fault can have delayed the reads and writes of a controller manager at that time. */
+  readonly isFaultFree: boolean
   /** Its definite response, which may come after the current event. */
   response?: { readonly seq: number; readonly code: number; readonly revision: number | undefined }
 }
@@ -42,6 +45,7 @@ export class Requests {
   /** True if the input has the facts: commits that name their requests, and requests that name their syncs. */
   namesSyncs = false
   #break_ms = break_ms
+  readonly #able: Able
   readonly #syncs = new Syncs<Request>()
   /** By the seq of an event in the current batch: the sync that it names, and the request that it commits or ends. */
   readonly #syncAt = new Map<number, Sync<Request>>()
@@ -55,6 +59,10 @@ export class Requests {
   readonly #invalid = new Map<string, number>()
   /** By target: when an external client's creation was last rejected because the name was taken. */
   readonly #taken = new Map<string, number>()
+
+  constructor(able: Able) {
+    this.#able = able
+  }
 
   onEvent(line: Line): void {
     const { actor, at_ms, entity, event, seq } = line
@@ -104,7 +112,8 @@ export class Requests {
     if (at_ms - client.last_ms > this.#break_ms) client.busySince_ms = at_ms
     client.last_ms = at_ms
     if (client.open.has(entity)) return
-    const request = { actor, at_ms, entity, seq, event, sync, busySince_ms: client.busySince_ms }
+    const isFaultFree = this.#able.hasRecovered("controller-manager")
+    const request = { actor, at_ms, entity, seq, event, sync, busySince_ms: client.busySince_ms, isFaultFree }
     sync?.requests.push(request)
     client.open.set(entity, request)
     const target = targetOf(event)
