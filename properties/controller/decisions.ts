@@ -131,12 +131,14 @@ export const podSetsOf = (
   return orphans.length === 0 ? [owned] : [owned, [...owned, ...orphans]]
 }
 
-/** For the `only` of a read: the pods that the owner controls or may adopt. */
+/**
+ * For the `only` of a read: the pods that the owner controls or may adopt, and those of an earlier owner of its name. A
+ * status that was computed for that one is written to this one after a conflict.
+ */
 export const isClaimable =
-  (owner: ApiObject) =>
+  ({ metadata }: ApiObject) =>
   (pod: Pod): boolean =>
-    pod.metadata.namespace === owner.metadata.namespace &&
-    (controllerOf(pod)?.uid ?? owner.metadata.uid) === owner.metadata.uid
+    pod.metadata.namespace === metadata.namespace && (controllerOf(pod)?.name ?? metadata.name) === metadata.name
 
 /** Returns true if `check` does for the pods that the owner has, before or after it adopts the orphans in the view. */
 export const withPodsOf = <Rejection>(

@@ -437,6 +437,24 @@ it("a ReplicaSet may count an orphan as it was in the cache only if it has adopt
   expect(after({})).toContain("count its pods")
 })
 
+it("a ReplicaSet may get the status of its predecessor, from a cache that lacks the deletion of that one's pod", () => {
+  const set = (uid: string, status = {}) =>
+    objectOf("ReplicaSet", "web", { spec: { selector, template }, status }, { uid })
+  const pod = podOf("ReplicaSet", "web-a")
+  const counting = (replicas: number): string =>
+    external()
+      .put(0, "replicasets", set("web"))
+      .put(0, "pods", pod)
+      .drop(60_000, "replicasets", set("web"))
+      .put(60_000, "replicasets", set("new"))
+      .drop(60_000, "pods", pod)
+      .put(60_000, "replicasets", set("new", { replicas, fullyLabeledReplicas: replicas, observedGeneration: 1 }))
+      .writtenBy("external/manager")
+      .check("replica-set.status-matches-recent-pods")
+  expect(counting(1)).toBe("held")
+  expect(counting(2)).toContain("count its pods")
+})
+
 it("a ReplicaSet must not count an orphan that it adopts only later", () => {
   const set = (status: object) => objectOf("ReplicaSet", "web", { spec: { selector, template }, status })
   const outcomes = external()

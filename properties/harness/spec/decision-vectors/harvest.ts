@@ -19,9 +19,9 @@ export interface Harvest {
 
 const bytes_max = 24_000
 const samplesPerRun_max = 8
-const runsPerArea_max = 20
-/** A focus area ends with the first run that has fewer new samples than this. */
-const newSamples_min = 3
+const pairsOfRuns_max = 6
+/** A focus area ends with the first two runs that have fewer new samples than this. */
+const newSamples_min = 10
 
 /** Adds each field's path, with its value if that is a flag, a capitalized word or a small count. */
 const addFeatures = (json: Json, path: string, features: Set<string>): Set<string> => {
@@ -115,7 +115,7 @@ export const harvest = (
   const count = (): number => collectors.reduce((sum, { samples }) => sum + samples.length, 0)
   for (const area of areas) {
     const seed = focusAreaNames.indexOf(area)
-    for (let index = 0, before = -Infinity; index < runsPerArea_max && count() - before >= newSamples_min; index++) {
+    for (let index = 0, before = -Infinity; index < pairsOfRuns_max && count() - before >= newSamples_min; index++) {
       before = count()
       for (const collector of collectors) collector.beginRun()
       for (const offset of [0, 1])
