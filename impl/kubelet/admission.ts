@@ -76,6 +76,14 @@ export const missingFor = (pod: Pod, active: Iterable<Pod>, node: NodeInfo): Amo
 const rejectionOf = (reason: string, message: string): Rejection =>
   ({ reason, message: `Pod was rejected: ${message}` })
 
+/** For a critical pod that would lack these amounts even after every possible preemption. */
+export const unrecoverable = (missing: Amounts): Rejection => {
+  const list = Object.entries(missing).map(([resource, amount]) => `(res: ${resource}, q: ${amount}), `)
+  return rejectionOf("UnexpectedAdmissionError", "Unexpected error while attempting to recover from admission failure: "
+    + "preemption: error finding a set of pods to preempt: no set of running pods found to reclaim resources: "
+    + `[${list.join("")}]`)
+}
+
 /** `active`: the pods that were admitted earlier and may still use their requested resources. */
 export type Admit = (pod: Pod, active: Iterable<Pod>, node: NodeInfo) => Rejection | undefined
 

@@ -5,9 +5,9 @@
  * Deviates: A critical pod is admitted only after the pods that are preempted for it have stopped, and the kubelet does
  * other work meanwhile. Kubernetes blocks while it preempts, and admits the pod even if they have not stopped.
  */
-import { missingFor, type NodeInfo, type Rejection } from "#impl/kubelet/admission.ts"
+import { missingFor, type NodeInfo, type Rejection, unrecoverable } from "#impl/kubelet/admission.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
-import { victimsFor } from "#impl/kubelet/preemption.ts"
+import { unreclaimable, victimsFor } from "#impl/kubelet/preemption.ts"
 import type { NodePods } from "#impl/kubelet/node-pods.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isCritical } from "#model/objects/pod/static.ts"
@@ -45,8 +45,9 @@ export class Admitter {
     }
     if (rejection === undefined || !isCritical(pod) || !rejection.reason.startsWith("OutOf")) return rejection
     const remainingPods = pods.active(uid).filter((other) => !pods.isLeaving(other.metadata.uid))
-    const victims = victimsFor(pod, remainingPods, missingFor(pod, remainingPods, node()))
-    if (victims === undefined) return rejection
+    const missing = missingFor(pod, remainingPods, node())
+    const victims = victimsFor(pod, remainingPods, missing)
+    if (victims === undefined) return unrecoverable(unreclaimable(pod, remainingPods, missing))
     if (victims.length > 0) preempt(victims, pod)
     this.#waiting.set(uid, pod)
     return "later"

@@ -46,6 +46,10 @@ const pickByDistance = (pods: ReadonlyArray<Pod>, missing: Amounts): ReadonlyArr
   return [best, ...pickByDistance(pods.filter((pod) => pod !== best), missingAfter(missing, [best]))]
 }
 
+/** The amounts that would still be missing if every pod were preempted that may be. */
+export const unreclaimable = (preemptor: Pod, pods: ReadonlyArray<Pod>, missing: Amounts): Amounts =>
+  missingAfter(missing, pods.filter((pod) => isPreemptable(preemptor, pod)))
+
 /** Prefers BestEffort, then Burstable, then Guaranteed victims. Undefined if preemption cannot free enough. */
 export const victimsFor = (
   preemptor: Pod, pods: ReadonlyArray<Pod>, missing: Amounts

@@ -12,6 +12,7 @@ import { type Property, withTraits } from "#properties/property.ts"
 const shutdown = "Pod was terminated in response to imminent node shutdown."
 const preempted = "Pod was preempted by Kubelet to accommodate a critical pod."
 const rejected = "Pod was rejected: "
+const unrecoverable = "Unexpected error while attempting to recover from admission failure: preemption: "
 const shortfall = /^Node didn't have enough resource: (\S+), requested: (\d+), used: (\d+), capacity: (\d+)$/
 const underPressure = /^The node had condition: \[((Memory|Disk|PID)Pressure ?)+(?<! )\]\. $/
 const lowOnResource = /^The node was low on resource: (memory|ephemeral-storage|pids)\. $/
@@ -28,6 +29,7 @@ const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boo
     case "NodeAffinity":
       return rejectionMessage === "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
     case "NodeShutdown": return rejectionMessage === "Pod was rejected as the node is shutting down."
+    case "UnexpectedAdmissionError": return rejectionMessage.startsWith(unrecoverable)
     case "DeadlineExceeded":
       return pod.spec.activeDeadlineSeconds !== undefined
         && message === "Pod was active on the node longer than the specified deadline"
