@@ -3,9 +3,7 @@
  * events, never against a kubelet's own reports alone.
  */
 import { admission } from "#properties/kubelet/admission.ts"
-import { conditions } from "#properties/kubelet/conditions.ts"
 import { containerSpec } from "#properties/kubelet/container-spec.ts"
-import { containerStatuses } from "#properties/kubelet/container-statuses.ts"
 import { evictions } from "#properties/kubelet/evictions.ts"
 import { graces } from "#properties/kubelet/graces.ts"
 import { hooks } from "#properties/kubelet/hooks.ts"
@@ -31,7 +29,9 @@ import { references } from "#properties/kubelet/references.ts"
 import { registration } from "#properties/kubelet/registration.ts"
 import { rejections } from "#properties/kubelet/rejections.ts"
 import { shutdown } from "#properties/kubelet/shutdown.ts"
+import { starts } from "#properties/kubelet/starts.ts"
 import { staticPods } from "#properties/kubelet/static-pods.ts"
+import { statusWrites } from "#properties/kubelet/status-writes.ts"
 import { status } from "#properties/kubelet/status.ts"
 import { terminationReasons } from "#properties/kubelet/termination-reasons.ts"
 import { volumes } from "#properties/kubelet/volumes.ts"
@@ -43,7 +43,7 @@ const traits: Traits = { releasedBy: ["pods/status"] }
 export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...identity, ...status, ...admission, ...rejections, ...graces, ...liveness, ...order, ...initialisation, ...hooks,
   ...probes, ...probeRequests, ...staticPods, ...mirrors, ...evictions, ...pressure, ...preemption, ...shutdown,
-  ...containerStatuses, ...containerSpec, ...conditions, ...reasons, ...terminationReasons, ...nodeStatus,
+  ...starts, ...statusWrites, ...containerSpec, ...reasons, ...terminationReasons, ...nodeStatus,
   ...nodeImages, ...registration, ...promptness, ...imageWaits, ...quiescence, ...records, ...volumes, ...mounts,
   ...patches, ...references, ...refusals
 ])

@@ -169,7 +169,7 @@ const traces: Array<[id: string, message: string, trace: (isCorrect: boolean) =>
     running(isCorrect).put(30_000, "pods", pod(false))],
   ["kubelet.probe-failure-matches-program", "passes its probes", (isCorrect) => running(isCorrect)
     .event(30_000, "kubelet/one", { type: "probe.failed", id: "c1" }, "web/main/liveness", "condemned")],
-  ["kubelet.pod-ip-converges", "has podIP 10.0.0.9", (isCorrect) =>
+  ["kubelet.container-statuses-converge", "has podIP 10.0.0.9", (isCorrect) =>
     running(false).put(1, "pods", pod(true, isCorrect ? "10.0.0.2" : "10.0.0.9"))]
 ]
 

@@ -127,7 +127,9 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "kubelet.container-statuses-converge": [
     [altered(ofPod, (one) => ({ ...one, status: { ...one.status, containerStatuses: one.status.containerStatuses
       .map((status: object) => ({ ...status, state: { waiting: { reason: "ContainerCreating" } } })) } })),
-      /is running; its status is/]],
+      /is running, but its status says otherwise/],
+    [altered(ofPod, (one) => ({ ...one, status: { ...one.status, conditions: [] } })), /is not Ready, though/],
+    [altered(ofPod, (one) => ({ ...one, status: { ...one.status, podIP: "10.0.0.9" } })), /has podIP 10.0.0.9/]],
   "kubelet.removed-pods-cleaned-up": [
     [without(ofPod), /remains on worker-/]],
   "service-account.converges": [
@@ -138,8 +140,6 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "kubelet.running-status-converges": [
     [altered(ofPod, (one) => ({ ...one, status: { ...one.status, phase: "Pending" } })), /has phase Pending/],
     [without(of("container.started")), /is Ready, but only 0 of its 1 containers run/]],
-  "kubelet.ready-condition-converges": [
-    [altered(ofPod, (one) => ({ ...one, status: { ...one.status, conditions: [] } })), /is not Ready, though/]],
   "kubelet.running-pod-runs-or-waits": [[ended, /has no running or waiting container/]],
   "kubelet.ephemeral-container-started": [
     [altered(ofPod, (one) => ({ ...one, spec: { ...one.spec, ephemeralContainers: [{ name: "look" }] } })),
@@ -147,8 +147,6 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
   "kubelet.pod-workers-converge": [
     [without(of("podWorker.", pod)), /has no worker for/],
     [without(ofPod), /has a worker for .*, which is not bound to its node/]],
-  "kubelet.pod-ip-converges": [
-    [altered(ofPod, (one) => ({ ...one, status: { ...one.status, podIP: "10.0.0.9" } })), /has podIP 10.0.0.9/]],
   "controller.ownership-matches-selector": [
     [altered(ofPod, (one) => ({ ...one, metadata: { ...one.metadata, ownerReferences: [] } })), /has no controller/],
     [altered(ofPod, (one) => ({ ...one, metadata: { ...one.metadata, labels: {} } })), /selector does not match/]],

@@ -41,7 +41,7 @@ export const blockedByHook: KnownDefect = {
     "storage.pod-with-claims-runs",
     "kubelet.active-deadline-enforced",
     "kubelet.container-statuses-converge",
-    "kubelet.pod-ip-converges",
+    "kubelet.status-reported-promptly",
     "kubelet.running-status-converges",
     "kubelet.readiness-follows-probe",
     "kubelet.liveness-failure-kills"

@@ -5,6 +5,7 @@
  * Source: pkg/kubelet/eviction/eviction_manager.go synchronize, emptyDirLimitEviction; helpers.go rankMemoryPressure,
  * rankPIDPressure, rankDiskPressureFunc, v1.36.
  */
+import { haveSucceeded } from "#model/kubelet/status/conditions.ts"
 import {
   evictionCleanup_ms_max, evictionPeriod_ms, podGrace_min_s, softEvictionPodGrace_max_s, stopGrace_min_s
 } from "#model/limits/kubelet.ts"
@@ -16,7 +17,7 @@ import type { History, Part } from "#properties/history.ts"
 import { request_ms, slow } from "#properties/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import {
-  haveSucceeded, isProbed, isRunning, machineOf, ofPostedPods, stops_ms, using
+  isProbed, isRunning, machineOf, ofPostedPods, stops_ms, using
 } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -149,7 +150,7 @@ const evictedPodFails = withTraits(ofPostedPods({
   says: "an evicted pod that ends has a failure reason, unless all of its containers exit with 0",
   while: (pod, { actor, entity, event, history }) => isOver(pod) && event.shown === undefined
     && history.part(Kubelets).worker(actor, entity)?.evictions[0]?.event.type === "shortage.evicted",
-  check: (pod) => (pod.status.phase === "Succeeded" ? haveSucceeded(pod) : pod.status.reason !== undefined)
+  check: (pod) => (pod.status.phase === "Succeeded" ? haveSucceeded(pod.status) : pod.status.reason !== undefined)
     || `with phase ${pod.status.phase} and no reason after its eviction; expected Failed with a reason`
 }), {
   trust: { taken: "that it evicted the pod: otherwise it has no true reason to terminate it; that it posted a "

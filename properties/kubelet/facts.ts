@@ -1,6 +1,7 @@
 /** Queries on the history that several kubelet properties share. */
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
+import { statusesIn } from "#model/kubelet/runs.ts"
 import {
   runtimeRequestTimeout_ms, statusFullSync_ms, syncErrorBackOff_ms, syncErrorJitter
 } from "#model/limits/kubelet.ts"
@@ -34,17 +35,10 @@ export const syncRetry_ms = syncErrorBackOff_ms * (1 + syncErrorJitter)
 export const stops_ms = runtimeRequestTimeout_ms + 2 * statusFullSync_ms + retried_ms
 
 /** The statuses of the regular containers, then those of the init containers. */
-export const statusesOf = (pod: Pod | undefined): ReadonlyArray<ContainerStatus> => {
-  const { containerStatuses = none, initContainerStatuses } = pod?.status ?? {}
-  return initContainerStatuses === undefined ? containerStatuses : [...containerStatuses, ...initContainerStatuses]
-}
-const none: ReadonlyArray<ContainerStatus> = []
+export const statusesOf = (pod: Pod | undefined): ReadonlyArray<ContainerStatus> => pod ? statusesIn(pod.status) : []
 
-/** The container's last termination. */
-export const endOf = ({ lastState, state }: ContainerStatus) => state.terminated ?? lastState.terminated
-/** True if every regular container last exited with 0. */
-export const haveSucceeded = ({ status: { containerStatuses = [] } }: Pod): boolean =>
-  containerStatuses.every((one) => endOf(one)?.exitCode === 0)
+/** Each resource with the node condition that reports a shortage of it. */
+export const pressures = [["memory", "MemoryPressure"], ["disk", "DiskPressure"], ["pid", "PIDPressure"]] as const
 
 /** The pod or mirror pod as the kubelet wrote it. Undefined if nothing was written or the write removed the pod. */
 export const postedPod = ({ now }: History, { entity, event }: Line): Pod | undefined =>
@@ -66,11 +60,13 @@ export const memoryLost: ReadonlyArray<string> = ["machine.powerLost", "machine.
  */
 export const removalExemption = (history: History, uid: string): Exemption | undefined =>
   history.part(Forced).has(uid) ? forceDeleted : history.part(Marked).has(uid) ? failedByPodGc : undefined
-const forceDeleted: Exemption = { name: "force-deleted" }
-export const failedByPodGc: Exemption = { name: "failed-by-pod-gc" }
+const forceDeleted: Exemption = { name: "force-deleted",
+  reason: "A deletion with a grace period of 0 removes the pod without waiting for its kubelet." }
+export const failedByPodGc: Exemption = { name: "failed-by-pod-gc",
+  reason: "The pod garbage collector sets the phase Failed without the kubelet, which may not know yet." }
 
-/** The runtime completes a call that was in progress when it was paused before it learns of a cancellation. */
-export const runtimePaused: Exemption = { name: "runtime-paused" }
+export const runtimePaused: Exemption = { name: "runtime-paused",
+  reason: "A runtime completes a call that was in progress when it was paused before it learns of a cancellation." }
 /** True if the process was paused at any time in that interval. */
 export const wasPaused = ({ processes }: History, process: string, since_ms: number, until_ms = Infinity): boolean =>
   processes.periods(process, "paused").some(({ from_ms, to_ms }) => from_ms <= until_ms && to_ms >= since_ms)

@@ -2,9 +2,10 @@
 import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 import { identity } from "#properties/kubelet/identity.ts"
+import { starts } from "#properties/kubelet/starts.ts"
 import { status } from "#properties/kubelet/status.ts"
 
-const noStart = named(identity, "kubelet.no-start-in-terminal-pod")
+const noStart = named(starts, "kubelet.no-start-in-terminal-pod")
 const bound = { nodeName: "n" }
 const started: Given = [0, "machine/n", { type: "process.started", process: "kubelet/n" }]
 const container = (at_ms: number, type: string, podUid = "u", id = "c"): Given => [at_ms, "container-runtime/n",
@@ -21,14 +22,20 @@ describe("a kubelet that has observed a terminal phase", () => {
   }
   it("starts no container, although pod GC's mark exempts the running ones", () => {
     const start = [container(130_000, "created"), container(130_000, "started")]
-    expect(broken(noStart, history(5_000, ...start))).toContain("observed at 5000 ms")
+    expect(broken(noStart, history(5_000, ...start))).toContain(`"ending"`)
     expect(broken(noStart, history(20_000, ...start))).toBeUndefined()
   })
   it("gets no allowance for in-flight calls after a restart", () => {
     const again: ReadonlyArray<Given> = [[6_000, "machine/n", { type: "process.started", process: "kubelet/n" }],
       [7_000, "kubelet/n", { type: "reflector.listed", resource: "pods", resourceVersion: 3 }, "pods?n"]]
     const start = [container(7_001, "created"), container(7_001, "started")]
-    expect(broken(noStart, history(5_000, ...again, ...start))).toContain("observed at 7000 ms")
+    expect(broken(noStart, history(5_000, ...again, ...start))).toContain(`"ending"`)
+  })
+  it("creates no sandbox either", () => {
+    const sandbox = (at_ms: number): Given => [at_ms, "container-runtime/n",
+      { type: "sandbox.created", podUid: "u", namespace: "default", pod: "web", ip: "10.0.0.2" }, "s"]
+    expect(broken(noStart, history(5_000, sandbox(219_000)))).toContain(`"ending"`)
+    expect(broken(noStart, history(5_000, sandbox(5_100)))).toBeUndefined()
   })
 })
 

@@ -1,44 +1,18 @@
 /**
- * Init containers run first, and sidecars stop last. Runtime events show what ran; the
- * committed pods show what should have run.
+ * Sidecars stop last. Runtime events show what ran; the committed pods show what should have run.
  * Source: pkg/kubelet/kuberuntime computeInitContainerActions, kuberuntime_termination_order.go, v1.36.
  */
 import { stopGrace_min_s } from "#model/limits/kubelet.ts"
-import { hasCondition } from "#model/objects/conditions.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { initsOf, isSidecar, sidecarsOf } from "#model/objects/pod/roles.ts"
-import { isActive, isOver } from "#model/pod/phase.ts"
-import { isEphemeral, clockTolerance_ms } from "#properties/kubelet/facts.ts"
+import { isActive } from "#model/pod/phase.ts"
+import { clockTolerance_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
-import { Runs, type StartedRun } from "#properties/kubelet/runs.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 import { always, eventually, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 
-/** True if the init container no longer blocks later ones: it has succeeded, or is a sidecar and has started. */
-const unblocksLaterContainers = (init: Container, runs: ReadonlyArray<StartedRun>): boolean =>
-  runs.some(({ exits, name }) =>
-  name === init.name && (isSidecar(init) || exits.some(({ event }) => event.exitCode === 0)))
 const initsIn = (pod: Pod | undefined): ReadonlyArray<Container> => pod === undefined ? [] : initsOf(pod.spec)
-
-/** A restart within a sandbox does not wait for init containers, and neither does an ephemeral container. */
-const startsInOrder = always({
-  id: "kubelet.init-containers-run-first", invariants: [48], uses: [Runs],
-  says: "a container first starts in a sandbox only after earlier init containers succeeded, or started if sidecars",
-  each: "container.started",
-  while: ({ name, podUid }, { now }) =>
-    initsIn(now.pods.known(podUid)).length > 0 && !isEphemeral(now.pods.known(podUid), name),
-  check: ({ name, pod, podUid }, { entity, history, now }) => {
-    const runs = history.part(Runs)
-    const earlierRuns = runs.started(podUid).filter(({ created, id }) =>
-      id !== entity && created.event.sandbox === runs.get(entity)?.created.event.sandbox)
-    const inits = initsIn(now.pods.known(podUid))
-    const position = inits.findIndex((one) => one.name === name)
-    const blocker =
-      inits.slice(0, position < 0 ? inits.length : position).find((one) => !unblocksLaterContainers(one, earlierRuns))
-    return blocker === undefined || earlierRuns.some((run) => run.name === name)
-      || `started ${pod}/${name} before init container ${blocker.name} was done`
-  }
-})
 
 /** Orphaned pods are not checked: without a spec, the kubelet cannot identify their sidecars. */
 const stopsInOrder = always("kubelet.sidecars-stopped-last",
@@ -77,20 +51,6 @@ const stopsInOrder = always("kubelet.sidecars-stopped-last",
       + "the runtime must get the committed one" }
   })
 
-/** A late status may describe an earlier sandbox, so the check accepts init containers that ran in any sandbox. */
-const initializedIsJustified = always({
-  id: "kubelet.initialized-condition-justified", uses: [Runs], needs: ["runtimes"],
-  says: "a pod becomes Initialized only after its init containers have succeeded, or started if they are sidecars",
-  each: "pods.updated",
-  while: (pod, { previous }) => initsIn(pod).length > 0 && !isOver(pod)
-    && hasCondition(pod.status, "Initialized") && !hasCondition(previous.status, "Initialized"),
-  check: (pod, { history }) => {
-    const blocker =
-      initsIn(pod).find((one) => !unblocksLaterContainers(one, history.part(Runs).started(pod.metadata.uid)))
-    return blocker === undefined || `has Initialized=True, but init container ${blocker.name} is not done`
-  }
-})
-
 const noLeftoverSidecar = eventually({
   id: "kubelet.no-leftover-sidecar", needs: ["runtimes"],
   says: "at quiescence no sidecar runs in a pod whose other containers have finished",
@@ -109,7 +69,7 @@ const startsAgain = (id: string, says: string, asSidecar: boolean): Property => 
 })
 
 export const initialisation: ReadonlyArray<Property> = [
-  startsInOrder, needing(["pods", "runtimes", "kubelets"], stopsInOrder), initializedIsJustified, noLeftoverSidecar,
+  needing(["pods", "runtimes", "kubelets"], stopsInOrder), noLeftoverSidecar,
   startsAgain("kubelet.init-container-retried",
     "an init container that is not a sidecar starts with an attempt number above 0", false),
   startsAgain("kubelet.sidecar-restarted", "a sidecar starts with an attempt number above 0", true),

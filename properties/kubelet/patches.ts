@@ -1,45 +1,10 @@
 /**
- * A kubelet patches only the status fields that it owns, on the pod with the right uid, and on top of
- * its previous write. It preserves what other components wrote.
+ * A kubelet patches the status of the pod with the right uid, and on top of its previous write.
  * Source: mergePodStatus and syncPod in pkg/kubelet/status/status_manager.go, types/pod_status.go, v1.36.
  */
-import { equal } from "#model/objects/equality.ts"
-import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { afterFault } from "#properties/exemptions.ts"
-import { ofPostedPods } from "#properties/kubelet/facts.ts"
-import {
-  always, type Context, type LineOf, type Property, satisfied, simulatorOnly, withTraits
-} from "#properties/property.ts"
-
-const ownTypes = ["PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready"]
-const disruption = "DisruptionTarget"
-/** Other components also set DisruptionTarget. */
-const isOwn = ({ reason, type }: PodCondition): boolean => ownTypes.includes(type)
-  || (type === disruption && reason === "TerminationByKubelet")
-
-const none: ReadonlyArray<PodCondition> = []
-const othersOf = ({ status: { conditions = none } }: Pod): ReadonlyArray<PodCondition> =>
-  conditions.filter((one) => !isOwn(one))
-/** The kubelet's part of the status, without lastTransitionTime, which changes only with other fields. */
-const ownStatusOf = ({ status: { conditions = none, ...status } }: Pod): object =>
-  ({ ...status, conditions: conditions.filter(isOwn).map(({ lastTransitionTime: _at, ...one }) => one) })
-
-const versionBefore = ({ metadata: { resourceVersion, uid } }: Pod, { now }: Context): Pod | undefined =>
-  now.pods.versions(uid).findLast(({ revision }) => revision < Number(resourceVersion))?.object
-
-const leavesOthers = withTraits(ofPostedPods({
-  id: "kubelet.other-status-fields-preserved",
-  says: "a kubelet's status patch preserves the conditions that other components own",
-  // A no-op patch is not written, and its response is the last write of another component.
-  while: (pod, context) => !equal(ownStatusOf(versionBefore(pod, context) ?? pod), ownStatusOf(pod)),
-  check: (pod, context) => {
-    const isOverridden = pod.status.conditions?.some((one) => one.type === disruption && isOwn(one)) === true
-    const expected = othersOf(versionBefore(pod, context)!).filter(({ type }) => !isOverridden || type !== disruption)
-    return equal(expected, othersOf(pod))
-      || `with other components' conditions ${JSON.stringify(othersOf(pod))}; expected ${JSON.stringify(expected)}`
-  }
-}), { trust: { taken: "that it posted a status: it must report every successful write" } })
+import { always, type LineOf, type Property, satisfied, simulatorOnly } from "#properties/property.ts"
 
 const isByKubelet = (verb: string) => (event: LineOf<"write.requested">["event"]): boolean =>
   event.agent === "kubelet" && event.resource === "pods" && event.verb === verb
@@ -83,4 +48,4 @@ const buildsOnOwnWrite = simulatorOnly(always("kubelet.status-patch-targets-same
   }))
 
 export const patches: ReadonlyArray<Property> =
-  [deletesOnlyTerminating, leavesOthers, patchesKnownPods, buildsOnOwnWrite]
+  [deletesOnlyTerminating, patchesKnownPods, buildsOnOwnWrite]

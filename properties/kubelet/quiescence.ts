@@ -3,23 +3,19 @@
  * Source: computeInitContainerActions and computePodActions in pkg/kubelet/kuberuntime, v1.36.
  */
 import { statusFullSync_ms } from "#model/limits/kubelet.ts"
-import { hasCondition } from "#model/objects/conditions.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { volumeReferences } from "#model/objects/pod/references.ts"
-import { initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
+import { initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import { boundSince_ms, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
-import type { History } from "#properties/history.ts"
-import { allOf } from "#properties/kubelet/container-statuses.ts"
 import {
-  failedByPodGc, isNodeReady, isPlain, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
+  failedByPodGc, isNodeReady, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
 } from "#properties/kubelet/facts.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
-import { type Run, Runs } from "#properties/kubelet/runs.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 import { type Context, eventually, type Property, type Unless } from "#properties/property.ts"
 import { canMountAgain } from "#properties/storage/attachments.ts"
-import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 
 /** A failed sync and a failed status update are each retried twice. */
 const converges_ms = 2 * (syncRetry_ms + statusFullSync_ms)
@@ -38,43 +34,7 @@ const isServed = (pod: Pod, context: Context): boolean => isActive(pod) && isNod
 const isKubeletRunning = (pod: Pod, { history }: Context): boolean =>
   !isMirror(pod) && isRunning(history, `kubelet/${pod.spec.nodeName}`)
 
-const noImage = /^(ErrImagePull|ImagePullBackOff|ErrImageNeverPull)$/
-/** True if only a backoff or a missing image can keep the container from running. */
-const isDueToRun = (pod: Pod, { name }: ContainerStatus, run: Run | undefined): boolean => {
-  const { containers, restartPolicy } = pod.spec
-  if (!isPlain(pod) || hasRefusedContainer(pod.spec) || !containers.some((one) => one.name === name)) return false
-  return run === undefined || restartPolicy === "Always"
-    || (restartPolicy === "OnFailure" && run.exits.at(-1)?.event.exitCode !== 0)
-}
-
-/** Describes how the container differs from its status, if it does. */
-const describeMismatch = (pod: Pod, one: ContainerStatus, history: History): string | undefined => {
-  const run = history.part(Runs).latest(pod.metadata.uid, one.name)
-  const { waiting } = one.state
-  if (run === undefined) {
-    return !isDueToRun(pod, one, run) || noImage.test(waiting?.reason ?? "") ? undefined
-      : "has never run and has no image error as its waiting reason"
-  }
-  // A container that was created but never started has no exit either.
-  if (run.gone !== undefined || (run.started === undefined && run.exits.length === 0)) return undefined
-  if (one.containerID !== run.id) return `now has id ${run.id}`
-  const doesRun = history.containers.ofUid(run.podUid).some(({ id }) => id === run.id)
-  if ((one.state.running !== undefined) !== doesRun) return doesRun ? "is running" : "has exited"
-  return !doesRun && isDueToRun(pod, one, run) && waiting === undefined ? "is waiting to restart" : undefined
-}
-
 const ofRuns = { uses: [Runs], needs: ["nodes", "runtimes", "processes", "times"] } as const
-
-const statusesConverge = eventually({
-  id: "kubelet.container-statuses-converge", ...ofRuns,
-  says: "at quiescence a pod's status gives the state of each container and the reason for any wait",
-  each: "pods", while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context),
-  unless: [recentChange],
-  check: (pod, { history }) => allOf(pod).flatMap((one) => {
-    const wrong = describeMismatch(pod, one, history)
-    return wrong === undefined ? [] : `has container ${one.name}, which ${wrong}; its status is ${JSON.stringify(one)}`
-  })[0]
-})
 
 const isDueAgain = ({ spec: { restartPolicy } }: Pod, { lastState, state }: ContainerStatus): boolean => {
   if (state.waiting !== undefined) return state.waiting.reason === "PodInitializing" && !lastState.terminated
@@ -123,18 +83,6 @@ const runsOrWaits = eventually({
   }
 })
 
-/** Services send their traffic to this address. */
-const addressConverges = eventually({
-  id: "kubelet.pod-ip-converges", ...ofRuns,
-  says: "at quiescence the podIP of a Running pod is the address of its ready sandbox",
-  each: "pods", unless: [recentChange],
-  while: (pod, context) => pod.status.phase === "Running" && isServed(pod, context) && isKubeletRunning(pod, context),
-  check: ({ metadata, spec, status: { podIP } }, { history }) => {
-    const ip = history.part(Runs).sandboxes(metadata.uid).findLast((one) => one.isReady)?.created.event.ip ?? podIP
-    return spec.hostNetwork === true || podIP === ip || `has podIP ${podIP}, but its sandbox has the address ${ip}`
-  }
-})
-
 const phaseConverges = eventually({
   id: "kubelet.running-status-converges", needs: ["runtimes"],
   says: "at quiescence a running pod has phase Running, and a Ready pod's containers are running",
@@ -151,17 +99,6 @@ const phaseConverges = eventually({
       || (phase === "Failed" ? failedByPodGc
         : `is Ready, but only ${length} of its ${containers.length} containers run`)
   }
-})
-
-/** Other components influence readiness only through the pod's conditions. */
-const readyConverges = eventually({
-  id: "kubelet.ready-condition-converges", needs: ["nodes", "kubelets"],
-  says: "at quiescence a pod is Ready if its containers are ready and its readiness gates are True",
-  each: "pods",
-  while: (pod, context) => isServed(pod, context) && pod.status.phase === "Running"
-    && lastingOf(pod.spec).every(({ name }) => statusesOf(pod).some((one) => one.name === name && one.ready))
-    && (pod.spec.readinessGates ?? []).every(({ conditionType }) => hasCondition(pod.status, conditionType)),
-  check: (pod) => isReady(pod) || "is not Ready, though its containers and readiness gates are"
 })
 
 /** An ephemeral container that was created but failed to start is not retried (EphemeralContainersToStart, v1.36). */
@@ -181,5 +118,5 @@ const ephemeralContainersStart = eventually({
   }
 })
 
-export const quiescence: ReadonlyArray<Property> = [runsOrWaits, statusesConverge, sidecarsRunOrWait, phaseConverges,
-  readyConverges, ephemeralContainersStart, addressConverges]
+export const quiescence: ReadonlyArray<Property> = [runsOrWaits, sidecarsRunOrWait, phaseConverges,
+  ephemeralContainersStart]

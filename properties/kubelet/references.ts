@@ -3,6 +3,7 @@
  * `scheduler.scheduled-pod-runs` checks that the pod starts once they exist.
  * Source: makeEnvironmentVariables in pkg/kubelet/kubelet_pods.go; startContainer in kuberuntime_container.go, v1.36.
  */
+import { isForbiddenRoot } from "#model/kubelet/status/containers.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import {
   environmentReferences, problemWith, type Reference, referencesOf, volumeReferences
@@ -11,7 +12,6 @@ import { containerNamed } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
 import { ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
 import { always, type Property, sometimes, withTraits } from "#properties/property.ts"
-import { isForbiddenRoot } from "#properties/kubelet/refusals.ts"
 
 type Now = History["now"]
 const needs = ["pods", "configmaps", "secrets"] as const

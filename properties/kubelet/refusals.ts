@@ -2,13 +2,11 @@
  * The kubelet creates no container whose image name is invalid, or whose user contradicts runAsNonRoot.
  * Source: SecurityContext in the API reference; pkg/kubelet/images/image_manager.go, v1.36.
  */
+import { isForbiddenRoot } from "#model/kubelet/status/containers.ts"
 import { isValidImageName } from "#model/objects/image-name.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"
 import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
 import { always, type Property } from "#properties/property.ts"
-
-export const isForbiddenRoot = ({ securityContext: ofPod }: PodSpec, { securityContext: own }: Container): boolean =>
-  (own?.runAsNonRoot ?? ofPod?.runAsNonRoot) === true && (own?.runAsUser ?? ofPod?.runAsUser) === 0
 
 const isRefused = (spec: PodSpec, container: Container | undefined): boolean =>
   container !== undefined && (isForbiddenRoot(spec, container) || !isValidImageName(container.image))

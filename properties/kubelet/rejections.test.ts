@@ -2,9 +2,10 @@
 import { describe, expect, it } from "vitest"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
 import { listed, manifestOf, ofKubelet } from "#properties/testing/kubelet-history.ts"
-import { rejections } from "#properties/kubelet/rejections.ts"
+import { admission } from "#properties/kubelet/admission.ts"
 
-const property = named(rejections, "kubelet.rejection-justified")
+const property = named(admission, "kubelet.rejection-justified")
+const untrue = "does not meet this: event.reason is"
 const asking = (cpu: string) => ({ nodeName: "n", containers: [{ name: "c", resources: { requests: { cpu } } }] })
 const node = (zone = "a") => {
   const plain = nodeOf("n", "True", {}, { allocatable: { cpu: "2", memory: "1Gi", pods: "110" } })
@@ -20,15 +21,15 @@ const history = (...pods: ReadonlyArray<object>) => {
 describe("a rejection", () => {
   const web = podOf("web", "u", asking("1500m"))
   it("for lack of resources counts the pods that are bound, running or not yet seen to terminate", () => {
-    expect(broken(property, [...history(web), refuses("OutOfcpu")])).toContain("holds for none of the 1 versions")
+    expect(broken(property, [...history(web), refuses("OutOfcpu")])).toContain(untrue)
     const other = podOf("other", "v", asking("600m"))
     expect(broken(property, [...history(web, other), refuses("OutOfcpu")])).toBeUndefined()
     const ended = podOf("other", "v", asking("600m"), { phase: "Succeeded" })
-    expect(broken(property, [...history(web, ended), refuses("OutOfcpu")])).toContain("OutOfcpu")
+    expect(broken(property, [...history(web, ended), refuses("OutOfcpu")])).toContain(untrue)
     const runs: Given = [5, "container-runtime/n", { type: "container.started", podUid: "v", namespace: "default",
       pod: "other", name: "c", attempt: 0 }, "c1"]
     expect(broken(property, [...history(web, ended), runs, refuses("OutOfcpu")])).toBeUndefined()
-    expect(broken(property, [...history(web, other), refuses("OutOfmemory")])).toContain("OutOfmemory")
+    expect(broken(property, [...history(web, other), refuses("OutOfmemory")])).toContain(untrue)
   })
   it("counts a static pod by its manifest, whether or not it has a mirror pod", () => {
     const beside = (cpu: string) => {
@@ -36,30 +37,34 @@ describe("a rejection", () => {
       return broken(property, [...history(web), ...written, started, refuses("OutOfcpu")])
     }
     expect(beside("600m")).toBeUndefined()
-    expect(beside("400m")).toContain("OutOfcpu")
+    expect(beside("400m")).toContain(untrue)
   })
-  it("of a static pod is checked like any other", () => {
-    const { refused, written } = manifestOf({ resources: { requests: { cpu: "1" } } })
-    expect(broken(property, [...history(web), ...written, refused("OutOfcpu")])).toBeUndefined()
-    expect(broken(property, [...history(), ...written, refused("OutOfcpu")])).toContain("OutOfcpu")
-    expect(broken(property, [...history(), ...written, refused("NodeAffinity")])).toContain("NodeAffinity")
+  it("of a static pod needs a shortage that preemption cannot end", () => {
+    const rejected = (cpu: string, reason: string) => {
+      const { refused, written } = manifestOf({ resources: { requests: { cpu } } })
+      return broken(property, [...history(web), ...written, refused(reason)])
+    }
+    expect(rejected("3", "UnexpectedAdmissionError")).toBeUndefined()
+    expect(rejected("1", "UnexpectedAdmissionError")).toContain(untrue)
+    expect(rejected("3", "OutOfcpu")).toContain(untrue)
+    expect(rejected("3", "NodeAffinity")).toContain(untrue)
   })
   it("of a pod that ran before the kubelet started, which is terminated as finished, needs a reason", () => {
     const stops = [listed("nodes", 2), ofKubelet("podWorker.terminating", "u", { reason: "finished" })]
     expect(broken(property, [...history(web, podOf("other", "v", asking("600m"))), ...stops])).toBeUndefined()
     expect(broken(property,
       [...history(podOf("web", "u", asking("1"), { phase: "Failed" })), ...stops])).toBeUndefined()
-    expect(broken(property, [...history(web), ...stops])).toContain("no rejection reason applies")
+    expect(broken(property, [...history(web), ...stops])).toContain(untrue)
   })
   it("for node affinity must hold for the Node version last observed or a later one", () => {
     const picky = podOf("web", "u", { ...asking("1"), nodeSelector: { zone: "a" } })
-    expect(broken(property, [...history(picky), refuses("NodeAffinity")])).toContain("NodeAffinity")
+    expect(broken(property, [...history(picky), refuses("NodeAffinity")])).toContain(untrue)
     const commits = new Commits()
     const lines = [commits.put(0, "nodes", node("b")), commits.put(1, "pods", picky),
       commits.put(2, "nodes", node("a"))]
     const reportedRevision: Given = [3, "kubelet/n", { type: "reflector.reported", resource: "nodes",
       resourceVersion: commits.revision }, "nodes?metadata.name=n"]
     expect(broken(property, [...lines, refuses("NodeAffinity")])).toBeUndefined()
-    expect(broken(property, [...lines, reportedRevision, refuses("NodeAffinity")])).toContain("NodeAffinity")
+    expect(broken(property, [...lines, reportedRevision, refuses("NodeAffinity")])).toContain(untrue)
   })
 })

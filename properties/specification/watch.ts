@@ -228,7 +228,13 @@ export class Watch implements Part {
     const exempt: Array<Postponement> = []
     if (work.obstacle !== undefined) exempt.push({ exemption: work.obstacle, until_ms: Infinity })
     const now_ms = this.#history.end_ms ?? this.#history.at_ms
-    if (now_ms - since_ms >= within_ms || work.obstacle !== undefined || failures.length > 0) {
+    // The observer of a node's component may know of a wait although no request has failed.
+    if (
+      machineOf !== undefined ||
+      now_ms - since_ms >= within_ms ||
+      work.obstacle !== undefined ||
+      failures.length > 0
+    ) {
       exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since) ?? []))
       const retry_ms = failures.findLast(isExempt)?.retry_ms
       if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })

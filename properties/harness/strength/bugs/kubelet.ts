@@ -32,7 +32,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "the kubelet drops runtime events while the runtime is slow, so pods that exit then stay Terminating",
   violates: ["L-TERM"],
   names: ["kubelet.terminating-pod-removed", "kubelet.running-status-converges",
-    "kubelet.container-status-matches-runtime"],
+    "kubelet.pod-status-follows-containers", "kubelet.status-reported-promptly"],
   parts: { kubelet: { hears: (silent_ms) => silent_ms < 2 * runtimeStatusPeriod_ms } }
 }, {
   id: "KLT-14",

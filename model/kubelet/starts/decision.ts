@@ -1,0 +1,134 @@
+/**
+ * When a kubelet may create a sandbox for a pod and start its containers, and when it must.
+ *
+ * States: idle, ending, active (initial: idle). The chart kubelet.container has the restart policy and the back-offs.
+ * Time:   a container starts as soon as its image is present and the init containers before it are done.
+ * Errors: a failed call of the runtime is repeated after 10 s.
+ * Source: UpdatePod in pkg/kubelet/pod_workers.go; computePodActions and computeInitContainerActions in
+ *         pkg/kubelet/kuberuntime, v1.36.
+ */
+import { decisionChart } from "#model/decision-chart.ts"
+import type { Condition } from "#model/described.ts"
+import { isDone, latestRun, restarts, type Run, runtimeFields, type Sandbox, statusesIn } from "#model/kubelet/runs.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { initsOf } from "#model/objects/pod/roles.ts"
+import { isActive } from "#model/pod/phase.ts"
+import type { Specification, Work } from "#model/specification.ts"
+
+export interface View {
+  readonly node: string
+  readonly pod: Pod
+  readonly isTerminating: boolean
+  readonly runs: ReadonlyArray<Run>
+  readonly sandboxes: ReadonlyArray<Sandbox>
+  readonly isWaiting: boolean
+  readonly killedForProbe: ReadonlyArray<string>
+}
+interface Start {
+  readonly type: "container.started"
+  readonly name: string
+  readonly sandbox: string
+}
+export type Write = { readonly type: "sandbox.created" } | Start
+
+const isBoundHere: Condition<View, unknown> = {
+  requires: "the pod's spec.nodeName is node",
+  holds: ({ node, pod }) => pod.spec.nodeName === node
+}
+
+const followsInitContainers: Condition<View, Start> = {
+  requires: `the container is an ephemeral one, or has already started in event.sandbox, or each init container before
+    it is done in that sandbox`,
+  holds: ({ pod: { spec }, runs }, { name, sandbox }) => {
+    const earlier = runs.filter((run) => run.sandbox === sandbox && run.startedAt !== undefined)
+    if ([...earlier, ...(spec.ephemeralContainers ?? [])].some((other) => other.name === name)) return true
+    const position = initsOf(spec).findIndex((init) => init.name === name)
+    return initsOf(spec)
+      .slice(0, position < 0 ? undefined : position)
+      .every((init) => isDone(init, earlier))
+  }
+}
+
+const isEnding = ({ isTerminating, pod }: View): boolean => isTerminating || !isActive(pod)
+
+/** The first container that has never been created, if nothing before it is outstanding. */
+const nextContainer = ({ pod: { spec }, runs, sandboxes }: View): string | undefined => {
+  const newest = sandboxes.at(-1)
+  if (runs.length > 0 && newest?.isReady !== true) return undefined
+  const current = runs.filter(({ sandbox }) => sandbox === newest?.id)
+  const blocker = initsOf(spec).find((init) => !isDone(init, current))
+  return (blocker === undefined ? spec.containers : [blocker]).find(({ name }) => !latestRun(runs, name))?.name
+}
+
+const containerToRestart = ({ killedForProbe, pod, runs }: View): string | undefined => {
+  const isDue = ({ name }: { readonly name: string }): boolean => {
+    const run = latestRun(runs, name)
+    const exit = run?.exits.at(-1)
+    if (run === undefined || exit === undefined || run.isRemoved) return false
+    if (run.attempt === 0 && killedForProbe.includes(run.id)) return pod.spec.restartPolicy !== "Never"
+    const isReported = statusesIn(pod.status).some(
+      (status) => status.name === name && status.state.waiting !== undefined
+    )
+    return restarts(pod, exit.exitCode) && !isReported
+  }
+  return initsOf(pod.spec).length === 0 ? pod.spec.containers.find(isDue)?.name : undefined
+}
+
+function* due(view: View): Generator<Work<Write>> {
+  if (isEnding(view) || view.isWaiting) return
+  const write = "container.started"
+  const next = nextContainer(view)
+  if (next !== undefined) yield { name: "start", write, detail: `its container ${next} can start, but has not started` }
+  const exited = containerToRestart(view)
+  if (exited !== undefined) {
+    yield {
+      name: "restart",
+      write,
+      detail: `its container ${exited} has neither restarted nor been reported as waiting`
+    }
+  }
+}
+
+const chart = decisionChart<View, Write>({
+  view: {
+    node: "The name of the kubelet's node.",
+    pod: "The pod in the informer cache, its last state there, or the static pod of a manifest.",
+    isTerminating: `True once the kubelet has observed the pod's removal, has rejected or evicted it, or has found that
+      all its containers have finished. A static pod whose manifest returns begins again.`,
+    ...runtimeFields,
+    isWaiting: `True while the pod's sync may wait for something else: an image, a volume, a ConfigMap or Secret, a
+      hook, a startup probe, or another container that is being stopped. Also true if a container's spec is invalid.`,
+    killedForProbe: "The ids of the instances that this kubelet process has stopped for a failed probe."
+  },
+  writes: {
+    "sandbox.created": "Has the runtime create a sandbox for the pod.",
+    "container.started": "Has the runtime create the container event.name in event.sandbox, and start it."
+  },
+  work: {
+    start: `While the state is active and isWaiting is false, for a container without any instance, if each init
+      container before it is done in the newest sandbox, and that sandbox is ready or the pod has no instance at all.`,
+    restart: `While the state is active and isWaiting is false, for a container of a pod without init containers whose
+      latest instance has exited, if the restart policy restarts it and the pod's status does not report it as waiting.
+      The first instance of a container that was killed for a probe restarts without a wait, unless the policy is
+      Never.`
+  },
+  terms: { done: "An init container that has exited with 0, or a sidecar that has started." },
+  states: {
+    ending: {
+      when: {
+        requires: "isTerminating is true, or the pod has a deletionTimestamp or the phase Succeeded or Failed",
+        holds: isEnding
+      },
+      description: "The pod is terminating or terminal. The kubelet starts nothing for it, not even a sandbox."
+    },
+    active: {
+      description: "The kubelet creates a sandbox, runs the init containers in order, and then the regular containers.",
+      allows: {
+        "sandbox.created": { createsOwnSandbox: { isBoundHere } },
+        "container.started": { startsInOrder: { isBoundHere, followsInitContainers } }
+      }
+    }
+  }
+})
+
+export const specification: Specification<View, Write> = { chart, due }

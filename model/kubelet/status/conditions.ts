@@ -1,0 +1,213 @@
+/**
+ * The rules for a pod's phase and conditions. They follow from the container statuses of the same write.
+ * Source: pkg/kubelet/status/generate.go; getPhase in kubelet_pods.go; mergePodStatus in status_manager.go; v1.36.
+ */
+import type { Rule } from "#model/described.ts"
+import { isDone, restarts, statusesIn } from "#model/kubelet/runs.ts"
+import { conditionIn, endOf, type View, type Write } from "#model/kubelet/status/view.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Pod, PodCondition, PodSpec } from "#model/objects/pod.ts"
+import { initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
+import { isMirror } from "#model/objects/pod/static.ts"
+import { isOver, isTerminal } from "#model/pod/phase.ts"
+
+type Status = Pod["status"]
+type Verdict = Pick<PodCondition, "status" | "reason" | "message">
+
+const isTrue: Verdict = { status: "True" }
+const falseWith = (reason: string, message?: string): Verdict => ({
+  status: "False",
+  reason,
+  ...(message && { message })
+})
+
+const has = ({ conditions }: Status, type: string, { message, reason, status }: Verdict): boolean => {
+  const found = conditionIn(conditions, type)
+  return found?.status === status && found.reason === reason && found.message === message
+}
+
+const namesOf = (all: ReadonlyArray<{ readonly name: string }>): string => `[${all.map(({ name }) => name).join(" ")}]`
+export const haveSucceeded = ({ containerStatuses = [] }: Status): boolean =>
+  containerStatuses.every((status) => endOf(status)?.exitCode === 0)
+/** True if the kubelet failed the pod for a reason such as eviction. Its containers may still have exited with 0. */
+const wasFailedByKubelet = ({ phase, reason }: Status): boolean => phase === "Failed" && reason !== undefined
+
+export const containersReady = (spec: PodSpec, status: Status): Verdict => {
+  if (status.phase === "Succeeded") return falseWith("PodCompleted")
+  if (status.phase === "Failed") {
+    const isCompleted = conditionIn(status.conditions, "ContainersReady")?.reason === "PodCompleted"
+    return falseWith(isCompleted && wasFailedByKubelet(status) && haveSucceeded(status) ? "PodCompleted" : "PodFailed")
+  }
+  const unready = lastingOf(spec).filter(
+    ({ name }) => !statusesIn(status).some((one) => one.name === name && one.ready)
+  )
+  return unready.length === 0
+    ? isTrue
+    : falseWith("ContainersNotReady", `containers with unready status: ${namesOf(unready)}`)
+}
+
+export const gatesReady = ({ readinessGates = [] }: PodSpec, conditions: ReadonlyArray<PodCondition>): Verdict => {
+  const complaints = readinessGates.flatMap(({ conditionType }) => {
+    const condition = conditionIn(conditions, conditionType)
+    if (condition === undefined)
+      return `corresponding condition of pod readiness gate "${conditionType}" does not exist.`
+    if (condition.status === "True") return []
+    return `the status of pod readiness gate "${conditionType}" is not "True", but ${condition.status}`
+  })
+  return complaints.length === 0 ? isTrue : falseWith("ReadinessGatesNotReady", complaints.join(", "))
+}
+
+const initialized = (spec: PodSpec, status: Status): ReadonlyArray<Verdict> => {
+  const completed: Verdict = { status: "True", reason: "PodCompleted" }
+  if (status.phase === "Succeeded") return [completed]
+  const pending = initsOf(spec).filter((init) => {
+    const own = statusesIn(status).find(({ name }) => name === init.name)
+    return isSidecar(init) ? own?.started !== true : own?.ready !== true
+  })
+  const hasBegun = status.containerStatuses?.some(({ state }) => state.waiting === undefined) === true
+  if (pending.length === 0 || hasBegun) return wasFailedByKubelet(status) ? [isTrue, completed] : [isTrue]
+  return [isTrue, falseWith("ContainersNotInitialized", `containers with incomplete status: ${namesOf(pending)}`)]
+}
+
+/** True if the status describes the pod's newest sandbox and no regular container has been created in it. */
+const isBeforeRegulars = ({ pod, runs, sandboxes }: View, { podIP }: Status): boolean => {
+  const [newest, older] = sandboxes.toReversed()
+  // If the IP is reused, the status no longer distinguishes the two sandboxes.
+  if (newest === undefined || newest.ip !== podIP || older?.ip === podIP) return false
+  return !runs.some((run) => run.sandbox === newest.id && pod.spec.containers.some(({ name }) => name === run.name))
+}
+
+const isPending = (view: View, status: Status): boolean => {
+  const { containerStatuses = [], initContainerStatuses = [] } = status
+  const isOfSidecar = (name: string): boolean =>
+    initsOf(view.pod.spec).some((init) => init.name === name && isSidecar(init))
+  const isPrepared = initContainerStatuses.every((init) =>
+    init.state.running === undefined ? endOf(init) !== undefined : init.started === true && isOfSidecar(init.name)
+  )
+  return (
+    (!isPrepared && isBeforeRegulars(view, status)) ||
+    containerStatuses.some((regular) => regular.state.running === undefined && endOf(regular) === undefined) ||
+    initContainerStatuses.some(({ name, state }) => state.running !== undefined && !isOfSidecar(name))
+  )
+}
+
+const hasRightPhase = (view: View, { status }: Write): boolean => {
+  const { containerStatuses = [], initContainerStatuses = [], phase } = status
+  if (isOver(view.pod)) return phase === view.pod.status.phase
+  if (isTerminal(phase)) {
+    const hasEnded = initContainerStatuses.length > 0 || containerStatuses.every(({ state }) => state.terminated)
+    return hasEnded && phase === (wasFailedByKubelet(status) || !haveSucceeded(status) ? "Failed" : "Succeeded")
+  }
+  if (isPending(view, status)) return phase === "Pending"
+  const continues = containerStatuses.some(
+    (regular) =>
+      regular.state.running !== undefined ||
+      (initContainerStatuses.length === 0 && restarts(view.pod, endOf(regular)?.exitCode))
+  )
+  return !continues || phase === "Running"
+}
+
+const endsByItself = ({ isUndisturbed, pod }: View, status: Status): boolean =>
+  isTerminal(status.phase) &&
+  !isOver(pod) &&
+  !isMirror(pod) &&
+  status.reason === undefined &&
+  pod.metadata.deletionTimestamp === undefined &&
+  (initsOf(pod.spec).length === 0 ||
+    (isUndisturbed && (status.initContainerStatuses ?? []).every((init) => (endOf(init)?.exitCode ?? 0) === 0)))
+
+const ownTypes = ["PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready"]
+const isOwnDisruption = ({ reason, type }: PodCondition): boolean =>
+  type === "DisruptionTarget" && reason === "TerminationByKubelet"
+
+export const keepsOtherConditions: Rule<View, Write>[string] = {
+  requires: `its conditions other than PodReadyToStartContainers, Initialized, ContainersReady and Ready are those of
+    pod, except that DisruptionTarget may be one with the reason TerminationByKubelet`,
+  holds: ({ pod }, { status: { conditions = [] } }) => {
+    const replaced = conditions.some(isOwnDisruption) ? [...ownTypes, "DisruptionTarget"] : ownTypes
+    const isOthers = (condition: PodCondition): boolean =>
+      !replaced.includes(condition.type) && !isOwnDisruption(condition)
+    return equal((pod.status.conditions ?? []).filter(isOthers), conditions.filter(isOthers))
+  }
+}
+
+export const conditionRules: Rule<View, Write> = {
+  setsPhase: {
+    requires: `the phase is that of pod if that is Succeeded or Failed. Otherwise it is one of those two only once every
+      regular container is terminated or the pod has init containers, and then Succeeded exactly if each last exited
+      with 0 and the status has no reason. It is Pending while a regular container has neither started nor ended, an
+      init container other than a sidecar runs, or the newest sandbox is not yet initialized. After that it is Running
+      while a regular container runs or, in a pod without init containers, will restart`,
+    holds: hasRightPhase
+  },
+  endsAfterEveryContainer: {
+    requires: `a pod that becomes Succeeded or Failed without a reason, a deletion or a failed init container has an
+      instance of every regular container. If it has init containers, this applies only while isUndisturbed is true`,
+    holds: (view, { status }) =>
+      !endsByItself(view, status) ||
+      view.pod.spec.containers.every(({ name }) => view.runs.some((run) => run.name === name))
+  },
+  setsContainersReady: {
+    requires: `ContainersReady is False with the reason PodCompleted in the phase Succeeded, and PodFailed in the phase
+      Failed, where PodCompleted is also valid if the status has a reason and every container exited with 0. Otherwise
+      it is True if every sidecar and regular container is ready, or else False with the reason ContainersNotReady and
+      the message "containers with unready status: [NAMES]"`,
+    holds: ({ pod }, { status }) => has(status, "ContainersReady", containersReady(pod.spec, status))
+  },
+  setsReady: {
+    requires: `Ready equals ContainersReady if that is False. Otherwise it is True if the condition of each readiness
+      gate is True in observedConditions, or else False with the reason ReadinessGatesNotReady and the gates'
+      complaints`,
+    holds: ({ observedConditions, pod }, { status }) => {
+      const ofContainers = containersReady(pod.spec, status)
+      return has(
+        status,
+        "Ready",
+        ofContainers.status === "False" ? ofContainers : gatesReady(pod.spec, observedConditions)
+      )
+    }
+  },
+  setsInitialized: {
+    requires: `Initialized is True, with the reason PodCompleted in the phase Succeeded, and optionally for a Failed pod
+      with a reason. Only while an init container is not ready, or a sidecar not started, and every regular container
+      waits, it may be False with the reason ContainersNotInitialized and the message "containers with incomplete
+      status: [NAMES]"`,
+    holds: ({ pod }, { status }) => initialized(pod.spec, status).some((verdict) => has(status, "Initialized", verdict))
+  },
+  awaitsInitContainers: {
+    requires: `Initialized becomes True in a pod that is not finished only once each init container has exited with 0,
+      or has started if it is a sidecar`,
+    holds: ({ pod, runs }, { status }) =>
+      isTerminal(status.phase) ||
+      hasCondition(pod.status, "Initialized") ||
+      !hasCondition(status, "Initialized") ||
+      initsOf(pod.spec).every((init) => isDone(init, runs))
+  },
+  setsReadyToStart: {
+    requires:
+      "PodReadyToStartContainers is True and the pod has had a sandbox, or it is False and no container is running",
+    holds: ({ sandboxes }, { status }) => {
+      const found = conditionIn(status.conditions, "PodReadyToStartContainers")?.status
+      if (found === "True") return sandboxes.length > 0
+      return found === "False" && statusesIn(status).every(({ state }) => state.running === undefined)
+    }
+  },
+  keepsTimes: {
+    requires: `it has a startTime. While isUndisturbed is true, a pod that is not a mirror pod keeps its startTime and,
+      until every regular container has started, the lastTransitionTime of ContainersReady`,
+    holds: ({ isUndisturbed, pod, runs }, { status }) => {
+      if (!isUndisturbed || isMirror(pod)) return Boolean(status.startTime)
+      const [before, after] = [pod.status, status].map(({ conditions }) => conditionIn(conditions, "ContainersReady"))
+      const haveStarted = pod.spec.containers.every(({ name }) =>
+        runs.some((run) => run.name === name && run.startedAt)
+      )
+      const keepsTransition =
+        haveStarted || before === undefined || before.lastTransitionTime === after?.lastTransitionTime
+      return (
+        Boolean(status.startTime) && (pod.status.startTime ?? status.startTime) === status.startTime && keepsTransition
+      )
+    }
+  },
+  keepsOtherConditions
+}

@@ -1,0 +1,152 @@
+/**
+ * The rules for the container statuses in a pod's status.
+ * Source: convertToAPIContainerStatuses in pkg/kubelet/kubelet_pods.go, v1.36; the reasons of exits are containerd's.
+ */
+import type { Condition, Rule } from "#model/described.ts"
+import { latestRun, type Run, statusesIn } from "#model/kubelet/runs.ts"
+import type { View, Write } from "#model/kubelet/status/view.ts"
+import { isValidImageName } from "#model/objects/image-name.ts"
+import type { Container, ContainerState, ContainerStatus, Pod, PodSpec } from "#model/objects/pod.ts"
+import { environmentReferences } from "#model/objects/pod/references.ts"
+import { containerNamed, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
+
+type Terminated = NonNullable<ContainerState["terminated"]>
+
+export const allStatusesIn = (status: Pod["status"]): ReadonlyArray<ContainerStatus> => [
+  ...statusesIn(status),
+  ...(status.ephemeralContainerStatuses ?? [])
+]
+
+export const isForbiddenRoot = ({ securityContext: ofPod }: PodSpec, { securityContext: own }: Container): boolean =>
+  (own?.runAsNonRoot ?? ofPod?.runAsNonRoot) === true && (own?.runAsUser ?? ofPod?.runAsUser) === 0
+
+const forEach = (
+  requires: string,
+  holds: (view: View, status: ContainerStatus) => boolean
+): Condition<View, Write> => ({
+  requires,
+  holds: (view, write) => allStatusesIn(write.status).every((status) => holds(view, status))
+})
+
+const runOf = ({ runs }: View, { name }: ContainerStatus, id: string | undefined): Run | undefined =>
+  runs.find((run) => run.id === id && run.name === name)
+
+/** The status of a container that never ran, or whose record the runtime has lost. */
+const isUnknown = ({ containerID, exitCode, reason }: Terminated): boolean =>
+  containerID === undefined && exitCode === 137 && reason === "ContainerStatusUnknown"
+
+const isTrueEnd = (view: View, status: ContainerStatus, end: Terminated): boolean => {
+  if (isUnknown(end)) return !view.isUndisturbed || (latestRun(view.runs, status.name)?.exits.length ?? 0) === 0
+  const run = runOf(view, status, end.containerID)
+  const startedAt = end.startedAt ?? undefined
+  return (run?.exits ?? []).some(({ exitCode, finishedAt, reason, signal }) => {
+    const hasStart = startedAt === run!.startedAt || (startedAt === undefined && reason === "Unknown")
+    const hasTimes = !view.areTimesKnown || (end.finishedAt === finishedAt && hasStart)
+    return end.exitCode === exitCode && end.signal === signal && end.reason === reason && hasTimes
+  })
+}
+
+const ordersRuns = (view: View, status: ContainerStatus): boolean => {
+  const { containerID, lastState, restartCount, state } = status
+  const before = lastState.terminated?.containerID
+  if (containerID === undefined || (state.terminated !== undefined && isUnknown(state.terminated))) return true
+  if (state.waiting !== undefined) return before === containerID
+  if (state.running === undefined && state.terminated?.containerID !== containerID) return false
+  return before === undefined || (runOf(view, status, before)?.attempt ?? Infinity) < restartCount
+}
+
+const hasValidReadiness = (
+  { pod: { spec } }: View,
+  { name, ready, started = false, state }: ContainerStatus
+): boolean => {
+  const container = containerNamed(spec, name)
+  if (container === undefined) return false
+  if (spec.ephemeralContainers?.some((other) => other.name === name) === true) return !ready
+  if (initsOf(spec).includes(container) && !isSidecar(container)) return ready === (state.terminated?.exitCode === 0)
+  if (state.running === undefined) return !ready && !started
+  const { readinessProbe, startupProbe } = container
+  return startupProbe !== undefined && !started ? !ready : started && (ready || readinessProbe !== undefined)
+}
+
+/** For each waiting reason, the condition under which it is valid. */
+const waitingReasons: Readonly<Record<string, (pod: Pod, container: Container, status: ContainerStatus) => boolean>> = {
+  ContainerCreating: ({ spec }, _, { containerID }) => initsOf(spec).length === 0 && containerID === undefined,
+  PodInitializing: ({ spec }, _, { containerID }) => initsOf(spec).length > 0 && containerID === undefined,
+  CrashLoopBackOff: (_pod, _container, { lastState }) => lastState.terminated !== undefined,
+  ErrImagePull: (_, { imagePullPolicy }) => imagePullPolicy !== "Never",
+  ImagePullBackOff: (_, { imagePullPolicy }) => imagePullPolicy !== "Never",
+  ErrImageNeverPull: (_, { imagePullPolicy }) => imagePullPolicy === "Never",
+  CreateContainerConfigError: ({ spec }, container) =>
+    environmentReferences(container).length > 0 || isForbiddenRoot(spec, container),
+  // The reason stays until the next attempt, also if the image has been corrected.
+  InvalidImageName: ({ metadata }, _, { image }) => !isValidImageName(image) || (metadata.generation ?? 1) > 1,
+  PostStartHookError: (_, { lifecycle }) => lifecycle?.postStart !== undefined
+}
+
+const namesOf = (all: ReadonlyArray<{ readonly name: string }>): string =>
+  all
+    .map(({ name }) => name)
+    .toSorted()
+    .join()
+
+export const containerRules: Rule<View, Write> = {
+  listsEachContainer: {
+    requires: "it has one container status for each regular and each init container",
+    holds: ({ pod: { spec } }, { status }) =>
+      namesOf(statusesIn(status)) === namesOf([...spec.containers, ...initsOf(spec)])
+  },
+  namesItsRun: forEach(
+    `each container status has exactly one state, and a containerID only of an instance of that container, whose attempt
+      number is its restartCount`,
+    (view, status) =>
+      Object.keys(status.state).length === 1 &&
+      (status.containerID === undefined || runOf(view, status, status.containerID)?.attempt === status.restartCount)
+  ),
+  reportsStart: forEach(
+    "a running state has a containerID and, if areTimesKnown is true, that instance's startedAt",
+    (view, status) => {
+      const { running } = status.state
+      const run = runOf(view, status, status.containerID)
+      return (
+        running === undefined || (run !== undefined && (!view.areTimesKnown || running.startedAt === run.startedAt))
+      )
+    }
+  ),
+  reportsExit: forEach(
+    `each terminated state or lastState names an instance of the container, and has the exit code, signal and reason of
+      one of its exits and, if areTimesKnown is true, its times; the reason Unknown may lack startedAt. Or it has no
+      containerID, the exit code 137 and the reason ContainerStatusUnknown, unless isUndisturbed is true and the latest
+      instance has an exit`,
+    (view, status) =>
+      [status.state.terminated, status.lastState.terminated].every((end) => !end || isTrueEnd(view, status, end))
+  ),
+  ordersRuns: forEach(
+    `the state of a status with a containerID describes that instance, and its lastState an earlier attempt; but if it
+      is waiting, its lastState describes that instance`,
+    ordersRuns
+  ),
+  reportsImage: forEach(
+    "each container status has one of the container's images",
+    ({ images }, { image, name }) => images[name]?.includes(image) === true
+  ),
+  reportsReadiness: forEach(
+    `an ephemeral container is never ready, and an init container other than a sidecar exactly if it has exited with 0.
+      Any other container is started or ready only while it runs. It is then started unless it has a startup probe,
+      ready only if it is started, and ready once started unless it has a readiness probe`,
+    hasValidReadiness
+  ),
+  explainsWait: forEach(
+    `a waiting state has one of these reasons: for a container without an instance, ContainerCreating, or
+      PodInitializing if the pod has init containers; CrashLoopBackOff after an exit; ErrImagePull or ImagePullBackOff,
+      or ErrImageNeverPull under the pull policy Never; CreateContainerConfigError if its environment has a reference or
+      it would run as root under runAsNonRoot; InvalidImageName if its image is invalid or may have been;
+      PostStartHookError if it has that hook`,
+    ({ pod }, status) => {
+      const { waiting } = status.state
+      const container = containerNamed(pod.spec, status.name)
+      return (
+        !waiting || (container !== undefined && waitingReasons[waiting.reason ?? ""]?.(pod, container, status) === true)
+      )
+    }
+  )
+}

@@ -1,0 +1,197 @@
+/** Connects the specification of a kubelet's admission to the facts of a run. */
+import type { Line } from "#model/events.ts"
+import { specification, type View, type Write } from "#model/kubelet/admission/decision.ts"
+import type { Node } from "#model/objects/node.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isMirror } from "#model/objects/pod/static.ts"
+import { isOver } from "#model/pod/phase.ts"
+import type { History } from "#properties/history.ts"
+import { backTo } from "#properties/history/versioned.ts"
+import { kubeletComponent, uidsOn } from "#properties/kubelet/component.ts"
+import { machineOf, postedPod, pressures } from "#properties/kubelet/facts.ts"
+import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
+import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import type { Decision } from "#properties/specification/component.ts"
+import type { NodeObserver } from "#properties/specification/node-component.ts"
+
+/** The resources that the node last reported. A Node that a user recreated has none, but the machine is unchanged. */
+export const reportedAllocatable = ({ now }: History, machine: string): View["allocatable"] => {
+  for (const { object } of now.nodes.history(machine)) if (object?.status.allocatable) return object.status.allocatable
+  return undefined
+}
+
+/**
+ * From the current version back to the last one that the kubelet's informer reported. After a deletion the kubelet
+ * keeps the version that it read last, which can be any. Undefined stands for the Node that it would register.
+ */
+const nodesOf = (history: History, kubelet: string): ReadonlyArray<Node | undefined> => {
+  const { informers, now } = history
+  const name = machineOf(kubelet)
+  const isDeleted = now.nodes.named(name) === undefined
+  const observed = isDeleted ? 0 : informers.revision(kubelet, "nodes")
+  const versions = backTo(
+    now.nodes.history(name),
+    ({ object, revision }) => object !== undefined && revision <= observed
+  )
+  const nodes = [...versions].flatMap(({ object }) => object ?? [])
+  return isDeleted || history.view(kubelet, "nodes").named(name) === undefined ? [...nodes, undefined] : nodes
+}
+
+/** A held watch is the only fault that cannot make the kubelet's read of its Node fail. */
+const rereadNodesOf = (history: History, kubelet: string, { metadata }: Pod): ReadonlyArray<Node | undefined> => {
+  const { nodes, pods } = history.now
+  const created = pods.first(metadata.uid)?.seq
+  const cached = nodesOf(history, kubelet)
+  if (created === undefined || !history.part(NodeFaults).areOnly("watch.hold")) return cached
+  const versions = [...backTo(nodes.history(machineOf(kubelet)), ({ seq }) => seq < created)]
+  if ((versions.at(-1)?.seq ?? Infinity) >= created) return cached
+  // The read is no older than the pod, and no older than the cache.
+  return versions.map(({ object }) => object).filter((node) => node === undefined || cached.includes(node))
+}
+
+const heldBeside = (history: History, kubelet: string, uid: string): ReadonlyArray<Worker> =>
+  history
+    .part(Kubelets)
+    .workers(kubelet)
+    .filter((worker) => isHeld(worker) && worker.uid !== uid)
+
+/** The admitted pods that the API still has. A removed pod does not count, even while it terminates. */
+const fewestOthers = (history: History, kubelet: string, uid: string): ReadonlyArray<Pod> =>
+  heldBeside(history, kubelet, uid).flatMap((worker) => (worker.admitted && history.now.pods.get(worker.uid)) ?? [])
+
+/**
+ * The bound pods that are not terminal, the running pods, and those that the kubelet has workers for. A terminal pod
+ * counts while it terminates (filterOutInactivePods, kubelet_pods.go v1.36). A static pod counts by its manifest.
+ */
+const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArray<Pod> => {
+  const machine = machineOf(kubelet)
+  const bound = history.now.pods.by("node", machine).filter((pod) => !isOver(pod) && !isMirror(pod))
+  const all = [
+    ...heldBeside(history, kubelet, uid),
+    ...bound.map(({ metadata }) => metadata),
+    ...history.containers.onNode(machine)
+  ]
+  const uids = new Set(all.map((other) => other.uid).filter((other) => other !== uid))
+  return [...uids].flatMap((other) => podOrStatic(history, other) ?? [])
+}
+
+const viewOf = (history: History, kubelet: string, pod: Pod): View => {
+  const { shortages, shutdown, workers } = history.part(Kubelets).get(kubelet)
+  return {
+    pod,
+    node: history.now.nodes.named(machineOf(kubelet)),
+    allocatable: reportedAllocatable(history, machineOf(kubelet)),
+    others: fewestOthers(history, kubelet, pod.metadata.uid),
+    pressures: pressures.flatMap(([resource, type]) => (shortages[resource] ? type : [])),
+    isShuttingDown: shutdown !== undefined,
+    isFreeingCapacity: isFreeingCapacity(workers.values())
+  }
+}
+
+/** True while a pod is being terminated, for which a critical pod may be waiting. */
+const isFreeingCapacity = (workers: Iterable<Worker>): boolean =>
+  [...workers].some(({ evictions, state }) => state === "terminating" || (state === "syncing" && evictions.length > 0))
+
+const rejectionViews = (
+  history: History,
+  kubelet: string,
+  pod: Pod,
+  reason: string | undefined
+): ReadonlyArray<View> => {
+  const view = { ...viewOf(history, kubelet, pod), others: mostOthers(history, kubelet, pod.metadata.uid) }
+  const nodes = reason === "NodeAffinity" ? rereadNodesOf(history, kubelet, pod) : nodesOf(history, kubelet)
+  return nodes.map((node) => ({
+    ...view,
+    node,
+    allocatable: node ? (node.status.allocatable ?? {}) : view.allocatable
+  }))
+}
+
+/** The views in which the numbers of the rejection's message are checked. Empty if the kubelet's own are not known. */
+const messageViews = (
+  history: History,
+  kubelet: string,
+  views: ReadonlyArray<View>,
+  reason: string
+): ReadonlyArray<View> => {
+  if (reason === "Evicted") return views
+  const { pod } = views[0]!
+  const others = heldBeside(history, kubelet, pod.metadata.uid).map(({ uid }) => history.now.pods.get(uid))
+  const isKnown =
+    history.part(NodeFaults).areOnly() && views.every(({ node }) => node?.status.allocatable !== undefined)
+  return isKnown && others.every((other) => other !== undefined) ? views.map((view) => ({ ...view, others })) : []
+}
+
+const observer = (history: History): NodeObserver<View, Write> => {
+  const kubelets = history.part(Kubelets)
+  history.part(Manifests)
+  history.part(NodeFaults)
+  /** By the event of a rejection. */
+  const rejections = new WeakMap<Line, ReadonlyArray<View>>()
+  const inAny = (write: Write, views: ReadonlyArray<View>): Decision<View, Write> => ({
+    write,
+    subject: views[0]!.pod,
+    isExact: views.length === 1,
+    someView: (allows) => views.some(allows)
+  })
+  return {
+    decisionAt: (line) => {
+      const { actor, entity, event } = line
+      const pod = "object" in event || !actor.startsWith("kubelet/") ? undefined : podOrStatic(history, entity)
+      const worker = pod && kubelets.worker(actor, entity)
+      if (pod === undefined || worker === undefined) return undefined
+      if (event.type === "podWorker.started") {
+        const view = viewOf(history, actor, pod)
+        return inAny(
+          { type: "pod.admitted" },
+          nodesOf(history, actor).map((node) => ({ ...view, node }))
+        )
+      }
+      if (event.type === "podWorker.rejected") {
+        const views = rejectionViews(history, actor, pod, event.reason)
+        rejections.set(line, messageViews(history, actor, views, event.reason))
+        return inAny({ type: "pod.rejected", reason: event.reason }, views)
+      }
+      if (event.type === "podWorker.terminating") {
+        const isFirst = worker.admitted === undefined && worker.terminations.length === 1
+        const isRejection = isFirst && event.reason === "finished" && !isOver(pod)
+        return isRejection ? inAny({ type: "pod.rejected" }, rejectionViews(history, actor, pod, undefined)) : undefined
+      }
+      const views = rejections.get(worker.rejected ?? line) ?? []
+      const posted = views.length === 0 ? undefined : postedPod(history, line)?.status
+      return posted && inAny({ type: "pod.rejected", reason: posted.reason, message: posted.message ?? "" }, views)
+    },
+    subjectsAt: ({ actor, entity, event }) => {
+      if (event.type === "podStatus.posted") return []
+      if (event.type === "podWorker.started" || event.type === "podWorker.rejected") return [entity]
+      return uidsOn(history, machineOf(actor)).filter(
+        (uid) => uid === entity || kubelets.worker(actor, uid) === undefined
+      )
+    },
+    subjectOf: ({ pods }, uid) => {
+      const pod = pods.get(uid)!
+      return kubelets.worker(`kubelet/${pod.spec.nodeName}`, uid) === undefined ? pod : undefined
+    },
+    viewOf: (_, pod) => viewOf(history, `kubelet/${(pod as Pod).spec.nodeName}`, pod as Pod)
+  }
+}
+
+export const admitter = kubeletComponent<View, Write>(
+  {
+    specification,
+    events: [
+      "podWorker.started",
+      "podWorker.rejected",
+      "podWorker.preempted",
+      "podWorker.terminating",
+      "podWorker.terminated",
+      "podWorker.finished",
+      "shortage.evicted",
+      "podStatus.posted"
+    ],
+    outputs: ["podWorker.started", "podWorker.rejected", "podWorker.terminating", "podStatus.posted"],
+    needs: [...Kubelets.needs, ...Manifests.needs, ...NodeFaults.needs, "informers"]
+  },
+  observer
+)

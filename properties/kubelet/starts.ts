@@ -1,0 +1,219 @@
+/** The sandboxes and the containers that a runtime starts follow the kubelet's rules, and none starts late. */
+import type { Line } from "#model/events.ts"
+import { specification, type View, type Write } from "#model/kubelet/starts/decision.ts"
+import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+import { isActive } from "#model/pod/phase.ts"
+import { ByActor } from "#properties/by-actor.ts"
+import type { History } from "#properties/history.ts"
+import { kubeletComponent, runtimeViewOf, uidsOn } from "#properties/kubelet/component.ts"
+import {
+  isPlainExceptInits,
+  isProbed,
+  kubeletOf,
+  machineOf,
+  podUidOf,
+  prompt_ms,
+  wasPaused
+} from "#properties/kubelet/facts.ts"
+import { Images } from "#properties/kubelet/images.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import { type Property, sharing } from "#properties/property.ts"
+import { allowed, prompt } from "#properties/specification/checks.ts"
+import type { Decision } from "#properties/specification/component.ts"
+import type { NodeObserver } from "#properties/specification/node-component.ts"
+
+/** True if the runtime may have taken long for a call that it completes now. */
+const mayBeSlow = (history: History, { actor, at_ms }: Line): boolean => {
+  const faults = history.part(NodeFaults)
+  const since_ms = at_ms - runtimeRequestTimeout_ms
+  const isDiskSlow = faults.disk(machineOf(actor)).some(({ to_ms }) => to_ms >= since_ms)
+  return isDiskSlow || faults.latency_ms(machineOf(actor), since_ms) > 0
+}
+
+/**
+ * The first version in which the pod is terminal, terminating or removed, if the kubelet had observed it when it made
+ * the call that created the sandbox or the container. A call that follows the kubelet's first list was made after it.
+ */
+const observedEnd = (
+  history: History,
+  created: Line,
+  uid: string
+): { readonly object: Pod | undefined } | undefined => {
+  const end = history.now.pods.versions(uid).find(({ object }) => object === undefined || !isActive(object))
+  const report = end && history.informers.observed(kubeletOf(created.actor), "pods", end.revision)
+  if (report === undefined || wasPaused(history, created.actor, report.at_ms)) return undefined
+  const mayBeEarlier =
+    report.by !== "initial" || (created.event.type === "sandbox.created" && mayBeSlow(history, created))
+  return created.at_ms > report.at_ms + (mayBeEarlier ? runtimeRequestTimeout_ms : 0) ? end : undefined
+}
+
+class StartObserver {
+  readonly #history: History
+  readonly #kubelets: Kubelets
+  readonly #runs: Runs
+  readonly #images = new Images()
+  /** By kubelet and uid: the rejections and the terminations. Unlike those in the history, they outlast the worker. */
+  readonly #endings = new ByActor<ReadonlyArray<Line>>()
+  /** The uids of the pods that have had a failed pull, and so may wait for its back-off. */
+  readonly #backedOff = new Set<string>()
+
+  constructor(history: History) {
+    this.#history = history
+    this.#kubelets = history.part(Kubelets)
+    this.#runs = history.part(Runs)
+    history.part(Manifests)
+    history.part(NodeFaults)
+  }
+
+  /** True if the kubelet had begun to end the pod when it made the call that the runtime completes in this event. */
+  #wasTerminating(line: Line, created: Line, uid: string): boolean {
+    const history = this.#history
+    const { actor, at_ms, event } = line
+    const isSandbox = event.type === "sandbox.created"
+    const all = this.#endings.get(kubeletOf(actor), uid) ?? []
+    const last = all.findLast((ending) => isSandbox || ending.event.type === "podWorker.terminating")
+    if (last === undefined) return false
+    // A restarted kubelet does not know that its predecessor rejected or evicted the pod, or considered it finished.
+    const isCommitted =
+      last.event.type === "podWorker.terminating" && !["finished", "evicted"].includes(last.event.reason)
+    if (!isCommitted && last.seq < (history.processes.get(last.actor)?.started ?? 0)) return false
+    if (!isSandbox)
+      return !all.some((ending) => created.seq < ending.seq && wasPaused(history, actor, ending.at_ms, ending.at_ms))
+    // The kubelet does not wait for a sandbox that it has cancelled, and stops it once the runtime lists it.
+    const call_ms = mayBeSlow(history, line) ? runtimeRequestTimeout_ms : prompt_ms
+    return at_ms - last.at_ms > call_ms && !wasPaused(history, actor, last.at_ms)
+  }
+
+  readonly decisionAt = (line: Line): Decision<View, Write> | undefined => {
+    const { actor, entity, event } = line
+    if (event.type !== "sandbox.created" && event.type !== "container.started") return undefined
+    const history = this.#history
+    const run = this.#runs.get(entity)
+    const latest = podOrStatic(history, event.podUid)
+    const write: Write =
+      event.type === "sandbox.created"
+        ? { type: event.type }
+        : { type: event.type, name: event.name, sandbox: run?.created.event.sandbox ?? "" }
+    if (latest === undefined) {
+      const metadata = { name: event.pod, namespace: event.namespace, uid: event.podUid }
+      return { write, subject: { kind: "Pod", metadata } as Pod, isExact: true, someView: () => false }
+    }
+    const created = run?.created ?? line
+    const end = observedEnd(history, created, event.podUid)
+    const active = history.now.pods.versions(event.podUid).findLast(({ object }) => object && isActive(object))?.object
+    const { runs, sandboxes } = runtimeViewOf(history, event.podUid)
+    const view: View = {
+      node: machineOf(actor),
+      pod: end?.object ?? active ?? latest,
+      isTerminating:
+        (end !== undefined && end.object === undefined) || this.#wasTerminating(line, created, event.podUid),
+      runs: runs.filter(({ id }) => id !== entity),
+      sandboxes: sandboxes.filter(({ id }) => id !== entity),
+      isWaiting: false,
+      killedForProbe: []
+    }
+    return { write, subject: latest, isExact: true, someView: (allows) => allows(view) }
+  }
+
+  readonly subjectsAt = (line: Line): ReadonlyArray<string> => {
+    const { actor, entity, event } = line
+    if (event.type.startsWith("image.")) {
+      this.#images.onEvent(line)
+      return event.type === "image.removed" ? uidsOn(this.#history, machineOf(actor)) : []
+    }
+    if (event.type === "containerStatus.pullFailed") this.#backedOff.add(podUidOf(entity))
+    // The manifest of a static pod is back.
+    if (event.type === "podWorker.started" && event.isStatic === true) this.#endings.take(actor, entity)
+    if (event.type === "podWorker.terminating" || event.type === "podWorker.rejected") {
+      this.#endings.set(actor, entity, [...(this.#endings.get(actor, entity) ?? []), line])
+    }
+    return ["podUid" in event ? event.podUid : podUidOf(entity)]
+  }
+
+  /**
+   * Stopping a container for a probe blocks the rest of its pod, so a probed pod counts only with a single container.
+   */
+  #mayWait(pod: Pod): boolean {
+    const all = containersOf(pod.spec)
+    return (
+      !isPlainExceptInits(pod) ||
+      hasRefusedContainer(pod.spec) ||
+      (all.length > 1 && all.some(isProbed) && this.#runs.ofPod(pod.metadata.uid).length > 0) ||
+      this.#backedOff.has(pod.metadata.uid) ||
+      !this.#images.areReadyFor(pod, this.#history.at_ms)
+    )
+  }
+
+  readonly viewOf: NodeObserver<View, Write>["viewOf"] = (_, subject) => {
+    const pod = subject as Pod
+    const { uid } = pod.metadata
+    const node = pod.spec.nodeName!
+    const worker = this.#kubelets.worker(`kubelet/${node}`, uid)
+    const admitted = worker?.admitted?.seq ?? Infinity
+    const killed = this.#runs
+      .ofPod(uid)
+      .filter(({ probeFailure, stops }) => stops.length > 0 && (probeFailure?.seq ?? -1) > admitted)
+    return {
+      node,
+      pod,
+      isTerminating: worker?.state !== "syncing" || worker.evictions.length > 0,
+      ...runtimeViewOf(this.#history, uid),
+      isWaiting: this.#mayWait(pod),
+      killedForProbe: killed.map(({ id }) => id)
+    }
+  }
+}
+
+const starter = kubeletComponent<View, Write>(
+  {
+    specification,
+    events: [
+      "sandbox.created",
+      "sandbox.stopped",
+      "container.created",
+      "container.started",
+      "container.exited",
+      "container.removed",
+      "podWorker.started",
+      "podWorker.rejected",
+      "podWorker.terminating",
+      "shortage.evicted",
+      "containerStatus.pullFailed",
+      ...Images.hears
+    ],
+    outputs: ["sandbox.created", "container.started"],
+    needs: [...Runs.needs, ...Kubelets.needs, ...Manifests.needs, ...NodeFaults.needs, "informers"]
+  },
+  (history) => new StartObserver(history)
+)
+
+const trust = {
+  taken:
+    "that it has admitted the pod and has not begun to end it: both decisions have rules of their own; its " +
+    "informer's revision: the cache must match the committed state at that revision, and must catch up"
+}
+
+export const starts: ReadonlyArray<Property> = sharing<Property>({ trust }, [
+  allowed(starter, {
+    id: "kubelet.no-start-in-terminal-pod",
+    aliases: [
+      "kubelet.no-start-after-termination",
+      "kubelet.runs-only-bound-pods",
+      "kubelet.init-containers-run-first"
+    ],
+    invariants: [38, 43, 44, 48],
+    says: "a sandbox or a container starts only for an active pod of its node, and only after the init containers",
+    conditions: { "sandbox.created": "all", "container.started": "all" }
+  }),
+  prompt(starter, {
+    id: "kubelet.container-started-promptly",
+    says: "a container starts within seconds once it is due, or is reported as waiting",
+    work: { start: "container.started", restart: "container.started" }
+  })
+])

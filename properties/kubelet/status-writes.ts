@@ -1,0 +1,138 @@
+/** Each pod status that a kubelet commits follows its rules, and none stays out of date. */
+import type { Line } from "#model/events.ts"
+import { specification } from "#model/kubelet/status/decision.ts"
+import type { View, Write } from "#model/kubelet/status/view.ts"
+import { statusFullSync_ms } from "#model/limits/kubelet.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+import { mirrorKey } from "#model/objects/pod/static.ts"
+import { committed, type History } from "#properties/history.ts"
+import { slow } from "#properties/history/bounds.ts"
+import { writerOf } from "#properties/history/clients.ts"
+import { kubeletComponent, runtimeViewOf } from "#properties/kubelet/component.ts"
+import { isPlain, isPlainExceptInits, isProbed, machineOf, stops_ms, syncRetry_ms } from "#properties/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import type { Exemption, Property } from "#properties/property.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
+import type { Decision, Postponement } from "#properties/specification/component.ts"
+import type { NodeObserver } from "#properties/specification/node-component.ts"
+
+const syncInProgress: Exemption = {
+  name: "sync-in-progress",
+  reason:
+    "A kubelet reports nothing for a pod while the pod's sync pulls an image, mounts a volume or stops a container."
+}
+
+const viewOf = (history: History, pod: Pod, versions: ReadonlyArray<Pod>): View => {
+  const images: Record<string, Array<string>> = {}
+  for (const spec of new Set(versions.map((version) => version.spec))) {
+    for (const { image, name } of [...containersOf(spec), ...(spec.ephemeralContainers ?? [])]) {
+      if (images[name]?.includes(image) !== true) images[name] = [...(images[name] ?? []), image]
+    }
+  }
+  return {
+    pod,
+    observedConditions: pod.status.conditions ?? [],
+    images,
+    // The containers of a static pod have its own uid, not that of its mirror pod.
+    ...runtimeViewOf(history, pod.metadata.annotations?.[mirrorKey] ?? pod.metadata.uid),
+    isUndisturbed: history.faultFree.isSinceStart,
+    areTimesKnown: history.faultFree.doClocksAgree,
+    isWaiting: !isPlain(pod) || hasRefusedContainer(pod.spec)
+  }
+}
+
+const decisionAt = (history: History, line: Line): Decision<View, Write> | undefined => {
+  const change = committed(line, "pods")
+  if (change?.type !== "object.updated" || writerOf(line) !== "kubelet") return undefined
+  const { object: pod, previous } = change
+  if (equal(pod.status, previous.status)) return undefined
+  const versions = history.now.pods.versions(line.entity).flatMap(({ object }) => object ?? [])
+  const view = viewOf(history, previous, versions)
+  // The kubelet may have evaluated the readiness gates on an older version of the pod.
+  const older = pod.spec.readinessGates === undefined ? [] : versions.toReversed()
+  return {
+    write: { type: "status.written", status: pod.status },
+    subject: pod,
+    isExact: older.length === 0,
+    someView: (allows) =>
+      allows(view) || older.some(({ status }) => allows({ ...view, observedConditions: status.conditions ?? [] }))
+  }
+}
+
+const observer = (history: History): NodeObserver<View, Write> => {
+  const runs = history.part(Runs)
+  /** By machine: when its last pull ended; Infinity during one. */
+  const pulled_ms = new Map<string, number>()
+  const waitsOf = (pod: Pod, work: string): ReadonlyArray<Postponement> => {
+    const pull = { exemption: syncInProgress, until_ms: pulled_ms.get(pod.spec.nodeName!) ?? -Infinity }
+    if (work === "explanation") {
+      // A failed sync and a failed status update are each retried twice.
+      const changed_ms = Math.max(
+        runs.changed_ms(pod.metadata.uid),
+        pull.until_ms,
+        history.now.pods.versions(pod.metadata.uid).at(-1)!.at_ms
+      )
+      return [{ exemption: syncInProgress, until_ms: changed_ms + 2 * (syncRetry_ms + statusFullSync_ms) }]
+    }
+    if (isPlainExceptInits(pod) && !containersOf(pod.spec).some(isProbed)) return [pull]
+    const atMost_ms = slow(1_000 * pod.spec.terminationGracePeriodSeconds) + stops_ms
+    return [pull, { exemption: { ...syncInProgress, atMost_ms }, until_ms: Infinity }]
+  }
+  return {
+    decisionAt: (line) => decisionAt(history, line),
+    subjectsAt: ({ actor, at_ms, event }) => {
+      if ("podUid" in event) return [event.podUid]
+      pulled_ms.set(machineOf(actor), event.type === "image.pullBegan" ? Infinity : at_ms)
+      return []
+    },
+    viewOf: (_, pod) => viewOf(history, pod as Pod, [pod as Pod]),
+    waits: (pod, { name }) => waitsOf(pod as Pod, name)
+  }
+}
+
+const reporter = kubeletComponent<View, Write>(
+  {
+    specification,
+    events: [
+      "sandbox.created",
+      "sandbox.stopped",
+      "container.created",
+      "container.started",
+      "container.exited",
+      "container.removed",
+      "image.pullBegan",
+      "image.pulled",
+      "image.pullFailed"
+    ],
+    outputs: ["pods.updated"],
+    needs: [...Runs.needs, ...Kubelets.needs, "faults"]
+  },
+  observer
+)
+
+export const statusWrites: ReadonlyArray<Property> = [
+  allowed(reporter, {
+    id: "kubelet.pod-status-follows-containers",
+    aliases: [
+      "kubelet.container-status-matches-runtime",
+      "kubelet.other-status-fields-preserved",
+      "kubelet.initialized-condition-justified"
+    ],
+    says: "a pod's container statuses match the runtime's records, and its phase and conditions follow from them",
+    conditions: { "status.written": "all" }
+  }),
+  prompt(reporter, {
+    id: "kubelet.status-reported-promptly",
+    says: "a pod's status follows its containers, its sandbox and its readiness gates within seconds",
+    work: { report: "status.written" }
+  }),
+  settled(reporter, {
+    id: "kubelet.container-statuses-converge",
+    aliases: ["kubelet.pod-ip-converges", "kubelet.ready-condition-converges"],
+    says: "at quiescence a pod's status gives its address, its readiness, each container's state and any reason to wait"
+  })
+]
