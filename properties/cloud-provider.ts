@@ -9,6 +9,8 @@ import { refOfKey } from "#properties/object-ref.ts"
 import { leadsTo, sometimes, type Obligation, type Property } from "#properties/property.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 
+const overQuota = { name: "quota-exceeded", reason: "A cloud starts no instance beyond the account's quota." }
+
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
 /** One provisioning attempt, and the delay until the next. */
 const try_ms = limits.provision_ms_max + limits.refusal_ms_max + limits.failedKept_ms + sync_ms
@@ -35,8 +37,7 @@ const groupsReachTargetSize = () => {
       return undefined
     },
     open: (): Iterable<Obligation> => [...belowTarget.values()].map((one) =>
-      atQuota.has(one.entity) ? { ...one, exempt: [{ exemption: { name: "quota-exceeded" }, until_ms: Infinity }] }
-        : one)
+      atQuota.has(one.entity) ? { ...one, exempt: [{ exemption: overQuota, until_ms: Infinity }] } : one)
   }
 }
 

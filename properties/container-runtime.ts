@@ -15,11 +15,12 @@ import { order } from "#properties/container-runtime/order.ts"
 import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
 import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
+import { lateRuntimeCall } from "#properties/kubelet/exemptions.ts"
 import {
   isPlain, isProbed, kubeletOf, machineOf, policyOf, prompt_ms, clockTolerance_ms, using
 } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
+import { LateStops } from "#properties/kubelet/late-container-stops.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Run, Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
 import { always, satisfied, type LineOf, needing, type Property, sometimes } from "#properties/property.ts"
@@ -95,9 +96,9 @@ const givesFullGrace = always("container-runtime.full-grace-period-given",
       // An earlier kubelet may have requested the stop, with its own override; its preStop hook then began earlier.
       const earlier_s = stoppedForEarlier.has(entity) ? []
         : terminations.flatMap((one) => own.includes(one) ? [] : one.event.grace_s)
-      if (lateStops.take(line)) return lateStop
+      if (lateStops.take(line)) return lateRuntimeCall
       stoppedForEarlier.add(entity)
-      return isGiven(Math.min(least_s, ...earlier_s), terminations[0]) ? lateStop
+      return isGiven(Math.min(least_s, ...earlier_s), terminations[0]) ? lateRuntimeCall
         : `pod ${event.pod} (${event.podUid}) was stopped with ${event.grace_ms} ms, ` +
           `but its grace period is ${least_s} s`
     }

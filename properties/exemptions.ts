@@ -28,11 +28,6 @@ export const recentServerFault: Unless<unknown> = {
     context.history.able.lastFault_ms("servers") > -Infinity && recentFault.when(subject, context)
 }
 
-/** For claims that hold while only worker nodes have faults. */
-export const controlPlaneFault: Unless<unknown> = {
-  name: "control-plane-fault", when: (_, { history }) => !history.able.hasRecovered("controller-manager")
-}
-
 export const nameTaken: Exemption = {
   name: "name-taken",
   reason: "The object that the controller has to create has a fixed name, and another owner's object has that name."

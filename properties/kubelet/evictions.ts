@@ -16,6 +16,7 @@ import { isActive, isOver } from "#model/pod/phase.ts"
 import type { History, Part } from "#properties/history.ts"
 import { request_ms, slow } from "#properties/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
+import { recentChange, runtimeDisturbed } from "#properties/kubelet/exemptions.ts"
 import {
   isProbed, isRunning, machineOf, ofPostedPods, stops_ms, using
 } from "#properties/kubelet/facts.ts"
@@ -51,7 +52,7 @@ const evictsInOrder = (id: string, says: string, resource: Resource): Property =
     // While the runtime is paused or down, a container may have exited and freed its memory without an event.
     const isUncertain = resource === "memory" && !isRunning(history, `container-runtime/${machineOf(actor)}`)
     const first = before.find((other) => !isUncertain || rank(other, false) < rank(victim))
-    return first === undefined ? before.length === 0 || { name: "runtime-down" }
+    return first === undefined ? before.length === 0 || runtimeDisturbed
       : `evicted pod ${name} for ${resource} pressure; expected ${first.metadata.name} first`
   }
 })
@@ -84,7 +85,7 @@ const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"sh
     evictions.some((one) => "volume" in one.event && one.at_ms === at_ms))
   if (isSamePass) return `${actor} evicted pod ${event.pod} for node pressure in the same pass as an emptyDir eviction`
   const rank = rankOf(history, victim, resourceOf(entity))
-  if (rank === undefined) return { name: "usage-uncertain" }
+  if (rank === undefined) return recentChange
   for (const other of evictable(history, actor)) {
     const before = rankOf(history, other, resourceOf(entity))
     if (before === undefined || !isBefore(before, rank)) continue

@@ -65,8 +65,6 @@ const forceDeleted: Exemption = { name: "force-deleted",
 export const failedByPodGc: Exemption = { name: "failed-by-pod-gc",
   reason: "The pod garbage collector sets the phase Failed without the kubelet, which may not know yet." }
 
-export const runtimePaused: Exemption = { name: "runtime-paused",
-  reason: "A runtime completes a call that was in progress when it was paused before it learns of a cancellation." }
 /** True if the process was paused at any time in that interval. */
 export const wasPaused = ({ processes }: History, process: string, since_ms: number, until_ms = Infinity): boolean =>
   processes.periods(process, "paused").some(({ from_ms, to_ms }) => from_ms <= until_ms && to_ms >= since_ms)

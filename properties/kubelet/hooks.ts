@@ -8,11 +8,12 @@ import { stopGrace_min_s } from "#model/limits/kubelet.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
+import { lateRuntimeCall, processRestart } from "#properties/kubelet/exemptions.ts"
 import {
-  kubeletOf, podUidOf, postedPod, clockTolerance_ms, runtimePaused, statusesOf, using, wasPaused
+  kubeletOf, podUidOf, postedPod, clockTolerance_ms, statusesOf, using, wasPaused
 } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
+import { LateStops } from "#properties/kubelet/late-container-stops.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { failsItsHook, pauseOf } from "#properties/kubelet/programs.ts"
 import { Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
@@ -40,11 +41,11 @@ const startsAfterHook = always({
     const early_ms = hookEnd_ms(history, hooked) - line.clock_ms
     if (early_ms <= clockTolerance_ms) return true
     // If the runtime was paused during a start that the kubelet then abandoned, the hook never runs.
-    if (wasPaused(history, actor, hooked.created.at_ms, hooked.started.at_ms)) return runtimePaused
+    if (wasPaused(history, actor, hooked.created.at_ms, hooked.started.at_ms)) return lateRuntimeCall
     // A restarted kubelet does not know its predecessor's hooks, and a kubelet that lost its runtime syncs again.
     const hasExited = [actor, kubeletOf(actor)].some((process) =>
       history.processes.periods(process, "over").some(({ to_ms }) => to_ms >= hooked.started.at_ms))
-    return hasExited ? { name: "process-restart" }
+    return hasExited ? processRestart
       : `started ${pod}/${name} ${Math.round(early_ms)} ms before another container's postStart hook finished`
   }
 })
@@ -87,7 +88,7 @@ const pausesFirst = always("kubelet.pre-stop-before-sigterm",
       // The minimum grace period remains after a hook that was cut short.
       if (sleep_s === 0 || event.grace_ms <= stopGrace_min_s * 1000) return undefined
       const paused_ms = clock_ms - first.clock_ms + clockTolerance_ms
-      return paused_ms >= sleep_s * 1000 ? satisfied : lateStops.take(line) ? lateStop
+      return paused_ms >= sleep_s * 1000 ? satisfied : lateStops.take(line) ? lateRuntimeCall
         : `a container of pod ${event.pod} got SIGTERM after ${Math.round(paused_ms)} ms; ` +
           `expected a preStop sleep of ${sleep_s} s first`
     }

@@ -6,9 +6,10 @@ import { stopGrace_min_s } from "#model/limits/kubelet.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { initsOf, isSidecar, sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
+import { lateRuntimeCall } from "#properties/kubelet/exemptions.ts"
 import { clockTolerance_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { lateStop, LateStops } from "#properties/kubelet/late-container-stops.ts"
+import { LateStops } from "#properties/kubelet/late-container-stops.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { always, eventually, satisfied, needing, type Property, sometimes } from "#properties/property.ts"
 
@@ -41,7 +42,7 @@ const stopsInOrder = always("kubelet.sidecars-stopped-last",
         return satisfied
       }
       // A stop that the kubelet requested before the termination began ignores the order.
-      return lateStops.take(line) ? lateStop
+      return lateStops.take(line) ? lateRuntimeCall
         : `sidecar ${event.pod}/${name} got SIGTERM while ${blocker.name} was still running`
     }
   }, ["container.stopping"], {

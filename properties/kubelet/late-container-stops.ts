@@ -9,9 +9,6 @@ import type { Line } from "#model/events.ts"
 import type { History } from "#properties/history.ts"
 import { failsItsHook } from "#properties/kubelet/programs.ts"
 import { Runs, specOf } from "#properties/kubelet/runs.ts"
-import type { Exemption } from "#properties/property.ts"
-
-export const lateStop: Exemption = { name: "late-stop" }
 
 export class LateStops {
   readonly #history: History

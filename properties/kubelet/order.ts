@@ -6,6 +6,7 @@ import { staticPod } from "#model/objects/pod/static.ts"
 import { isTerminal } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { outside_ms } from "#properties/history/periods.ts"
+import { lateRuntimeCall } from "#properties/kubelet/exemptions.ts"
 import { podUidOf, using } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -56,7 +57,7 @@ const terminatedIsDown = always({
     const since = history.part(Kubelets).terminations(actor, entity)[0]?.seq ?? Infinity
     const ready = history.part(Runs).sandboxes(entity).filter((one) => one.isReady)
     const leftover = ready.find((one) => one.created.seq < since && !isBeingCreated(history, one))
-    return leftover === undefined ? ready.length === 0 || { name: "late-sandbox" }
+    return leftover === undefined ? ready.length === 0 || lateRuntimeCall
       : `reported pod ${entity} as terminated while sandbox ${leftover.id} is ready`
   }
 })

@@ -6,6 +6,7 @@
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, amountsOf, requestsOf } from "#model/objects/requests.ts"
 import type { History } from "#properties/history.ts"
+import { recentChange } from "#properties/kubelet/exemptions.ts"
 import { machineOf, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
@@ -84,7 +85,7 @@ const choosesClosestVictims = always({
   while: (_, { actor, history, now }) =>
     history.faultFree.isSinceStart && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,
   // A pod that is removed counts until the kubelet observes that.
-  unless: [{ name: "removal-in-flight", when: (_, context) => stayingBefore(context).some((uid) => {
+  unless: [{ ...recentChange, when: (_, context) => stayingBefore(context).some((uid) => {
     const { actor, history, now } = context
     const manifests = history.part(Manifests)
     return manifests.isChanging(manifests.get(uid)?.metadata.name ?? "")

@@ -53,7 +53,8 @@ const conditionClears = leadsTo({
     "machine.pressureChanged": nodeOfActor, "container.started": nodeOfActor, "container.exited": nodeOfActor
   },
   // No event marks the time at which a leak crosses the threshold, so a leaking container always counts.
-  unless: [{ name: "memory-in-use", when: ({ metadata: { name } }, { history }) =>
+  unless: [{ name: "memory-in-use", reason: "The node's containers use enough memory to keep it under pressure.",
+    when: ({ metadata: { name } }, { history }) =>
     history.part(Runs).memoryUsers(name).reduce((sum, { exits, program: { leaks_mib = 0, memory_mib = 0 } }) =>
       exits.length > 0 ? sum : leaks_mib > 0 ? Infinity : sum + memory_mib * 2 ** 20, 0)
       > (memoryCapacity(history, name) ?? 0) - evictionSoft_bytes }],

@@ -8,6 +8,7 @@ import { restartedProbes_ms } from "#model/limits/kubelet.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
+import { processRestart } from "#properties/kubelet/exemptions.ts"
 import { machineOf, clockTolerance_ms, statusesOf } from "#properties/kubelet/facts.ts"
 import { containerOf, type ProbeSpec } from "#properties/kubelet/programs.ts"
 import { always, type EventContext, type Property } from "#properties/property.ts"
@@ -67,7 +68,7 @@ const probesAsSpecified = always({
     const began = `began probe ${context.entity} of pod ${pod.metadata.name} with ${JSON.stringify(event)}`
     if (spec === undefined || !matchesSpec(event, spec)) return `${began}; expected ${JSON.stringify(spec)}`
     const stays = mustKeepResult(pod, event, context)
-    return stays === undefined ? { name: "result-changed-around-restart" }
+    return stays === undefined ? processRestart
       : stays === (event.stays === true)
         || `${began}; expected it ${stays ? "to" : "not to"} keep a passing result (stays=${stays})`
   }

@@ -10,6 +10,7 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { noticed_ms, request_ms, slow } from "#properties/history/bounds.ts"
+import { processRestart, recentChange, runtimeDisturbed } from "#properties/kubelet/exemptions.ts"
 import { clockTolerance_ms, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -126,7 +127,7 @@ const failureIsReal = always({
     const age_ms = line.clock_ms - run.started.clock_ms
     if (mayHaveFailedProbe(history, run, specOf(history, run)!, age_ms)) return true
     // The probes of a container that is ending fail until the kubelet learns of its exit.
-    return run.stops.length + run.exits.length > 0 || isRuntimeDisturbed(history, run) ? { name: "container-ended" }
+    return run.stops.length + run.exits.length > 0 || isRuntimeDisturbed(history, run) ? recentChange
       : `counts ${run.name} (${id}) as failed at an age of ${Math.round(age_ms)} ms, but its program passes its probes`
   }
 })
@@ -179,6 +180,9 @@ const newlyUnready = (pod: Pod, { history, previous }: EventContext<"pods.update
     ready || state.running === undefined || !isReadyIn(previous, containerID) ? []
       : history.part(Runs).executed(containerID) ?? [])
 
+const lateRequest = { name: "late-request",
+  reason: "A request that was delayed can take effect after newer ones, because nothing fences it." }
+
 /** A container that loses its readiness leaves its Services and counts against its disruption budgets. */
 const staysReady = always({
   id: "kubelet.readiness-loss-justified", invariants: [51], ...using(Runs, NodeFaults), isOurs: true,
@@ -187,7 +191,7 @@ const staysReady = always({
   check: (pod, context) => {
     const { at_ms, history, line } = context
     // A status patch has no resourceVersion, so one that was delayed overwrites a newer status.
-    if (history.requests.of(line).some((one) => at_ms - one.at_ms > request_ms)) return { name: "late-request" }
+    if (history.requests.of(line).some((one) => at_ms - one.at_ms > request_ms)) return lateRequest
     for (const run of newlyUnready(pod, context)) {
       const container = containerOf(pod, run.name)!
       const { readinessProbe: spec } = container
@@ -196,12 +200,12 @@ const staysReady = always({
       const age_ms = (at_ms - run.started.at_ms) / (history.faultFree.doClocksAgree ? 1 : slowestClock)
       // A failure that began with the container ended before it became ready.
       if (spec !== undefined && failingAges(run.program, spec).some(([from]) => from > 0 && from <= age_ms)) continue
-      if (isRuntimeDisturbed(history, run)) return { name: "runtime-disturbed" }
+      if (isRuntimeDisturbed(history, run)) return runtimeDisturbed
       // A restarted kubelet takes the readiness from the pod, which must have been Ready in its cache.
       const restarted_ms = history.processes.get(`kubelet/${run.machine}`)?.started_ms ?? 0
       const wasUnready = restarted_ms > run.started.at_ms && history.now.pods.versions(run.podUid).slice(0, -1)
         .some((one, i, all) => (all[i + 1]?.at_ms ?? Infinity) >= restarted_ms - sent_ms && !isReady(one.object!))
-      if (wasUnready) return { name: "unready-at-restart" }
+      if (wasUnready) return processRestart
       return `has container ${run.name} running but no longer ready, although its program passes its probes`
     }
     return true

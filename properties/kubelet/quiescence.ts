@@ -9,11 +9,13 @@ import { initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import { boundSince_ms, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
+import { recentChange } from "#properties/kubelet/exemptions.ts"
 import {
   failedByPodGc, isNodeReady, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
 } from "#properties/kubelet/facts.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
+import { claimUnusable, lacksReference } from "#properties/obstacles/pods.ts"
 import { type Context, eventually, type Property, type Unless } from "#properties/property.ts"
 import { canMountAgain } from "#properties/storage/attachments.ts"
 
@@ -21,8 +23,8 @@ import { canMountAgain } from "#properties/storage/attachments.ts"
 const converges_ms = 2 * (syncRetry_ms + statusFullSync_ms)
 
 /** The pod's containers, binding, node or kubelet changed too recently for the status to show it. */
-const recentChange: Unless<Pod> = {
-  name: "recent-change", atMost_ms: converges_ms,
+const notYetReported: Unless<Pod> = {
+  ...recentChange, atMost_ms: converges_ms,
   when: (pod, { history, now }) => converges_ms + Math.max(
     history.part(Runs).changed_ms(pod.metadata.uid), boundSince_ms(now, pod),
     readySince_ms(now, now.nodes.named(pod.spec.nodeName!)!),
@@ -60,7 +62,7 @@ const sidecarsRunOrWait = eventually({
   each: "pods",
   while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context) && initsOf(pod.spec).length > 0
     && isPlainExceptInits(pod) && pod.status.containerStatuses !== undefined,
-  unless: [recentChange],
+  unless: [notYetReported],
   check: (pod) => stalledContainer(pod) === undefined || `has container ${stalledContainer(pod)} due to run, but ` +
     `neither running nor waiting with a reason: ${JSON.stringify(pod.status)}`
 })
@@ -75,11 +77,11 @@ const runsOrWaits = eventually({
     const runs = history.part(Runs)
     // A machine that lost its memory has reported no exit yet.
     if (runs.ofPod(uid).every(({ exits }) => exits.length === 0) || at_ms - runs.changed_ms(uid) < converges_ms) {
-      return recentChange
+      return notYetReported
     }
-    if (missingReference(history.now, pod, volumeReferences(spec)) !== undefined) return { name: "missing-reference" }
+    if (missingReference(history.now, pod, volumeReferences(spec)) !== undefined) return lacksReference
     return canMountAgain(history, pod) ? `is Running on ${spec.nodeName} but has no running or waiting container`
-      : { name: "claim-unusable" }
+      : claimUnusable
   }
 })
 

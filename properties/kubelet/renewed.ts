@@ -35,4 +35,5 @@ export class Renewed {
   }
 }
 
-export const staticPodRenewed: Exemption = { name: "static-pod-started-over" }
+export const staticPodRenewed: Exemption = { name: "static-pod-started-over",
+  reason: "A static pod that starts over keeps its uid, so its old mirror pod receives the new status." }

@@ -63,7 +63,9 @@ const proceedsPromptly = always({
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
     const began = group ?? last("shutdown.began") ?? line
-    if (wasPaused(history, actor, began.at_ms)) return { name: "kubelet-paused" }
+    if (wasPaused(history, actor, began.at_ms)) {
+      return { name: "kubelet-paused", reason: "A paused process runs no timer, so every step of it is late." }
+    }
     const waited_ms = line.clock_ms - Math.max(began.clock_ms,
       ...group?.event.pods.map((uid) => last("podWorker.finished", uid)?.clock_ms ?? Infinity) ?? [])
     const allowed_ms = shutdownPoll_ms + request_ms

@@ -9,6 +9,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { staticNamespace } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/history.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
+import { rejectedOrPreempted } from "#properties/kubelet/exemptions.ts"
 import { isNodeReady, isProbed, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
@@ -53,11 +54,11 @@ const runsItsManifests = needing(["pods", "nodes", ...Kubelets.needs, ...Manifes
         if (!isNodeReady(history, node)) continue
         const { rejected, terminations = [] } = kubelets.worker(node, uid) ?? {}
         if (rejected !== undefined || terminations.some(({ event }) => event.reason === "finished")) {
-          exempted?.({ name: "rejected" })
+          exempted?.(rejectedOrPreempted)
           continue
         }
         if (wasPreempted(history, node, uid)) {
-          exempted?.({ name: "preempted" })
+          exempted?.(rejectedOrPreempted)
           continue
         }
         const key = podKey(staticNamespace, name)
@@ -132,7 +133,7 @@ const keepsRunning = always({
   while: ({ podUid }, { history }) =>
     history.faultFree.isSinceStart && history.part(Manifests).get(podUid)?.spec.containers
     .every((one) => !isProbed(one) && one.lifecycle === undefined) === true,
-  unless: [{ name: "preempted", when: ({ podUid }, { history }) =>
+  unless: [{ ...rejectedOrPreempted, when: ({ podUid }, { history }) =>
     wasPreempted(history, history.part(Manifests).get(podUid)?.spec.nodeName ?? "", podUid) }],
   trust: { taken: "that this kubelet preempted the pod, which must be justified" },
   // The kubelet may still act on a removal that preceded the manifest's return.

@@ -4,6 +4,7 @@ import { mirrorKey } from "#model/objects/pod/static.ts"
 import { isTerminal } from "#model/pod/phase.ts"
 import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
 import { committed, type History } from "#properties/history.ts"
+import { recentChange, recordsLost } from "#properties/kubelet/exemptions.ts"
 import { failedByPodGc, podUidOf, statusesOf } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -63,7 +64,7 @@ const readyRuns = always("kubelet.status-not-ahead-of-runtime",
         else ended.delete(entity)
       }
       if (!event.ready || containers.ofUid(entity).length > 0) return satisfied
-      return mayHaveEnded ? { name: "status-in-flight" }
+      return mayHaveEnded ? recentChange
         : `pod ${entity} was posted as Ready but has no running container`
     }
   }, ["container.started", "container.exited", "podStatus.posted", "podWorker.terminated", "containerStatus."], {
@@ -105,8 +106,8 @@ const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
         const after = statusesOf(pod).find((one) => one.name === name)?.restartCount ?? before
         if (after >= before) continue
         // The containers of a static pod have its own uid, not that of its mirror pod.
-        result = (runs.get(containerID)?.started?.seq ?? -1) < (replaced.get(uid) ?? -1) ? { name: "disk-replaced" }
-          : hasUnconfirmedRun(history, annotations?.[mirrorKey] ?? uid, name, before) ? { name: "disk-error" }
+        result = (runs.get(containerID)?.started?.seq ?? -1) < (replaced.get(uid) ?? -1) ? recordsLost
+          : hasUnconfirmedRun(history, annotations?.[mirrorKey] ?? uid, name, before) ? recordsLost
           : undefined
         if (result !== undefined) continue
         return renewed.take(pod) ? staticPodRenewed

@@ -14,6 +14,7 @@ import { claimsOf, contentOf, driver, uniqueNameOf } from "#model/objects/volume
 import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
 import { beforeAnyFault, type Deadlines } from "#properties/kubelet/deadlines.ts"
+import { recentChange } from "#properties/kubelet/exemptions.ts"
 import { isNodeReady, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
 import { refOfKey } from "#properties/object-ref.ts"
 import {
@@ -76,7 +77,8 @@ const filesMatchSources = always({
   id: "kubelet.projected-files-correct", needs: ["pods", "configmaps"], optional: ["secrets"],
   says: "a pod's projected files match some version of its ConfigMap or Secret and of the pod itself",
   each: "files.read", while: (event, context) => sourcesIn(event, context).length > 0,
-  unless: [{ name: "several-objects", when: (event, context) => sourcesIn(event, context)
+  unless: [{ name: "several-objects", reason: "A kubelet reads each source of a projected volume at a different time.",
+    when: (event, context) => sourcesIn(event, context)
     .filter((source) => versionsOf(source, namespaceOf(event, context), context).length > 0).length > 1 }],
   check: (event, context) => {
     const sources = sourcesIn(event, context)
@@ -97,7 +99,7 @@ const listsVolumeInUse = always({
   each: "volume.mounted",
   while: ({ node }, { history, now }) => history.faultFree.isSinceStart && now.nodes.named(node) !== undefined,
   // A Node that was just recreated has no status yet.
-  unless: [{ name: "new-node", atMost_ms: prompt_ms,
+  unless: [{ ...recentChange, atMost_ms: prompt_ms,
     when: ({ node }, { now }) => now.nodes.first(now.nodes.named(node)!.metadata.uid)!.at_ms + prompt_ms }],
   check: ({ node }, { entity, now }) => {
     const { volumesInUse = [] } = now.nodes.named(node)!.status

@@ -65,18 +65,38 @@ const isNodeReady = ({ spec }: Pod, now: Stored): boolean | undefined => {
   return node && node.status.conditions?.find(({ type }) => type === "Ready")?.status === "True"
 }
 
+export const lacksReference = {
+  name: "missing-reference",
+  reason: "A kubelet starts no container while a ConfigMap, a Secret or a key that it requires is missing."
+}
+
+export const claimUnusable = {
+  name: "claim-unusable",
+  reason: "No node can run a pod whose claim is missing, terminating, another pod's or waiting to be bound."
+}
+
 export const toStart: ReadonlyArray<Obstacle<Pod>> = [
   // storage/liveness.ts has the guarantee for these.
   { name: "waits-for-storage", applies: hasClaims },
-  { name: "node-not-ready", reads: { nodes: "node" }, applies: (pod, { now }) => isNodeReady(pod, now) !== true },
-  { name: "held-up-by-container", applies: isHeldUpByContainer },
   {
-    name: "missing-reference",
+    name: "node-not-ready",
+    reason: "The kubelet of a node that is not Ready may be down or cut off.",
+    reads: { nodes: "node" },
+    applies: (pod, { now }) => isNodeReady(pod, now) !== true
+  },
+  {
+    name: "held-up-by-container",
+    reason: "An init container, a hook or an image can keep the containers after it from starting for any time.",
+    applies: isHeldUpByContainer
+  },
+  {
+    ...lacksReference,
     reads: { configmaps: "namespace", secrets: "namespace" },
     applies: (pod, { now }) => missingReference(now, pod) !== undefined
   },
   {
     name: "node-stays-faulty",
+    reason: "Kubernetes does not move a pod away from a faulty machine whose Node stays Ready.",
     uses: [FaultyMachines],
     applies: ({ spec }, { history }) => history.part(FaultyMachines).has(spec.nodeName)
   }
@@ -96,6 +116,7 @@ export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
   },
   {
     name: "node-down-at-end",
+    reason: "Only the kubelet confirms that a pod has stopped, and its node was not Ready when the recording ended.",
     applies: (pod, { history, now }) => history.end_ms !== undefined && isNodeReady(pod, now) === false
   }
 ]

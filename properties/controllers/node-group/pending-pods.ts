@@ -22,6 +22,7 @@ import { fits, hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { keyOf } from "#model/kinds.ts"
 import { clockSkew } from "#properties/exemptions.ts"
+import { claimUnusable } from "#properties/obstacles/pods.ts"
 import { claimsOf, isForeignClaim } from "#model/objects/volume-constants.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
@@ -99,8 +100,7 @@ export class Places {
 }
 
 /** The volume plugins reject such a pod on every node, in the autoscaler's simulation too (VolumeBinding PreFilter). */
-const unusableClaim = { until_ms: Infinity, exemption: { name: "claim-unusable",
-  reason: "No node can run a pod whose claim is missing, terminating, another pod's or waiting to be bound." } }
+const unusableClaim = { until_ms: Infinity, exemption: claimUnusable }
 const hasUnusableClaim = ({ now }: History, pod: Pod): boolean =>
   claimsOf(pod).some((key) => {
     const claim = now.persistentvolumeclaims.named(key)

@@ -9,6 +9,9 @@ import { plainFindingText } from "#properties/harness/report/text.ts"
 /** A test keeps its class name when its property becomes one of another kind. */
 const releasedKinds: ReadonlyMap<string, Claim["kind"]> = new Map([
   ["endpoint-slice.converges-promptly", "always"],
+  ["kubelet.admission-prompt", "always"],
+  ["kubelet.container-started-promptly", "always"],
+  ["node-group.no-pending-work", "always"],
   ["replica-set.converges-promptly", "always"],
   ["replica-set.ready-pod-becomes-available", "always"],
   ["replica-set.ownership-changed-by-controller", "leadsTo"],

@@ -74,7 +74,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   mechanism: "after a power loss the runtime no longer lists its old sandboxes but keeps their names reserved, so no "
     + "pod gets a new one",
   violates: ["L-ESR"],
-  names: ["kubelet.running-pod-runs-or-waits", "scheduler.scheduled-pod-runs"],
+  names: ["kubelet.running-pod-runs-or-waits", "scheduler.scheduled-pod-runs", "kubelet.container-started-promptly"],
   parts: { containerRuntime: { tellsOf: ({ state }) => state === "ready" } }
 }, {
   id: "KLT-15",
