@@ -21,8 +21,6 @@ const repairs: Readonly<Record<RepairRun, Readonly<Record<string, string>>>> = {
     "container-runtime.node-oom-kill-prompt": "container.exited",
     "deployment.progress-reported": "deployments.updated",
     "endpoint-slice.converges-promptly": "endpointslices.created",
-    "kubelet.admission-prompt": "podWorker.started",
-    "kubelet.container-started-promptly": "container.started",
     "kubelet.grace-period-enforced": "container.exited",
     "kubelet.image-pulled-promptly": "image.",
     "kubelet.mirror-pod-created-promptly": "pods.created",

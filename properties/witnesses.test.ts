@@ -101,7 +101,7 @@ const identity = { podUid: "web", namespace: "default", pod: "web", name: "main"
 const probe = { httpGet: { path: "/", port: 8080 }, failureThreshold: 1 }
 const pod = (ready: boolean, podIP = "10.0.0.2") => objectOf("Pod", "web", {
   spec: { nodeName: "one", containers: [{ name: "main", readinessProbe: probe, livenessProbe: probe }] },
-  status: { phase: "Running", podIP,
+  status: { phase: "Running", podIP, conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
     containerStatuses: [{ name: "main", containerID: "c1", ready, state: { running: {} } }] }
 })
 /** A Ready pod whose program becomes sick after 20 s if `isSick`. */
@@ -170,7 +170,9 @@ const traces: Array<[id: string, message: string, trace: (isCorrect: boolean) =>
   ["kubelet.probe-failure-matches-program", "passes its probes", (isCorrect) => running(isCorrect)
     .event(30_000, "kubelet/one", { type: "probe.failed", id: "c1" }, "web/main/liveness", "condemned")],
   ["kubelet.container-statuses-converge", "has podIP 10.0.0.9", (isCorrect) =>
-    running(false).put(1, "pods", pod(true, isCorrect ? "10.0.0.2" : "10.0.0.9"))]
+    running(false).event(0, "machine/one", { type: "process.started", process: "container-runtime/one" })
+      .event(0, "kubelet/one", { type: "kubelet.synced" })
+      .put(1, "pods", pod(true, isCorrect ? "10.0.0.2" : "10.0.0.9"))]
 ]
 
 it.each(traces)("%s reports: %s", (id, message, trace) => {

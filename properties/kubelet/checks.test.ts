@@ -56,3 +56,19 @@ describe("a status", () => {
     expect(messageWith(set, change)).toContain(requirement)
   })
 })
+
+it.each([
+  ["admission-prompt", "podWorker.started", "neither admitted nor rejected"],
+  ["container-started-promptly", "container.created", "can start, but has not started"]
+])("%s reports a kubelet that does nothing for a minute before a %s", (id, type, detail) => {
+  const first = lines.findLast(({ event }) => event.type === type)
+  const isOfNode = ({ actor, event }) =>
+    event.type.startsWith("reflector.")
+      ? false
+      : /^(kubelet|container-runtime)\//.test(actor) || event.writer === "kubelet"
+  const until = (end_ms) =>
+    lines.filter((line) => line.seq < first.seq || (!isOfNode(line) && line.at_ms < first.at_ms + end_ms))
+  const late = (delay_ms) => ({ ...first, seq: lines.length, at_ms: first.at_ms + delay_ms })
+  expect(messageOf(id, [...until(1_000), late(1_000)])).toBeUndefined()
+  expect(messageOf(id, [...until(60_000), late(60_000)])).toContain(detail)
+})

@@ -1,5 +1,6 @@
 /** The sandboxes and the containers that a runtime starts follow the kubelet's rules, and none starts late. */
 import type { Line } from "#model/events.ts"
+import { statusesIn } from "#model/kubelet/runs.ts"
 import { specification, type View, type Write } from "#model/kubelet/starts/decision.ts"
 import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -17,7 +18,7 @@ import {
   prompt_ms,
   wasPaused
 } from "#properties/kubelet/facts.ts"
-import { Images } from "#properties/kubelet/images.ts"
+import { Images, pullRace_ms } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -62,6 +63,8 @@ class StartObserver {
   readonly #endings = new ByActor<ReadonlyArray<Line>>()
   /** The uids of the pods that have had a failed pull, and so may wait for its back-off. */
   readonly #backedOff = new Set<string>()
+  /** By machine: the last event of a pull, until no other pull can follow it in the same queue. */
+  readonly #lastPulls = new Map<string, Line>()
 
   constructor(history: History) {
     this.#history = history
@@ -125,6 +128,7 @@ class StartObserver {
     const { actor, entity, event } = line
     if (event.type.startsWith("image.")) {
       this.#images.onEvent(line)
+      if (event.type !== "image.removed") this.#lastPulls.set(machineOf(actor), line)
       return event.type === "image.removed" ? uidsOn(this.#history, machineOf(actor)) : []
     }
     if (event.type === "containerStatus.pullFailed") this.#backedOff.add(podUidOf(entity))
@@ -134,6 +138,19 @@ class StartObserver {
       this.#endings.set(actor, entity, [...(this.#endings.get(actor, entity) ?? []), line])
     }
     return ["podUid" in event ? event.podUid : podUidOf(entity)]
+  }
+
+  /** The pods that may have waited for a queue of pulls that has ended. */
+  readonly lapsed = (): ReadonlyArray<readonly [string, Line]> => {
+    const { at_ms, now } = this.#history
+    const ended = [...this.#lastPulls].filter(([, line]) => at_ms - line.at_ms > pullRace_ms)
+    return ended.flatMap(([machine, line]) => {
+      this.#lastPulls.delete(machine)
+      return now.pods
+        .by("node", machine)
+        .filter(({ metadata, spec }) => this.#runs.ofPod(metadata.uid).length < containersOf(spec).length)
+        .map(({ metadata }) => [metadata.uid, line] as const)
+    })
   }
 
   /**
@@ -146,6 +163,8 @@ class StartObserver {
       hasRefusedContainer(pod.spec) ||
       (all.length > 1 && all.some(isProbed) && this.#runs.ofPod(pod.metadata.uid).length > 0) ||
       this.#backedOff.has(pod.metadata.uid) ||
+      // A sync that has failed for a missing image is repeated only after its back-off.
+      statusesIn(pod.status).some(({ state }) => state.waiting?.reason === "ErrImageNeverPull") ||
       !this.#images.areReadyFor(pod, this.#history.at_ms)
     )
   }

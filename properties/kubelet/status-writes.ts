@@ -27,6 +27,8 @@ const syncInProgress: Exemption = {
 }
 
 const viewOf = (history: History, pod: Pod, versions: ReadonlyArray<Pod>): View => {
+  // The containers of a static pod have its own uid, not that of its mirror pod.
+  const uid = pod.metadata.annotations?.[mirrorKey] ?? pod.metadata.uid
   const images: Record<string, Array<string>> = {}
   for (const spec of new Set(versions.map((version) => version.spec))) {
     for (const { image, name } of [...containersOf(spec), ...(spec.ephemeralContainers ?? [])]) {
@@ -37,11 +39,11 @@ const viewOf = (history: History, pod: Pod, versions: ReadonlyArray<Pod>): View 
     pod,
     observedConditions: pod.status.conditions ?? [],
     images,
-    // The containers of a static pod have its own uid, not that of its mirror pod.
-    ...runtimeViewOf(history, pod.metadata.annotations?.[mirrorKey] ?? pod.metadata.uid),
+    ...runtimeViewOf(history, uid),
     isUndisturbed: history.faultFree.isSinceStart,
     areTimesKnown: history.faultFree.doClocksAgree,
-    isWaiting: !isPlain(pod) || hasRefusedContainer(pod.spec)
+    isWaiting: !isPlain(pod) || hasRefusedContainer(pod.spec),
+    isStopping: history.part(Kubelets).worker(`kubelet/${pod.spec.nodeName}`, uid)?.state === "terminating"
   }
 }
 
@@ -69,22 +71,20 @@ const observer = (history: History): NodeObserver<View, Write> => {
   const pulled_ms = new Map<string, number>()
   const waitsOf = (pod: Pod, work: string): ReadonlyArray<Postponement> => {
     const pull = { exemption: syncInProgress, until_ms: pulled_ms.get(pod.spec.nodeName!) ?? -Infinity }
+    const { uid } = pod.metadata
+    const changed_ms = Math.max(runs.changed_ms(uid), pull.until_ms, history.now.pods.versions(uid).at(-1)!.at_ms)
     if (work === "explanation") {
       // A failed sync and a failed status update are each retried twice.
-      const changed_ms = Math.max(
-        runs.changed_ms(pod.metadata.uid),
-        pull.until_ms,
-        history.now.pods.versions(pod.metadata.uid).at(-1)!.at_ms
-      )
       return [{ exemption: syncInProgress, until_ms: changed_ms + 2 * (syncRetry_ms + statusFullSync_ms) }]
     }
     if (isPlainExceptInits(pod) && !containersOf(pod.spec).some(isProbed)) return [pull]
     const atMost_ms = slow(1_000 * pod.spec.terminationGracePeriodSeconds) + stops_ms
-    return [pull, { exemption: { ...syncInProgress, atMost_ms }, until_ms: Infinity }]
+    return [pull, { exemption: { ...syncInProgress, atMost_ms }, until_ms: changed_ms + atMost_ms }]
   }
   return {
     decisionAt: (line) => decisionAt(history, line),
-    subjectsAt: ({ actor, at_ms, event }) => {
+    subjectsAt: ({ actor, at_ms, entity, event }) => {
+      if (event.type.startsWith("podWorker.")) return [entity]
       if ("podUid" in event) return [event.podUid]
       pulled_ms.set(machineOf(actor), event.type === "image.pullBegan" ? Infinity : at_ms)
       return []
@@ -104,6 +104,8 @@ const reporter = kubeletComponent<View, Write>(
       "container.started",
       "container.exited",
       "container.removed",
+      "podWorker.terminating",
+      "podWorker.terminated",
       "image.pullBegan",
       "image.pulled",
       "image.pullFailed"

@@ -75,7 +75,7 @@ const waitsWithoutReason = ({ pod, runs }: View, { name, state }: ContainerStatu
 }
 
 const due = (view: View): ReadonlyArray<Work<Write>> => {
-  if (!isActive(view.pod)) return []
+  if (!isActive(view.pod) || view.isStopping) return []
   const write = "status.written"
   const stale = staleFieldOf(view)
   if (stale !== undefined) return [{ name: "report", write, ...stale }]
@@ -96,14 +96,17 @@ const chart = decisionChart<View, Write>({
     areTimesKnown:
       "False if the machine's wall clock has been changed, so that the times in runs may be others than its own.",
     isWaiting: `True if the pod's containers may wait for something other than an image or a back-off: an init
-      container, a volume, a ConfigMap or Secret, a hook, or a correction of an invalid spec.`
+      container, a volume, a ConfigMap or Secret, a hook, or a correction of an invalid spec.`,
+    isStopping: `True while the kubelet stops the pod's containers to end the pod, such as for an eviction or its
+      activeDeadlineSeconds. It computes no status until all of them have stopped.`
   },
   writes: { "status.written": "Patches the pod's status to event.status, with the pod's uid as a precondition." },
   work: {
-    report: `While the pod is neither terminating nor finished, and a container status lacks the id of the container's
-      latest instance or says wrongly whether it runs; or every regular container runs, and the phase is not Running; or
-      the phase is Running, and podIP is not the ready sandbox's or Ready does not follow the containers and the
-      readiness gates. So the kubelet also restores a Ready condition that the node controller has cleared.`,
+    report: `While the pod is neither terminating nor finished and isStopping is false, and a container status lacks the
+      id of the container's latest instance or says wrongly whether it runs; or every regular container runs, and the
+      phase is not Running; or the phase is Running, and podIP is not the ready sandbox's or Ready does not follow the
+      containers and the readiness gates. So the kubelet also restores a Ready condition that the node controller has
+      cleared.`,
     explanation: `Otherwise, while isWaiting is false, and a regular container has no instance and reports no image
       error, or has exited, will restart and is not reported as waiting.`
   },

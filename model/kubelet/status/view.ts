@@ -11,6 +11,7 @@ export interface View {
   readonly isUndisturbed: boolean
   readonly areTimesKnown: boolean
   readonly isWaiting: boolean
+  readonly isStopping: boolean
 }
 
 export interface Write {

@@ -22,6 +22,7 @@ import {
 import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/history.ts"
 import { viewLag_ms } from "#properties/history/bounds.ts"
+import { writerOf } from "#properties/history/clients.ts"
 import { Clocks } from "#properties/history/clocks.ts"
 import type { Request } from "#properties/history/requests.ts"
 import type { Stored } from "#properties/history/store.ts"
@@ -62,6 +63,9 @@ const writeAt = ({ now }: History, line: Line): { readonly write: Write; readonl
   const { object: pod, previous } = ofPod
   // The pod garbage collector sets the phase.
   if (pod.status.phase !== previous.status.phase) return undefined
+  // In an input that names no writers, only the reason tells a kubelet's write apart.
+  const hasReason = pod.status.conditions?.some(({ reason, type }) => type === "Ready" && reason !== undefined)
+  if (writerOf(line) === undefined && hasReason === true) return undefined
   const last = latestOf(now.nodes.history(pod.spec.nodeName ?? ""))
   const before = previous.status.conditions ?? []
   return last && { write: { type: "pod.markedNotReady", before, after: pod.status.conditions ?? [] }, stored: last }
