@@ -14,6 +14,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { noExecuteTaints, toleratedSeconds } from "#model/objects/taints.ts"
+import { millisOf } from "#model/objects/time.ts"
 import { beginsDeletion } from "#properties/controller/decisions.ts"
 import { boundSince_ms, inFlight_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { clientOf, isByManager, versionsInView } from "#properties/controllers/node-lifecycle/views.ts"
@@ -36,6 +37,15 @@ const disruptionOf = ({ status }: Pod): PodCondition | undefined =>
 const namesakesOf = ({ pods }: Stored, pod: Pod): ReadonlyArray<Pod> =>
   [...pods.history(keyOf(pod))].flatMap(({ object }) => object ?? [])
 
+/** A recording orders its watches by revision, so it can show a commit seconds after the Node got its taints. */
+const taintedAt_ms = ({ epoch_ms, requests }: History, node: Node, at_ms: number): number => {
+  if (requests.hasFaults) return at_ms
+  const added_ms = noExecuteTaints(node).map(({ timeAdded }) =>
+    timeAdded === undefined ? at_ms - inFlight_ms : millisOf(timeAdded) - epoch_ms
+  )
+  return Math.min(at_ms, ...added_ms)
+}
+
 /**
  * The timers that a controller can be running for the pod when it has observed that version of the Node. A period in
  * which the pod could stay ends the earlier timers only if the controller cannot have missed it.
@@ -53,7 +63,8 @@ const possibleTimers = (history: History, store: Stored, pod: Pod, seq: number):
     const limits = tolerations.flatMap((tolerated) => toleratedSeconds(noExecuteTaints(node), tolerated) ?? [])
     if (limits.length > 0) until_ms = at_ms
     else if (until_ms - at_ms > missed_ms && !able.wasDelayed(clientOf(history), at_ms, until_ms)) return timers
-    for (const seconds of new Set(limits)) timers.push({ started_ms: at_ms, duration_ms: seconds * 1_000 })
+    const started_ms = taintedAt_ms(history, node, at_ms)
+    for (const seconds of new Set(limits)) timers.push({ started_ms, duration_ms: seconds * 1_000 })
     oldest = limits.length > 0 ? version : undefined
   }
   // A recording may have begun after the taint was added.
