@@ -84,8 +84,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     [105], leaderElected, ["controllerManager.", ...ends], {
       releasedBy: ["leases/spec"],
       trust: { taken: "that it runs and leads: it must report the first at its start, and the second only if its "
-        + "elector has the Lease" }
-    }),
+        + "elector has the Lease" }, within: succession_ms }),
   atOnce({ id: "controller-manager.starts-as-standby",
     says: "a controller manager enters standby as soon as its process starts, with that process's incarnation number",
     trust: "stated",

@@ -294,8 +294,8 @@ const progress: ReadonlyArray<Property> = [
       }
     }
   }, memberEvents, {
-    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
-  }),
+    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" },
+      within: election_ms }),
   leadsTo("etcd.leader-commits-own-term", "an etcd leader eventually commits an entry of its own term", [12], () => {
     const members = new Members()
     const leading = new Map<string, number>()
@@ -319,8 +319,8 @@ const progress: ReadonlyArray<Property> = [
     }
   }, memberEvents, {
     inCore: true,
-    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
-  }),
+    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" },
+      within: election_ms }),
   eventually("etcd.members-caught-up", "at quiescence every working etcd member has applied all committed entries",
     [12], (history) => {
       const members = new Members()

@@ -198,7 +198,7 @@ const bootsComplete = leadsTo("hardware.boot-completes", "a machine that begins 
         }
       }
     }
-  }, ["machine."])
+  }, ["machine."], { within: slow(limits.panicTimeout_ms + boot_ms_max) + slack_ms })
 
 /** The machine of a fault. Hardware changes only when a fault begins or ends, once for each. */
 const machineOfFault = ({ fault }: { readonly fault: Fault }): string | undefined =>

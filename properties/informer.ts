@@ -20,6 +20,7 @@ const cacheMatches = always({ id: "informer.cache-matches-revision", invariants:
   trust: "stated",
   each: ["reflector.listed", "reflector.reported"], uses: [CommittedSets],
   unless: [{ name: "untracked-selector",
+    reason: "The checker does not follow the committed objects that this informer's selector matches.",
     when: (_, { entity, history }) => history.part(CommittedSets).get(entity) === undefined }],
   check: ({ digest, objects, resourceVersion }, { entity, history }) => {
     const committed = history.part(CommittedSets).get(entity)!.digestAt(resourceVersion)
@@ -74,8 +75,7 @@ const catchesUp = leadsTo("informer.catches-up",
     }
   }, ["reflector.listStarted", "process.crashed", "process.stopped"], {
     trust: { taken: "that it began, and its revision: its digest must match that revision; a silent informer shows "
-      + "in its component" }
-  })
+      + "in its component" }, within: catchUp_ms })
 
 /** Bookmarks keep a watch within the server's history. A custom resource's watch ends with its definition. */
 const listsOnce = always({ id: "informer.no-relist-without-fault",

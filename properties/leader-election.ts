@@ -71,6 +71,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     while: (lease, { previous }) => holderOf(lease) !== holderOf(previous) && holderOf(lease) !== ""
       && holderOf(previous) !== "" && lease.metadata.namespace !== "kube-node-lease",
     unless: [{ name: "changed-before-trace",
+      reason: "The Lease's last renewal came before the trace began, so its time is unknown.",
       when: (_, { last, line, now }) => lastChangeBefore(now, line)?.seq === last("object.seen")?.seq }],
     check: (lease, { at_ms, history, line, now, previous }) => {
       const changed_ms = lastChangeBefore(now, line)!.at_ms
@@ -83,8 +84,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   leadsTo("leader-election.leader-elected", "when no instance is leader, one eventually becomes leader", [12],
     electsLeader, ["elector.", "process.crashed", "process.stopped"], {
       trust: { taken: "that it competes and leads: a standby competes at once, the history names the holder, and "
-        + "the core must work" }
-    }),
+        + "the core must work" }, within: reconnected_ms + elected_ms }),
   always("leader-election.holder-matches-lease",
     "an instance that reports holding a Lease matches its committed holderIdentity and leaseTransitions", [],
     matchesLease, ["leases.created", "leases.updated", "elector.acquired"], { trust: "stated" }),

@@ -18,6 +18,9 @@ import {
 } from "#properties/property.ts"
 import { traitsOf } from "#properties/property/traits.ts"
 
+/** A process that is paused takes its next step only when it resumes. */
+const processPaused = { name: "process-paused" }
+
 type EventNamed<Type extends Event["type"]> = Extract<Event, { readonly type: Type }>
 
 /** Maps event types to the key that pairs a first event with a second. An undefined key ignores the event. */
@@ -226,7 +229,7 @@ export const inTime = (rule: InTime): Always => always(
         if (awaitedByKey !== undefined) {
           for (const awaited of awaitedByKey.values()) {
             awaited.isOpen = false
-            if (event.type === "process.paused") exempted?.({ name: "process-paused" })
+            if (event.type === "process.paused") exempted?.(processPaused)
           }
           open.delete(process)
         }

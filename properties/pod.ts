@@ -17,6 +17,9 @@ import { Forced } from "#properties/kubelet/forced.ts"
 import { Renewed, staticPodRenewed } from "#properties/kubelet/renewed.ts"
 import { always, needing, type Property, satisfied, sharing, sometimes, type Traits } from "#properties/property.ts"
 
+/** A pod whose sandbox was lost runs its init containers again, and is Pending meanwhile. */
+const reinitializingCase = { name: "reinitializing" }
+
 const nodeOf = (pod: Pod): string => pod.spec.nodeName ?? ""
 
 /** The pod's Ready and ContainersReady conditions that are not False. */
@@ -56,7 +59,7 @@ const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
       if (change?.type !== "object.updated") return undefined
       const [was, is] = [change.previous.status.phase, change.object.status.phase]
       if (was === "Running" && is === "Pending") {
-        if (isReinitializing(change.object)) return { name: "reinitializing" }
+        if (isReinitializing(change.object)) return reinitializingCase
         if (renewed.take(change.object)) return staticPodRenewed
       }
       return was === is ? isTerminal(was) ? satisfied : undefined : order[is] > order[was] && !isTerminal(was)

@@ -75,7 +75,7 @@ export function always(
 }
 
 /** In its place, `true` is short for `{ inCore: true }`. */
-type LeadsToTraits = Traits & Pick<LeadsTo, "inCore">
+type LeadsToTraits = Traits & Pick<LeadsTo, "inCore" | "within">
 
 export function leadsTo<const R extends ObjectResource>(declaration: LeadsToDeclaration<R>): LeadsTo
 export function leadsTo<const E extends EventType>(declaration: FollowedByDeclaration<E>): LeadsTo

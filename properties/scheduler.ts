@@ -4,6 +4,7 @@
  * properties/pod.ts checks that a terminating or gated pod is never bound (invariant 37).
  */
 import { changesStatus } from "#properties/cluster/idle-writes.ts"
+import { retried_ms } from "#properties/history/bounds.ts"
 import { always, eventually, leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 import { processEnds as ends } from "#properties/property/declaration.ts"
 import { writesAreAllowed } from "#properties/scheduler/allowed.ts"
@@ -23,7 +24,7 @@ import { victimsAreMinimal } from "#properties/scheduler/preemption.ts"
 import { queue } from "#properties/scheduler/queue.ts"
 import { queueing } from "#properties/scheduler/queueing.ts"
 import { reasons } from "#properties/scheduler/reasons.ts"
-import { conditionIsTrue, reasonIsReported } from "#properties/scheduler/scheduled-condition.ts"
+import { conditionIsTrue, reasonIsReported, reported_ms } from "#properties/scheduler/scheduled-condition.ts"
 import { messageIsCorrect } from "#properties/scheduler/unschedulable-message.ts"
 import { uselessNominationIsCleared } from "#properties/scheduler/useless-nominations.ts"
 import { deletesOnlyVictims, marksVictimsOnce, preemptionIsComplete } from "#properties/scheduler/victims.ts"
@@ -67,8 +68,8 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   leadsTo("scheduler.stale-nomination-cleared",
     "the nomination of a pod that is deleted or bound is eventually cleared", [67], nominationsEnd,
     ["podNomination.", ...ends], {
-      trust: { taken: "its nominations: an unreported one shows when a feasible node is passed over" }
-    }),
+      trust: { taken: "its nominations: an unreported one shows when a feasible node is passed over" },
+        within: retried_ms }),
   always("scheduler.cache-fresh",
     "while no fault is active, the scheduler's cache reflects changes to nodes and pods within 10 s", [],
     cacheIsFresh, cacheEvents, {
@@ -108,8 +109,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     "an unschedulable pod eventually has a PodScheduled condition that gives the reason", [], reasonIsReported,
     ["pods.", "scheduling.failed"], {
       trust: { taken: "that a cycle failed: no pod is requeued otherwise; that its cache was stale, which restarts "
-        + "the deadline: the pods that it counts must agree with its informer's events" }
-    }),
+        + "the deadline: the pods that it counts must agree with its informer's events" }, within: reported_ms }),
   always("scheduler.no-lost-wake-up",
     "an unschedulable pod without claims is requeued when a node becomes feasible for it",
     [70], noLostWakeUp,

@@ -15,6 +15,9 @@ import { definitionOf, separatesStatus } from "#properties/history/definitions.t
 import type { Stored } from "#properties/history/store.ts"
 import { always, eventually, leadsTo, type Property, sometimes } from "#properties/property.ts"
 
+/** A creation that was admitted before the deletion began can commit after the last list of the objects. */
+const createdDuringDeletion = { name: "created-during-deletion" }
+
 const each = "customresourcedefinitions"
 const needs = ["customresourcedefinitions"] as const
 
@@ -85,7 +88,7 @@ export const customResourceProperties: ReadonlyArray<Property> = [
         now[name as Resource].first(metadata.uid)!.seq < (deleted?.seq ?? Infinity))
       // A creation that was admitted before the deletion began can be committed after the last list of the objects.
       return older !== undefined ? `was removed before its object ${older.metadata.name}`
-        : left.length === 0 || { name: "created-during-deletion" }
+        : left.length === 0 || createdDuringDeletion
     }
   }),
   eventually({

@@ -223,7 +223,7 @@ export const serviceProperties: ReadonlyArray<Property> = [
     ["ranges.", "operation."]),
   needing(["services", "ipaddresses"], leadsTo("api-server.service-allocations-released",
     "the allocated cluster IPs and node ports eventually match those that Services have", [], allocationsAreReleased,
-    allocationEvents)),
+    allocationEvents, { within: repaired_ms })),
   sometimes({ id: "api-server.service-allocation-conflict",
     says: "the creation of a Service is rejected as invalid",
     each: "operation.completed",

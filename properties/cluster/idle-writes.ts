@@ -12,6 +12,9 @@ import type { History } from "#properties/history.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { always, type MonitorResult, type Property, satisfied } from "#properties/property.ts"
 
+/** A client repeats a write whose response it did not get, although the first one may have committed. */
+const statusRetry = { name: "status-retry" }
+
 interface Write {
   readonly agent: string
   readonly key: string
@@ -78,7 +81,7 @@ const monitor = (userAgent: string, kind: Resource) => ({ now }: History) => {
         const write = requests.take(actor, entity)
         if (write === undefined) return undefined
         if (event.revision > write.latest) return satisfied
-        return at_ms - (failedAt_ms.get(write.key) ?? -Infinity) <= retry_ms ? { name: "status-retry" }
+        return at_ms - (failedAt_ms.get(write.key) ?? -Infinity) <= retry_ms ? statusRetry
           : `${write.agent} rewrote ${write.key} without a change at revision ${event.revision}`
       }
       default:

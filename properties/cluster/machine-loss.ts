@@ -142,6 +142,7 @@ export const properties: ReadonlyArray<Property> = [
         inCore: true,
         releasedBy: workloadStatus,
         trust: { taken: "that the controller awaits its writes or had a stale cache: compared with its informers "
-          + "and its client" }
-      })
+          + "and its client" },
+    within: `${filled_ms} ms from the end of the faults, plus the recovery of its controller, and ${provision_ms_max} ms
+          while a machine has not registered` })
 ]

@@ -19,7 +19,9 @@ import {
   always, type Exemption, satisfied, type Property, type MonitorResult, sometimes
 } from "#properties/property.ts"
 
+/** Another client has written the object too, so the change need not be this component's. */
 const otherWriter: Exemption = { name: "other-writer" }
+/** Kubernetes makes this write without a resourceVersion on purpose. */
 const unconditional: Exemption = { name: "unconditional-by-design" }
 
 const heartbeats = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]

@@ -15,6 +15,9 @@ import {
   about, always, type LineOf, type MonitorResult, type Property, satisfied, sometimes
 } from "#properties/property.ts"
 
+/** The OOM score depends on the pod and on the node's memory, and the trace lacks one of them. */
+const scoreUnknown = { name: "score-unknown" }
+
 const killsForMemory = always({
   id: "container-runtime.oom-kill-justified", uses: [Runs], needs: ["nodes", "machines"],
   says: "a container is OOM-killed exactly when it exceeds its limit or its machine is out of memory",
@@ -81,7 +84,7 @@ const killsHighestScore = always("container-runtime.oom-victim-has-highest-score
       const sizes = [...now.nodes.history(victim.machine)]
         .flatMap(({ object }) => object === undefined ? [] : [object.status.capacity?.["memory"]])
       if (sizes[0] === undefined || sizes.includes(undefined) || now.pods.known(victim.podUid) === undefined) {
-        return { name: "score-unknown" }
+        return scoreUnknown
       }
       const capacity_bytes = quantity(sizes[0])
       const scoreOf = (run: StartedRun): number => {

@@ -12,6 +12,9 @@ import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { always, satisfied } from "#properties/property.ts"
 
+/** A runtime that exited or lost its disk during the removal of an image has recorded no event for that removal. */
+const unreportedRemoval = { name: "unreported-removal" }
+
 /**
  * The earliest time at which the kubelet may have decided what its runtime does now: a slow runtime or a pause of
  * either comes in between. EnsureImageExists (image_manager.go v1.36) checks only once whether an image is present.
@@ -146,7 +149,7 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
               if (imagePullPolicy === "Always" || !isPresent) return satisfied
             }
           }
-          if (isPresent && unreported.take(node)) return { name: "unreported-removal" }
+          if (isPresent && unreported.take(node)) return unreportedRemoval
           return `${node} pulled image ${entity} although ${isPresent ? "it is already present" : "no pod needs it"}`
         }
         default: return undefined

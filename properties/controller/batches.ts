@@ -13,6 +13,9 @@ import { clockSkew } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
 import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 
+/** The client's rate limiter holds back the requests beyond its burst. */
+const rateLimited = { name: "rate-limited" }
+
 interface Batch {
   readonly entity: string
   readonly at_ms: number
@@ -69,7 +72,7 @@ export const batchIsConcurrent = ({ faultFree, now }: History): (line: Line) => 
         // The batch's first request reveals how much of the burst was left.
         if (batch.sent === 0 && recentRequests - 1 + batch.size > burst) {
           batches.delete(actor)
-          return { name: "rate-limited" }
+          return rateLimited
         }
         batch.sent++
       }

@@ -13,6 +13,7 @@ import type { Unless } from "#properties/property.ts"
 export const isRace = (history: History, changed_ms: number, at_ms: number): boolean =>
   at_ms - changed_ms <= 2 * requestTimeout_ms + sync_ms + longestPause_ms(history, changed_ms, at_ms)
 
+/** The API server refuses every creation in a namespace that is terminating. */
 export const namespaceTerminating: Unless<{ readonly metadata: { readonly namespace?: string } }> = {
   name: "namespace-terminating",
   when: ({ metadata }, { history }) => isNamespaceTerminating(history, metadata.namespace)

@@ -12,6 +12,9 @@ import {
   always, type Always, satisfied, leadsTo, type LeadsTo, needing, type Obligation, type Property
 } from "#properties/property.ts"
 
+/** Expectations are kept by name, and the handler of a deletion may run after the first sync of a namesake. */
+const reusedName = { name: "reused-name" }
+
 const processEnds = ["process.crashed", "process.stopped"]
 
 const keptUntilDeletion = ({ of, queue }: Controller): Always["make"] => ({ now }) => {
@@ -34,7 +37,7 @@ const keptUntilDeletion = ({ of, queue }: Controller): Always["make"] => ({ now 
     if (last === undefined || now[of].get(last.uid) === undefined) return satisfied
     // Expectations are keyed by name, and the delete handler may run after the first sync of a new object.
     return last.isFirst && Iterable.some(objectsOf(now, of).history(key), ({ object }) => object === undefined)
-      ? { name: "reused-name" } : `${actor} deleted the expectations of ${key}, which still exists`
+      ? reusedName : `${actor} deleted the expectations of ${key}, which still exists`
   }
 }
 
@@ -71,7 +74,6 @@ export const expectationsDeleted = (controller: Controller): ReadonlyArray<Prope
       `the expectations of ${name} that was deleted are eventually deleted`, [], eventuallyDeleted(controller),
       [`${of}.deleted`], {
         trust: { unchecked: "that it deleted its expectations: no other event shows its memory; it must report "
-          + "setting them before it writes" }
-      }))
+          + "setting them before it writes" }, within: retried_ms }))
   ]
 }

@@ -60,6 +60,7 @@ export interface OwnerController<Owner, View> extends Workloads {
   readonly memory: (history: History) => Memory<Owner, View>
 }
 
+/** A controller creates and deletes no pods until it has observed its last such writes, or they have expired. */
 const unobservedWrite: Exemption = { name: "unobserved-write" }
 const leaderChange: Exemption = { name: "leader-change" }
 /** A sync does this work even while its expectations are unsatisfied. */

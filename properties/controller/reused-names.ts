@@ -33,5 +33,6 @@ export const mayBePredecessorsStatus = ({ now }: History, { event }: Line): bool
   return false
 }
 
+/** After a conflict, a controller writes a status to whichever object has the name by then. */
 export const reusedName: Unless<unknown, Context & { readonly line: Line }> =
   { name: "reused-name", when: (_, { history, line }) => mayBePredecessorsStatus(history, line) }

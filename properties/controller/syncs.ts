@@ -18,6 +18,9 @@ import { type History, isChange } from "#properties/history.ts"
 import { resourcesIn } from "#properties/history/store.ts"
 import { always, type Always, satisfied, needing, type MonitorResult } from "#properties/property.ts"
 
+/** The sync may have ended at a read that failed, which it does not report. */
+const readMayHaveFailed = { name: "read-may-have-failed" }
+
 /** How far the sync got between a worker taking the key and marking it done. */
 type Progress = "silent" | "begun" | "failed" | "done"
 
@@ -92,7 +95,7 @@ export const syncFailureJustified = always({
     const began = last("sync.began")
     const planned = last("sync.planned")
     if (began === undefined || (last("sync.failed")?.seq ?? -1) > began.seq) return true
-    if (planned?.event.acts === true && planned.seq > began.seq) return { name: "read-may-have-failed" }
+    if (planned?.event.acts === true && planned.seq > began.seq) return readMayHaveFailed
     const version = resourcesIn(now).map((resource) => objectsOf(now, resource).versions(began.event.uid).at(-1))
       .find((one) => one !== undefined)
     const wasDeleted = version !== undefined && (version.object === undefined || hasDeletionTimestamp(version.object))

@@ -95,6 +95,9 @@ const end = (key: ValueHistory<Key>, process: string, { at_ms, seq }: Line): voi
  * expectations expire. A property with this exemption lists `PendingExpectations` in `uses`.
  */
 export const unsatisfiedExpectations = (queue: string): Unless<ApiObject> => ({
-  name: "unsatisfied-expectations", atMost_ms: slow(expectationsTimeout_ms),
+  name: "unsatisfied-expectations",
+  reason: `A controller waits until it has observed its own creations and deletions, or its expectations have
+    expired.`,
+  atMost_ms: slow(expectationsTimeout_ms),
   when: (object, { at_ms, history }) => history.part(PendingExpectations).stalled_ms(`${queue}:${keyOf(object)}`, at_ms)
 })

@@ -136,8 +136,8 @@ const catchesUp = leadsTo("etcd.lagging-member-caught-up",
         })
     }
   }, [...memberEvents, "snapshot.logCompacted"], {
-    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" }
-  })
+    trust: { taken: "that members have recovered and one leads: the core must work, as the committed Leases show" },
+      within: caughtUp_ms })
 
 /** A member's process ends between the event `begin` and the release of its WAL. */
 const interrupted = (id: string, says: string, begin: "snapshot.taken" | "snapshot.received"): Property =>

@@ -6,6 +6,9 @@
 import { machinesOf } from "#properties/faults.ts"
 import { about, always, eventually, type Property, satisfied, sometimes } from "#properties/property.ts"
 
+/** Another fault hit the machine during its migration, and may have ended the processes. */
+const otherFault = { name: "other-fault" }
+
 const machineIdFollowsDisk = always("hardware.machine-id-follows-disk",
   "a physical machine's machine ID changes exactly when its disk is replaced, and a virtual machine's never",
   [113], () => {
@@ -73,7 +76,7 @@ const migrationKeepsProcesses = always("hardware.migration-preserves-processes",
           const { hasOtherFault, processes } = migrations.get(entity)!
           migrations.delete(entity)
           const lost = [...processes].filter((process) => running.get(entity)?.has(process) !== true)
-          return lost.length === 0 ? satisfied : hasOtherFault ? { name: "other-fault" }
+          return lost.length === 0 ? satisfied : hasOtherFault ? otherFault
             : `${entity} migrated to ${event.host} and lost the processes ${lost.join()}`
         }
         default:

@@ -18,6 +18,7 @@ import {
   about, always, type Exemption, type MonitorResult, type Property, satisfied, sometimes
 } from "#properties/property.ts"
 
+/** A paused leader does not notice that its Lease has expired. */
 const paused = { name: "process-paused" }
 
 /** Calls `check` for each event, with the electors as they were before it. */
@@ -39,7 +40,9 @@ const withElectors = <T>(check: (line: Line, electors: Electors, history: Histor
 const overlapExemption = (old: Elector, next: string, history: History): Exemption | undefined => {
   const { at_ms, processes } = history
   const since_ms = at_ms - memory_ms
-  if (old.gaveUp_ms !== undefined) return { name: "releasing-lease", atMost_ms: renewDeadline_ms }
+  if (old.gaveUp_ms !== undefined) return { name: "releasing-lease",
+    reason: "A leader that has given up first tries to release its Lease, and stops only afterwards.",
+    atMost_ms: renewDeadline_ms }
   if ([old.actor, next].some((actor) => processes.pausedUntil_ms(actor, at_ms) >= since_ms)) return paused
   const clocks = history.part(Clocks)
   const slow_ms = Math.max(old.slowest.at_ms >= since_ms ? old.slowest.took_ms : 0, slowRenewal_ms)

@@ -2,6 +2,9 @@
 import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { always, satisfied } from "#properties/property.ts"
 
+/** A running pod keeps its address when its Node is replaced and the range goes to another node. */
+const podCidrChanged = { name: "pod-cidr-changed" }
+
 interface Holder {
   readonly sandbox: string
   readonly node: string
@@ -31,7 +34,7 @@ export const addresses = always("node-network.pod-ip-unique", "no two pods have 
       const before = holders.get(event.ip)
       holders.set(event.ip, { sandbox: entity, node })
       if (before === undefined) return satisfied
-      if (!isInPodCidr(before.node, event.ip) || !isInPodCidr(node, event.ip)) return { name: "pod-cidr-changed" }
+      if (!isInPodCidr(before.node, event.ip) || !isInPodCidr(node, event.ip)) return podCidrChanged
       return `pod ${event.pod} on ${node} got IP ${event.ip}, which sandbox ${before.sandbox} on ${before.node} has`
     }
   }, ["sandbox.", ...memoryLost])

@@ -11,6 +11,9 @@ import { premiseOf } from "#properties/node-network/premise.ts"
 import { Freshness, freshnessEvents } from "#properties/node-network/reach.ts"
 import { always, type Always, satisfied, sometimes } from "#properties/property.ts"
 
+/** A range has moved to another node, so an endpoint's address now leads there. */
+const podCidrChanged = { name: "pod-cidr-changed" }
+
 type Spec = AnyObjects["services"]["spec"]
 
 /**
@@ -66,7 +69,7 @@ const local: Always["make"] = (history) => {
     bound.delete(entity)
     if (node === undefined) return undefined
     if (node === event.node) return satisfied
-    return !doNodesStay && listed.has(`${event.ip} ${node}`) ? { name: "pod-cidr-changed" }
+    return !doNodesStay && listed.has(`${event.ip} ${node}`) ? podCidrChanged
       : `connection ${entity} must stay on ${node} but reached pod ${event.podUid} on ${event.node}`
   }
 }

@@ -7,6 +7,7 @@ import { always, type Exemption, satisfied } from "#properties/property.ts"
 
 /** From a slice's commit to the last connection that uses the previous rules, while no fault is active. */
 export const stale_ms = minSyncPeriod_ms + request_ms
+/** A node's rules follow an EndpointSlice only after kube-proxy's next sync. */
 export const staleRules: Exemption = { name: "stale-rules" }
 
 /**

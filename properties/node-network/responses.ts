@@ -166,6 +166,7 @@ export const responses = [
   leadsTo("node-network.service-reachable",
     "a client that keeps calling a Service with working pods eventually gets a response", [], areAnswered,
     ["connection.sent", ...ends, "packet.denied", "operation.completed", "phase.began",
-      ...endpointEvents, ...staleCallEvents]),
+      ...endpointEvents, ...staleCallEvents],
+    { within: `${answered_ms} ms from the end of the faults, and ${balanced_ms} ms more through a load balancer` }),
   ...endings
 ]

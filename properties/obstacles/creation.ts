@@ -42,6 +42,7 @@ const admissionKinds = [
   "validatingadmissionpolicybindings"
 ] as const
 
+/** The API server refuses every creation in a namespace that is terminating. */
 export const namespaceTerminating: Obstacle<Workload> = {
   name: "namespace-terminating",
   reads: { namespaces: "namespace" },
@@ -51,6 +52,7 @@ export const namespaceTerminating: Obstacle<Workload> = {
 const admission: Obstacle<Workload> = {
   // A recording shows neither the admission plugins nor their refusals, except in a ReplicaSet's condition.
   name: "admission",
+  reason: "A webhook, an admission policy or Pod Security may refuse the write.",
   reads: { namespaces: "namespace", ...Object.fromEntries(admissionKinds.map((kind) => [kind, "cluster"])) },
   applies: ({ metadata, status }, { history, now }) => {
     if (history.end_ms !== undefined && isTrue(status?.conditions, "ReplicaFailure")) return true
@@ -78,16 +80,19 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
   namespaceTerminating,
   {
     name: "resource-quota",
+    reason: "A ResourceQuota of the namespace may refuse the pod.",
     reads: { resourcequotas: "namespace" },
     applies: ({ metadata }, { now }) => now.resourcequotas.by("namespace", metadata.namespace).some(mayReject)
   },
   {
     name: "limit-range",
+    reason: "A LimitRange of the namespace may forbid the pod's resources.",
     reads: { limitranges: "namespace" },
     applies: ({ metadata }, { now }) => now.limitranges.by("namespace", metadata.namespace).some(mayForbid)
   },
   {
     name: "missing-service-account",
+    reason: "Admission refuses a pod whose ServiceAccount does not exist.",
     reads: { serviceaccounts: "namespace" },
     applies: ({ metadata, spec }, { history, now }) => {
       const name = spec?.template?.spec?.serviceAccountName || defaultAccount
@@ -97,6 +102,7 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
   {
     // Source: plugin/pkg/admission/priority, v1.36. A recording may lack the classes.
     name: "missing-priority-class",
+    reason: "Admission refuses a pod whose PriorityClass does not exist.",
     reads: { priorityclasses: "cluster" },
     applies: ({ spec }, { history, now }) => {
       const name = spec?.template?.spec?.priorityClassName ?? ""
@@ -107,6 +113,7 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
   {
     // Kubernetes' controller sends no pod without labels. Source: pkg/controller/controller_utils.go createPods, v1.36.
     name: "invalid-template",
+    reason: "The workload's template gives a pod that is not valid.",
     applies: (workload, { history }) => {
       const hasLabels = Object.keys(workload.spec?.template?.metadata?.labels ?? {}).length > 0
       const isUnsent = workload.kind === "ReplicaSet" && !hasLabels && history.views.isExternal("replicaset-controller")

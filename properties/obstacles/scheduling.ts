@@ -8,10 +8,18 @@ import type { Obstacle } from "#properties/obstacles/obstacle.ts"
 import { CommittedCluster } from "#properties/scheduler/committed-cluster.ts"
 
 export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
-  { name: "other-scheduler", applies: (pod) => !hasDefaultScheduler(pod) },
-  { name: "scheduling-gate", applies: isGated },
+  { name: "other-scheduler", reason: "The pod names another scheduler.", applies: (pod) => !hasDefaultScheduler(pod) },
+  {
+    name: "scheduling-gate",
+    reason: "The scheduler does not attempt a pod that has a scheduling gate.",
+    applies: isGated
+  },
   // storage/liveness.ts has the guarantee for these.
-  { name: "waits-for-storage", applies: hasClaims },
+  {
+    name: "waits-for-storage",
+    reason: "The pod has claims, and the guarantees of storage say when it must run.",
+    applies: hasClaims
+  },
   {
     // The NamespaceLifecycle admission plugin refuses the creation of a Binding there.
     name: "namespace-terminating",
@@ -21,6 +29,7 @@ export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
   {
     // The scheduler's observer reports the commits of nodes and pods that concern it.
     name: "no-feasible-node",
+    reason: "No node passes the filters for the pod.",
     uses: [CommittedCluster],
     applies: (pod, { changes, history, now }) =>
       nodeFor(history.part(CommittedCluster).viewOf(now, pod, changes)) === undefined

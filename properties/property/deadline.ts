@@ -4,6 +4,7 @@ import type { History } from "#properties/history.ts"
 import type { Exemption, Obligation } from "#properties/property/kinds.ts"
 
 const retryBackoff: Exemption = { name: "retry-backoff" }
+/** The responsible component had no leader, was paused, or had no working informers. */
 const unable: Exemption = { name: "unable-to-work", atMost_ms: unable_max_ms }
 /** The component was unable to work, or busy with other requests. */
 const stopped: Exemption = { name: "clock-stopped" }

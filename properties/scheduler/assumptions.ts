@@ -81,8 +81,7 @@ const assumptionEnds = leadsTo("scheduler.assumption-resolved",
     }
   }, ["schedulerCache.", ...processEnds], {
     trust: { taken: "that it assumed, confirmed or forgot a pod: a placed pod is assumed at once, and its snapshot "
-      + "must be true" }
-  })
+      + "must be true" }, within: settled_ms })
 
 /** The handler runs in the task that receives the failure. */
 const failedBindingIsRequeued = leadsTo({

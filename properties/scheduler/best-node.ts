@@ -14,6 +14,12 @@ import { decisionRule, type Hindsight, type Judgement } from "#properties/schedu
 import { podsInFlight, subsetsOf } from "#properties/scheduler/placement-order.ts"
 import { inSomeView, type Search } from "#properties/scheduler/views.ts"
 
+/** The default spread constraints also count the other pods of a Service, which the rules do not compute. */
+const spreadByService = { name: "spread-by-service" }
+
+/** Pods that are nominated to nodes may have made some of them infeasible. */
+const nominatedPods = { name: "nominated-pods" }
+
 const unconfirmed_max = 6 // ASSUMED: each doubles the work.
 
 const scoredChanges = {
@@ -23,13 +29,13 @@ const scoredChanges = {
 
 /** Why the properties cannot compute the scores that the scheduler saw, if they cannot. */
 const exemptionOf = (history: History, { pod }: Decision, hindsight: Hindsight): Exemption | undefined => {
-  if (hindsight.nominatedBefore(pod).length > 0) return { name: "nominated-pods" }
+  if (hindsight.nominatedBefore(pod).length > 0) return nominatedPods
   if (dependsOnNamespaces(history, pod)) return namespaceSelector
   // The default spread constraints also count the other pods of a Service.
   const isInService = history.now.services
     .by("namespace", pod.metadata.namespace)
     .some(({ spec }) => spec.selector !== undefined && matchesSelector({ matchLabels: spec.selector }, pod))
-  return isInService ? { name: "spread-by-service" } : undefined
+  return isInService ? spreadByService : undefined
 }
 
 const judge = (history: History, binding: Decision, hindsight: Hindsight | undefined): Judgement => {

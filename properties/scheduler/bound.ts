@@ -26,7 +26,9 @@ const attemptsEveryPod = eventually({
   while: (pod) => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined && !isOver(pod)
     && hasDefaultScheduler(pod) && (pod.spec.schedulingGates ?? []).length === 0,
   // A renewal of the Lease shows that a scheduler has had the time for a cycle and its write.
-  unless: [{ name: "not-yet-due", when: ({ metadata }, { history, now }) => {
+  unless: [{ name: "not-yet-due",
+    reason: "No scheduler has had the time for a cycle and its write since the pod last changed.",
+    when: ({ metadata }, { history, now }) => {
     const changed_ms = now.pods.versions(metadata.uid).at(-1)!.at_ms
     return (history.holders.of("kube-scheduler", changed_ms)?.renewed_ms ?? -Infinity) - changed_ms < request_ms
   } }],

@@ -5,6 +5,9 @@ import { always, type Property } from "#properties/property.ts"
 import { attemptAt, Attempts, endsAttempt } from "#properties/scheduler/attempts.ts"
 import { observedImages } from "#properties/scheduler/observed-objects.ts"
 
+/** The trace does not show which images the scheduler counted on each node. */
+const imagesUncertain = { name: "images-uncertain" }
+
 const ofAttempts = { uses: [Attempts], needs: ["pods", "nodes", "informers"], while: endsAttempt } as const
 
 const chosenNodeIsFeasible = always({
@@ -91,7 +94,7 @@ const highestScoreIsChosen = always({
     const { around, feasible, kept, nodes, pod } = expected
     if (kept !== undefined || feasible.length < 2) return true
     const withImages = observedImages(history, pod, nodes, history.informers.revision(actor, "nodes", began.seq))
-    if (withImages === undefined) return { name: "images-uncertain" }
+    if (withImages === undefined) return imagesUncertain
     const scores = scoresOf(pod, feasible, around, withImages)
     const chosen = scores.get(node) ?? Infinity
     const better = [...scores].find(([, score]) => score > chosen)

@@ -11,8 +11,11 @@ import type { Snapshots } from "#properties/scheduler/snapshot.ts"
 
 const sharesClaim = (pod: Pod, other: Pod): boolean => claimsOf(pod).some((key) => claimsOf(other).includes(key))
 
+/** The trace lacks the state of the pod that the cycle read. */
 const podUnknown: Exemption = { name: "pod-unknown" }
+/** In a large cluster the scheduler stops at a sample of the feasible nodes. */
 const largeCluster: Exemption = { name: "large-cluster" }
+/** The trace does not show which states of the pod's claims and volumes the cycle read. */
 const claimsUncertain: Exemption = { name: "claims-uncertain" }
 
 /** The expected result of a cycle that begins now and has observed pods up to that revision. */

@@ -193,6 +193,7 @@ class ClusterEvents {
 
 /** The scheduler records no events about claims, so the cause of such a pod's wake-up is unknown. */
 const claimEvents: Exemption = { name: "pod-with-claims" }
+/** The pod has been deleted, so the trace no longer shows what it waited for. */
 const podDeleted: Exemption = { name: "pod-deleted" }
 
 export const wakeUpIsJustified = (history: History): (line: Line) => MonitorResult => {

@@ -9,6 +9,9 @@ import { about, always, leadsTo, type MonitorResult, type Property, satisfied } 
 import { processEnds } from "#properties/property/declaration.ts"
 import * as limits from "#model/limits/scheduler.ts"
 
+/** The scheduler was paused, and its timers have not had the time to move the pod. */
+const recentPause = { name: "recent-pause" }
+
 /** A pod that no event requeues is retried after this long. */
 export const flush_ms = limits.unschedulableStay_ms_max + limits.unschedulableFlushPeriod_ms
 
@@ -75,6 +78,7 @@ const backoff_ms = (failures: number): number =>
 const windowOf = (pod: Queued): number => Math.floor(pod.backoffUntil_ms / limits.backoffOrderingWindow_ms)
 /** Longer queues are not scanned, since that would cost more than the run. */
 const scanned_max = 300
+/** The queue is too long for the checker to scan at each event. */
 const longQueue = { name: "long-queue" }
 
 /** PrioritySort: the highest priority first, then the oldest. A pod is popped from backoff only if none is active. */
@@ -143,7 +147,7 @@ const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => n
     const late = checked.find(([, pod]) => pod.state === state && clock_ms > due_ms(pod) + request_ms)
     queues.line(line)
     if (late === undefined) return own?.state === state ? satisfied : undefined
-    return runningFor_ms(history, line) <= slow(stay_ms) ? { name: "recent-pause" }
+    return runningFor_ms(history, line) <= slow(stay_ms) ? recentPause
       : about([history.now.pods.known(late[0])],
         `${actor} kept pod ${late[0]} in ${state} for ${Math.round(clock_ms - late[1].returned_ms)} ms; expected at `
         + `most ${Math.round(due_ms(late[1]) - late[1].returned_ms)} ms`)
@@ -189,8 +193,7 @@ const activePodIsPopped = leadsTo("scheduler.active-pod-popped",
     }
   }, ["schedulerProcess.led", ...queueEvents], {
     trust: { taken: "that it leads, which pods are active, and which had an error: a pod that fits must be bound, "
-      + "whatever the scheduler reports" }
-  })
+      + "whatever the scheduler reports" }, within: retried_ms })
 
 const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops any pod that is eligible", [68],
   (history) => {

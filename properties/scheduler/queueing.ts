@@ -94,6 +94,7 @@ interface Fresh {
   wasAhead?: boolean
 }
 
+/** The requests of an external scheduler do not show when this attempt began. */
 const attemptUncertain: Exemption = { name: "attempt-uncertain" }
 
 const endsAttempt = (write: Write): boolean =>

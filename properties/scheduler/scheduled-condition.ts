@@ -96,7 +96,7 @@ export const conditionIsTrue = (history: History): (line: Line) => MonitorResult
 }
 
 /** A lost write is repeated at the next attempt. */
-const reported_ms = slow(flush_ms) + retried_ms
+export const reported_ms = slow(flush_ms) + retried_ms
 
 export const reasonIsReported: LeadsTo["make"] = (history) => {
   const { now } = history

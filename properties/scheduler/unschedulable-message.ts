@@ -13,6 +13,9 @@ import { committed, type History } from "#properties/history.ts"
 import { type MonitorResult, satisfied } from "#properties/property.ts"
 import { Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
 
+/** The message may come from a cycle whose result the checker could not compute. */
+const cycleUncertain = { name: "cycle-uncertain" }
+
 /** "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) were unschedulable." */
 const sentence = (nodes: number, reasons: ReadonlyMap<string, number>): string =>
   `0/${nodes} nodes are available: ${[...reasons].map(([reason, count]) => `${count} ${reason}`).sort().join(", ")}.`
@@ -82,6 +85,6 @@ export const messageIsCorrect = (history: History): (line: Line) => MonitorResul
     }
     unclear.set(entity, uncertainAttempts - 1)
     messages.set(entity, (known ?? new Set()).add(is.message ?? ""))
-    return { name: "cycle-uncertain" }
+    return cycleUncertain
   }
 }

@@ -74,6 +74,7 @@ export const uselessNominationIsCleared: Property = needing(
     "a pod that is nominated to a node where preemption cannot help it is eventually bound or loses the nomination",
     [67],
     uselessNominationsEnd,
-    ["pods.", "nodes."]
+    ["pods.", "nodes."],
+    { within: slow(flush_ms) + retried_ms }
   )
 )

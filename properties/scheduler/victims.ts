@@ -14,6 +14,9 @@ import { committed, type History } from "#properties/history.ts"
 import { about, type MonitorResult, satisfied } from "#properties/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
 
+/** The scheduler's own patch removed the pod, which had no finalizer and no grace period left. */
+const removedByPatch = { name: "removed-by-patch" }
+
 type Began = Extract<EventOf<"preemption">, { readonly type: "preemption.began" }>
 
 const isPreemptionMark = ({ message, reason, status, type }: PodCondition, schedulers: ReadonlySet<string>): boolean =>
@@ -42,7 +45,7 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => MonitorRes
     if (agent !== "kube-scheduler" || resource !== "pods") return undefined
     const schedulers = victims.get(uid)
     if (schedulers === undefined) return `${agent} deleted ${key} (${uid}), which is not a preemption victim`
-    if (removedByIt.has(uid)) return { name: "removed-by-patch" }
+    if (removedByIt.has(uid)) return removedByPatch
     // The condition may have changed after it was set, so the check accepts any version of the pod that has it.
     const isMarked = now.pods.versions(uid).some(({ object }) =>
       object?.status.conditions?.some((one) => isPreemptionMark(one, schedulers)) === true)

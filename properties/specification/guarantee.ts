@@ -16,7 +16,7 @@ import type { LeadsToDeclaration } from "#properties/property/leads-to.ts"
 import { type Claim, erased, obligationDespiteRefusals, overDeadlines } from "#properties/specification/checks.ts"
 import type { Component } from "#properties/specification/component.ts"
 import type { Duty } from "#properties/specification/deadlines.ts"
-import type { Watch } from "#properties/specification/watch.ts"
+import { deadlineOf_ms, type Watch } from "#properties/specification/watch.ts"
 
 interface Guarantee<View, Write extends AnyWrite> extends Claim {
   /** The component whose subjects have the goal. Its clock runs in every phase. */
@@ -69,12 +69,16 @@ export const guarantee = <View, Write extends AnyWrite>(declared: Guarantee<View
     done_ms: (subject) => watch.written_ms(subject, write)
   })
   const follow = (watch: Watch, history: History): ReturnType<Watch["follow"]> => watch.follow(dutyOf(watch, history))
-  return overDeadlines(component, declared, [write], follow, () => true)
+  const property = overDeadlines(component, declared, [write], follow, () => true)
+  return { ...property, deadline_ms: deadlineOf_ms(component) + within_ms, exemptions: obstacles[step] }
 }
 
 /** The obstacles as the exemptions of a declared property. */
 export const unlessAny = (all: ReadonlyArray<Obstacle<Pod>>): ReadonlyArray<Unless<Pod>> =>
-  all.map(({ applies, name }) => ({ name, when: (pod, { history }) => applies(pod, { history, now: history.now }) }))
+  all.map(({ applies, ...exemption }) => ({
+    ...exemption,
+    when: (pod, { history }) => applies(pod, { history, now: history.now })
+  }))
 
 /** A guarantee of a component without a specification. Its deadline counts from the end of the faults. */
 export const guaranteeAfterFaults = (

@@ -6,6 +6,9 @@ import { always, satisfied, type Property } from "#properties/property.ts"
 import { Attachments, volumeAt, isDirectory } from "#properties/storage/attachments.ts"
 import { isClaimed } from "#model/objects/volume-constants.ts"
 
+/** The volume was bound in advance to a claim that was already terminating. */
+const boundWhileTerminating = { name: "bound-while-terminating" }
+
 /** A terminating volume that is pre-bound to a claim that names it is bound without a check (syncUnboundClaim). */
 const wasPreBoundWhileTerminating = ({ now }: History, volume: PersistentVolume, claim: string): boolean => {
   const versions = now.persistentvolumes.versions(volume.metadata.uid)
@@ -23,7 +26,7 @@ const claimedStays = always({
     const { name } = volume.metadata
     // The claim may be bound to another volume. While it names none, this is the volume provisioned for it.
     if ((claim.spec.volumeName ?? name) !== name) return true
-    return wasPreBoundWhileTerminating(history, volume, claim.metadata.uid) ? { name: "bound-while-terminating" }
+    return wasPreBoundWhileTerminating(history, volume, claim.metadata.uid) ? boundWhileTerminating
       : `deleted volume ${name} with its data while claim ${claim.metadata.name} had it`
   }
 })

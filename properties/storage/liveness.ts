@@ -169,7 +169,8 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
         detail: "it is Pending although its claims are usable and a node can run it",
         ...exemptionOf(history, claimers.pods.get(uid)!) }))
     }
-  }, ["pods.", "nodes.", "persistentvolumeclaims.", "persistentvolumes.", "configmaps.", "secrets."])
+  }, ["pods.", "nodes.", "persistentvolumeclaims.", "persistentvolumes.", "configmaps.", "secrets."],
+  { within: run_ms })
 
 /**
  * Kubernetes' controller keeps a volume attached until the pod ends, even if the pod's claim has lost that volume.
@@ -218,7 +219,7 @@ const unwantedIsDetached = leadsTo("storage.unused-volume-detached",
           detail: "the volume is still attached although no pod there needs it" }
       })
     }
-  }, ["volume.attached", "volume.detached", "pods."])
+  }, ["volume.attached", "volume.detached", "pods."], { within: detach_ms })
 
 const releasedIsDeleted = leadsTo({
   id: "storage.released-volume-deleted", says: "a released volume with reclaim policy Delete is eventually deleted",
@@ -228,7 +229,9 @@ const releasedIsDeleted = leadsTo({
     && (annotationOf(volume, provisionedBy) ?? driver) === driver,
   unless: [{ ...unfencedAttachment,
     when: ({ spec }, { history }) => history.part(Attachments).of(spec.csi?.volumeHandle ?? "").unfenced.length > 0 },
-  { name: "attached-for-pod", when: (volume, { history }) => history.part(Attachments)
+  { name: "attached-for-pod",
+    reason: "A volume stays attached for a pod that still names its deleted claim.",
+    when: (volume, { history }) => history.part(Attachments)
     .of(volume.spec.csi?.volumeHandle ?? "").nodes.some((node) => isKeptForPod(history, volume, node)) }],
   optional: ["pods", "persistentvolumeclaims"],
   related: {

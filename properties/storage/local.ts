@@ -115,7 +115,7 @@ const filesFollow = leadsTo("storage.config-map-update-propagates",
       },
       open: () => open.values()
     }
-  }, ["files.read", "configmaps.", "pods."])
+  }, ["files.read", "configmaps.", "pods."], { within: follow_ms })
 
 export const local: ReadonlyArray<Property> = [
   onlyItsPod, usesItsOwn, endsWithItsProgram, filesFollow,

@@ -14,6 +14,12 @@ import { isReady } from "#model/scheduler/fit.ts"
 import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } from "#properties/storage/attachments.ts"
 import { attachmentOf } from "#properties/storage/attachment-of.ts"
 
+/** The Node was replaced by a namesake, which does not report the volume as in use. */
+const recreatedObject = { name: "recreated-object" }
+
+/** A request to attach that was sent earlier may take effect after a later detach. */
+const lateRequest = { name: "late-request" }
+
 const oneNodeWrites = always({
   id: "storage.concurrent-writers-need-force-detach",
   says: "a node writes to a single-node volume only if no other node has it both attached and mounted",
@@ -74,7 +80,7 @@ const attachedOnce = always("storage.single-node-attachment", "a single-node vol
       const { name } = volume.metadata
       if (nodes.length < 2) return satisfied
       if (unfenced.length > 0) return unfencedAttachment
-      return nodes.some((node) => late.has(name, node)) ? { name: "late-request" }
+      return nodes.some((node) => late.has(name, node)) ? lateRequest
         : `single-node volume ${name} is attached to ${nodes.join(" and ")}`
     }
   }, ["volume.attached", "volumeattachments.created", "request.sent", "request.answered"])
@@ -128,7 +134,7 @@ const forceDetachIsJustified = always({
     const users = history.part(Attachments).of(entity).mounts.filter((mount) => mount.node === node)
     const isOutOfService = now.nodes.named(node)?.spec.taints?.some(({ key }) => key === outOfService)
     if (users.length === 0 || isOutOfService === true) return true
-    if (wasUnreported(history, entity, users.at(-1)!)) return { name: "recreated-object" }
+    if (wasUnreported(history, entity, users.at(-1)!)) return recreatedObject
     if (wasHealthy(history, node, decidedAt(history, line, node))) {
       return `detached volume ${entity} from healthy node ${node} while pod ${users[0]!.podUid} had it mounted`
     }

@@ -11,6 +11,12 @@ import { Attempts } from "#properties/scheduler/attempts.ts"
 import { isInZones, volumesOf, zonesOf } from "#properties/storage/attachments.ts"
 import type { Line } from "#model/events.ts"
 
+/** The binder ignores a zone that a volume has only as a label. */
+const zoneOnlyInLabel = { name: "zone-only-in-label" }
+
+/** A claim or a volume was replaced by a namesake, and the scheduler may have read either. */
+const recreatedObject = { name: "recreated-object" }
+
 /**
  * True if the name has had one uid since that revision. Until it observes a recreation, the scheduler uses the old
  * object.
@@ -67,8 +73,8 @@ const boundInZone = (history: History): (line: Line) => MonitorResult => {
     const areKnown = claimsOf(pod).every((key) => hasOneUid(now.persistentvolumeclaims.history(key), choice.claims))
       && volumes.every(({ metadata }) => hasOneUid(now.persistentvolumes.history(metadata.name), choice.volumes))
     if (zones.length === 0) return undefined
-    if (!areKnown) return { name: "recreated-object" }
-    if (volumes.some(isBindableAnywhere)) return { name: "zone-only-in-label" }
+    if (!areKnown) return recreatedObject
+    if (volumes.some(isBindableAnywhere)) return zoneOnlyInLabel
     const { name } = choice
     // A node without a zone matches every zone.
     const isInZone = since(now.nodes.history(name), choice.node).some((node) =>

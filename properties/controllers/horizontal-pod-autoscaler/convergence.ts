@@ -14,6 +14,18 @@ import { podsOf, type Target, targetResourceOf } from "#properties/controllers/h
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { type Context, eventually } from "#properties/property.ts"
 
+/** A stabilization window or a policy holds the scaling back for longer than a run waits. */
+const slowBehavior = { name: "slow-behavior" }
+
+/** The pods' programs keep exiting or changing their readiness, so their load never settles. */
+const podsChangeByThemselves = { name: "pods-change-by-themselves" }
+
+/** No metric gives a recommendation, so the autoscaler keeps the replicas. */
+const noUsableMetric = { name: "no-usable-metric" }
+
+/** The autoscaler's behavior has selectPolicy Disabled in the direction that the load calls for. */
+const directionDisabled = { name: "direction-disabled" }
+
 /** How long a run waits for windows and policies. They may take hours, and other properties check each step. */
 const patience_ms = 900_000 // ASSUMED: three default windows.
 const holdingBack: ReadonlySet<string | undefined> =
@@ -40,9 +52,13 @@ export const followsLoad = eventually({
   recalls: ["metrics.served", "phase.began"],
   while: (autoscaler, context) => (targetOf(autoscaler, context)?.spec.replicas ?? 0) > 0,
   unless: [
-    { name: "pods-of-several-autoscalers", when: isShared },
+    { name: "pods-of-several-autoscalers",
+      reason: "Kubernetes does not scale a target whose pods another autoscaler selects too.",
+      when: isShared },
     // A run in real time ends without waiting for a sync period or a window.
-    { name: "not-yet-due", when: (_, { history }) => history.end_ms !== undefined }
+    { name: "not-yet-due",
+      reason: "A run in real time ends without waiting for a sync period or a stabilization window.",
+      when: (_, { history }) => history.end_ms !== undefined }
   ],
   check: (autoscaler, context) => {
     const { at_ms, history, last, now } = context
@@ -54,17 +70,17 @@ export const followsLoad = eventually({
     if (served === undefined || served.at_ms < Math.max(began_ms, at_ms - slow(syncPeriod_ms) - sync_ms)) {
       return `has not read the metrics of its ${current} replicas in the last sync period`
     }
-    if (pods.some((pod) => changesByItself(history.programs, pod, pod))) return { name: "pods-change-by-themselves" }
+    if (pods.some((pod) => changesByItself(history.programs, pod, pod))) return podsChangeByThemselves
     const wall_ms = history.epoch_ms + served.at_ms
     const view = viewOf(spec, current)
     const proposal = recommendationOf(view, metricsOf(spec, pods, served.event.pods, wall_ms))
-    if (proposal === undefined) return { name: "no-usable-metric" }
+    if (proposal === undefined) return noUsableMetric
     const wanted = withinBounds(view, proposal)
     if (wanted === current) return true
     if (spec.behavior?.[wanted > current ? "scaleUp" : "scaleDown"]?.selectPolicy === "Disabled") {
-      return { name: "direction-disabled" }
+      return directionDisabled
     }
     return at_ms - began_ms > patience_ms && conditions.some(({ reason }) => holdingBack.has(reason))
-      ? { name: "slow-behavior" } : `has ${current} replicas, expected ${wanted} for its load`
+      ? slowBehavior : `has ${current} replicas, expected ${wanted} for its load`
   }
 })

@@ -12,6 +12,9 @@ import { isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/cont
 import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
 import { about, always, eventually, type Property } from "#properties/property.ts"
 
+/** The pod's ControllerRevision has been deleted, so its template is unknown. */
+const revisionDeleted = { name: "revision-deleted" }
+
 const ordinalsOf = (set: StatefulSet): ReadonlyArray<number> =>
   Array.from({ length: set.spec.replicas ?? 1 }, (_, i) => startOf(set) + i)
 const isHealthy = (pod: Pod | undefined): boolean => pod !== undefined && isUp(pod) && !hasDeletionTimestamp(pod)
@@ -25,7 +28,7 @@ const podMatchesRevision = always({
   while: (pod, { history }) => setOf(history, pod) !== undefined,
   check: (pod, { now }) => {
     const revision = now.controllerrevisions.named(`${pod.metadata.namespace}/${revisionOf(pod)}`)
-    if (revision === undefined) return { name: "revision-deleted" }
+    if (revision === undefined) return revisionDeleted
     const expected = imagesOf((revision.data as unknown as { spec: { template: PodTemplate } }).spec.template)
     return imagesOf(pod) === expected || `runs ${imagesOf(pod)}, but its revision ${revisionOf(pod)} has ${expected}`
   }

@@ -1,4 +1,5 @@
 /** The exemptions with their reasons, and the known defects of Kubernetes, as data. */
+import { groupBy } from "#properties/group-by.ts"
 import { componentOfFile } from "#properties/harness/spec/components.ts"
 import type { DefectSpec, ExemptionSpec } from "#properties/harness/spec/shape.ts"
 import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
@@ -20,10 +21,13 @@ export const exemptionSpecs = (
     ),
     ...declared
   ]
-  return [...new Set(places.map(({ name }) => name))].toSorted().map((name) => {
-    const own = places.filter((place) => place.name === name)
-    const reasons = new Set(own.map(({ reason }) => reason.replace(/\s+/g, " ")).filter((reason) => reason !== ""))
-    return { name, reason: [...reasons].join(" "), components: [...new Set(own.map(({ component }) => component))] }
+  const reasonOf = ({ name, reason }: (typeof places)[number]): string =>
+    (reason || places.find((other) => other.name === name && other.reason !== "")?.reason || "").replace(/\s+/g, " ")
+  const byReason = groupBy(places, (place) => `${place.name} ${reasonOf(place)}`)
+  return [...byReason.keys()].toSorted().map((key) => {
+    const own = byReason.get(key)!
+    const users = new Set(own.map(({ component }) => component))
+    return { name: own[0]!.name, reason: reasonOf(own[0]!), components: [...users] }
   })
 }
 

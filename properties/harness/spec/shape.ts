@@ -79,6 +79,7 @@ export interface DecisionSpec {
   readonly limits: Readonly<Record<string, Json>>
 }
 
+/** A name occurs once for each of its reasons. */
 export interface ExemptionSpec {
   readonly name: string
   readonly reason: string

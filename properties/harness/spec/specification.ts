@@ -112,7 +112,7 @@ export const specification = (): Specification => {
       limits: [...new Set(ownLimits)],
       properties: properties.filter(isOwn).map(({ id }) => id),
       invariants: [...new Set(properties.filter(isOwn).flatMap((one) => one.invariants))].toSorted((a, b) => a - b),
-      exemptions: exemptions.filter((one) => one.components.includes(component.name)).map(({ name }) => name),
+      exemptions: [...new Set(exemptions.flatMap((one) => (one.components.includes(component.name) ? one.name : [])))],
       defects: defects
         .filter(({ breaks }) => breaks.some((id) => id.startsWith(`${component.name}.`)))
         .map(({ name }) => name),

@@ -5,12 +5,12 @@ import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
 import { html, type Markup, prose, related, sentence, table } from "#properties/harness/spec/site/markup.ts"
 
 export const exemptionTable = (links: Links, component: ComponentSpec): Markup => {
-  const own = links.catalogue.specification.exemptions.filter(({ name }) => component.exemptions.includes(name))
-  const rows = own.map(
-    ({ name, reason }) =>
+  const own = links.catalogue.specification.exemptions.filter(({ components }) => components.includes(component.name))
+  const rows = component.exemptions.map(
+    (name) =>
       html`<tr id="${anchors.exemption(name)}">
         <th scope="row">${permalink(anchors.exemption(name), html`<code>${name}</code>`)}</th>
-        <td>${prose(reason)}</td>
+        <td>${own.filter((one) => one.name === name).map(({ reason }) => html`<p>${prose(reason)}</p>`)}</td>
       </tr> `
   )
   return html`<p>In these cases a property is not checked, or its deadline is postponed. Reports count them by name.</p>
