@@ -1,24 +1,39 @@
 /** The reporter for JUnit XML. The file has a failure or an error exactly if the exit code is not 0. */
+import { properties } from "#properties/all.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { reasonOf, statusOf } from "#properties/harness/report/claims.ts"
 import { reasonsOf } from "#properties/harness/report/conclude.ts"
 import { type Case, document } from "#properties/harness/report/junit-xml.ts"
 import type { Claim, Concluded, Finding } from "#properties/harness/report/report.ts"
 import { plainFindingText } from "#properties/harness/report/text.ts"
+import { recordedOnly } from "#properties/recorded-only.ts"
 
 /** A test keeps its class name when its property becomes one of another kind. */
 const releasedKinds: ReadonlyMap<string, Claim["kind"]> = new Map([
+  ["cluster.spec-observed-promptly", "always"],
   ["endpoint-slice.converges-promptly", "always"],
+  ["garbage-collector.finalizer-removal-retried", "always"],
   ["kubelet.admission-prompt", "always"],
   ["kubelet.container-started-promptly", "always"],
   ["node-group.no-pending-work", "always"],
+  ["node-lifecycle.pods-marked-not-ready-promptly", "always"],
+  ["node-lifecycle.silent-node-marked-promptly", "always"],
+  ["node-lifecycle.stable-leader-clears-taints", "always"],
+  ["node-lifecycle.stable-leader-marks-pods-not-ready", "always"],
+  ["node-lifecycle.stable-leader-syncs-taints", "always"],
+  ["node-lifecycle.stale-taint-removed-promptly", "always"],
+  ["node-lifecycle.taints-synced-promptly", "always"],
+  ["node-lifecycle.unready-node-tainted-promptly", "always"],
+  ["node-lifecycle.untolerated-taint-evicts-promptly", "always"],
   ["replica-set.converges-promptly", "always"],
-  ["replica-set.ready-pod-becomes-available", "always"],
   ["replica-set.ownership-changed-by-controller", "leadsTo"],
+  ["replica-set.ready-pod-becomes-available", "always"],
   ["replication-controller.converges-promptly", "always"],
   ["replication-controller.ownership-changed-by-controller", "leadsTo"],
   ["service-account.converges-promptly", "always"]
 ])
+
+const builtIn = new Map([...properties, ...recordedOnly].map((property) => [property.id, property]))
 
 const passedCase = ({ id, kind, says, testCase }: Claim): Case => ({
   name: id,
@@ -59,6 +74,19 @@ const conclusiveCase = ({ conclusion, report }: Concluded): Case => {
   return { ...report.junit.conclusive, outcome: { as: "error", message: reasons[0]!, text: reasons.join("\n") } }
 }
 
+/** A merged property keeps the tests of its former ids, so that their history in a CI system goes on. */
+const withAliases = (testCase: Case): ReadonlyArray<Case> => [
+  testCase,
+  ...(builtIn.get(testCase.name)?.aliases ?? []).map((name) => ({
+    ...testCase,
+    name,
+    group: releasedKinds.get(name) ?? builtIn.get(testCase.name)!.kind,
+    properties: { aliasOf: testCase.name },
+    // One violation stays one failure.
+    ...(testCase.outcome && { outcome: { as: "skipped" as const, message: `see ${testCase.name}`, text: "" } })
+  }))
+]
+
 export const junitOf = (concluded: Concluded): string => {
   const { claims, findings, junit, statistics } = concluded.report
   const violated = groupBy(
@@ -72,7 +100,7 @@ export const junitOf = (concluded: Concluded): string => {
   ]
   return document(
     junit.suite,
-    cases,
+    cases.flatMap(withAliases),
     statistics.wall_ms === undefined ? undefined : (statistics.wall_ms / 1000).toFixed(3)
   )
 }
