@@ -19,7 +19,8 @@ const digests = new Map([
   [8, "afd253429dba0a4a"],
   [9, "40adbbf64ee11b8f"],
   [10, "13378e3b494c9d63"],
-  [11, "fbc9701a79732852"]
+  [11, "fbc9701a79732852"],
+  [12, "4776657afc2a2ee9"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
