@@ -72,9 +72,9 @@ const machinesJoin = () => {
 export const properties: ReadonlyArray<Property> = [
   leadsTo("cloud-provider.group-reaches-target-size",
     "a machine group eventually reaches its target size, even after its machines fail", [], groupsReachTargetSize,
-    ["instance.", "instanceGroup."]),
+    ["instance.", "instanceGroup."], { within: try_ms }),
   leadsTo("cloud-provider.new-machine-joins", "a new machine eventually joins the cluster", [], machinesJoin,
-    ["instance.", "machine.vanished", "kubelet.registered"]),
+    ["instance.", "machine.vanished", "kubelet.registered"], { within: join_ms }),
   sometimes("cloud-provider.machine-replaced", "a machine group loses a machine, and a machine starts afterwards",
     () => {
     let isLost = false

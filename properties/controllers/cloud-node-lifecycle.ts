@@ -119,6 +119,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     says: "the Node of a machine that no longer exists is eventually deleted",
     each: "nodes",
     uses: [CloudMachines],
+    within: "The time in which the cloud reports a loss, two grace periods of the node monitor, and one election",
     within_ms: (_, { history }) => deleted_ms(history),
     while: ({ metadata }, { history }) => history.part(CloudMachines).gone(metadata.name) !== undefined,
     related: { "machine.vanished": (_, { entity, now }) => [now.nodes.named(entity)] },

@@ -179,6 +179,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
 
 export const admitter = kubeletComponent<View, Write>(
   {
+    decides: "admission",
     specification,
     events: [
       "podWorker.started",

@@ -53,7 +53,7 @@ const subjectsAt = (history: History, line: Line): ReadonlyArray<string> | undef
 }
 
 type Described<View, Write extends AnyWrite> = Required<
-  Pick<Component<View, Write>, "events" | "needs" | "outputs" | "specification">
+  Pick<Component<View, Write>, "decides" | "events" | "needs" | "outputs" | "specification">
 >
 
 /**

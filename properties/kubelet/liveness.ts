@@ -22,6 +22,7 @@ const terminatingPodIsRemoved = guaranteeAfterFaults({
     metadata.deletionGracePeriodSeconds !== previous.metadata.deletionGracePeriodSeconds,
   step: "removal",
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
+  within: `The pod's grace period on a slow clock and ${stops_ms} ms, from the end of the faults`,
   within_ms: ({ metadata }) =>
     slow((metadata.deletionGracePeriodSeconds ?? terminationGracePeriod_s) * 1000) + stops_ms,
   detail: ({ spec, status }) => `it is still ${status.phase} on ${spec.nodeName}; expected it to be removed`
@@ -35,6 +36,7 @@ const deadlineIsEnforced = leadsTo({
   while: (pod) => pod.spec.activeDeadlineSeconds !== undefined && Boolean(pod.status.startTime) && isActive(pod),
   unless: [...nodeIsGone, clockSkew],
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
+  within: `activeDeadlineSeconds, the grace period and ${attachWait_ms + stops_ms} ms, from the end of the faults`,
   within_ms: ({ spec }) => (spec.activeDeadlineSeconds! + spec.terminationGracePeriodSeconds) * 1000 + attachWait_ms
     + stops_ms,
   detail: ({ spec, status }) =>

@@ -257,7 +257,9 @@ const followsProbe = (
       }
     }
   }
-}, ["container.started"]))
+}, ["container.started"], {
+  within: `The rounds that the probes' thresholds need, the grace period of a stop, and ${stops_ms} ms`
+}))
 
 const failed = (id: string, says: string, kind: string, state: string): Property => sometimes({ id, says,
   each: "probe.failed", while: (_, { entity, line }) => line.state === state && entity.endsWith(`/${kind}`) })

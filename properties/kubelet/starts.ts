@@ -191,6 +191,7 @@ class StartObserver {
 
 const starter = kubeletComponent<View, Write>(
   {
+    decides: "starts",
     specification,
     events: [
       "sandbox.created",

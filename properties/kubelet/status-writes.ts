@@ -96,6 +96,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
 
 const reporter = kubeletComponent<View, Write>(
   {
+    decides: "status",
     specification,
     events: [
       "sandbox.created",

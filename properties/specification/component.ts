@@ -59,6 +59,8 @@ export interface Observer<View, Write extends AnyWrite> {
 export interface Component<View, Write extends AnyWrite> {
   /** How sentences refer to it: "the Job controller". */
   readonly name: string
+  /** For a component with several decision charts: what this one decides, in kebab-case. */
+  readonly decides?: string
   /** Absent if no external process can replace it. */
   readonly part?: Replaceable
   /** The name of its processes, up to the "/". */

@@ -101,6 +101,7 @@ const isEviction = ({ after, before }: Write): boolean =>
 export const budgetController: Component<View, Write> = cachedComponent<View, Write>({
   name: "the disruption controller",
   part: "disruption-controller",
+  decides: "budgets",
   queues: ["disruption"],
   of: "poddisruptionbudgets",
   reads: ["poddisruptionbudgets", "pods", ...scalable],
@@ -154,6 +155,7 @@ const isTarget = (pod: ApiObject | undefined): boolean =>
 export const conditionController: Component<stale.View, stale.Write> = cachedComponent<stale.View, stale.Write>({
   name: "the disruption controller",
   part: "disruption-controller",
+  decides: "stale-conditions",
   queues: ["stale_pod_disruption"],
   of: "pods",
   reads: ["pods"],

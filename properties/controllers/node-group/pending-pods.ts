@@ -159,4 +159,6 @@ const getsMachine = (history: History) => {
 
 export const pendingPodGetsMachine = leadsTo("node-group.pending-pod-gets-machine",
   "every pod that would fit on a machine that a node group can still add is eventually scheduled", [68], getsMachine,
-  ["instance.", "instanceGroup.", "pods.", "nodes."], true)
+  ["instance.", "instanceGroup.", "pods.", "nodes."], { inCore: true,
+  within: `${scheduled_ms} ms from the end of the faults, and ${groups.provision_ms_max} ms more while a machine has
+      not registered` })

@@ -217,6 +217,7 @@ class ScaleDownObserver implements CloudObserver<View, Write> {
 
 export const scaleDown = cloudComponent<View, Write>({
   name: "the cluster autoscaler",
+  decides: "scale-down",
   queues: autoscalerQueues,
   of: "nodes",
   reads,

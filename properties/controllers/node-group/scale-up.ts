@@ -171,6 +171,7 @@ const observer = (history: History, calls: CloudCalls): CloudObserver<View, Writ
 
 export const scaleUp = cloudComponent<View, Write>({
   name: "the cluster autoscaler",
+  decides: "scale-up",
   queues: autoscalerQueues,
   of: "nodes",
   reads: ["nodes", "pods"],

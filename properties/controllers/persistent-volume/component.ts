@@ -64,6 +64,7 @@ const unboundClaims = ({ persistentvolumeclaims }: Stored): ReadonlyArray<string
 
 export const claimBinder: Component<ofClaim.View, ofClaim.Write> = cachedComponent<ofClaim.View, ofClaim.Write>({
   ...binder,
+  decides: "claims",
   queues: ["claims"],
   of: "persistentvolumeclaims",
   reads: ["persistentvolumeclaims", "persistentvolumes", "storageclasses"],
@@ -91,6 +92,7 @@ export const claimBinder: Component<ofClaim.View, ofClaim.Write> = cachedCompone
 
 export const volumeBinder: Component<ofVolume.View, ofVolume.Write> = cachedComponent<ofVolume.View, ofVolume.Write>({
   ...binder,
+  decides: "volumes",
   queues: ["volumes"],
   of: "persistentvolumes",
   reads: ["persistentvolumes", "persistentvolumeclaims"],

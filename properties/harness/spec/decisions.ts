@@ -24,7 +24,8 @@ export const deciders = (): ReadonlyArray<Decider> => {
   return [...components].flatMap((component) => {
     const { chart } = component.specification
     if (chart === undefined) return []
-    const name = component.name.replace(/^the /, "").replaceAll(" ", "-").toLowerCase()
+    const words = [component.name.replace(/^the /, ""), component.decides ?? []].flat()
+    const name = words.join("-").replaceAll(" ", "-").toLowerCase()
     return { name, component, chart, properties: allProperties.filter(({ specified }) => specified === component) }
   })
 }
@@ -105,7 +106,7 @@ export const decisionSpec = (decider: Decider, limitsOf: (component: string) => 
   const delays = new Set(Array.from({ length: retries }, (_, failures) => Math.ceil(component.backoff_ms(failures))))
   return {
     name,
-    title: component.name,
+    title: component.decides === undefined ? component.name : `${component.name}: ${component.decides}`,
     component: owner,
     file,
     header,
