@@ -1,14 +1,14 @@
 import { expect, it } from "vitest"
 import { Collections } from "#properties/harness/operator/world/collections.ts"
 
-const open = (dialect = {}) => {
+const open = (dialect = {}, headers = {}) => {
   const stored = new Map()
   let ids = 0
   const onChange = ({ content, path }, isDeleted) => (isDeleted ? stored.delete(path) : stored.set(path, content))
   const collections = new Collections({ ...dialect, newId: () => String(++ids), onChange })
   const send = (method, target, json) => {
     const { pathname: path, searchParams: query } = new URL(target, "http://example.com")
-    return collections.answer({ method, path, query, headers: {}, body: Buffer.from(JSON.stringify(json) ?? "") })
+    return collections.answer({ method, path, query, headers, body: Buffer.from(JSON.stringify(json) ?? "") })
   }
   return { send, stored }
 }
@@ -43,4 +43,29 @@ it("speaks the other dialects", () => {
   const { send } = open({ wrapsLists: true, hasNumericIds: true })
   send("POST", "/teams", {})
   expect(send("GET", "/teams").body).toMatchObject({ items: [{ id: 1 }], teams: [{ id: 1 }] })
+})
+
+it("finds an item by its id without its owner, and by the field that is named after its collection", () => {
+  const { send, stored } = open()
+  send("POST", "/owners/ann/realms", { realm: "shop" })
+  const paths = ["/realms/1", "/owners/ann/realms/shop", "/teams/1", "/owners/ann/realms/other"]
+  expect(paths.map((path) => send("GET", path).status)).toEqual([200, 200, 404, 404])
+  expect([send("DELETE", "/realms/1").status, stored.size]).toEqual([204, 0])
+})
+
+it("issues a token for an OAuth grant only", () => {
+  const { send } = open()
+  expect(send("POST", "/oauth/token", { grant_type: "password" }).body).toMatchObject({ token_type: "Bearer" })
+  expect(send("POST", "/oauth/token", { other: "password" }).body).toEqual({})
+})
+
+it("speaks JSON:API to a client that asks for it, with one item on a page unless the client gives a size", () => {
+  const { send, stored } = open({}, { accept: "application/vnd.api+json" })
+  const create = (name) => send("POST", "/pools", { data: { type: "pools", attributes: { name } } }).body
+  expect(["a", "b"].map(create)[0]).toMatchObject({ data: { type: "pools", id: "1", attributes: { name: "a" } } })
+  expect([...stored.values()]).toEqual([{ name: "a" }, { name: "b" }])
+  const pages = ["", "page[number]=2", "page[size]=10"].map((query) => send("GET", `/pools?${query}`).body)
+  expect(pages.map(({ data }) => data.map(({ attributes }) => attributes.name))).toEqual([["a"], ["b"], ["a", "b"]])
+  expect(pages.map(({ meta }) => meta.pagination["next-page"])).toEqual([2, null, null])
+  expect(send("GET", "/pools/9")).toMatchObject({ status: 404, body: { errors: [{ status: "404" }] } })
 })

@@ -1,6 +1,7 @@
 /** The default answers of one host: a plain success, and JSON collections that remember what was stored in them. */
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
+import { asDocument, fromDocument, isJsonApi } from "#properties/harness/operator/world/json-api.ts"
 import type { Answer, OutgoingRequest } from "#properties/harness/operator/world/protocols.ts"
 import type { Dialect } from "#properties/harness/operator/world/settings.ts"
 
@@ -48,6 +49,12 @@ const isId = (value: unknown): value is string | number => Boolean(value) && typ
 
 const notFound: Answer = { status: 404, body: { message: "not found" } }
 
+/** The answer of an OAuth 2.0 token endpoint (RFC 6749, 5.1). */
+const issuedToken: Answer = {
+  status: 200,
+  body: { access_token: "made-up-token", token_type: "Bearer", expires_in: 86_400 }
+}
+
 export class Collections {
   readonly #options: CollectionsOptions
   readonly #items = new Map<string, Item>()
@@ -58,7 +65,8 @@ export class Collections {
     this.#options = options
   }
 
-  answer({ body, headers, method, path: given, query }: OutgoingRequest): Answer {
+  answer(request: OutgoingRequest): Answer {
+    const { body, headers, method, query } = request
     if (String(headers["content-type"]).startsWith("application/grpc")) {
       const emptyMessage = Buffer.alloc(5)
       return {
@@ -68,8 +76,26 @@ export class Collections {
         trailers: { "grpc-status": "0" }
       }
     }
-    const path = given.replace(/\/+$/, "")
-    const json = jsonIn(body)
+    if (method === "POST" && /(^|[&"])grant_type[="]/.test(body.toString())) return issuedToken
+    const path = this.#resolved(request.path.replace(/\/+$/, ""))
+    if (!isJsonApi(request)) return this.#answerJson(method, path, query, jsonIn(body))
+    const plain = this.#answerJson(method, path, new URLSearchParams(), fromDocument(jsonIn(body)))
+    return asDocument(plain, { path, query, type: lastOf(this.#isItemPath(path) ? parentOf(path) : path) })
+  }
+
+  /** Many APIs create an item below its owner, and then address it by its id alone. */
+  #resolved(path: string): string {
+    const segments = segmentsOf(path)
+    const items = [...this.#items.values()]
+    for (let index = segments.length - 1; index > 0; index--) {
+      const item = items.find(({ generated }) => "id" in generated && String(generated["id"]) === segments[index])
+      const isSameSort = item !== undefined && lastOf(parentOf(item.path)) === segments[index - 1]
+      if (isSameSort) return [item.path, ...segments.slice(index + 1)].join("/")
+    }
+    return path
+  }
+
+  #answerJson(method: string, path: string, query: URLSearchParams, json: unknown): Answer {
     if (method === "GET" || method === "HEAD") return this.#read(path, query)
     if (method === "DELETE") return this.#delete(path)
     if (!isRecord(json)) return { status: 200, body: {} }
@@ -93,7 +119,9 @@ export class Collections {
   /** Many APIs take a name in place of an id. */
   #find(path: string): Item | undefined {
     const hasName = ({ content }: Item): boolean =>
-      typeof content["name"] === "string" && encodeURIComponent(content["name"]) === lastOf(path)
+      [content["name"], content[singularOf(parentOf(path))]].some(
+        (name) => typeof name === "string" && encodeURIComponent(name) === lastOf(path)
+      )
     return this.#items.get(path) ?? this.#itemsOf(parentOf(path)).find(hasName)
   }
 
