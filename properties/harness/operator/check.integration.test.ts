@@ -52,6 +52,19 @@ it("finds the example's bug behind a ten-minute timer", async () => {
   expect((await inProcess("replay", trace)).stdout).toMatch(/^same: /)
 })
 
+it.each([
+  [["--bug", "memory"], 1],
+  [[], 0]
+])("with %j, a takeover between two creations gives the exit code %i", async (args, status) => {
+  const file = join(out, "takeover.scenario.yaml")
+  const controllerFaults = [{ type: "takeover", step: 3, request: "create secrets default/orders-credentials" }]
+  writeFileSync(file, JSON.stringify({ manifests: [example("crd.yaml"), example("database.yaml")],
+    cluster: { nodes: 1 }, controllerFaults,
+    steps: [{ delete: "database/orders" }, { apply: { manifests: [example("database.yaml")] } }] }))
+  expect(await check("-f", file, ...operator, "--runs=1", "--jobs=1", "--horizon-minutes=1", "--", ...args))
+    .toMatchObject({ status, faults: { takeover: 1 } })
+})
+
 it("finds the claim that the example leaves behind after scaling down by two, without a scenario", async () => {
   const flags = ["-f", example("crd.yaml"), "-f", example("database.yaml"), "--faults=none", "--fail-fast", "--jobs=1"]
   const { findings } = await check(...flags, ...operator, "--", "--bug", "edge")

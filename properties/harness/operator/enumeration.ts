@@ -4,7 +4,7 @@ import { groupBy } from "#properties/group-by.ts"
 import { isOnRead } from "#properties/harness/operator/causes.ts"
 import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
-import { namedRequest } from "#properties/harness/operator/request-name.ts"
+import { namedRequest, withRandomSuffix } from "#properties/harness/operator/request-name.ts"
 import { fits, recreation, type Workload } from "#properties/harness/operator/workload.ts"
 import { callFaultTypes, type ControllerFault } from "#properties/harness/scenario/controller-faults.ts"
 
@@ -15,16 +15,21 @@ const skew_s = 60
 /** ASSUMED: a later change depends on how long the step lasts, so merging the step may rightly prevent it. */
 const polling_max_ms = 60_000
 
+/** The writes of a step. A creation whose name has another suffix in the other trial gets a pattern, once. */
+const aimableWrites = ({ writes }: StepRecord, other: StepRecord): ReadonlyArray<string> => {
+  const isRandom = (request: string): boolean => request.startsWith("create ") && !other.writes.includes(request)
+  const all = writes.map((request) => (isRandom(request) ? withRandomSuffix(request) : request))
+  return all.filter((request, index) => !request.endsWith("?") || all.indexOf(request) === index)
+}
+
 /** Only the writes that both trials made can be aimed at. */
-const ofWrites = (
-  step: number,
-  { conditional, writes }: StepRecord,
-  other: StepRecord
-): ReadonlyArray<ControllerFault> =>
-  writes.flatMap((request, i): ReadonlyArray<ControllerFault> => {
+const ofWrites = (step: number, record: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> => {
+  const { conditional } = record
+  const [writes, otherWrites] = [aimableWrites(record, other), aimableWrites(other, record)]
+  return writes.flatMap((request, i): ReadonlyArray<ControllerFault> => {
     const count = (all: ReadonlyArray<string>): number => all.filter((one) => one === request).length
     const nth = count(writes.slice(0, i + 1))
-    if (nth > Math.min(repetitions_max, count(other.writes))) return []
+    if (nth > Math.min(repetitions_max, count(otherWrites))) return []
     const aim = { step, request, ...(nth > 1 && { nth }) }
     const codes = conditional.includes(request) ? ([500, 409, 429] as const) : ([500, 429] as const)
     return [
@@ -32,10 +37,12 @@ const ofWrites = (
       { type: "lose-answer", ...aim },
       { type: "stale-write", ...aim },
       { type: "pause", ...aim },
+      ...(namedRequest(request).verb === "create" ? [{ type: "takeover" as const, ...aim }] : []),
       ...codes.map((code) => ({ type: "refuse" as const, ...aim, code })),
       ...(namedRequest(request).verb === "delete" && nth === 1 ? [{ type: "namesake" as const, ...aim }] : [])
     ]
   })
+}
 
 /** A controller that drops the error of a read does not try again, so the last read of a step matters most. */
 const ofReads = (step: number, { reads }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
@@ -96,7 +103,7 @@ const verbRank = (fault: ControllerFault): number => {
   if (!("request" in fault)) return 0
   const { key, subresource, verb } = namedRequest(fault.request)
   if (verb === "POST") return 0
-  if (verb === "create") return key.endsWith("*") ? 0 : 2
+  if (verb === "create") return /[*?]$/.test(key) ? 0 : 2
   if (["delete", "deletecollection", "DELETE"].includes(verb)) return 1
   return subresource === undefined ? 3 : 4
 }
@@ -110,6 +117,8 @@ const sortOf = (fault: ControllerFault): string => {
 /** A short campaign tries every type of fault, and each type on every sort of request, before it repeats one. */
 export const enumerated = (workload: Workload, reference: Reference): ReadonlyArray<ControllerFault> => {
   const [first, second] = reference.trials
+  const hasStandby = ({ step }: ControllerFault): boolean =>
+    reference.hasReplicas && first[step - 2]?.holdsLease === true
   const all = [
     ...first.flatMap((record, i) => ofCalls(i + 1, record, second[i]!)),
     ...first.flatMap((record, i) => [...ofWrites(i + 1, record, second[i]!), ...ofStep(reference, i + 1)]),
@@ -118,7 +127,7 @@ export const enumerated = (workload: Workload, reference: Reference): ReadonlyAr
       [skew_s, -skew_s].map((seconds) => ({ type: "clock-skew" as const, step: i + 1, seconds }))
     ),
     ...(recreation(workload).length > 0 ? [{ type: "recreate" as const, step: 1 }] : [])
-  ].filter((fault) => fits(fault, workload))
+  ].filter((fault) => fits(fault, workload) && (fault.type !== "takeover" || hasStandby(fault)))
   const byType = groupBy(
     all.toSorted((a, b) => verbRank(a) - verbRank(b)),
     classOf
@@ -139,6 +148,7 @@ const isExclusive = ({ type }: ControllerFault): boolean =>
     "recreate",
     "restart-api-server",
     "failover",
+    "takeover",
     "pause"
   ].includes(type)
 

@@ -3,6 +3,7 @@ import type { Mutation } from "#impl/client/recorder.ts"
 import type { CallResult } from "#impl/client/transport.ts"
 import { isHeartbeatRequest } from "#properties/harness/operator/observer.ts"
 import { blockedIn } from "#properties/harness/operator/reference.ts"
+import { withRandomSuffix } from "#properties/harness/operator/request-name.ts"
 import type { Stage } from "#properties/harness/operator/stage.ts"
 import { recreation, stepsBefore, type Workload } from "#properties/harness/operator/workload.ts"
 import {
@@ -134,7 +135,7 @@ export class Injector {
       (fault): fault is RequestFault =>
         "request" in fault &&
         fault.step === this.step &&
-        fault.request === request &&
+        [request, withRandomSuffix(request)].includes(fault.request) &&
         (fault.nth ?? 1) === nth &&
         !this.injected.includes(fault)
     )
@@ -178,6 +179,7 @@ export class Injector {
       if (fault.type === "namesake") await replaceByNamesake(stage.cluster, write)
       const result = await send()
       if (fault.type === "crash") await stage.controller.crash().then(() => this.#during(() => stage.start()))
+      if (fault.type === "takeover") await stage.controller.killLeader().then(() => this.#during(() => this.#succeed()))
       if (fault.type === "pause") this.#during(() => this.#pause())
       return fault.type === "lose-answer" ? lostAnswer : result
     } finally {
@@ -191,6 +193,7 @@ export class Injector {
     const afterwards: Array<() => unknown> = this.#reveal === undefined ? [] : [this.#reveal]
     this.#reveal = undefined
     for (const fault of faults) {
+      if (fault.type === "takeover") await this.#startStandby()
       if ("request" in fault || followsStep(fault)) continue
       this.#inject(fault)
       if (fault.type === "hold-watch" || fault.type === "expire-watch") {
@@ -211,17 +214,21 @@ export class Injector {
     })
   }
 
+  async #startStandby(): Promise<void> {
+    const { controller } = this.stage
+    await controller.replicas[1 - controller.leader]!.start()
+    await this.stage.wait(controller.leaseDuration_ms)
+  }
+
+  /** A second process on one host may fail, such as on a lock file. A new one then waits for the Lease. */
+  async #succeed(): Promise<void> {
+    if (!this.stage.controller.replicas.some(({ isRunning }) => isRunning)) await this.stage.start()
+  }
+
   async #failOver(): Promise<void> {
-    const {
-      stage,
-      stage: { controller }
-    } = this
-    const standby = controller.replicas[1 - controller.leader]!
-    await standby.start()
-    await stage.wait(controller.leaseDuration_ms)
-    await controller.killLeader()
-    // A second process on one host may fail, such as on a lock file. A new one then waits for the Lease.
-    if (!standby.isRunning) await stage.start()
+    await this.#startStandby()
+    await this.stage.controller.killLeader()
+    await this.#succeed()
   }
 
   async #pause(): Promise<void> {

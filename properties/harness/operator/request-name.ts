@@ -16,3 +16,7 @@ export const namedRequest = (name: string): NamedRequest => {
   const [resource = "", subresource] = path.split("/")
   return { verb, resource, subresource, key: key.join(" ") }
 }
+
+/** The request with a "?" for each character of the last part of its name, which a controller may choose at random. */
+export const withRandomSuffix = (name: string): string =>
+  name.replace(/(?<=-)[a-z0-9]+$/, (end) => "?".repeat(end.length))

@@ -5,7 +5,10 @@ const optional = Schema.optionalKey
 const Positive = Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))
 /** Steps count from 1, which is the creation of the manifests. */
 const step = { step: Positive }
-/** The nth such request of the step, as "create secrets default/db". A generated name ends with "*". */
+/**
+ * The nth such request of the step, as "create secrets default/db". A generated name ends with "*", and one whose
+ * suffix the controller chooses at random with a "?" for each character.
+ */
 const request = { ...step, request: Schema.String, nth: optional(Positive) }
 const resource = { resource: Schema.String }
 const fault = <const Type extends string, Fields extends Schema.Struct.Fields>(type: Type, fields: Fields) =>
@@ -28,6 +31,7 @@ export const ControllerFault = Schema.Union([
   fault("kill-containers", { ...step, node: Schema.String }),
   fault("recreate", step),
   fault("failover", step),
+  fault("takeover", request),
   fault("pause", request),
   fault("clock-skew", { ...step, seconds: Schema.Int.check(Schema.isBetween({ minimum: -86_400, maximum: 86_400 })) }),
   fault("call-error", request),
@@ -51,11 +55,12 @@ export const callFaultTypes = ["call-error", "call-lose-answer", "call-silence"]
 export type CallFault = Extract<ControllerFault, { readonly type: typeof callFaultTypes[number] }>
 
 export const needsVirtualTime = (type: FaultType): boolean =>
-  ["failover", "pause", "clock-skew", ...callFaultTypes].includes(type)
+  ["failover", "takeover", "pause", "clock-skew", ...callFaultTypes].includes(type)
 
 /** Why the fault does not fit a scenario with this many steps. The process starts only after the first. */
 export const stepProblemOf = (one: ControllerFault, steps: number): string | undefined => {
-  const fitsFirstStep = "request" in one || one.type === "recreate" || one.type === "clock-skew" || isOrdinary(one.type)
+  const isAtRequest = "request" in one && one.type !== "takeover"
+  const fitsFirstStep = isAtRequest || one.type === "recreate" || one.type === "clock-skew" || isOrdinary(one.type)
   const first = "behind" in one ? one.behind + 1 : fitsFirstStep ? 1 : 2
   const last = one.type === "recreate" ? 1 : ["merge-steps", "overlap"].includes(one.type) ? steps - 1 : steps
   return one.step >= first && one.step <= last ? undefined
@@ -82,6 +87,7 @@ const whatHappens = (one: ControllerFault): string => {
     case "kill-containers": return `the containers on ${one.node} are killed`
     case "recreate": return "afterwards the custom objects are deleted and created again under their names"
     case "failover": return "the leader is killed, and a second replica must win the election"
+    case "takeover": return `the leader is killed after ${aimed} is committed, and a waiting replica takes over`
     case "pause": return `the process is paused after ${aimed} is committed, while a second replica takes any Lease`
     case "call-error": return `${aimed} fails, and has no effect`
     case "call-lose-answer": return `${aimed} takes effect, and its connection closes without an answer`

@@ -21,7 +21,8 @@ export const clockFact = ({ baseline, selfCheck }: Campaign, { whyReal }: Progra
     "Clock",
     `real, because ${whyReal}`,
     `not seen: what the controller does after ${duration(quiet_ms)} of silence, such as RequeueAfter or a resync;`,
-    `a repair after ${duration(quietPeriods.patience * quiet_ms)}; the faults failover, pause and clock-skew;`,
+    `a repair after ${duration(quietPeriods.patience * quiet_ms)};`,
+    "the faults failover, takeover, pause and clock-skew;",
     "its requests to other servers, which go to the host's network",
     ...(skipsTime ? ["the cluster's clock skips ahead of the controller's"] : [])
   ]
