@@ -14,6 +14,7 @@ import { Screening } from "#properties/harness/operator/screening.ts"
 import { apply } from "#properties/harness/operator/sequences/sequence.ts"
 import { runAll, type Session } from "#properties/harness/operator/session.ts"
 import { Tally } from "#properties/harness/operator/tally.ts"
+import type { TrialPlan, TrialResult } from "#properties/harness/operator/trial.ts"
 import { referenceOf, type Runner, Trials } from "#properties/harness/operator/trials.ts"
 import { recreation, type Workload } from "#properties/harness/operator/workload.ts"
 import { withTimeLimit } from "#properties/harness/processes/signals.ts"
@@ -21,6 +22,7 @@ import { type ControllerFault, type FaultType, isOrdinary } from "#properties/ha
 import type { SourceHints } from "#properties/harness/go/source-hints.ts"
 import { TimeLimit } from "#properties/harness/operator/time-limit.ts"
 import { type VersionChanges, versionChanges } from "#properties/harness/operator/version-changes.ts"
+import { Stalled } from "#properties/harness/virtual-time/stall.ts"
 import { checkWorkloads } from "#properties/harness/operator/workload-trial.ts"
 
 export interface CampaignOptions extends Pick<
@@ -61,6 +63,8 @@ export interface Campaign {
   readonly dismissed: ReadonlyArray<string>
   /** What they suspected, and --minutes left no time to confirm. */
   readonly unfinished: ReadonlyArray<string>
+  /** Why trials were given up. Each text continues "the controller …". */
+  readonly stalls: ReadonlyArray<string>
   /** With an older version. */
   readonly versionChanges: VersionChanges | undefined
   readonly enumerated: number
@@ -82,6 +86,8 @@ class Search {
   versionChanges: VersionChanges | undefined
   readonly limit: TimeLimit
   readonly faultTrials: Array<FaultTrials> = []
+  readonly stalls = new Set<string>()
+  #hasBaseline = false
   readonly #options: CampaignOptions
   readonly #failedFast = new AbortController()
 
@@ -97,7 +103,7 @@ class Search {
       signal: AbortSignal.any([signal, limit.endOfTrials]),
       left_ms: () => limit.left_ms,
       width,
-      trials: new Trials(options.run, options.selfCheck),
+      trials: new Trials((plan, own) => this.#runTrial(plan, own), options.selfCheck),
       tally,
       stop: AbortSignal.any([signal, limit.endOfSearch, this.#failedFast.signal]),
       isDone: () => signal.aborted || this.#failedFast.signal.aborted,
@@ -105,8 +111,20 @@ class Search {
     }
   }
 
+  /** After the first trials, a stall ends only its own trial. A new start in real time would lose the findings. */
+  async #runTrial(plan: TrialPlan, signal: AbortSignal): Promise<TrialResult> {
+    try {
+      return await this.#options.run(plan, signal)
+    } catch (error) {
+      if (!(error instanceof Stalled) || !this.#hasBaseline) throw error
+      this.stalls.add(error.message)
+      return this.#options.run(plan, AbortSignal.abort())
+    }
+  }
+
   /** Returns the baseline with which the campaign has ended. */
   async run(baseline: Baseline): Promise<Baseline> {
+    this.#hasBaseline = true
     const { faults, isScenario, shrink_ms } = this.#options
     const { created, reference, workload } = baseline
     if (reference === undefined || (baseline.samples.length === 0 && baseline.refused.length > 0)) return baseline
@@ -243,7 +261,7 @@ const isSameFinding = ({ trial: first }: Counterexample, { trial: second }: Coun
   first.broken.field === second.broken.field &&
   equal([first.plan.workload.steps, first.plan.faults], [second.plan.workload.steps, second.plan.faults])
 
-/** Throws BadInput if the controller does not start, and Stalled. */
+/** Throws BadInput if the controller does not start, and Stalled if it stalls in the first trials. */
 export const checkOperator = (options: CampaignOptions): Promise<Campaign> => {
   const search = new Search(options)
   return campaignOf(search, options).finally(() => search.limit.close())
@@ -277,6 +295,7 @@ const campaignOf = async (search: Search, options: CampaignOptions): Promise<Cam
     notCompared: [...(baseline.reference?.unstable ?? []), ...trials.varying],
     dismissed: [...(search.screening?.dismissed.values() ?? [])],
     unfinished: [...(search.screening?.unfinished.values() ?? [])],
+    stalls: [...search.stalls],
     versionChanges: search.versionChanges,
     enumerated: main?.listed.length ?? 0,
     enumeratedTried: main?.tried ?? 0

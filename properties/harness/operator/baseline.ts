@@ -1,11 +1,13 @@
 /** The first trials of a campaign. They show whether the controller starts, and what the samples lack. */
 import type { ScriptObject, Step } from "#model/events/steps.ts"
 import { isDefinition } from "#model/kinds/catalogue.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { needsOf } from "#properties/harness/application/needs.ts"
 import { isStandIn } from "#properties/harness/application/stand-in-definitions.ts"
 import type { Reference, StepRecord } from "#properties/harness/operator/reference.ts"
 import { isCustomObject } from "#properties/harness/operator/samples.ts"
 import { inventedSamples } from "#properties/harness/operator/sequences/invented-samples.ts"
-import { referencedBy } from "#properties/harness/operator/sequences/references.ts"
+import { madeUp, referencedBy } from "#properties/harness/operator/sequences/references.ts"
 import type { Subject } from "#properties/harness/operator/sequences/situations.ts"
 import { runAll, type Session, tolerate } from "#properties/harness/operator/session.ts"
 import {
@@ -16,6 +18,7 @@ import {
 import type { Rejection } from "#properties/harness/operator/stage.ts"
 import type { TrialResult } from "#properties/harness/operator/trial.ts"
 import { hasFailed, referenceOf } from "#properties/harness/operator/trials.ts"
+import { movedFromDefault, watchedNamespace } from "#properties/harness/operator/watched-namespace.ts"
 import { homeOf, recreation, type Workload } from "#properties/harness/operator/workload.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { refText } from "#properties/object-ref.ts"
@@ -43,6 +46,8 @@ export interface Baseline {
   readonly refused: ReadonlyArray<Rejection>
   /** The objects that the controller looks for. Those with which it gets further are among the samples. */
   readonly sought: ReadonlyArray<ScriptObject>
+  /** Present if the samples were moved to this namespace, because the controller watches no other. */
+  readonly movedTo?: string | undefined
   /** Present if a sample was replaced, because the controller fails on it. */
   readonly correction?: Subject
 }
@@ -74,6 +79,7 @@ class Preparation {
   readonly refused: Array<Rejection> = []
   #given: Workload
   sought: ReadonlyArray<ScriptObject> | undefined
+  movedTo: string | undefined
   #hasInvented = false
   #hasChosenWorld: boolean
   #hasSlowedDown = false
@@ -131,10 +137,11 @@ class Preparation {
   async #adapt(first: TrialResult, failure: TrialResult["startFailure"]): Promise<boolean> {
     if (failure !== undefined) {
       if (this.#addDefinitions(missingDefinitions(failure)) || this.#omitFiles(failure)) return true
-      if (await this.#chooseWorld(first)) return true
+      if (this.#addNeedsOfPod(first) || (await this.#chooseWorld(first))) return true
       throw startError(failure, this.workload)
     }
     if (first.isCut || first.rejections.length > 0) return false
+    if (!this.#isScenario && this.#moveSamples(first)) return true
     if (!this.#isScenario && (this.#dropRefused(first) || this.#addReferences(first))) return true
     return (await this.#chooseWorld(first)) || (!this.#isScenario && this.#addSought(first))
   }
@@ -187,9 +194,27 @@ class Preparation {
     const known = new Set(application.objects.map(subjectOf))
     const added = definitions.filter((definition) => !known.has(subjectOf(definition)))
     if (added.length === 0 || (shipped === undefined && !application.objects.some(isDefinition))) return false
-    this.added.push(...added)
-    this.#given = { ...this.#given, application: { ...application, objects: [...added, ...application.objects] } }
+    this.#install(added, [...added, ...application.objects])
     return true
+  }
+
+  /** A project leaves it to its users to create the controller's own credentials and settings. */
+  #addNeedsOfPod({ records: [record] }: TrialResult): boolean {
+    const { application, shipped } = this.#given
+    if (shipped === undefined || record === undefined) return false
+    const existing = existingIn(this.#given, record)
+    const missing = needsOf(shipped.workload).filter(
+      (need) => ["Secret", "ConfigMap"].includes(need.kind) && !existing.has(subjectOf(need))
+    )
+    const added = [...groupBy(missing, subjectOf).values()].map(madeUp)
+    this.#install(added, [...application.objects, ...added])
+    return added.length > 0
+  }
+
+  /** `objects` are the new manifests, of which Plimsoll has made up `added`. */
+  #install(added: ReadonlyArray<ScriptObject>, objects: ReadonlyArray<ScriptObject>): void {
+    this.added.push(...added)
+    this.#given = { ...this.#given, application: { ...this.#given.application, objects } }
   }
 
   #omitFiles(failure: NonNullable<TrialResult["startFailure"]>): boolean {
@@ -199,6 +224,19 @@ class Preparation {
     const absentFiles = [...new Set([...known, ...filesOfOtherContainers(failure, shipped)])]
     this.#given = { ...this.#given, shipped: { ...shipped, absentFiles } }
     return absentFiles.length > known.length
+  }
+
+  #moveSamples(first: TrialResult): boolean {
+    const created = this.createdIn(first)
+    const namespace = watchedNamespace(first, this.samples)
+    if (created === undefined || namespace === undefined) return false
+    const home: ScriptObject = { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }
+    if (!existingIn(this.#given, created).has(subjectOf(home))) {
+      this.#install([home], [home, ...this.#given.application.objects])
+    }
+    this.movedTo = namespace
+    this.samples = this.samples.map((sample) => movedFromDefault(sample, namespace))
+    return true
   }
 
   #dropRefused(first: TrialResult): boolean {
@@ -260,9 +298,10 @@ export const baselineOf = async (session: Session, given: Workload, isScenario: 
       workload: {
         ...workload,
         scheduled: reference?.scheduled ?? [],
-        world: { hinders: false, ...(workload.world ?? defaultWorld) }
+        world: { hinders: false, ...(workload.world ?? defaultWorld), isCalled: first.records.some(hasCalled) }
       },
       sought: preparation.sought ?? [],
+      movedTo: preparation.movedTo,
       samples,
       first,
       reference,
@@ -281,6 +320,7 @@ export const correctedBaseline = async (session: Session, given: Baseline, corre
   return {
     ...baseline,
     correction,
+    movedTo: given.movedTo,
     sought: [...given.sought, ...baseline.sought],
     added: [...given.added, ...baseline.added],
     refused: given.refused

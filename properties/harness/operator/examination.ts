@@ -28,7 +28,7 @@ import {
 } from "#properties/harness/operator/intent.ts"
 import type { Violation } from "#properties/harness/operator/reference.ts"
 import { type Stage, unchanged_min_ms } from "#properties/harness/operator/stage.ts"
-import type { Entry } from "#properties/harness/operator/state.ts"
+import { type Entry, outsideKind } from "#properties/harness/operator/state.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { refOfText } from "#properties/object-ref.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
@@ -78,6 +78,8 @@ export class Examination {
   readonly #drifted = new Set<string | undefined>()
   /** The uids of what the controller had created before the user had any object. */
   readonly #ownerless = new Set<string>()
+  /** The uids of the resources outside the cluster that existed before this step. */
+  #olderOutside: ReadonlySet<string> = new Set()
   readonly #probed = new Set<string>()
   #step: Step | undefined
   #before: Snapshot = { state: [], isFailing: false, isCutOff: false }
@@ -148,6 +150,8 @@ export class Examination {
     for (const entry of this.#before.state.filter(({ isCreated }) => isCreated)) {
       if (this.#ownerOf(entry) === undefined && this.#intent.size === 0) this.#ownerless.add(entry.uid)
     }
+    const outside = this.#before.state.filter(({ ref }) => ref.kind === outsideKind)
+    this.#olderOutside = new Set(outside.map(({ uid }) => uid))
     world?.beginStep()
     this.#prunesClaims &&= "earlier"
     this.#step = step
@@ -252,7 +256,9 @@ export class Examination {
   #ownerOf(entry: Entry): string | undefined {
     if (this.#ownerless.has(entry.uid)) return undefined
     const id = `${entry.key} ${entry.uid}`
-    const owner = this.#owners.get(id) ?? findOwner(entry, new Map([...this.#earlier, ...this.#intent]), this.#touched)
+    // A step says nothing about the owner of what an earlier step has created.
+    const touched = this.#olderOutside.has(entry.uid) ? [] : this.#touched
+    const owner = this.#owners.get(id) ?? findOwner(entry, new Map([...this.#earlier, ...this.#intent]), touched)
     if (owner !== undefined) this.#owners.set(id, owner)
     return owner
   }

@@ -138,7 +138,10 @@ export class Exploration {
       watched.has(targetIn(workload.application, sample).resource.split(".")[0]!)
     const own = samples.filter((sample) => !baseline.sought.includes(sample))
     const custom = own.filter(isCustomObject)
-    this.#subjects = custom.length > 0 ? custom : own.filter(isWatched)
+    const isGiven = (sample: ScriptObject): boolean => !baseline.added.includes(sample)
+    // A custom object that Plimsoll has made up does not take the place of the user's samples.
+    const builtIn = own.filter((sample) => !isCustomObject(sample) && isGiven(sample) && isWatched(sample))
+    this.#subjects = custom.some(isGiven) ? custom : [...builtIn, ...custom]
     const kinds = [...groupBy(this.#subjects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`).values()]
     const editables = kinds.map((same) => editablesOf(same, material))
     this.#editables = editables.flat()

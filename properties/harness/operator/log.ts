@@ -49,6 +49,17 @@ export const shortened = (line: string, length_max: number): string => {
   return text.length > length_max ? `${text.slice(0, length_max - 1)}…` : text
 }
 
+/** The lines that have the object's name. If some of them have its kind too, the others are about a namesake. */
+export const linesAbout = (
+  lines: ReadonlyArray<string>,
+  { kind, name }: { readonly kind: string; readonly name: string },
+  needsKind = false
+): ReadonlyArray<string> => {
+  const named = lines.filter((line) => line.includes(name.replace(/\*$/, "")))
+  const ofKind = named.filter((line) => line.toLowerCase().includes(kind.toLowerCase()))
+  return needsKind || ofKind.length > 0 ? ofKind : named
+}
+
 export class ControllerLog {
   readonly #clock: Clock
   #lines: Array<LogLine> = []

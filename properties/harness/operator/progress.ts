@@ -9,12 +9,12 @@ export type Progress = ReadonlyArray<number>
 /** ASSUMED: two trials differ by fewer blocks than this through the retries of a conflict. */
 const blocks_min = 4
 
-export const progressOf = ({ broken, records, startFailure }: TrialResult): Progress => {
+export const progressOf = ({ broken, hasRefusedMadeUpId, records, startFailure }: TrialResult): Progress => {
   const last = records.at(-1)
   if (last === undefined || startFailure !== undefined || last.refusals.length > 0) return [-1]
   const { covered = [], errors, state } = last
   return [
-    Number(broken === undefined),
+    Number(broken === undefined && !hasRefusedMadeUpId),
     state.filter(({ isCreated }) => isCreated).length,
     -state.filter((entry) => entry.isWritten && !entry.isCreated && reportsProblem(entry)).length,
     Number(errors.length === 0),
@@ -32,3 +32,9 @@ export const isFurther = (progress: Progress, other: Progress): boolean => {
 
 export const isUntroubled = ([hasNoViolation, , problems, hasNoErrors]: Progress): boolean =>
   hasNoViolation === 1 && problems === 0 && hasNoErrors === 1
+
+/** With refusals, a controller reports fewer problems merely because it tries less. So only these gains count. */
+export const isFurtherWithRefusals = (refusing: Progress, answering: Progress): boolean => {
+  const isClearGain = refusing[0] !== answering[0] || refusing[1] !== answering[1] || isUntroubled(refusing)
+  return isClearGain && isFurther(refusing, answering)
+}

@@ -55,6 +55,23 @@ it("leaves out only what differs between the reference trials, and counts object
     .toBe("operator.nothing-created-twice")
 })
 
+it("ignores a count of failed attempts in a status, but no other count", () => {
+  const differenceWith = (status) => referenceOf([widget("a")]).differenceAt(0, stateOf(widget("a", { status })))?.field
+  expect([{ failureCount: 1 }, { sync: { retries: 2 } }, { memberCount: 1 }].map(differenceWith))
+    .toEqual([undefined, undefined, "status.memberCount"])
+})
+
+it("compares only the true conditions of a status if a server hinders the controller", () => {
+  const ready = { conditions: [{ type: "Ready", status: "True" }] }
+  const differenceWith = (isCutOff, status) => {
+    const records = [record(stateOf(widget("a", { status: ready })), { isCutOff })]
+    return new Reference(records, records).differenceAt(0, stateOf(widget("a", { status })))?.field
+  }
+  expect([true, false].map((isCutOff) => differenceWith(isCutOff, { ...ready, value: "not found" })))
+    .toEqual([undefined, "status.value"])
+  expect(differenceWith(true, {})).toBe("status.conditions.Ready")
+})
+
 it("takes a false condition as absent, but not a true one", () => {
   const withStatus = (status) => [widget("a", { status: { conditions: [{ type: "Suspended", status }] } })]
   expect(["False", "True"].map((one) => referenceOf(withStatus(one)).differenceAt(0, stateOf(widget("a")))?.id))
@@ -74,6 +91,16 @@ it("aims faults at the writes of both reference trials, creations first", () => 
   expect(faults.filter(({ type }) => type === "crash").map(({ request }) => request)).toEqual(writes.toReversed())
   expect(faults.flatMap(({ code }) => code ?? [])).not.toContain(409)
   expect(faults.slice(0, 4).map(({ type }) => type)).toEqual(["crash", "lose-answer", "stale-write", "refuse"])
+})
+
+it("aims at a creation with a random suffix, and has a takeover only with a second replica", () => {
+  const trial = (names, identity) => [[], names.map((name) => `create secrets default/${name}`)]
+    .map((writes) => record([], { writes, identity, holdsLease: true }))
+  const aimsOf = (type, identity) => enumerated({ steps: [{ type: "patch" }], initial: [], virtual: {} },
+    new Reference(trial(["a-b", "c-xqz", "only-here"], "one"), trial(["a-b", "c-kfw"], identity)))
+    .filter((fault) => fault.type === type).map(({ request }) => request.split("/")[1])
+  expect(aimsOf("crash", "one")).toEqual(["c-???", "a-b"])
+  expect([aimsOf("takeover", "two"), aimsOf("takeover", "one")]).toEqual([["c-???", "a-b"], []])
 })
 
 it("does not merge a step into one with a bad spec", () => {

@@ -1,7 +1,7 @@
 /** What two trials without faults agree on, and how another trial differs from that. */
 import type { ApiObject } from "#model/kinds.ts"
 import { groupBy } from "#properties/group-by.ts"
-import { pooledFamilies } from "#properties/harness/operator/checks/conventions.ts"
+import { countsFailures, isProblem, pooledFamilies } from "#properties/harness/operator/checks/conventions.ts"
 import { differingPaths, type Entry, type State } from "#properties/harness/operator/state.ts"
 import { keyOfRef, type ObjectRef } from "#properties/object-ref.ts"
 import type { OperatorProperty } from "#properties/operator.ts"
@@ -236,14 +236,14 @@ export class Reference {
 
   /** Compares a state with that after the step, which counts from 0. */
   differenceAt(step: number, state: State): Violation | undefined {
-    const usual = this.trials[0][step]!.state
+    const { isCutOff, state: usual } = this.trials[0][step]!
     const pooled = pooledFamilies(usual, state)
     const isFixed = ({ family }: Entry): boolean => !pooled.has(family)
     const expected = this.#grouped(usual.filter(isFixed))
     const found = this.#grouped(state.filter(isFixed))
     const differences = [...new Set([...expected.keys(), ...found.keys()])]
       .filter((key) => !this.unstable.has(key))
-      .flatMap((key) => this.#differences(expected.get(key) ?? [], found.get(key) ?? []))
+      .flatMap((key) => this.#differences(expected.get(key) ?? [], found.get(key) ?? [], isCutOff))
       // A status, a label or an annotation names the object that was taken from a pool.
       .filter(
         ({ field = "" }) =>
@@ -254,7 +254,11 @@ export class Reference {
   }
 
   /** Compares the objects of one key. */
-  #differences(expected: ReadonlyArray<Entry>, found: ReadonlyArray<Entry>): ReadonlyArray<Difference> {
+  #differences(
+    expected: ReadonlyArray<Entry>,
+    found: ReadonlyArray<Entry>,
+    isCutOff: boolean
+  ): ReadonlyArray<Difference> {
     const entry = expected[0] ?? found[0]!
     if (expected.length !== found.length) return [countDifference(entry, expected.length, found.length)]
     const { key, ref } = entry
@@ -264,8 +268,12 @@ export class Reference {
     const isOptional = (path: string): boolean =>
       path.startsWith("status.conditions.") &&
       (!wanted.has(path) || (!actual.has(path) && wanted.get(path) === "False"))
+    // A controller that never satisfies its server never clears its earlier errors. Only a lost success counts then.
+    const mayBeOldError = (path: string): boolean =>
+      isCutOff && path.startsWith("status.") && (wanted.get(path) !== "True" || isProblem(path, "True"))
     return differingPaths(wanted, actual)
       .filter((field) => !this.unstable.has(`${key} ${field}`) && !isOptional(field) && !this.#varies(ref, field))
+      .filter((field) => !countsFailures(field) && !mayBeOldError(field))
       .map((field) => ({
         id: "operator.end-state-matches",
         ref,

@@ -1,5 +1,5 @@
 /** The example operator that ships with a Deployment, roles and a webhook. Each planted bug breaks one check. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { Effect } from "effect"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
@@ -10,6 +10,7 @@ import { enumerated } from "#properties/harness/operator/enumeration.ts"
 import { Reference } from "#properties/harness/operator/reference.ts"
 import { apply, deletion } from "#properties/harness/operator/sequences/sequence.ts"
 import { runTrial } from "#properties/harness/operator/trial.ts"
+import { defaultWorld } from "#properties/harness/operator/world/settings.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
@@ -119,6 +120,13 @@ it("a read that the controller made without faults is refused in a trial of its 
   expect(refused).toMatchObject({ injected: [fault], broken: { id: "operator.generation-observed" } })
 })
 
+it("a finalizer may wait for an absent Secret only if the controller calls a server", async () => {
+  const [bug, id, steps] = cases.find(([name]) => name === "needs-secret")
+  const trialWith = (isCalled) => trialOf(["--bug", bug], steps, { world: { ...defaultWorld, isCalled } })
+  expect(await trialWith(true)).toMatchObject({ broken: undefined, releases: 1 })
+  expect(await trialWith(false)).toMatchObject({ broken: { id }, releases: 0 })
+})
+
 it("an administrator needs no role", async () => {
   const [bug, , steps] = cases.find(([name]) => name === "missing-verb")
   const shipped = { ...input.shipped, isAdministrator: true }
@@ -166,4 +174,24 @@ it("goes on with an edit of a sample on which the controller fails, and is incon
   expect(corrected.fields.effect).toContain("Website spec.env")
   const cut = await check(...failing, "--sequences", "1", "--", binary)
   expect(cut).toMatchObject({ status: 5, undecided: [expect.stringContaining("reports a problem")] })
+})
+
+it("makes up a Secret that the controller's pod needs, but no ServiceAccount", async () => {
+  const checkWith = (before, after) => {
+    const copy = join(out, "edited")
+    cpSync(paths.kustomize[0], copy, { recursive: true })
+    const file = join(copy, "operator.yaml")
+    writeFileSync(file, readFileSync(file, "utf8").replace(before, after))
+    return check(...project.with(1, copy), "--deployment", "website-operator", "--sequences", "0", "--", binary)
+  }
+  const token = "- { name: TOKEN, valueFrom: { secretKeyRef: { name: credentials, key: api-key } } }"
+  const supplied = await checkWith("env:\n", `env:\n            ${token}\n`)
+  expect(supplied).toMatchObject({
+    samples: [{ status: "phase Deployed" }],
+    madeUp: ["Secret website-system/credentials"]
+  })
+  expect(await checkWith("serviceAccountName: website-operator", "serviceAccountName: other")).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining("needs ServiceAccount website-system/other")
+  })
 })

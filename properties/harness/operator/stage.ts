@@ -23,11 +23,11 @@ import { type Endpoint, endpoint } from "#properties/harness/serve/private-serve
 import type { Step, Warning } from "#model/events/steps.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import { Coverage } from "#properties/harness/go/coverage.ts"
-import { removeFinalizers } from "#properties/harness/operator/finalizers.ts"
+import { missesOtherObject, namesAbsentSecret, removeFinalizers } from "#properties/harness/operator/finalizers.ts"
 import { World, type WorldOptions } from "#properties/harness/operator/world.ts"
 import { hasContact } from "#properties/harness/operator/world/calls.ts"
 import { defaultWorld, givenLog } from "#properties/harness/operator/world/settings.ts"
-import type { State } from "#properties/harness/operator/state.ts"
+import type { Entry, State } from "#properties/harness/operator/state.ts"
 
 export interface StageOptions {
   /** With the steps of the script. */
@@ -166,7 +166,7 @@ export class Stage {
     this.#installation =
       shipped && new Installation({ shipped, cluster, api, directory: dirname(kubeconfig), onFailure })
     this.log = new ControllerLog(this.clock)
-    this.requests = new Requests(cluster, observer.tracker)
+    this.requests = new Requests(cluster, observer.tracker, (text) => this.world?.hasMadeUpIdIn(text) === true)
     this.world = this.#openWorld(kubeconfig)
     this.interceptor = new Interceptor(this.cluster, this.#interception)
     server?.serve(this.interceptor)
@@ -229,10 +229,14 @@ export class Stage {
     return at_ms !== undefined && this.log.hasErrorSince(at_ms) && !this.log.hasErrorSince(at_ms + reaction_ms)
   }
 
-  /** The terminating objects whose finalizers may wait for a server. */
+  /** The terminating objects whose finalizers may wait for a server, or for an object that says how to reach one. */
   get waitingForServer(): State {
-    if (!this.isCutOff && !this.lacksServer && !this.#rejectsGuess) return []
-    return this.observer.tracker.state.filter(({ blockedBy }) => blockedBy.length > 0)
+    const hasNoAnswer = this.isCutOff || this.lacksServer || this.#rejectsGuess
+    if (!hasNoAnswer && this.workload.world?.isCalled !== true) return []
+    const blocked = this.observer.tracker.state.filter(({ blockedBy }) => blockedBy.length > 0)
+    const lacksConnection = (entry: Entry): boolean =>
+      namesAbsentSecret(this.cluster, entry, homeOf(this.workload)) || missesOtherObject(this.log.errors, entry.ref)
+    return blocked.filter((entry) => hasNoAnswer || lacksConnection(entry))
   }
 
   /** Returns true if there were such objects. */

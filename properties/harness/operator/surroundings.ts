@@ -3,7 +3,7 @@ import type { ScriptObject } from "#model/events/steps.ts"
 import { isCustom } from "#model/kinds/catalogue.ts"
 import { reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import { entryOf } from "#properties/harness/operator/checks/transition.ts"
-import { isFurther, isUntroubled, progressOf } from "#properties/harness/operator/progress.ts"
+import { isFurther, isFurtherWithRefusals, isUntroubled, progressOf } from "#properties/harness/operator/progress.ts"
 import type { StepRecord } from "#properties/harness/operator/reference.ts"
 import { isCustomObject } from "#properties/harness/operator/samples.ts"
 import { objectFor, selectedBy } from "#properties/harness/operator/sequences/sought-objects.ts"
@@ -49,7 +49,8 @@ export const bestWorld = async (probes: Probes, workload: Workload, steps: numbe
     probes.session.onProgress(`trying a world that ${name}`)
     const world = { ...(workload.world ?? defaultWorld), name }
     const progress = progressOf(await probes.of({ ...workload, world }, steps))
-    if (best === undefined || isFurther(progress, best.progress)) best = { name, progress }
+    const isBetter = name === "refuses" ? isFurtherWithRefusals : isFurther
+    if (best === undefined || isBetter(progress, best.progress)) best = { name, progress }
   }
   return best!.name
 }

@@ -20,6 +20,7 @@ import {
 } from "#properties/harness/operator/reference.ts"
 import { type Expectation, settleInRealTime } from "#properties/harness/operator/settle.ts"
 import { type Repair, VirtualSettling } from "#properties/harness/operator/settle-virtual.ts"
+import { missingDefinitions, type StartFailure } from "#properties/harness/operator/shipped/start-problems.ts"
 import { Stage } from "#properties/harness/operator/stage.ts"
 import type { State } from "#properties/harness/operator/state.ts"
 import { conditionsIn, fits, isHidden, trialWorkload, type Workload } from "#properties/harness/operator/workload.ts"
@@ -66,7 +67,7 @@ export interface TrialResult {
   /** True if Ctrl-C ended it. */
   readonly isCut: boolean
   /** Present if the controller could not start. It has the end of the log. */
-  readonly startFailure: { readonly cause: string; readonly log: ReadonlyArray<string> } | undefined
+  readonly startFailure: StartFailure | undefined
   /** The faults that took place. A request that a fault is aimed at may never come. */
   readonly injected: ReadonlyArray<ControllerFault>
   readonly records: ReadonlyArray<StepRecord>
@@ -81,6 +82,7 @@ export interface TrialResult {
   readonly repairs: ReadonlyArray<Repair>
   /** The number of steps in which Plimsoll removed finalizers that waited for a server. */
   readonly releases: number
+  readonly hasRefusedMadeUpId: boolean
   readonly sought: ReadonlyArray<Sought>
   readonly actions: ReadonlyArray<ResourceAction>
   readonly rejections: Stage["rejections"]
@@ -146,17 +148,20 @@ class Trial {
 
   async onPanic(): Promise<void> {
     const stage = this.#stage
+    const followsGuess = stage.world?.hasJustGuessed === true
     stage.busy++
     await stage.wait(panicStack_ms)
     stage.busy--
     const panic = stage.log.takePanic()
     if (panic === undefined) return
     const objects = this.examination.touched.map(refOfText)
+    const occasion = followsGuess ? " after an answer that Plimsoll made up" : ""
     stage.violated({
       ...panic,
       id: "operator.no-panic",
       objects,
-      message: `the controller recovered from a panic: ${panic.message}`
+      message: `the controller recovered from a panic${occasion}: ${panic.message}`,
+      isAdvice: followsGuess
     })
   }
 
@@ -211,6 +216,14 @@ class Trial {
     return (shipped !== undefined && initial.length === 0) || this.#stage.observer.timedWrites.length === 0
   }
 
+  /** controller-runtime waits two minutes for the definition of a watched kind, so it exits in a later step. */
+  get #lacksDefinition(): boolean {
+    const { examined, faults } = this.#plan
+    const { isOlder, log } = this.#stage
+    const isPlain = examined === undefined && faults.length === 0 && !isOlder
+    return isPlain && missingDefinitions({ log: log.lines }).length > 0
+  }
+
   /** A program may give up if a request of its start fails, because the kubelet starts it again. */
   get #hasFailedToStart(): boolean {
     const { injected, step } = this.injector
@@ -224,6 +237,10 @@ class Trial {
     const { initial, shipped } = this.#plan.workload
     const panic = stage.log.takePanic()
     const isOnObject = panic !== undefined && initial.length > 0 && stage.observer.isReading
+    if (panic === undefined && this.#lacksDefinition) {
+      stage.cannotStart(`it exited ${how}`)
+      return false
+    }
     if (stage.isOlder || (this.#isStarting && !isOnObject)) {
       const isDeliberate = shipped !== undefined && stage.observer.timedWrites.length > 0
       if (isDeliberate && this.#startRestarts++ < startRestarts_max) return true
@@ -336,6 +353,7 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
     errors: stage.log.errors,
     repairs,
     releases: stage.releases,
+    hasRefusedMadeUpId: stage.requests.hasRefusedMadeUpId,
     sought: [...stage.requests.sought.values()],
     actions: [...stage.requests.used.values()],
     rejections: stage.rejections,

@@ -72,6 +72,8 @@ export class World implements Network {
   /** By the host outside the cluster, or by the uid of the pod or Service. */
   readonly #collections = new Map<string, Collections>()
   readonly #generatedIds = new Set<string>()
+  /** When the last request came that got a default answer, whether a success or not. */
+  #lastDefault_ms = -Infinity
   #lastAnswer = { request: "", at_ms: 0 }
 
   constructor(options: WorldOptions) {
@@ -93,6 +95,15 @@ export class World implements Network {
   beginStep(): void {
     this.calls = new Calls()
     this.lastGuess_ms = undefined
+  }
+
+  /** True if the controller has just got a default answer, which lacks most fields of a real one. */
+  get hasJustGuessed(): boolean {
+    return this.#simulation.clock.now_ms() - this.#lastDefault_ms <= 2 * latency_ms.usual
+  }
+
+  hasMadeUpIdIn(text: string): boolean {
+    return text.match(/[\w-]{10,}/g)?.some((word) => this.#generatedIds.has(word)) === true
   }
 
   resolve(name: string): string | undefined {
@@ -197,6 +208,7 @@ export class World implements Network {
     if (response !== undefined) return onAnswer({ status: 200, ...response })
     if (target.connect !== undefined) return this.#forward(outgoing, target.connect(), onAnswer)
     this.calls.guessed.add(request)
+    this.#lastDefault_ms = clock.now_ms()
     const guess = this.#collectionsOf(target.destination).answer(outgoing)
     if (guess.status < 300) this.lastGuess_ms = clock.now_ms()
     onAnswer(guess)

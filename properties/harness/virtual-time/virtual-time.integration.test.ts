@@ -224,11 +224,53 @@ describe("a controller", () => {
     expect(panic.findings[0].log[0]).toBe("panic: assignment to entry in nil map")
   })
 
+  it("gets only a warning for a panic that follows a default answer at once", async () => {
+    const atOnce = await check(scenario(), "--faults=none", "recover-after-call", "0s")
+    expect(atOnce).toMatchObject({ findings: [], world: { name: "answers" } })
+    expect(JSON.stringify(atOnce.report.warnings)).toContain("after an answer that Plimsoll made up")
+    const later = await check(scenario(), "--faults=none", "recover-after-call", "1s")
+    expect(later.findings).toMatchObject([{ id: "operator.no-panic" }])
+  })
+
+  it("is crashed at the creation of an object whose name it chooses at random", async () => {
+    expect((await check(scenario(), "--faults=crash --shrink-seconds=0", "random-name")).findings).toMatchObject([
+      { id: "operator.nothing-created-twice", faults: [{ request: "create configmaps default/result-????????" }] }
+    ])
+  })
+
   it("may give up its start after a refused request, but not with a runtime error", async () => {
     const deliberate = await check(scenario(), "--faults=refuse", "fail-at-start", "cannot start")
     expect(deliberate).toMatchObject({ status: 0, faults: { refuse: 1 } })
     const mistaken = await check(scenario(), "--faults=refuse", "fail-at-start")
     expect(mistaken.findings).toMatchObject([{ id: "operator.keeps-running" }])
+  })
+
+  it("gets the definition for which it has waited in vain, and is reported for any other late exit", async () => {
+    const definition = packageFile("examples/operator/crd.yaml")
+    const file = scenario({ manifests: [definition, secret("first")] })
+    const missing = 'no matches for kind "Widget" in version "other.example.com/v1"'
+    const supplied = await check(file, "--faults=crash", "await-kind", missing)
+    expect(supplied).toMatchObject({ status: 0, madeUp: ["CustomResourceDefinition widgets.other.example.com"] })
+    const other = await check(file, "--faults=crash", "await-kind", "out of luck")
+    expect(other.findings).toMatchObject([{ id: "operator.keeps-running" }])
+  })
+
+  it.each([
+    ["/namespaces/shop", "shop"],
+    ["/namespaces/default", "default"],
+    ["", "default"]
+  ])("that reads its kind below %j gets the sample in the namespace %s", async (scope, namespace) => {
+    const [definition, sample] = ["crd", "database"].map((name) => packageFile(`examples/operator/${name}.yaml`))
+    const report = await check(definition, `--faults=none --sequences=0 -f ${sample}`, "read-databases", scope)
+    expect(report.samples).toMatchObject([{ object: `Database ${namespace}/orders`, children: 1 }])
+  })
+
+  it("gets edits of its built-in sample although Plimsoll has made up a custom one", async () => {
+    const files = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "files" }, data: { size: "1" } }
+    const flags = `--faults=none --sequences=1 -f ${written("files.yaml", JSON.stringify(files))}`
+    const report = await check(packageFile("examples/operator/crd.yaml"), flags, "print-pid")
+    expect(report.madeUp).toContain("Database default/sample")
+    expect(Object.values(report.fields).flat()).toContain("ConfigMap data")
   })
 
   it("fails --self-check if it depends on the host", async () => {
@@ -257,6 +299,14 @@ describe("a controller", () => {
       status: 0,
       clock: "real",
       whyRealTime: expect.stringContaining("spins in main.spin")
+    })
+  })
+
+  it("stays on virtual time, and is inconclusive, if it spins only in a later trial", async () => {
+    expect(await check(scenario(), "--faults=refuse --turn-seconds=1", "spin-on-error")).toMatchObject({
+      status: 5,
+      clock: "virtual",
+      undecided: [expect.stringContaining("spins in main.spin")]
     })
   })
 

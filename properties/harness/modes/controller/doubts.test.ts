@@ -40,6 +40,13 @@ it("doubts a check in which the controller wrote only to the samples", () => {
   expect(isDoubted([own], ["PUT a:80 /"])).toBe(false)
 })
 
+it("gives each of several samples with one name the error about its own kind", () => {
+  const errors = ['ERROR no key {"widget": "a"}', 'ERROR no disk {"gadget": "a"}']
+  const samples = ["Widget", "Gadget", "Gizmo"].map((kind) => ({ ...sample, kind }))
+  const baseline = { ...baselineWith({}, errors), samples }
+  expect(sampleOutcomes(baseline).map(({ error }) => error)).toEqual([...errors, undefined])
+})
+
 it("quotes the error of a sample from its status, or else from the log", () => {
   const ready = (status) => ({ conditions: [{ type: "Ready", status, message: "no license" }] })
   const outcomes = [baselineWith(ready("False")), baselineWith({}, ["ERROR no key"]), baselineWith(ready("True"))]

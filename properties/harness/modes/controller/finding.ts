@@ -9,7 +9,7 @@ import { sourceOf } from "#properties/harness/modes/manifests/sources.ts"
 import type { Campaign } from "#properties/harness/operator.ts"
 import { causeOf } from "#properties/harness/operator/causes.ts"
 import { changesFrom } from "#properties/harness/operator/intent.ts"
-import { shortened } from "#properties/harness/operator/log.ts"
+import { linesAbout, shortened } from "#properties/harness/operator/log.ts"
 import { trialChecks } from "#properties/harness/operator/trial-input.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import type { Counterexample } from "#properties/harness/operator/counterexample.ts"
@@ -54,7 +54,7 @@ const stepsWithFaults = ({ faults, workload }: TrialPlan, given: Given): Readonl
 
 /** The end of the log for a process that has ended. Otherwise the last step's errors that name one of the objects. */
 const logOf = ({ broken, errors, log }: Counterexample["trial"]): ReadonlyArray<string> => {
-  const naming = errors.filter((line) => broken.objects.some(({ name }) => line.includes(name.replace(/\*$/, ""))))
+  const naming = errors.filter((line) => broken.objects.some((object) => linesAbout(errors, object).includes(line)))
   const relevant = (broken.objects.length === 0 ? errors : naming).slice(-logLines_max)
   const hasEnded = broken.id === "operator.keeps-running" || (broken.id === "operator.converges" && errors.length === 0)
   const lines = hasEnded ? log : relevant

@@ -43,6 +43,7 @@ import { limited } from "#properties/harness/report/summary.ts"
 import { countsText, duration } from "#properties/harness/report/terminal.ts"
 import { faultText, type FaultType, isOrdinary } from "#properties/harness/scenario/controller-faults.ts"
 import { secretWarnings } from "#properties/harness/report/secret-values.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import type { Property } from "#properties/property.ts"
 import type { Counts, Fact } from "#traces/page-data/campaign.ts"
@@ -169,14 +170,17 @@ const whyUncompared = ({ baseline, exploration, notCompared, tally }: Campaign):
   return isAlwaysOff ? "no edit could be compared with a creation" : undefined
 }
 
+const stallText = (stall: string): string =>
+  `a trial was given up, because the controller ${stall}; raise --turn-seconds, or use --clock real`
+
 const undecidedOf = (
   checked: Checked,
   findings: ReadonlyArray<Finding>,
   { signal }: ModeContext
 ): ReadonlyArray<string> => {
-  const { baseline, exploration, tally, unconfirmed, unfinished } = checked.campaign
+  const { baseline, exploration, stalls, tally, unconfirmed, unfinished } = checked.campaign
   if (signal.aborted) return ["the campaign was interrupted"]
-  const doubts = [...unconfirmed.map(unconfirmedText), ...selfCheckFailures(checked)]
+  const doubts = [...unconfirmed.map(unconfirmedText), ...selfCheckFailures(checked), ...stalls.map(stallText)]
   if (findings.some(({ waiver }) => waiver === undefined) || doubts.length > 0) {
     return doubts.map((doubt) => knownSecrets.mask(doubt))
   }
@@ -279,6 +283,7 @@ const jsonOf = (checked: Checked): object => {
     sequences: exploration?.sequences ?? 0,
     fields: fieldsByOutcome(campaign),
     samples: sampleOutcomes(baseline),
+    madeUp: baseline.added.map(subjectOf),
     world: hasCalledServers(campaign) ? { name: baseline.workload.world!.name, calls: callsOf(campaign) } : undefined,
     versionChanges: knownSecrets.maskAll(campaign.versionChanges?.changes),
     wall_ms,

@@ -3,10 +3,10 @@ import { isCustom } from "#model/kinds/catalogue.ts"
 import { valuesAt } from "#properties/harness/application/objects.ts"
 import type { Campaign } from "#properties/harness/operator.ts"
 import type { Baseline } from "#properties/harness/operator/baseline.ts"
-import { isProblem, reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
+import { countsFailures, isProblem, reportsProblem } from "#properties/harness/operator/checks/conventions.ts"
 import { entryOf, findOwner } from "#properties/harness/operator/checks/transition.ts"
 import { intentOf } from "#properties/harness/operator/intent.ts"
-import { shortened } from "#properties/harness/operator/log.ts"
+import { linesAbout, shortened } from "#properties/harness/operator/log.ts"
 import { isCustomObject } from "#properties/harness/operator/samples.ts"
 import type { VersionChange, VersionChanges } from "#properties/harness/operator/version-changes.ts"
 import { plural } from "#properties/harness/counts.ts"
@@ -55,8 +55,8 @@ const errorInStatus = (stored: object | undefined): string | undefined => {
   const conditions = valuesAt(stored, "status.conditions")
     .map(({ value }) => value)
     .filter(isWrong)
-  const own = Object.entries(fieldOf(stored, "status") ?? {}).filter(([key]) =>
-    /error|failure|^message$|^reason$/i.test(key)
+  const own = Object.entries(fieldOf(stored, "status") ?? {}).filter(
+    ([key]) => /error|failure|^message$|^reason$/i.test(key) && !countsFailures(`status.${key}`)
   )
   const texts = [
     ...conditions.flatMap((condition) => [fieldOf(condition, "message"), fieldOf(condition, "reason")]),
@@ -77,7 +77,9 @@ export const sampleOutcomes = ({ created, samples, sought }: Baseline): Readonly
     const object = subjectOf(sample)
     const current = stored.find((candidate) => subjectOf(candidate) === object)
     const children = owners.filter((owner) => owner === object || (owner === undefined && own.length === 1)).length
-    const logged = errors.findLast((line) => own.length === 1 || line.includes(sample.metadata.name))
+    const { kind, metadata } = sample
+    const hasNamesake = own.some((other) => other.kind !== kind && other.metadata.name === metadata.name)
+    const logged = (own.length === 1 ? errors : linesAbout(errors, { kind, name: metadata.name }, hasNamesake)).at(-1)
     const isReported = reportsProblem(entryOf(state, object))
     const error = (isReported ? errorInStatus(current) : undefined) ?? logged
     return {

@@ -38,10 +38,13 @@ export const installationFacts = ({ baseline }: Campaign, { shipped }: Controlle
   ]
 }
 
-export const addedNotes = ({ baseline: { added } }: Campaign, isVerbose: boolean): ReadonlyArray<string> => {
+export const addedNotes = ({ baseline: { added, movedTo } }: Campaign, isVerbose: boolean): ReadonlyArray<string> => {
   const definitions = added.filter(isDefinition).map(({ metadata }) => metadata.name)
   const objects = added.filter((object) => !isDefinition(object)).map(subjectOf)
   return [
+    ...(movedTo === undefined
+      ? []
+      : [`moved the samples to ${movedTo}, the only namespace that the controller watches`]),
     ...(definitions.length === 0 ? [] : [`added definitions without a schema: ${namesText(definitions, isVerbose)}`]),
     ...(objects.length === 0 ? [] : [`made up ${namesText(objects, isVerbose)}`])
   ]

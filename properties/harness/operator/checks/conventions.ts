@@ -65,6 +65,10 @@ const transientCondition = /^(Progress|Upgrad|Updat|Scal|Initiali|Creat|Roll|Rec
 export const recordsHistory = (path: string): boolean =>
   pastField.test(path) || counterField.test(path) || transientCondition.test(conditionAt(path) ?? "")
 
+/** True of a field in a status that counts failed attempts. A fault rightly changes it. */
+export const countsFailures = (path: string): boolean =>
+  /^status\.(.*\.)?(\w*(failures?|errors?|retry|attempts?)count|retries|attempts)$/i.test(path)
+
 const immutablePaths: Readonly<Record<string, RegExp>> = {
   PersistentVolumeClaim: /^spec\./,
   StatefulSet: /^spec\.(volumeClaimTemplates|selector|podManagementPolicy|serviceName|revisionHistoryLimit)/,

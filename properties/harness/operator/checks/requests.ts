@@ -9,6 +9,7 @@ import type { Violation } from "#properties/harness/operator/reference.ts"
 import type { StateTracker } from "#properties/harness/operator/state.ts"
 import type { LiveCluster } from "#properties/harness/serve/live-cluster.ts"
 import { refOfText } from "#properties/object-ref.ts"
+import { isInCopiedPart } from "#properties/harness/operator/checks/copied-parts.ts"
 import { refusalText } from "#properties/harness/operator/checks/refusal-text.ts"
 import { type Sought, soughtBy } from "#properties/harness/operator/sought.ts"
 
@@ -52,9 +53,11 @@ export const actionText = ({ group, resource, subresource, verb }: ResourceActio
   `${verb} ${resource}${subresource && `/${subresource}`}${group && `.${group}`}`
 
 /** True if the server's complaint is about a value of the user's own spec. Kubernetes gives it only in its text. */
-const blamesSpec = ({ details }: Status, intent: Intent): boolean => {
+const blamesSpec = ({ details }: Status, request: Request, intent: Intent): boolean => {
   const given = objectsOf(intent).flatMap((object) => leavesOf(object).map(({ value }) => String(value)))
-  return (details?.causes ?? []).some(({ message = "", reason }) => {
+  return (details?.causes ?? []).some(({ field = "", message = "", reason }) => {
+    const isAboutCombination = reason === "FieldValueRequired" || reason === "FieldValueForbidden"
+    if (isAboutCombination && "object" in request && isInCopiedPart(request.object, field, intent)) return true
     if (reason === "FieldValueRequired") return given.includes("")
     if (reason === "FieldValueTooLong") return given.some((text) => text.length >= longText_min)
     const shown = /^[A-Z][a-z ]+: (?:"((?:[^"\\]|\\.)*)"|(-?\d+))/.exec(message)
@@ -68,16 +71,20 @@ export class Requests {
   /** Counts the changes of what fails. */
   version = 0
   total = 0
-  /** Each kind of action that the controller has asked for, by its text and name. */
+  /** Each kind of action that the controller has asked for, by its text, namespace and name. */
   readonly used = new Map<string, ResourceAction>()
   /** The objects that a read did not find, and the selectors for which a list or a watch asked. */
   readonly sought = new Map<string, Sought>()
+  /** True once the API server has refused an id that Plimsoll made up, such as for a pattern in a schema. */
+  hasRefusedMadeUpId = false
   readonly #failures = new Map<string, Failure>()
   readonly #cluster: LiveCluster
   readonly #tracker: StateTracker
   readonly #policy: Policy
+  readonly #hasMadeUpIdIn: (text: string) => boolean
 
-  constructor(cluster: LiveCluster, tracker: StateTracker) {
+  constructor(cluster: LiveCluster, tracker: StateTracker, hasMadeUpIdIn: (text: string) => boolean) {
+    this.#hasMadeUpIdIn = hasMadeUpIdIn
     this.#cluster = cluster
     this.#tracker = tracker
     this.#policy = {
@@ -100,7 +107,7 @@ export class Requests {
     this.total++
     const sought = soughtBy(request, result)
     if (sought !== undefined && this.sought.size < sought_max) this.sought.set(JSON.stringify(sought), sought)
-    this.used.set(`${actionText(action)} ${action.name}`, action)
+    this.used.set(`${actionText(action)} ${action.namespace}/${action.name}`, action)
     if (result.type === "status" && result.status.status === "Failure") {
       return this.#onFailure({ request, action, path, status: result.status })
     }
@@ -138,6 +145,10 @@ export class Requests {
     const lacksSubresource = status.code === 404 && action.subresource === "status" && stored !== undefined
     if (![400, 403, 413, 422].includes(status.code) && !lacksSubresource) return
     if (status.details?.causes?.some(({ reason }) => reason === "NamespaceTerminating") === true) return
+    if (status.code === 422 && this.#hasMadeUpIdIn(status.message ?? "")) {
+      this.hasRefusedMadeUpId = true
+      return
+    }
     const isDenied = status.code === 403 && !this.#allows(request, action)
     if (!isDenied && isRead(request)) return
     const key = `${actionText(action)} ${isDenied ? action.namespace : path}`
@@ -169,6 +180,8 @@ export class Requests {
     if (times < repeated_min || at_ms < context.changed_ms - status_ms) return undefined
     // An update that fails for a spec with which the creation succeeds is the controller's fault, reported or not.
     const isBadSpec = context.isReported && (context.isCreation || request.verb === "create")
-    return isBadSpec || blamesSpec(status, context.intent) ? "operator.validates-spec" : "operator.requests-valid"
+    return isBadSpec || blamesSpec(status, request, context.intent)
+      ? "operator.validates-spec"
+      : "operator.requests-valid"
   }
 }

@@ -103,7 +103,8 @@ const ownerOfOutside = (
   subjects: ReadonlyArray<string>,
   touched: ReadonlyArray<string>
 ): string | undefined => {
-  const words = [...entry.values.values()].flat().flatMap((value) => [value, ...value.split(/[^\w.-]/)])
+  const texts = [entry.ref.name.split("/").at(-1)!, ...[...entry.values.values()].flat()]
+  const words = texts.flatMap((text) => [text, ...text.split(/[^\w.-]/)])
   const own = touched.filter((subject) => subjects.includes(subject))
   return subjects.find((subject) => words.includes(refOfText(subject).name)) ?? (own.length === 1 ? own[0] : undefined)
 }

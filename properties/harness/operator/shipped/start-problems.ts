@@ -6,14 +6,17 @@ import { standInDefinition } from "#properties/harness/application/stand-in-defi
 import { isErrorLine, shortened } from "#properties/harness/operator/log.ts"
 import type { Shipped } from "#properties/harness/operator/shipped/controller-workload.ts"
 import type { Container } from "#properties/harness/operator/shipped/pod-environment.ts"
-import type { TrialResult } from "#properties/harness/operator/trial.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import { fieldOf } from "#properties/harness/read/cluster-description/demand.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { LogExcerpt } from "#properties/harness/serve/log-excerpt.ts"
 
-type StartFailure = NonNullable<TrialResult["startFailure"]>
+export interface StartFailure {
+  readonly cause: string
+  readonly log: ReadonlyArray<string>
+}
+
 type PodContainers = Readonly<Partial<Record<"containers" | "initContainers", ReadonlyArray<Container>>>>
 
 const shown_max = 6
@@ -107,7 +110,7 @@ export const filesOfOtherContainers = ({ log }: StartFailure, shipped: Shipped):
 }
 
 /** Definitions for the kinds of other projects that the controller could not find. */
-export const missingDefinitions = ({ log }: StartFailure): ReadonlyArray<ScriptObject> => {
+export const missingDefinitions = ({ log }: Pick<StartFailure, "log">): ReadonlyArray<ScriptObject> => {
   const builtInGroups = new Set(builtInResources.map((resource) => builtInKind(resource)!.group))
   const missing = [
     ...log.join("\n").matchAll(/no matches for kind \\*"(\w+)\\*" in version \\*"([\w-]+\.[\w.-]+)\/(\w+)/g)

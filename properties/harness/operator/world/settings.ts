@@ -76,6 +76,8 @@ export interface WorldPlan {
   readonly podLogs: ReadonlyArray<GivenLog>
   /** True if this world does not satisfy the controller even for the samples. Absent until that is known. */
   readonly hinders?: boolean
+  /** True if the controller calls a server for the samples. */
+  readonly isCalled?: boolean
 }
 
 export const defaultWorld: WorldPlan = { name: "answers", servers: [], podLogs: [] }

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math/rand"
 	"net/http"
 	"os"
 	"regexp"
@@ -107,9 +108,32 @@ func control(behaviour string, args []string) {
 			break
 		}
 		create("result")
+	case "await-kind": // Like controller-runtime, it works at first, and gives up if it cannot watch the kind.
+		create("result")
+		if !send("GET", "/apis/other.example.com/v1/widgets", "") {
+			time.Sleep(20 * time.Second)
+			fmt.Println("ERROR:", args[0])
+			os.Exit(1)
+		}
+	case "read-databases": // It reads them in the scope of this path.
+		for !strings.Contains(read("/apis/example.com/v1"+args[0]+"/databases"), `"orders"`) {
+			time.Sleep(10 * time.Second)
+		}
+		create("result")
+	case "recover-after-call": // It logs a recovered panic this long after an answer.
+		create("result")
+		get("http://api.example.com/things")
+		time.Sleep(must(time.ParseDuration(args[0])))
+		fmt.Println("Observed a panic: runtime error: index out of range")
+	case "random-name": // Each process creates another object.
+		create(fmt.Sprintf("result-%08x", rand.Uint32()))
 	case "print-pid":
 		fmt.Println("pid", os.Getpid())
 		create("result")
+	case "spin-on-error":
+		if !create("result") {
+			spin()
+		}
 	case "spin-first":
 		spin()
 		create("result")
