@@ -232,7 +232,8 @@ export class Stage {
   /** The terminating objects whose finalizers may wait for a server, or for an object that says how to reach one. */
   get waitingForServer(): State {
     const hasNoAnswer = this.isCutOff || this.lacksServer || this.#rejectsGuess
-    if (!hasNoAnswer && this.workload.world?.isCalled !== true) return []
+    const usesServer = this.workload.world?.isCalled === true || this.world?.hasAnswered === true
+    if (!hasNoAnswer && !usesServer) return []
     const blocked = this.observer.tracker.state.filter(({ blockedBy }) => blockedBy.length > 0)
     const lacksConnection = (entry: Entry): boolean =>
       namesAbsentSecret(this.cluster, entry, homeOf(this.workload)) || missesOtherObject(this.log.errors, entry.ref)

@@ -102,6 +102,11 @@ export class World implements Network {
     return this.#simulation.clock.now_ms() - this.#lastDefault_ms <= 2 * latency_ms.usual
   }
 
+  /** True once a server has answered the controller in this trial. */
+  get hasAnswered(): boolean {
+    return this.#lastAnswer.request !== ""
+  }
+
   hasMadeUpIdIn(text: string): boolean {
     return text.match(/[\w-]{10,}/g)?.some((word) => this.#generatedIds.has(word)) === true
   }
