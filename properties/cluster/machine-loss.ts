@@ -27,7 +27,6 @@ import { isReady, nodeOf } from "#model/scheduler/fit.ts"
 import { clockSkew } from "#properties/exemptions.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
 import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
-import { createsInvalidPods } from "#properties/obstacles/invalid-pods.ts"
 
 /** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED
@@ -85,8 +84,8 @@ const replicasRun = (history: History) => {
   const shortOf = shortfalls(history, places, () => frozen)
 
   const isChecked = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
-    metadata.deletionTimestamp === undefined && replicas > 0 && !mayBeRejected(history, { metadata })
-    && !createsInvalidPods({ spec: { template } })
+    metadata.deletionTimestamp === undefined && replicas > 0
+    && !mayBeRejected(history, { metadata, spec: { template } })
     && !changesByItself(history.programs, template) && mayBePlaced(template.spec)
   const missingOf = (set: ReplicaSet): string | undefined => isChecked(set) ? shortOf(set) : undefined
 

@@ -4,7 +4,6 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
-import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, apiVersionOf, keyOf, kinds, type Objects, type Resource } from "#model/kinds.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
@@ -140,22 +139,6 @@ export const isClaimable =
   (pod: Pod): boolean =>
     pod.metadata.namespace === metadata.namespace && (controllerOf(pod)?.name ?? metadata.name) === metadata.name
 
-/** Returns true if `check` does for the pods that the owner has, before or after it adopts the orphans in the view. */
-export const withPodsOf = <Rejection>(
-  owner: ApiObject,
-  selector: LabelSelector,
-  pods: Stored["pods"],
-  check: (owned: ReadonlyArray<Pod>) => true | Rejection
-): true | Rejection => {
-  const owned = pods.by("owner", owner.metadata.uid).filter((pod) => isSelected(selector, pod))
-  const result = check(owned)
-  if (result === true) return true
-  const orphans = pods
-    .by("namespace", owner.metadata.namespace ?? "")
-    .filter((pod) => controllerOf(pod) === undefined && !hasDeletionTimestamp(pod) && isSelected(selector, pod))
-  return (orphans.length > 0 && check([...owned, ...orphans]) === true) || result
-}
-
 export interface WallPeriod {
   readonly from_ms: number
   readonly to_ms: number
@@ -172,29 +155,3 @@ export const wallPeriodOf = (
   // The clock of an external process may be slightly ahead of the simulator's.
   return { from_ms: epoch_ms + views.observedUntil_ms(resource), to_ms: epoch_ms + until_ms + viewLag_ms }
 }
-
-/** One time of the period for each set of pods that can be available together, the latest first. */
-export const availabilityTimes = (
-  { from_ms, to_ms }: WallPeriod,
-  pods: ReadonlyArray<Pod>,
-  minReadySeconds = 0
-): ReadonlyArray<number> => {
-  if (minReadySeconds === 0) return [to_ms]
-  const lastUnavailable_ms = pods.map((pod) => readySince_ms(pod) + 1_000 * minReadySeconds - 1)
-  return [to_ms, ...new Set(lastUnavailable_ms.filter((time_ms) => time_ms >= from_ms && time_ms < to_ms))]
-}
-
-/** Returns true if `check` does for some option, and otherwise its result for the first. There must be an option. */
-export const forSome = <Option, Rejection>(
-  options: ReadonlyArray<Option>,
-  check: (option: Option) => true | Rejection
-): true | Rejection => {
-  const first = check(options[0]!)
-  return first === true || options.slice(1).some((option) => check(option) === true) || first
-}
-
-/**
- * The message for a write that no view allows. `requirement` is a condition of the model that the newest view violates.
- */
-export const inNoView = (what: string, requirement: string): string =>
-  `${what}, but no view that its controller could have had allows that. In the newest, it requires that ${requirement}`

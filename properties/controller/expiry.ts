@@ -22,14 +22,6 @@ export const unexpired = <T>(
   history: History, versions: Iterable<Version<T>>, at_ms: number, longer_ms = 0
 ): Generator<Version<T>> => backTo(versions, (version) => isLongPast(history, version.at_ms, at_ms, longer_ms))
 
-/** Yields the versions that a process can have observed since it started. Its initial list is never stale. */
-export const sinceStart = <T>(
-  { processes }: History, versions: Iterable<Version<T>>, process: string
-): Generator<Version<T>> => {
-  const started = processes.get(process)?.started ?? -1
-  return backTo(versions, ({ seq }) => seq < started)
-}
-
 export const unansweredEvents = ["request.sent", "request.answered", "request.unreached"]
 
 interface Request<Note> {

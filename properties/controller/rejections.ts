@@ -14,13 +14,11 @@ import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import type { LimitRange } from "#model/objects/limit-range.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { ServiceAccount } from "#model/objects/service-account.ts"
-import type { KeptResource } from "#model/observed.ts"
 import { isLongPast } from "#properties/controller/expiry.ts"
 import { FaultFree } from "#properties/history/fault-free.ts"
 import { latest, type Moment } from "#properties/history/versioned.ts"
 import type { History, Part } from "#properties/history.ts"
 import { obstacleTo } from "#properties/obstacles.ts"
-import type { Context, Subject, Unless } from "#properties/property.ts"
 
 /** The time until quota usage is recalculated and the queue (by default, any queue) retries. */
 const longestWait_ms = (queue = ""): number => syncPeriod_ms + (slowestRetry_ms[queue] ?? queueBackoff_max_ms)
@@ -74,6 +72,7 @@ export class Restrictions implements Part {
 
 interface Placed {
   readonly metadata: { readonly namespace?: string }
+  readonly spec?: object
   readonly status?: object
 }
 
@@ -84,13 +83,3 @@ export const mayBeRejected = (history: History, object: Placed): boolean =>
 /** The extra time allowed until freed quota is visible and the controller with that work queue retries. */
 export const recovery_ms = (history: History, { metadata }: Placed, queue: string): number =>
   history.part(Restrictions).has(metadata.namespace) ? longestWait_ms(queue) : 0
-
-export const creationRejected: Unless<Placed> =
-  { name: "creation-rejected", when: (object, { history }) => mayBeRejected(history, object) }
-
-export const restrictingKinds = ["resourcequotas", "limitranges", "serviceaccounts", "namespaces"] as const
-
-/** The `related` of a `leadsTo` over that resource with the exemption `creationRejected`. */
-export const onRestrictions = <R extends KeptResource>(resource: R) => Object.fromEntries(restrictingKinds.map((kind) =>
-  [kind, ({ metadata: { name, namespace = name } }: ApiObject, { now }: Context) =>
-    now[resource].by("namespace", namespace) as ReadonlyArray<Subject<R>>]))

@@ -5,7 +5,6 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isReady } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import type { View } from "#properties/history/versioned.ts"
 
@@ -32,15 +31,6 @@ export const mayStillTerminate = (history: History, { metadata }: Pod): boolean 
     ?? -Infinity
   const grace_ms = 1_000 * (metadata.deletionGracePeriodSeconds ?? 0)
   return endsBefore(history, since_ms + grace_ms + nodeMonitorGracePeriod_ms + nodeMonitorPeriod_ms + reaction_ms)
-}
-
-/** True if a pod of the owner is Ready, and its controller need not have counted it as available yet. */
-export const awaitsAvailability = (history: History, owner: string, minReadySeconds = 0): boolean => {
-  const { pods } = history.now
-  const readySince_ms = ({ metadata }: Pod): number =>
-    pods.since(metadata.uid, (a, b) => isReady(a) === isReady(b))?.at_ms ?? -Infinity
-  return minReadySeconds > 0 && pods.by("owner", owner).some((pod) =>
-    isReady(pod) && endsBefore(history, readySince_ms(pod) + 1_000 * minReadySeconds + reaction_ms))
 }
 
 /** The namespace controller looks again after half of the pods' longest grace period. */

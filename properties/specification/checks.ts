@@ -27,7 +27,14 @@ import type { Named } from "#properties/property/kinds.ts"
 import type { Need } from "#properties/required-events.ts"
 import type { AnyComponent, Component } from "#properties/specification/component.ts"
 import type { Deadlines, Item } from "#properties/specification/deadlines.ts"
-import { deadlineOf_ms, retryBackoff, type Verdict, type Watch, watchOf } from "#properties/specification/watch.ts"
+import {
+  deadlineOf_ms,
+  inOneLine,
+  retryBackoff,
+  type Verdict,
+  type Watch,
+  watchOf
+} from "#properties/specification/watch.ts"
 
 export interface Claim {
   readonly id: string
@@ -72,7 +79,7 @@ const describe = ({ isExact, subject, unmet, write }: Verdict, name: string, lin
   const object = writtenAt(line, subject)
   const target = object.metadata.uid === subject.metadata.uid ? "" : ` (${nameOf(object)})`
   const view = isExact ? "In its view" : "No view that it could have had allows that. In the closest one"
-  const requirements = unmet.map(({ requires }) => requires.replaceAll(/\s+/g, " ")).join("; nor this: ")
+  const requirements = unmet.map(({ requires }) => inOneLine(requires)).join("; nor this: ")
   const made = `${nameOf(subject)}: ${name} made the write ${write.type}${target}`
   return `${made}. ${view}, the write does not meet this: ${requirements}`
 }
@@ -208,7 +215,7 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
           const { detail, field } = item.work
           if (exemption === undefined) {
             const objects = [subject, ...(watch.observer.relatedTo?.(subject) ?? [])]
-            return violation({ found: `${nameOf(subject)}: ${detail}`, objects, field })
+            return violation({ found: `${nameOf(subject)}: ${inOneLine(detail)}`, objects, field })
           }
           exempted?.(exemption)
         }

@@ -38,6 +38,9 @@ const distanceOf = (unmet: ReadonlyArray<Unmet>): number =>
 const margin_ms = viewLag_ms + 2_000
 const shareSample_ms = 5_000
 
+/** The model's longer texts are wrapped. */
+export const inOneLine = (text: string): string => (text.includes("\n") ? text.replaceAll(/\s+/g, " ") : text)
+
 /** The time on the running clock within which the component must attempt work that is due. */
 export const deadlineOf_ms = ({ reaction_ms }: Pick<AnyComponent, "reaction_ms">): number =>
   slow(reaction_ms) + margin_ms
@@ -244,7 +247,7 @@ export class Watch implements Part {
     const common = {
       entity: `${nameOf(subject)} (${work.name})`,
       objects: [subject, ...related],
-      detail: work.detail,
+      detail: inOneLine(work.detail),
       seq: since.line.seq,
       by: process,
       since_ms,
