@@ -42,13 +42,14 @@ const without = (finalizer: string | undefined, pod: Pod): Pod => {
 }
 
 const changesOneReference = ({ finalizer }: Claiming): Condition<View, Claim> => ({
-  requires: "event.pod differs from event.previous in one owner reference, and at most in the controller's finalizer",
+  requires: `event.pod differs from event.previous in one owner reference, and otherwise at most in the controller's
+    finalizer and in the fields that the API server sets`,
   holds: (_, { pod, previous }) => isOwnersChange(without(finalizer, previous), without(finalizer, pod))
 })
 
 export const adoption = (claiming: Claiming): Rule<View, Claim> => ({
   isAdoptable: {
-    requires: "the cache has event.pod as an orphan that the owner selects and claims, and not as terminating",
+    requires: "context.cached.orphans has the uid of event.pod, in a claimed pod without a deletionTimestamp",
     holds: ({ cached }, { pod }) => includes(adoptable(cached, claiming), pod)
   },
   hasConfirmedOwner: {
@@ -61,7 +62,7 @@ export const adoption = (claiming: Claiming): Rule<View, Claim> => ({
 
 export const release = (claiming: Claiming): Rule<View, Claim> => ({
   isUnselected: {
-    requires: "the cache has event.pod as one that the owner controls and claims, and does not select",
+    requires: "context.cached.unselected has the uid of event.pod, in a claimed pod",
     holds: ({ cached }, { pod }) => includes(cached.unselected.filter(claiming.claims), pod)
   },
   changesOneReference: changesOneReference(claiming)

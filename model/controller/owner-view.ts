@@ -93,22 +93,27 @@ export const ownerView: Words<OwnerView<unknown>>["view"] = {
     have no controller.`,
   now_ms: "The Unix time on the controller's clock.",
   unobserved: `The creations and deletions of this process that have been committed, and that its caches lack. Each has
-    its type and pod, isOfEarlierSync, and its age_ms since the sync that made it began.`,
+    its type and pod, isOfEarlierSync, and its age_ms since the sync that made it began. A write whose request failed
+    is not among them, even if it was committed.`,
   mayAwaitWrites: "False if the controller has observed each pod that earlier syncs created or deleted.",
-  isBehindOwnWrites: "True if a cache is older than the revision that an earlier sync's write of this owner returned.",
-  sync: `What this sync has done so far: how many pods it has created; the uids that it has deleted or patched, or
-    found to be gone; whether a creation or deletion hasFailed; the owner as it has last written it; and whether it
-    hasConfirmedOwner by a read from the API server. surely and possibly are equal for the controller itself, and are
-    bounds for an observer.`
+  isBehindOwnWrites: `True if the cache of owners or of pods is older than the revision that an earlier sync's status
+    write, creation or adoption for this owner returned. A controller that postpones a sync until its caches have all
+    its writes needs no expectations.`,
+  sync: `What this sync has done so far. created is the number of its creations. deleted and patched have the uids of
+    those pods, or of pods that it found to be gone. hasFailed is true after a failed creation or deletion. written is
+    the owner as it has last written it. hasConfirmedOwner is true after it has read the owner from the API server.
+    created, deleted and hasFailed each have the bounds surely and possibly, which differ only for an observer.`
 }
 
 export const ownerWrites: Words<unknown, OwnerWrite<unknown>>["writes"] = {
   "pod.created": "Creates event.pod.",
-  "pod.deleted": "Deletes a pod. event.previous is the pod before, and event.pod the pod after the write.",
+  "pod.deleted": `Deletes a pod. event.previous is the pod before, and event.pod the pod after the write. Kubernetes
+    names a pod only by its name; a precondition on its uid is allowed too.`,
   "pod.adopted": "Patches a controller reference into a pod: event.previous becomes event.pod.",
   "pod.released": "Patches the controller reference out of a pod: event.previous becomes event.pod.",
   "finalizer.removed": "Patches the controller's finalizer out of a pod: event.previous becomes event.pod.",
-  "status.written": "Writes the status subresource of the owner: event.previous becomes event.owner.",
+  "status.written": `Writes the status subresource of the owner, with the resourceVersion of event.previous, which
+    becomes event.owner. The status must also meet the rules of the owner's event chart.`,
   "other.written": "Any other write of event.object. No state allows it."
 }
 
@@ -118,10 +123,11 @@ export const ownerTerms = {
   active: "The pod has no deletionTimestamp, and has neither Succeeded nor Failed.",
   terminating: "The pod has a deletionTimestamp, and has neither Succeeded nor Failed.",
   ready: "The pod is active, and its condition Ready is True.",
-  "the pod": "The pod of the informer cache with the name of event.pod.",
+  "the pod": "The one of its pods that has the name of event.pod. Without one, the pod is neither active nor done.",
   expected: `A creation or deletion in context.unobserved that is younger than expectationsTimeout_ms. The controller
     counts it, although its cache lacks it.`,
-  "named after": "The pod's name begins with the first 58 characters of the owner's name and a hyphen.",
+  "named after": `The pod's name begins with the first 58 characters of NAME-, for the owner's NAME. The generateName
+    NAME- gives such a name.`,
   "has everything": `The pod has each label, annotation and finalizer of the template, and each field and list item of
     its spec. Admission may add more.`
 }

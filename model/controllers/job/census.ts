@@ -156,13 +156,14 @@ export const censusTerms = {
   failures:
     "status.failed, plus the uncounted failed pods and the newly finished failed ones whose action is not Ignore.",
   wants: `A suspended Job wants no active pods. One with spec.completions wants the smaller of spec.parallelism and
-    spec.completions less its successes. Another wants spec.parallelism, and after a success as many as it has.`,
+    spec.completions less its successes, and at least 0. Another wants spec.parallelism, and after a success as many as
+    it has.`,
   "awaits replacement": `With backoffLimitPerIndex, of the tracked failed pods of an index that has neither completed
     nor failed and has no active pod, the last: the one with the most failures of its index and the latest end.`,
   "pending index": `One of the lowest indexes that have neither completed nor failed, and that no active pod has and no
-    terminating one that the Job waits for. There are at most as many as the Job wants pods beyond those.`,
+    terminating one that the Job waits for. There are at most as many as it wants pods, less those pods.`,
   missing: `In an Indexed Job, one pod for each pending index. Otherwise the pods that it wants, less the active ones
-    and the terminating ones that it waits for.`,
+    and the terminating ones that it waits for, and at least 0.`,
   surplus: `The number by which the active pods exceed those that the Job wants. In an Indexed Job it is at least the
     number by which they exceed their distinct valid indexes.`
 }

@@ -1,9 +1,11 @@
 /**
- * job: what one sync of a Job may write.
+ * job: what one sync of a Job may write. A sync adopts and releases pods, deletes or creates pods, writes the status,
+ * and removes the finalizers of the recorded pods. It counts those in a second status write, or a later sync does.
  *
  * States: idle, ignored, finished, finishing, terminating, running (initial: idle).
  * Time:   the back-off and activeDeadlineSeconds compare timestamps with the controller's clock.
- * Errors: a write that fails is no event of this chart. The key is retried with a back-off.
+ * Errors: a write that fails is no event of this chart. The key is retried with a back-off. The sync may end
+ *         there, but a creation that keeps failing does not excuse the status.
  * Source: pkg/controller/job/job_controller.go syncJob, syncOrphanPod, v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
@@ -36,7 +38,7 @@ const chart = decisionChart<View, Write>({
   states: {
     ignored: {
       when: {
-        requires: "spec.managedBy names another controller",
+        requires: "spec.managedBy is present, and is not kubernetes.io/job-controller",
         holds: ({ cached }) => isExternallyManaged(cached.owner)
       },
       description: "Another controller manages the Job."

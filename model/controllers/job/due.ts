@@ -74,22 +74,25 @@ const wrongCounts = (view: View): string | undefined => {
   return listed.every((uid) => tracked.has(uid)) ? undefined : "it has not counted a pod that has lost its finalizer"
 }
 
-const whileManaged = "The state is running or finishing"
+const whileManaged = "The state is running or finishing, the Job has no deletionTimestamp"
 
 export const work = {
   tracking: "The state is neither ignored nor finished, and a tracked pod is done.",
-  creation: "The state is running, there is no surplus, and a pod is missing. It is due from the end of the back-off.",
-  deletion: "The state is running, and there is a surplus; or it is finishing, and a pod is active.",
-  outcome: `${whileManaged}, no pod is active, and the status lacks the outcome. In the state running it is also due
-    from the end of activeDeadlineSeconds.`,
-  end: `The status has the outcome, and no pod is active or terminating. The Job then gets the condition Complete and a
-    completionTime, or the condition Failed.`,
-  suspension: `The state is running, and the condition Suspended is not True exactly if spec.suspend is, or the Job is
-    not suspended and has no startTime.`,
+  creation: `The state is running, there is no surplus, and a pod is missing. It is due from the end of the back-off, or
+    with backoffLimitPerIndex from the earliest end among the pending indexes.`,
+  deletion: `${whileManaged}, and there is a surplus; or, in the state finishing, a pod is active.`,
+  outcome: `${whileManaged}, no pod is active, and the status lacks the outcome. Otherwise, in the state running, it is
+    due from the end of activeDeadlineSeconds, even if that is past or a pod is active.`,
+  end: `${whileManaged}, the status has the outcome, and no pod is active or terminating. The Job then gets the
+    condition Complete and a completionTime, or the condition Failed.`,
+  suspension: `The state is running, and whether the condition Suspended is True differs from spec.suspend, or the Job
+    is not suspended and has no startTime. The new startTime is now_ms.`,
   status: `${whileManaged}, and status.active, ready or terminating does not count its pods, or a pod that
     uncountedTerminatedPods lists is no longer tracked.`,
-  abandonment: `Outside any Job's sync, a tracked pod loses its finalizer if it has no controller, or if it has a
-    deletionTimestamp and its Job does not exist, or is Complete or Failed and has no other manager.`
+  abandonment: `Outside any Job's sync, a tracked pod loses its finalizer if it has no controller, even if a Job is
+    about to adopt it. So does one that has a deletionTimestamp, if its controller is a Job and no Job has that uid, or
+    that Job is Complete or Failed and has no other manager. If only the cache lacks the Job, the controller first reads
+    it from the API server. The property job.orphan-finalizer-removed has the deadline.`
 }
 
 export function* due(view: View): Owed {

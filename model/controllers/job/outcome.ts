@@ -103,9 +103,9 @@ export const outcomeTerms = {
     Job is not suspended and now_ms has reached startTime plus spec.activeDeadlineSeconds; without a startTime only if
     those are 0. MaxFailedIndexesExceeded, if the failed indexes exceed spec.maxFailedIndexes. FailedIndexes, if there
     is one, and with the completed indexes they reach spec.completions. SuccessCriteriaMet: SuccessPolicy, if for a rule
-    of spec.successPolicy the completed indexes, among succeededIndexes if given, are at least one, and number
-    succeededCount or are all of those. CompletionsReached, if no pod is active and the successes reach
-    spec.completions, or 1 without it.`,
+    of spec.successPolicy the completed indexes, among succeededIndexes if given, are at least one, and number at least
+    succeededCount or are all of succeededIndexes. CompletionsReached, if no pod is active and the successes reach
+    spec.completions, or 1 without it. For a status, the active pods are those that it counts.`,
   "Kubernetes' reason and message": `A new condition is Suspended, FailureTarget, SuccessCriteriaMet, Failed or
     Complete. Suspended has the reason JobSuspended if True, and JobResumed if False. The others have the outcome's
     reason. The message matches the regular expression of its reason: ${Object.entries(messages)

@@ -114,7 +114,8 @@ const withoutCost = (pod: Pod): Pod => ({ ...pod, metadata: { ...pod.metadata, a
 
 const ranksFirst: Condition<View, OfPod> = {
   requires: `the pod has an invalid index or shares it with another active pod, or else fewer of the other active pods
-    rank before it, in the order of deletion, than the surplus`,
+    rank before it, in the order of deletion, than the surplus. Those others exclude the pods with such an index. It
+    also holds if there is no surplus, or the pod is not active`,
   holds: (view, { pod }) => {
     const { active } = censusOf(view)
     const { count, misplaced } = surplusOf(view)
@@ -186,7 +187,7 @@ export const release: Rule<View, OfPod> = {
     requires: `that status has recorded the pod: it lists the pod as uncounted failed; or the pod has Succeeded, and it
       lists the pod as uncounted succeeded, or in an Indexed Job has its index as completed or failed. A pod needs no
       record if its index is invalid; nor, unless it has Succeeded, if its action is Ignore, or it has not failed and
-      the status lacks FailureTarget`,
+      the status lacks FailureTarget. If the cache lacks the pod, this reads event.pod`,
     holds: ({ cached, sync }, { pod }) => isRecorded(sync.written ?? cached.owner, cachedPod(cached.pods, pod) ?? pod)
   }
 }
@@ -194,7 +195,8 @@ export const release: Rule<View, OfPod> = {
 /** The commit of a write that removes the pod has the pod's last state, and so does not show its release. */
 export const removingRelease: Rule<View, OfPod> = {
   applies: {
-    requires: "the Job controls the pod and does not select it, and the pod is terminating",
+    requires: `context.cached.unselected has the pod, and event.pod has a deletionTimestamp. Such a write is a release
+      that has removed the pod, as an observer sees it`,
     holds: ({ cached }, { pod }) => cachedPod(cached.unselected, pod) !== undefined && hasDeletionTimestamp(pod)
   }
 }
@@ -203,7 +205,8 @@ export const podRuleTerms = {
   done: `A pod is done if the Job has a deletionTimestamp, or its status has the outcome; if the pod has Succeeded; or
     if it has failed and is not the one that awaits replacement.`,
   "carries its index": `The pod has the annotation and the label ${indexAnnotation}, and the hostname NAME-INDEX. Its
-    name begins with the first 40 characters of the Job's NAME, and contains "-INDEX-". Each container and init
+    name begins with the first 40 characters of the Job's NAME, and contains "-INDEX-": Kubernetes uses the generateName
+    NAME-INDEX-, with NAME shortened to give at most 58 characters. Each container and init
     container of the template has the variable ${indexVariable.name}, from the fieldRef
     "${indexVariable.valueFrom.fieldRef.fieldPath}" unless the template gives it.`
 }

@@ -94,7 +94,8 @@ export const failuresAfter = (job: Job, pod: Pod | undefined): IndexFailures => 
 export const podTerms = {
   tracked: `The pod has the finalizer ${trackingFinalizer}.`,
   index: `In an Indexed Job, the number in the pod's annotation ${indexAnnotation}. It is valid if it is below
-    spec.completions. Only pods with a valid index succeed or fail for such a Job. The status lists indexes as
+    spec.completions. A pod without a valid one is active, terminating and done like any other, but is never newly
+    finished, and adds nothing to the successes, failures and indexes. The status lists indexes as
     intervals, such as "1,3-5", of which those from spec.completions on are ignored.`,
   "waits for": "A Job waits for its terminating pods if it has a podFailurePolicy, or the podReplacementPolicy Failed.",
   failed: `The pod's phase is Failed. Unless the Job waits for terminating pods, a pod with a deletionTimestamp that has

@@ -118,10 +118,17 @@ const followsSuspension = ({ cached }: View, { owner: job, previous }: Write): b
   const after = conditionOf(job.status.conditions, "Suspended")
   if (before?.status === after?.status) return true
   if (after === undefined || hasDeletionTimestamp(cached.owner)) return false
-  if (cached.owner.spec.suspend === true) return after.status === "True"
   const { startTime } = job.status
+  if (cached.owner.spec.suspend === true) return after.status === "True" && startTime === undefined
   if (before === undefined || after.status !== "False" || startTime === undefined) return false
   return Math.abs(millisOf(startTime) - millisOf(after.lastTransitionTime ?? startTime)) <= readings_ms
+}
+
+export const statusTerms = {
+  "a new condition": `One of event.owner that differs in some field from each of event.previous. Its lastProbeTime and
+    lastTransitionTime are now_ms.`,
+  "the status": `An absent count is 0, and an absent list is empty. Only a Job with backoffLimitPerIndex has
+    failedIndexes.`
 }
 
 export const statusWrite: Rule<View, Write> = {
@@ -131,9 +138,9 @@ export const statusWrite: Rule<View, Write> = {
     holds: countsPods
   },
   listsOnlyFinishedPods: {
-    requires: `a pod that enters uncountedTerminatedPods is tracked, unlisted, done by the new status, and has no
-      invalid index. It enters succeeded if it has Succeeded and the Job is not Indexed. Unless it has Succeeded or its
-      action is Ignore, it enters failed if it has failed or the new status has FailureTarget`,
+    requires: `a pod that enters uncountedTerminatedPods is tracked, in neither list of the cached status, done by the
+      new status, and has no invalid index. It enters succeeded if it has Succeeded and the Job is not Indexed. Unless
+      it has Succeeded or its action is Ignore, it enters failed if it has failed or the new status has FailureTarget`,
     holds: (view, { owner: job }) =>
       results.every((result) => {
         const allowed = [...uncountedOf(view.cached.owner, result), ...additions(view, job, result).possibly]
@@ -141,8 +148,9 @@ export const statusWrite: Rule<View, Write> = {
       })
   },
   listsEveryFinishedPod: {
-    requires: `each pod that may enter uncountedTerminatedPods is listed or counted, unless the Job has uncounted_max
-      pods. If the cached status has the outcome, that is required only of the pods that are done without it`,
+    requires: `status.failed and the uncounted failed pods together exceed that sum in the cached status by at least the
+      pods that may enter that list. The same holds for succeeded unless the Job is Indexed. If the cached status has
+      the outcome, only the pods count that are done without it. A Job with uncounted_max pods or more may list fewer`,
     holds: (view, { owner: job }) =>
       view.cached.pods.length >= uncounted_max ||
       listedResults(job).every((result) => {
@@ -175,7 +183,8 @@ export const statusWrite: Rule<View, Write> = {
     holds: reportsIndexes
   },
   hasTrueOutcome: {
-    requires: "a new condition FailureTarget or SuccessCriteriaMet gives the outcome, and no pod is active",
+    requires: `a status that is the first with FailureTarget or SuccessCriteriaMet has the type and the reason of the
+      outcome, and its status.active is 0`,
     holds: ({ cached, now_ms }, { owner: job, previous }) => {
       const written = recordedOutcome(job)
       if (written === undefined || recordedOutcome(previous) !== undefined) return true
@@ -193,7 +202,8 @@ export const statusWrite: Rule<View, Write> = {
     }
   },
   finishesLast: {
-    requires: "the Job becomes Complete or Failed only if the phase of each of its pods is Succeeded or Failed",
+    requires: `the Job becomes Complete or Failed only if the phase of each of its pods is Succeeded or Failed. That may
+      be in the same write as the outcome. The API server also requires a startTime, and empty uncountedTerminatedPods`,
     holds: ({ cached }, { owner: job, previous }) =>
       !isFinished(job) || isFinished(previous) || cached.pods.every(isOver)
   },
@@ -202,8 +212,9 @@ export const statusWrite: Rule<View, Write> = {
     holds: hasKubernetesWording
   },
   followsSuspension: {
-    requires: `the condition Suspended changes only to spec.suspend, and not in a Job with a deletionTimestamp. It
-      becomes False only from True, and startTime is then within 1 s of its lastTransitionTime`,
+    requires: `the condition Suspended is never removed. It changes only to spec.suspend, and not in a Job with a
+      deletionTimestamp. When it becomes True, the status has no startTime. It becomes False only from True, and
+      startTime is then within 1 s of its lastTransitionTime`,
     holds: followsSuspension
   },
   hasObservedOwnWrites

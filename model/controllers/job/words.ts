@@ -7,6 +7,7 @@ import { work } from "#model/controllers/job/due.ts"
 import { outcomeTerms } from "#model/controllers/job/outcome.ts"
 import { podRuleTerms } from "#model/controllers/job/pod-rules.ts"
 import { podTerms } from "#model/controllers/job/pods.ts"
+import { statusTerms } from "#model/controllers/job/status-rules.ts"
 import type { View, Write } from "#model/controllers/job/view.ts"
 import { deletionOrder } from "#model/controllers/replica-set/ranking.ts"
 import type { Words } from "#model/decision-chart.ts"
@@ -15,7 +16,7 @@ export const words: Words<View, Write> = {
   view: {
     ...ownerView,
     remembered: `The back-off as of the last sync of this process whose status write succeeded: failures, and last_ms.
-      A new process begins with 0 failures.`
+      A sync that needs no status write counts too. A new process, or a new Job, begins with 0 failures.`
   },
   writes: ownerWrites,
   work: { ...claimWork, ...work },
@@ -28,6 +29,7 @@ export const words: Words<View, Write> = {
     ...backOffTerms,
     ...outcomeTerms,
     ...podRuleTerms,
+    ...statusTerms,
     "order of deletion": `${deletionOrder} A Job ignores the cost and the related pods.`
   }
 }

@@ -57,7 +57,8 @@ export const deletionOrder = `The first of these in which two pods differ decide
   phase is earlier among Pending, Unknown and Running; it is not ready; its annotation
   controller.kubernetes.io/pod-deletion-cost is lower; its node has more related pods; it has been ready for less than a
   quarter as long; a container of it, or else a sidecar, has restarted more often; it is less than a quarter as old. Two
-  pods that became ready at different but closer times tie, and so do pods with a third such one between them.`
+  pods that became ready at different but closer times tie. So do two that became ready at the same time, if another pod
+  became ready at a close one. A controller may compare all times exactly.`
 
 /** Says why `spared` should have been deleted before `victim`; undefined if the choice is valid. */
 const betterReason = (
