@@ -1,17 +1,18 @@
-/** A written input for tests: one generated session in a small cluster with two zones and storage. */
+/** A written input for tests and vectors: one generated session in a small cluster with two zones and storage. */
 import { nth } from "#properties/harness/generators.ts"
 import type { Scene } from "#properties/harness/generators/operations/operation-kind.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { sessions } from "#properties/harness/generators/sessions.ts"
 import { legacyResources } from "#properties/harness/generators/sessions/legacy.ts"
-import { smallRun } from "#properties/testing/small-run.ts"
 
 export const sessionRun = (topic: string, seed: number): RunInput => {
-  const small = smallRun([])
-  const first = small.topology.workers[0]!
+  const first = { name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "8Gi", pods: "110" } }
   const workers = [first, { ...first, name: "worker-2", zone: "zone-b" }]
   const topology = {
-    ...small.topology,
+    etcds: 1,
+    apiServers: 1,
+    schedulers: 1,
+    controllerManagers: 1,
     workers,
     store: "abstract",
     leaderElect: false,
@@ -19,5 +20,14 @@ export const sessionRun = (topic: string, seed: number): RunInput => {
     resources: legacyResources
   } as const
   const steps = nth(sessions[topic]!({ topology } as unknown as Scene), seed, 0)
-  return { ...small, seed, topology, operations: [{ type: "api.session", id: 1, at_ms: 10_000, topic, steps }] }
+  const phases = { safety_ms: 80_000, core_ms: 0, healed_ms: 1_500_000 }
+  return {
+    ...phases,
+    swarm: [],
+    faults: [],
+    choices: [],
+    seed,
+    topology,
+    operations: [{ type: "api.session", id: 1, at_ms: 10_000, topic, steps }]
+  }
 }

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
 import { run } from "#properties/harness/run.ts"
-import { sessionRun } from "#properties/testing/session-run.ts"
+import { sessionRun } from "#properties/harness/generators/session-run.ts"
 
 const seeds = [1, 2, 3]
 const idle = { reconciles: () => false }

@@ -103,7 +103,9 @@ export const decisionSpec = (decider: Decider, limitsOf: (component: string) => 
   }
   const header = headerOf(sourceNotes().headers[file]!)
   const words = new Set(JSON.stringify([header, described]).match(/\w+/g))
-  const delays = new Set(Array.from({ length: retries }, (_, failures) => Math.ceil(component.backoff_ms(failures))))
+  const delays = new Set(
+    Array.from({ length: retries }, (_, failures) => Math.ceil(component.backoff_ms(failures + 1)))
+  )
   return {
     name,
     title: component.decides === undefined ? component.name : `${component.name}: ${component.decides}`,
@@ -116,7 +118,9 @@ export const decisionSpec = (decider: Decider, limitsOf: (component: string) => 
     deadline_ms: Math.ceil(deadlineOf_ms(component)),
     retries_ms: [...delays],
     limits: Object.fromEntries(
-      [...limitsOf(owner)].filter((one) => words.has(one.name)).map((one) => [one.id, one.value])
+      [...limitsOf(owner)]
+        .filter((one) => /[A-Z_]/.test(one.name) && words.has(one.name))
+        .map((one) => [one.id, one.value])
     )
   }
 }

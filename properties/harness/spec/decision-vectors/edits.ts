@@ -68,7 +68,11 @@ export class Vocabulary {
   *edits(json: Json, path: Path = [], place = "", at = ""): Generator<Edit> {
     if (fixed.has(path.at(-1)) || place === ".write.type") return
     const origin = originOf(json, at)
-    if (isList(json)) {
+    if (isObject(json) && typeof json["surely"] === "number") {
+      // The two bounds of a count are equal for the component itself.
+      const both = (count: number): Json => ({ surely: count, possibly: count })
+      for (const change of moves(json["surely"], 600, both)) yield { path, place, ...change }
+    } else if (isList(json)) {
       const names = new Set(json.map(identityOf))
       for (const [index, item] of json.entries()) {
         yield { path: [...path, index], place: `${place}.*`, value: undefined }

@@ -2,6 +2,7 @@
 import type { AnyWrite } from "#model/specification.ts"
 import { generateWholeRun } from "#properties/harness/generators.ts"
 import { focusAreaNames, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
+import { sessions } from "#properties/harness/generators/sessions.ts"
 import { run } from "#properties/harness/run.ts"
 import { type Collections, isList, isObject, toJson } from "#properties/harness/spec/decision-vectors/json-form.ts"
 import { plainFormOf } from "#properties/harness/spec/decision-vectors/plain-views.ts"
@@ -9,6 +10,7 @@ import { type Results, resultsOf, signatureOf } from "#properties/harness/spec/d
 import type { Decider } from "#properties/harness/spec/decisions.ts"
 import type { Json, JsonObject } from "#properties/harness/spec/shape.ts"
 import type { AnyComponent } from "#properties/specification/component.ts"
+import { sessionRun } from "#properties/harness/generators/session-run.ts"
 
 export type Sample = { readonly view: JsonObject; readonly write?: JsonObject }
 
@@ -113,6 +115,10 @@ export const harvest = (
   deciders.forEach((decider, index) => intercept(decider, collectors[index]!))
   const properties = deciders.flatMap((decider) => decider.properties)
   const count = (): number => collectors.reduce((sum, { samples }) => sum + samples.length, 0)
+  for (const topic of Object.keys(sessions)) {
+    for (const collector of collectors) collector.beginRun()
+    for (const seed of [1, 2]) run(sessionRun(topic, seed), { properties })
+  }
   for (const area of areas) {
     const seed = focusAreaNames.indexOf(area)
     for (let index = 0, before = -Infinity; index < pairsOfRuns_max && count() - before >= newSamples_min; index++) {

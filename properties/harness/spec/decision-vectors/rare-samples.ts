@@ -23,7 +23,10 @@ const claims: Derive = (samples) => {
   if (creation === undefined) return []
   const pod = creation.write!["pod"] as JsonObject
   const orphan = withFields(pod, { "metadata.ownerReferences": undefined, "metadata.finalizers": undefined })
-  const [stray, released] = [pod, orphan].map((one) => withFields(one, { "metadata.labels": undefined })) as [Json, Json]
+  const [stray, released] = [pod, orphan].map((one) => withFields(one, { "metadata.labels": undefined })) as [
+    Json,
+    Json
+  ]
   return [
     withFields(creation as Json, {
       "view.cached.orphans": [orphan],
@@ -34,10 +37,28 @@ const claims: Derive = (samples) => {
       "view.cached.unselected": [stray],
       write: { type: "pod.released", previous: stray, pod: released }
     })
-  ] as ReadonlyArray<Sample>
+  ] as unknown as ReadonlyArray<Sample>
+}
+
+/** A client has marked a running pod for a deletion that it never made. */
+const staleMark: Derive = (samples) => {
+  const mark = { type: "DisruptionTarget", status: "True", lastTransitionTime: "2026-01-01T00:00:00Z" }
+  const fields = {
+    "view.pod.metadata.deletionTimestamp": undefined,
+    "view.pod.status.phase": "Running",
+    "view.pod.status.conditions": [mark]
+  }
+  const reset = (status: string): Json => ({
+    type: "condition.reset",
+    condition: { ...mark, status, lastTransitionTime: "2026-01-01T00:03:00Z" }
+  })
+  return [undefined, reset("False"), reset("True")].flatMap((write) =>
+    changed(undefined, { ...fields, write })(samples)
+  )
 }
 
 const derivations: Readonly<Record<string, ReadonlyArray<Derive>>> = {
+  "disruption-controller-stale-conditions": [staleMark],
   "job-controller": [claims, changed(undefined, { "view.cached.owner.spec.managedBy": "example.com/queue" })],
   "replicaset-controller": [claims],
   "replication-controller": [claims]
