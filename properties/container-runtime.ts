@@ -25,6 +25,18 @@ import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Run, Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
 import { always, satisfied, type LineOf, needing, type Property, sometimes } from "#properties/property.ts"
 
+/** The runtime's record of the container is gone, and the kubelet exited before it had reported the exit. */
+const recordLost = { name: "record-lost" }
+
+/** After a kill for a probe, the kubelet counts the back-off from the previous exit. */
+const killedByKubelet = { name: "killed-by-kubelet" }
+
+/** An injected fault killed the container. */
+const injectedKill = { name: "injected-kill" }
+
+/** The stop may be for a probe or a failed hook, with a grace period of its own that no event shows. */
+const deletionNotObserved = { name: "deletion-not-observed" }
+
 /** Time for the runtime to notice that its caller has exited. */
 const cancellationDelay_ms = request_ms
 
@@ -37,7 +49,7 @@ const killsAfterGrace = always("container-runtime.sigkill-after-grace-period",
     return ({ actor, at_ms, clock_ms, entity, event }) => {
       const run = runs.get(entity)
       if (event.type === "container.exited" && event.reason === "killed" && !killed.delete(entity)) {
-        return run !== undefined && isKilledByFault(history, run) ? { name: "injected-kill" }
+        return run !== undefined && isKilledByFault(history, run) ? injectedKill
           : `container ${entity} of pod ${event.pod} was killed without a stop request or a fault`
       }
       if (event.type !== "container.killed") return undefined
@@ -80,7 +92,7 @@ const givesFullGrace = always("container-runtime.full-grace-period-given",
       // A stop for a probe has the probe's grace period. After a failed postStart hook, no event shows when
       // preStop began.
       if (terminations.length === 0 && (lastingOf(pod.spec).some(isProbed) || (postStart && preStop))) {
-        return { name: "deletion-not-observed" }
+        return deletionNotObserved
       }
       // A preStop hook uses up part of the grace period, as does a sidecar's wait for its dependents.
       const doesWait = preStop !== undefined || sidecarsOf(pod.spec).includes(container!)
@@ -141,7 +153,7 @@ const restartsByPolicy = always({
       || (policy === "OnFailure" && (exitCode !== 0 || failedProbe || isInNewSandbox))) return true
     // The record went with the disk, or was removed under disk pressure by a kubelet that exited before it reported.
     return (before.gone?.seq ?? Infinity) < (history.processes.get(kubeletOf(actor))?.started ?? 0)
-      ? { name: "record-lost" }
+      ? recordLost
       : `restarted ${event.pod}/${event.name} after exit code ${exitCode}, despite restart policy ${policy}`
   }
 })
@@ -173,7 +185,7 @@ const waitsForBackOff = always("container-runtime.restart-backoff-respected",
         return void backOffs.set(event.podUid, event.name, { admitted, delay_ms: 0, decided_ms: clock_ms })
       }
       // After a kill for a probe, the backoff counts from the previous exit.
-      if (wasKilledAlone(history, before!)) return { name: "killed-by-kubelet" }
+      if (wasKilledAlone(history, before!)) return killedByKubelet
       const wait_ms = finished_ms - one.decided_ms > crashLoopReset_ms ? 0 : one.delay_ms
       const late_ms = clock_ms - finished_ms - wait_ms
       const isPrompt = history.faultFree.isSinceStart && isAlone(history.now.pods.get(event.podUid))

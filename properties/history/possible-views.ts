@@ -65,7 +65,7 @@ export type Reads<R extends Listed> = { readonly [Resource in R]: Read<AnyObject
 /** The caches of several resources lag independently, so their states multiply. */
 const views_max = 2_000 // ASSUMED: a check takes some microseconds.
 /** The caches of the writer can have had more states than the checker tries. */
-export const tooManyViews = { name: "too-many-views" } as const
+export const tooManyViews = { name: "too-many-views" }
 
 /** Unlike Infinity, it makes an index include its former members. */
 const anyRevision = Number.MAX_SAFE_INTEGER

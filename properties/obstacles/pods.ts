@@ -122,6 +122,10 @@ export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
 ]
 
 export const toRemoval: ReadonlyArray<Obstacle<Pod>> = [
-  { name: "finalizer", applies: ({ metadata }) => (metadata.finalizers ?? []).length > 0 },
+  {
+    name: "finalizer",
+    reason: "A pod stays until the owners of its finalizers have removed them.",
+    applies: ({ metadata }) => (metadata.finalizers ?? []).length > 0
+  },
   ...withoutKubelet
 ]

@@ -10,7 +10,7 @@ import { matchesTerm } from "#model/objects/node-selector.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod, Toleration } from "#model/objects/pod.ts"
 import { toleratesTaint } from "#model/objects/taints.ts"
-import { millisOf } from "#model/objects/time.ts"
+import { createdAt_ms } from "#model/objects/time.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { isAvailable } from "#model/pod/availability.ts"
 import { isReady } from "#model/pod/phase.ts"
@@ -87,7 +87,7 @@ export const viewOf = ({ hash, nodes, pods, set, wall_ms }: Observed): DaemonSet
       name: pod.metadata.name,
       node,
       isBound: Boolean(pod.spec.nodeName),
-      created_ms: millisOf(pod.metadata.creationTimestamp),
+      created_ms: createdAt_ms(pod.metadata),
       phase: pod.status.phase,
       isReady: isReady(pod),
       isAvailable: isAvailable(pod, set.spec.minReadySeconds, wall_ms),

@@ -36,7 +36,7 @@ import type { Condition, Rule } from "#model/described.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
-import { millisOf } from "#model/objects/time.ts"
+import { createdAt_ms, millisOf } from "#model/objects/time.ts"
 import type { Specification } from "#model/specification.ts"
 
 const triggerTime = "endpoints.kubernetes.io/last-change-trigger-time"
@@ -119,9 +119,7 @@ const content: Rule<View, Write> = {
     holds: ({ pods, service }, { slice }) => {
       const time = slice.metadata.annotations?.[triggerTime]
       const changes = pods.flatMap(({ status }) => conditionOf(status.conditions, "Ready")?.lastTransitionTime ?? [])
-      return (
-        time === undefined || [service.metadata.creationTimestamp, ...changes].map(millisOf).includes(millisOf(time))
-      )
+      return time === undefined || [createdAt_ms(service.metadata), ...changes.map(millisOf)].includes(millisOf(time))
     }
   },
   hasObservedOwnWrites

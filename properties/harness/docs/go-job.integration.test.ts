@@ -3,8 +3,6 @@ import { execFileSync, spawnSync } from "node:child_process"
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
-import { overlayFlag } from "#properties/harness/go/cache.ts"
-import { overlayFor } from "#properties/harness/go/overlay.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { storedDecisionVectors } from "#properties/harness/spec/decision-vectors.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
@@ -26,12 +24,9 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(directory, { recursive: true }))
 
-/** The overlay changes nothing outside Plimsoll. With it, Go's cache already has the dependencies. */
 const goTest = (cwd) => {
-  const [root, version] = execFileSync("go", ["env", "GOROOT", "GOVERSION"], { encoding: "utf8" }).split("\n")
-  const overlay = overlayFlag(root, overlayFor(root, version).files)
   const env = { ...process.env, PLIMSOLL_SPEC: spec, CGO_ENABLED: "0" }
-  return spawnSync("go", ["test", overlay, "-vet=off", "-count=1", "-v", "."], { cwd, env, encoding: "utf8" })
+  return spawnSync("go", ["test", "-vet=off", "-count=1", "-v", "."], { cwd, env, encoding: "utf8" })
 }
 
 const check = async (source) => {
