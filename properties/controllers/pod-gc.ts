@@ -30,7 +30,7 @@ const podCollector = cachedComponent<View, Write>({
   reaction_ms,
   backoff_ms: () => 0,
   specification,
-  viewOf: (caches, pod: Pod, { earlier, history, line, sync }) => {
+  viewOf: (caches, pod: Pod, { history, line, sync }) => {
     const { nodeName = "" } = pod.spec
     const node = caches.nodes.named(nodeName) ?? null
     if (line === undefined) return { pod, node, isNodeGone: node === null, exceedsThreshold: false, hasMarked: false }
@@ -41,7 +41,8 @@ const podCollector = cachedComponent<View, Write>({
       node,
       isNodeGone,
       exceedsThreshold: exceedsThreshold(history, caches, pod),
-      hasMarked: earlier.length > 0
+      // The commit of a patch that removes the pod does not show the new phase.
+      hasMarked: sync?.requests.some(({ event, response }) => event.verb === "patch" && response?.code === 200) === true
     }
   },
   subjectsOf: { nodes: ({ metadata }, { pods }) => pods.by("node", metadata.name).map(keyOf) },
