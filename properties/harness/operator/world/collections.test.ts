@@ -60,7 +60,7 @@ it("issues a token for an OAuth grant only", () => {
 })
 
 it("speaks JSON:API to a client that asks for it, with one item on a page unless the client gives a size", () => {
-  const { send, stored } = open({}, { accept: "application/vnd.api+json" })
+  const { send, stored } = open({ wrapsLists: true }, { accept: "application/vnd.api+json" })
   const create = (name) => send("POST", "/pools", { data: { type: "pools", attributes: { name } } }).body
   expect(["a", "b"].map(create)[0]).toMatchObject({ data: { type: "pools", id: "1", attributes: { name: "a" } } })
   expect([...stored.values()]).toEqual([{ name: "a" }, { name: "b" }])

@@ -78,7 +78,7 @@ export class Collections {
     }
     if (method === "POST" && /(^|[&"])grant_type[="]/.test(body.toString())) return issuedToken
     const path = this.#resolved(request.path.replace(/\/+$/, ""))
-    if (!isJsonApi(request)) return this.#answerJson(method, path, query, jsonIn(body))
+    if (!isJsonApi(request)) return this.#inDialect(this.#answerJson(method, path, query, jsonIn(body)), path)
     const plain = this.#answerJson(method, path, new URLSearchParams(), fromDocument(jsonIn(body)))
     return asDocument(plain, { path, query, type: lastOf(this.#isItemPath(path) ? parentOf(path) : path) })
   }
@@ -139,9 +139,13 @@ export class Collections {
       [...query].every(([key, value]) => !(key in json) || String(json[key]) === value)
     const isLaterPage = Number(query.get("page")) > 1 || Number(query.get("offset")) > 0
     const all = this.#itemsOf(path).map(({ content, generated }) => ({ ...generated, ...content }))
-    const items = isLaterPage ? [] : all.filter(matches)
-    if (!this.#options.wrapsLists) return { status: 200, body: items }
-    return { status: 200, body: { items, data: items, results: items, [lastOf(path)]: items } }
+    return { status: 200, body: isLaterPage ? [] : all.filter(matches) }
+  }
+
+  #inDialect(answer: Answer, path: string): Answer {
+    const { body: items } = answer
+    if (!this.#options.wrapsLists || !Array.isArray(items)) return answer
+    return { ...answer, body: { items, data: items, results: items, [lastOf(path)]: items } }
   }
 
   #create(collection: string, content: Json): Answer {
