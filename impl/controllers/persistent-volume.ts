@@ -4,8 +4,8 @@
  * There are two queues, as upstream. A claim sync finds and binds a volume; a volume sync checks that its claim is
  * still bound to it.
  * Source: pkg/controller/volume/persistentvolume/pv_controller.go syncClaim, syncVolume, v1.36.
- * Deviates: A new volume triggers a sync of the pending claims; Kubernetes resyncs all claims every 15 s. The reclaim
- * policy Recycle is not implemented.
+ * Deviates: A new volume triggers a sync of the claims that may want it; Kubernetes resyncs all claims every 15 s.
+ * The reclaim policy Recycle is not implemented.
  */
 import { controller as make, together } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
@@ -28,11 +28,17 @@ const unboundIndex = (claim: PersistentVolumeClaim): ReadonlyArray<string> =>
 const unboundClaims = (view: Informers["Service"]): ReadonlyArray<string> =>
   view.of("persistentvolumeclaims").index("waiting", unboundIndex)("waiting").map(keyOf)
 
+const lostIndex = ({ spec, status }: PersistentVolumeClaim): ReadonlyArray<string> =>
+  status.phase === "Lost" ? [spec.volumeName ?? ""] : []
+/** A claim that has lost its volume is bound to a new one of that name. */
+const lostClaims = (view: Informers["Service"], { metadata }: PersistentVolume): ReadonlyArray<string> =>
+  view.of("persistentvolumeclaims").index("lost", lostIndex)(metadata.name).map(keyOf)
+
 const claims = make<"persistentvolumeclaims">("persistentvolume-binder-controller", {
   queue: "claims", of: "persistentvolumeclaims", workers, parts: {},
   also: {
     persistentvolumes: (volume, view, change) => volume.spec.claimRef !== undefined ? claimOf(volume)
-      : change === "deleted" ? [] : unboundClaims(view),
+      : change === "deleted" ? [] : [...unboundClaims(view), ...lostClaims(view, volume)],
     storageclasses: (_class, view) => unboundClaims(view)
   },
   act: syncClaim
