@@ -60,6 +60,8 @@ export interface CachedController<View, Write extends AnyWrite> extends Describe
   readonly subjectsOfOthers?: (object: ApiObject, now: Stored) => ReadonlyArray<string>
   /** The further views that the same caches allow, where a response that no event shows is a part of the view. */
   readonly variantsOf?: (view: View, caches: Stored, origin: Origin<Write>) => Iterable<View>
+  /** True if a sync that has confirmed its subject for an adoption reads its other caches only after that. */
+  readonly readsAfterAdoption?: true
   /** False for an update that changes no view. It saves work. */
   readonly matters?: (commit: Commit) => boolean
   /** Reads a commit as its write. Undefined for a commit that no decision of it causes. */
@@ -139,7 +141,8 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
       atSomeTime(clock, viewsAt, instants, (views) => views.some(allows))
   }
 
-  #exactDecision({ line, object }: Commit, write: Write, sync: Sync<Request>): Decision<View, Write> {
+  #exactDecision(commit: Commit, write: Write, sync: Sync<Request>): Decision<View, Write> {
+    const { line, object } = commit
     const history = this.#history
     const caches = history.views.cachesOf(sync)
     const subject = caches[this.#controller.of].named(sync.key)
@@ -150,8 +153,12 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
     const hasWaited = sync.reads.length > 0 || sync.requests[0] !== history.requests.at(line)
     const latest_ms = history.epoch_ms + line.at_ms + this.#clocks.skew().ahead_ms
     const clock = { from_ms: sync.wall_ms, to_ms: hasWaited ? Math.max(sync.wall_ms, latest_ms) : sync.wall_ms }
-    const someView = this.#allows(subject, caches, clock, { history, line, write, sync, earlier })
-    return { write, subject, isExact: true, someView }
+    const exact = this.#allows(subject, caches, clock, { history, line, write, sync, earlier })
+    if (this.#controller.readsAfterAdoption !== true || sync.reads.length === 0) {
+      return { write, subject, isExact: true, someView: exact }
+    }
+    const { someView } = this.#possibleDecision(commit, write, sync.key)
+    return { write, subject, isExact: true, someView: (allows) => exact(allows) || someView(allows) }
   }
 
   #possibleDecision({ line, object }: Commit, write: Write, key: string): Decision<View, Write> {

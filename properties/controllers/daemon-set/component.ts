@@ -125,6 +125,7 @@ export const daemonSetController: Component<View, Write> = cachedComponent<View,
   },
   viewsOf,
   instantsOf,
+  readsAfterAdoption: true,
   subjectsOf: {
     pods: ownerKeys,
     controllerrevisions: ownerKeys,
