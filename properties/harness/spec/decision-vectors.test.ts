@@ -6,7 +6,11 @@ import { deciders } from "#properties/harness/spec/decisions.ts"
 const stored = storedDecisionVectors()
 
 it("each decision chart has vectors", () => {
-  expect([...stored.keys()]).toEqual(deciders().map(({ name }) => name).toSorted())
+  expect([...stored.keys()]).toEqual(
+    deciders()
+      .map(({ name }) => name)
+      .toSorted()
+  )
 })
 
 describe.each(deciders())("the vectors of $name", (decider) => {

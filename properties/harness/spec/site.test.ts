@@ -48,8 +48,8 @@ describe("the site", () => {
   it("has the text of every condition, kind of work, exemption and known defect", () => {
     const expected = [
       ...spec.decisions.flatMap(({ component, rules, work }) =>
-        [...rules.flatMap(({ conditions }) => conditions.map(({ requires }) => requires)), ...work.map(({ due }) => due)]
-          .map((text) => [component, text])),
+        [...rules.flatMap(({ conditions }) => conditions.map(({ requires }) => requires)),
+          ...work.map(({ due }) => due)].map((text) => [component, text])),
       ...spec.exemptions.flatMap(({ components, reason }) => components.map((component) => [component, reason])),
       ...spec.defects.map(({ breaks, says }) => [breaks[0].split(".")[0], says])
     ]

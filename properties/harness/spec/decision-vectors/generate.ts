@@ -136,7 +136,10 @@ class Search {
 
 /** Prefers the numbers and times, and then takes the other fields evenly from all that were found. */
 const chosen = (pairs: ReadonlyArray<Pair>): ReadonlyArray<Pair> => {
-  const exact = pairs.filter(({ edit }) => edit.range !== undefined).sort((a, b) => a.edit.path.length - b.edit.path.length).slice(0, pairsPerBoundary_max / 2)
+  const exact = pairs
+    .filter(({ edit }) => edit.range !== undefined)
+    .sort((a, b) => a.edit.path.length - b.edit.path.length)
+    .slice(0, pairsPerBoundary_max / 2)
   const others = pairs.filter((pair) => !exact.includes(pair))
   const step = Math.ceil(others.length / (pairsPerBoundary_max - exact.length))
   return [...exact, ...others.filter((_, index) => index % step === 0)]

@@ -21,7 +21,11 @@ export const updateDecisionVectors = (
   for (const decider of chosen) {
     const stored = isFresh ? undefined : all.get(decider.name)
     const fresh = harvests[decider.name]!
-    const samples = [...fresh.samples, ...rareSamples(decider.name, fresh.samples), ...(stored === undefined ? [] : samplesIn(stored))]
+    const samples = [
+      ...fresh.samples,
+      ...rareSamples(decider.name, fresh.samples),
+      ...(stored === undefined ? [] : samplesIn(stored))
+    ]
     const collections = { ...stored?.collections, ...fresh.collections }
     const vectors = generate(decider, { samples, collections })
     all.set(decider.name, vectors)
