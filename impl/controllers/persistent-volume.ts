@@ -28,17 +28,17 @@ const unboundIndex = (claim: PersistentVolumeClaim): ReadonlyArray<string> =>
 const unboundClaims = (view: Informers["Service"]): ReadonlyArray<string> =>
   view.of("persistentvolumeclaims").index("waiting", unboundIndex)("waiting").map(keyOf)
 
-const lostIndex = ({ spec, status }: PersistentVolumeClaim): ReadonlyArray<string> =>
-  status.phase === "Lost" ? [spec.volumeName ?? ""] : []
-/** A claim that has lost its volume is bound to a new one of that name. */
-const lostClaims = (view: Informers["Service"], { metadata }: PersistentVolume): ReadonlyArray<string> =>
-  view.of("persistentvolumeclaims").index("lost", lostIndex)(metadata.name).map(keyOf)
+const completedIndex = (claim: PersistentVolumeClaim): ReadonlyArray<string> =>
+  annotationOf(claim, bindCompleted) === undefined ? [] : [claim.spec.volumeName ?? ""]
+/** A claim is bound again if its volume loses the claimRef, or if a new volume takes that name. */
+const formerClaims = (view: Informers["Service"], { metadata }: PersistentVolume): ReadonlyArray<string> =>
+  view.of("persistentvolumeclaims").index("completed", completedIndex)(metadata.name).map(keyOf)
 
 const claims = make<"persistentvolumeclaims">("persistentvolume-binder-controller", {
   queue: "claims", of: "persistentvolumeclaims", workers, parts: {},
   also: {
     persistentvolumes: (volume, view, change) => volume.spec.claimRef !== undefined ? claimOf(volume)
-      : change === "deleted" ? [] : [...unboundClaims(view), ...lostClaims(view, volume)],
+      : change === "deleted" ? [] : [...unboundClaims(view), ...formerClaims(view, volume)],
     storageclasses: (_class, view) => unboundClaims(view)
   },
   act: syncClaim
