@@ -5,7 +5,7 @@
  * States: idle, ignored, finished, finishing, terminating, running (initial: idle).
  * Time:   the back-off and activeDeadlineSeconds compare timestamps with the controller's clock.
  * Errors: a write that fails is no event of this chart. The key is retried with a back-off. The sync may end
- *         there, but a creation that keeps failing does not excuse the status.
+ *         there, but the status stays due while creations fail.
  * Source: pkg/controller/job/job_controller.go syncJob, syncOrphanPod, v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
