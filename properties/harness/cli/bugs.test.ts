@@ -118,6 +118,13 @@ it("--keep updates a track record of release 0.1.0 and preserves its measurement
   expect((await run("--keep", "--markdown", file)).text).toBe(`${file} is up to date`)
 })
 
+it("--keep replaces the id of a merged property", () => {
+  const record = "## Planted bugs\n\n| Bug |\n|---|\n" +
+    "| SIE-18 | | | not found; side effect: `stateful-set.new-pod-follows-partition` | 482 | 60.0 | | none |\n"
+  const [row] = rowsIn(refreshed(record, "record.md"), "bugs")
+  expect(row?.[3]).toBe("not found; side effect: `stateful-set.ordered-creation`")
+})
+
 it("docs/bugs-found.md is up to date and has every planted bug", () => {
   const file = packageFile("docs/bugs-found.md")
   const text = readFileSync(file, "utf8")

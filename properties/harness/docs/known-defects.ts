@@ -5,13 +5,13 @@ import { knownDefects } from "#properties/known-defects.ts"
 import type { KnownDefect } from "#properties/property/known-defect.ts"
 
 export const pageFile = packageFile("docs/bugs-found.md")
-const tableHead = "| Name | Symptom | Required cause | Source | Binaries | Control plane |\n|---|---|---|---|---|---|\n"
+const tableHead = "| Name | Symptom | Source | Binaries | Control plane |\n|---|---|---|---|---|\n"
 
-const rowOf = ({ isSimulated, name, requires, says, shownBy, source }: KnownDefect): string => {
+const rowOf = ({ isSimulated, name, says, shownBy, source }: KnownDefect): string => {
   const link = `[\`${name}\`](../properties/known-defects/${name}.ts)${isSimulated ? "" : " †"}`
   const symptom = says.charAt(0).toUpperCase() + says.slice(1)
   const origin = source.includes("#") ? source : `\`${source}\``
-  return `| ${[link, symptom, requires, origin, shownBy.binaries, shownBy.controlPlane ?? ""].join(" | ")} |\n`
+  return `| ${[link, symptom, origin, shownBy.binaries, shownBy.controlPlane ?? ""].join(" | ")} |\n`
 }
 
 export const page = (): string => {

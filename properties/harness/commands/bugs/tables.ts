@@ -24,6 +24,10 @@ const migrated = (cell: string): string => {
   return /^[\w-]+\.[\w.-]+$/.test(id) ? `\`${id}\`${suffix}` : cell
 }
 
+/** Replaces the id of a property that was merged into another. */
+const withoutAliases = (cell: string): string =>
+  cell.replace(/`([^`]+)`/g, (_, id: string) => `\`${storedId({ id })}\``)
+
 /** Links to a file of the package. In a record outside the package the target is relative to the package's root. */
 const link = (text: string, target: string, record: string): string => {
   const directory = dirname(resolve(record))
@@ -86,7 +90,7 @@ export const refreshed = (text: string, record: string): string => {
   ): string => {
     const rows = rowsIn(current, section.name).flatMap((row) => {
       const entry = byKey.get(keyOf(row, section.keyed))
-      return entry === undefined ? [] : [rowOf(entry, [migrated(row[3] ?? ""), ...row.slice(4)])]
+      return entry === undefined ? [] : [rowOf(entry, [withoutAliases(migrated(row[3] ?? "")), ...row.slice(4)])]
     })
     return rows.length === 0 ? current : withRows(current, section, rows)
   }
