@@ -35,7 +35,7 @@ it("--list gives each bug's id, mechanism and source", async () => {
   expect(listed).toHaveLength(catalogue.length)
   expect(listed).toContainEqual({ id, mechanism, source })
   expect((await run("--list", "--only", "api-01")).text)
-    .toContain(`${id}  ${mechanism}\n        ${source}\n\n1 planted`)
+    .toContain(`${id}  ${mechanism} (${source})\n\n1 planted`)
 })
 
 it("--list --classes gives the defects of a controller", async () => {

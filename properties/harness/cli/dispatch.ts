@@ -104,7 +104,8 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
   })
 
   const { publish } = await import("#properties/harness/report/publish.ts")
-  const facts = [...report.facts, ...listed("Older files", leftoverLines(out.path, out.leftovers()))]
+  const leftovers = options.verbose ? out.leftovers() : []
+  const facts = [...report.facts, ...listed("Older files", leftoverLines(out.path, leftovers))]
   const repeating = repeatingCommand(command.name, mode, { seed: report.seed, ...given })
   return publish(
     { report: { ...report, facts }, mode: mode.name, command: repeating },

@@ -6,7 +6,7 @@ import { properties } from "#properties/harness/modes/shared-flags.ts"
 
 export const replay = Command.make("replay", {
   file: Argument.String("file").pipe(Argument.withDescription("A trace or a saved input; - reads standard input")),
-  to: optional(Flag.String("to"), "Write the new trace to this file instead of comparing; required for a saved input"),
+  to: optional(Flag.String("to"), "Write the new trace to this file instead of comparing"),
   properties: optional(Flag.String("properties"), properties.description),
   json
 }, handler(async ({ properties, ...given }: ReplayFlags & { readonly properties: string | undefined }) => {

@@ -60,6 +60,17 @@ describe("the verdict", () => {
   })
 })
 
+it("has one line with names for the exercised claims, and one for the others", () => {
+  const exercised = ["a.one", "a.two", "a.three", "a.four"].map((id) => claim(id, 1))
+  const idle = [claim("b.one", 0), claim("b.two", 0), claim("c.one", 1, { exempted: { fault: 1 } })]
+  const claims = [...exercised, ...idle, claim("d.chart", 0, { kind: "chart" })]
+  expect(reportText(report({ claims })).split("\n").slice(0, 3)).toEqual([
+    "Checked      4 properties (a.one, a.two, a.three and 1 more)",
+    "Not checked  3 properties and 1 chart (of b, c, d): never exercised",
+    ""
+  ])
+})
+
 it("counts only exercised claims as checked", () => {
   expect(reportText(report())).toMatch(/^Checked +1 property\nNot checked +a.idle, b.idle: .*\n +b.exempt: /)
 })

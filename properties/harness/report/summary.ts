@@ -34,6 +34,16 @@ const amountOf = (claims: ReadonlyArray<Claim>): string => {
   return charts === claims.length ? plural(charts, "chart") : `${properties} and ${plural(charts, "chart")}`
 }
 
+/** "of storage, kubelet, job and 4 other components", with the most claims first; or the ids, for one component. */
+const namesOf = (claims: ReadonlyArray<Claim>): string => {
+  const groups = [...groupBy(claims, ({ id }) => id.split(".")[0]!)].toSorted((a, b) => b[1].length - a[1].length)
+  const all = groups.length === 1 ? claims.map(({ id }) => id) : groups.map(([name]) => name)
+  const names = all.slice(0, named_max).join(", ")
+  const others = all.length - named_max
+  if (groups.length === 1) return others > 0 ? `${names} and ${count(others)} more` : names
+  return `of ${names}${others > 0 ? ` and ${plural(others, "other component")}` : ""}`
+}
+
 const casesText = ({ clock, exempted, id, premises = 0 }: Claim): string => {
   const used = Object.entries(exempted)
     .filter(([, cases]) => cases > 0)
@@ -49,26 +59,23 @@ const checkedLines = ({ claims, findings, statistics }: Report, isVerbose: boole
   const checked = claims.filter((claim) => claim.kind !== "sometimes" && statusOf(claim, findings) !== "not exercised")
   const mostlyExempt = checked.filter((claim) => total(claim.exempted) > (claim.premises ?? 0) / 2).length
   let heading = amountOf(checked)
+  if (!isVerbose && checked.length > named_max) heading += ` (${namesOf(checked)})`
   if (statistics.events !== undefined) heading += `, over ${plural(statistics.events, "event")}`
   if (mostlyExempt > 0) heading += `; ${count(mostlyExempt)} exempted in most cases`
   const named = checked.filter((claim) => isVerbose || claim.isRequested || claims.length <= named_max)
   return [heading, ...named.filter(({ premises = 0 }) => premises > 0).map(casesText)]
 }
 
-/** The components with the most claims: "of storage, kubelet, job and 4 other components". */
-const componentsOf = (claims: ReadonlyArray<Claim>): string => {
-  const groups = [...groupBy(claims, ({ id }) => id.split(".")[0]!)].toSorted((a, b) => b[1].length - a[1].length)
-  const names = groups.slice(0, named_max).map(([name]) => name)
-  const others = groups.length - names.length
-  return `of ${names.join(", ")}${others > 0 ? ` and ${plural(others, "other component")}` : ""}`
-}
-
 /** Groups claims that were not exercised by their reason, the most common first. */
 const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyArray<string> => {
-  const groups = [...groupBy(claims, reasonOf)].toSorted((a, b) => b[1].length - a[1].length)
+  // In a campaign, the many properties and charts that no run exercised share one line.
+  const unreached = claims.filter(({ isRequested, reason }) => reason === undefined && !isRequested)
+  const shared = new Set(isVerbose || unreached.length <= named_max ? [] : unreached)
+  const reasonIn = (claim: Claim): string => (shared.has(claim) ? "never exercised" : reasonOf(claim))
+  const groups = [...groupBy(claims, reasonIn)].toSorted((a, b) => b[1].length - a[1].length)
   const lines = groups.map(([reason, group]) => {
     if (group.length <= named_max) return `${group.map(({ id }) => id).join(", ")}: ${reason}`
-    if (!isVerbose) return `${amountOf(group)} (${componentsOf(group)}): ${reason}`
+    if (!isVerbose) return `${amountOf(group)} (${namesOf(group)}): ${reason}`
     return [`${amountOf(group)}: ${reason}`, ...group.map(({ id, says }) => `  ${id}: ${says}`)].join("\n")
   })
   return limited(lines, rows_max, isVerbose)

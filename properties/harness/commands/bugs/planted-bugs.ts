@@ -23,7 +23,7 @@ export const listBugs = (chosen: ReadonlyArray<Bug>, json: boolean): void => {
   const sorted = chosen.toSorted((a, b) => a.id < b.id ? -1 : 1)
   const width = Math.max(...sorted.map(({ id }) => id.length)) + 2
   console.log(json ? JSON.stringify(sorted.map(({ id, mechanism, source }) => ({ id, mechanism, source })))
-    : sorted.map(({ id, mechanism, source }) => `${id.padEnd(width)}${mechanism}\n${" ".repeat(width)}${source}\n`)
+    : sorted.map(({ id, mechanism, source }) => `${id.padEnd(width)}${mechanism} (${source})\n`)
       .join("") + `\n${plural(sorted.length, "planted bug")}; run one with: plimsoll check --bug ID`)
 }
 
