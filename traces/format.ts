@@ -11,7 +11,7 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
 /**
  * Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 3 added `omittedEvents`, and optional
  * fields of events and inputs. Format 4 added the request of a commit, the sync of a request, the events `liveRead.*`
- * and `cloudCall.*`, and `broke.obligation.repaired_ms`. All are read.
+ * and `cloudCall.*`, `broke.obligation.repaired_ms` and `source`. All are read.
  */
 export const formatVersion = 4
 
@@ -44,6 +44,10 @@ export const Header = Schema.Struct({
       /** When it was met after all. */
       repaired_ms: Schema.optionalKey(Schema.Number)
     }))
+  })),
+  /** The line of the user's manifest that the violation concerns, and the field there if one is known. */
+  source: Schema.optionalKey(Schema.Struct({
+    file: Schema.String, line: Schema.Number, field: Schema.optionalKey(Schema.String)
   })),
   /** The id of the planted bug, if the run had one. */
   bug: Schema.optionalKey(Schema.String),

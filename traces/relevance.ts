@@ -11,6 +11,8 @@ export interface Focus {
   readonly seq: number
   /** If true, later events count too: the violation is that something did not follow. */
   readonly isDeadline: boolean
+  /** The refused attempt that explains the violation. */
+  readonly refused?: number | undefined
   /** The violation's message, and the entity of its obligation. */
   readonly text: string
   /** The components that acted, or should have. */
@@ -21,8 +23,8 @@ export const relevant_max = 20
 
 const points = {
   /** The operations and faults of a shrunk run are the counterexample. */
-  stepOfShortRun: 90, step: 45, namedRevision: 85, change: 70, restart: 70, cause: 65, sameInstance: 60, action: 55,
-  relatedChange: 45, relatedAction: 35, mention: 35, nodeEvent: 30,
+  refusal: 150, stepOfShortRun: 90, step: 45, namedRevision: 85, change: 70, restart: 70, cause: 65, sameInstance: 60,
+  action: 55, relatedChange: 45, relatedAction: 35, mention: 35, nodeEvent: 30,
   /** Added to an event of a responsible component; at most this for closeness; taken for each repetition. */
   responsible: 10, closeness: 20, repetition: 12
 }
@@ -87,7 +89,8 @@ const subjectsOf = (text: string, marked: Line, lines: ReadonlyArray<Line>) => {
   }
 }
 
-const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<Line>): (line: Line) => number => {
+const scorer = (focus: Focus, lines: ReadonlyArray<Line>): (line: Line) => number => {
+  const { actors, isDeadline, refused, seq, text } = focus
   const marked = lines[seq]!
   const words = wordsIn(text)
   const isResponsible = (actor: string): boolean => actors.includes(actor) || words.has(actor) ||
@@ -128,6 +131,10 @@ const scorer = ({ actors, isDeadline, seq, text }: Focus, lines: ReadonlyArray<L
     return related(line) !== undefined || isOwnWork ? points.relatedAction : 0
   }
   return (line) => {
+    // What follows directly from a refusal has the server's message.
+    if (refused !== undefined && (line.seq === refused || (line.cause === refused && "message" in line.event))) {
+      return points.refusal
+    }
     if (isStep(line)) {
       const mentions = [...wordsIn(JSON.stringify(line.event))].some((word) => /[-/]/.test(word) && words.has(word))
       return isShortRun ? points.stepOfShortRun : mentions ? points.change : points.step

@@ -46,11 +46,17 @@ const requestText = (operation: object): string | undefined => {
 export const stepDetails = (step: { readonly type: string }): string => requestText(step) ??
   `${step.type} ${fieldsText(step, ["type", "id", "at_ms", "upon"])}`.trim()
 
+const planText = ({ acts, creates, deletes, reports }: Extract<Line["event"], { type: "sync.planned" }>): string => [
+  ...creates > 0 ? [`create ${creates}`] : [], ...deletes.length > 0 ? [`delete ${deletes.join(" ")}`] : [],
+  ...reports ? ["write the status"] : [], ...acts ? ["make other writes"] : []
+].join(", ") || "no write"
+
 /** An event's details in an explanation: operations and faults are spelled out, and an update lists its changes. */
 export const explainedDetailsOf = ({ event }: Line, subject: string, names: Names): string => {
   const step = event.type === "operation.invoked" ? event.operation : event.type === "step.began" ? event.step
     : event.type === "fault.injected" || event.type === "fault.ended" ? event.fault : undefined
   if (step !== undefined) return stepDetails(step)
+  if (event.type === "sync.planned") return planText(event)
   if (event.type === "object.created" || event.type === "object.seen" || event.type === "object.deleted") {
     return `revision ${event.revision}`
   }

@@ -34,6 +34,47 @@ const lines = lined(
 const broke = (entity: string, since_ms: number, more: object = {}) =>
   ({ property: "a pod whose binding failed is queued again", obligation: { entity, since_ms, ...more } })
 
+describe("the refused attempt of a liveness violation", () => {
+  const request = (id: string, code: number, fields: object): ReadonlyArray<Row> => [
+    [9, "client", "client.request", id, { type: "request.sent", verb: "create", resource: "pods", ...fields }],
+    [9, "client", "client.request", id, { type: "request.answered", code }]
+  ]
+  const eviction = (id: string, code: number, name = "web") =>
+    request(id, code, { key: `default/${name}`, subresource: "eviction" })
+  const created: ReadonlyArray<Row> = [
+    [5, "etcd", "pod.pod", uid, pod(uid, "web", "object.created", 7)],
+    [5, "etcd", "pod.pod", other, pod(other, "idle", "object.created", 8)]
+  ]
+  const stuck = { kind: "liveness", property: "p", message: "default/web is stuck" } as const
+  const explained = (...rows: ReadonlyArray<Row>) => why(stuck, lined(...created, ...rows))
+
+  it("is the first of the refusals that last", () => {
+    const rows = [429, 201, 429, 429].flatMap((code, i) => eviction(`1.${i}`, code))
+    expect(explained(...rows)).toMatchObject({ seq: 7, refused: 7 })
+  })
+  it.each([
+    ["was accepted later", [...eviction("1.1", 429), ...eviction("1.2", 201)]],
+    ["met a conflict", eviction("1.1", 409)],
+    ["concerns another object", eviction("1.1", 429, "idle")]
+  ])("is no request that %s", (_, rows) => {
+    expect(explained(...rows)).toMatchObject({ seq: 0, refused: undefined })
+  })
+  it("may be a scheduling cycle", () => {
+    expect(explained([9, "scheduler/0", "scheduler.cycle", "cycle", { type: "scheduling.failed", uid }]).seq).toBe(2)
+  })
+  it("may be a creation in the sync of a dependent", () => {
+    const object = { kind: "ReplicaSet", metadata: { ownerReferences: [{ uid }] } }
+    const event = { type: "object.created", resource: "replicasets", key: "/registry/replicasets/default/r", object }
+    const creation = request("1.1", 403, { key: "default/", sync: { key: "replicaset:default/r" } })
+    expect(explained([6, "etcd", "api-server.object", "r-uid", event], ...creation).seq).toBe(4)
+  })
+  it("leaves the mark on the start of a deadline", () => {
+    const obligation = { entity: uid, since_ms: 5, seq: 0 }
+    const { refused, relevant, seq } = why({ ...stuck, obligation }, lined(...created, ...eviction("1.1", 403)))
+    expect([seq, refused, relevant.at(-1)?.seq]).toEqual([0, 3, 3])
+  })
+})
+
 describe("the explanation of a missed deadline", () => {
   it("has the starting event, the entity's events and those of the responsible actor", () => {
     const explained = why(broke(`${uid} at scheduler/0`, 10), lines)

@@ -1,17 +1,21 @@
 /**
  * Explains a violation from its trace. For a missed deadline the explanation is the event that started it, followed by
  * the events of its object and of the components that should have acted. For any other violation it is the causal past
- * of the violating event. Both come with what those components had observed in their informer caches.
+ * of the violating event. Both come with what those components had observed in their informer caches. A liveness
+ * violation at the end of a run is explained from the attempt that was refused, if there is one.
  */
 import type { Line } from "#model/events.ts"
 import type { Header } from "#traces/format.ts"
-import { objectsIn, objectsNamedIn, type Reference, referenceTo } from "#traces/mentions.ts"
+import { type NamedObject, objectsIn, objectsNamedIn, type Reference, referenceTo } from "#traces/mentions.ts"
+import { refusedAttempt } from "#traces/refusals.ts"
 import { relevantEvents } from "#traces/relevance.ts"
 import { causalPast } from "#traces/timeline.ts"
 
 export interface Why {
-  /** The event that started the deadline or violated the property, or else the last change of the named object. */
+  /** The event that started the deadline or violated the property; or else `refused`, or the object's last change. */
   readonly seq: number
+  /** For a liveness violation: the first of the refusals that kept its object from the goal. */
+  readonly refused?: number | undefined
   /** The whole explanation, often hundreds of events. */
   readonly lines: ReadonlyArray<Line>
   /** The few events that concern the violation's object most. They need not all be in `lines`. */
@@ -136,26 +140,39 @@ export const seenBy = (
   }))
 }
 
-/**
- * A violation at the end of a run has no event of its own. This is the last change of an object that its message names,
- * or of a Node if it names nothing else; the run's last event is usually a heartbeat.
- */
-const lastChangeNamedIn = (message: string, lines: ReadonlyArray<Line>): number | undefined => {
-  const named = objectsNamedIn(message, objectsIn(lines)).filter(({ resource }) => resource !== "namespaces")
+/** The objects that a violation's text names, or its Nodes if it names nothing else. */
+const subjectsIn = (text: string, objects: ReadonlyArray<NamedObject>): ReadonlyArray<NamedObject> => {
+  const named = objectsNamedIn(text, objects).filter(({ resource }) => resource !== "namespaces")
   const others = named.filter(({ resource }) => resource !== "nodes" && resource !== "csinodes")
-  const uids = new Set((others.length > 0 ? others : named).map(({ uid }) => uid))
+  return others.length > 0 ? others : named
+}
+
+/** A violation at the end of a run has no event of its own, and the run's last event is usually a heartbeat. */
+const lastChangeNamedIn = (text: string, lines: ReadonlyArray<Line>): number | undefined => {
+  const uids = new Set(subjectsIn(text, objectsIn(lines)).map(({ uid }) => uid))
   return lines.findLast(({ entity, event }) => uids.has(entity) && event.type.startsWith("object."))?.seq
 }
 
-type Violation = Pick<NonNullable<Header["broke"]>, "obligation" | "property" | "seq"> & { readonly message?: string }
+const refusalNamedIn = (text: string, lines: ReadonlyArray<Line>, from: number): Line | undefined => {
+  const objects = objectsIn(lines)
+  return refusedAttempt(subjectsIn(text, objects), objects, lines.slice(from))
+}
+
+type Broke = NonNullable<Header["broke"]>
+type Violation = Pick<Broke, "obligation" | "property" | "seq"> & Partial<Pick<Broke, "kind" | "message">>
 
 /** `at`: an event to explain instead of the violation. */
 export const why = (violation: Violation | undefined, lines: ReadonlyArray<Line>, at?: number): Why => {
-  const { message = "", obligation, property = "", seq } = at === undefined ? violation ?? {} : {} as Partial<Violation>
-  const deadline = obligation === undefined ? undefined : explainDeadline(obligation, property, lines)
-  const lastChange = (at ?? seq ?? deadline) === undefined ? lastChangeNamedIn(message, lines) : undefined
-  const explanation = deadline ?? explainEvent(at ?? seq ?? lastChange ?? lines.length - 1, lines)
+  const given: Partial<Violation> = at === undefined ? violation ?? {} : {}
+  const { kind, message = "", obligation, property = "", seq } = given
   const text = `${message} ${obligation?.entity ?? ""}`
-  const relevant = relevantEvents({ ...explanation, isDeadline: (deadline ?? lastChange) !== undefined, text }, lines)
-  return { ...explanation, relevant }
+  const deadline = obligation === undefined ? undefined : explainDeadline(obligation, property, lines)
+  const isAtEnd = (at ?? seq ?? deadline) === undefined
+  const refused = kind === "liveness" && (isAtEnd || deadline !== undefined)
+    ? refusalNamedIn(text, lines.slice(0, (seq ?? Infinity) + 1), deadline?.seq ?? 0) : undefined
+  const standIn = isAtEnd ? refused?.seq ?? lastChangeNamedIn(message, lines) : undefined
+  const explanation = deadline ?? explainEvent(at ?? seq ?? standIn ?? lines.length - 1, lines)
+  const isDeadline = (deadline ?? standIn) !== undefined
+  return { ...explanation, refused: refused?.seq,
+    relevant: relevantEvents({ ...explanation, isDeadline, refused: refused?.seq, text }, lines) }
 }

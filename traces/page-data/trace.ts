@@ -85,6 +85,8 @@ export interface Violation {
   readonly says: string
   readonly message: string
   readonly invariants: ReadonlyArray<string>
+  /** The file and line of the manifest, with the field. */
+  readonly source?: string | undefined
   /** What the marked event has to do with the violation. */
   readonly mark: string
   /** For a missed deadline: what the responsible components recorded afterwards. */

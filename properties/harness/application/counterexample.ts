@@ -66,6 +66,7 @@ const shrunk = async (sighting: Sighting, plan: Plan, stops: Stops): Promise<Cou
   const trace = {
     file: plan.traceFile(id),
     why: `plimsoll check -f found it with --seed ${plan.seed}`,
+    source: plan.sourceOf?.(found),
     broken: found.broken
   }
   const traced = await plan.run({ ...taskOf(steps), trace, ...(kind === "safety" && { only: id }) }, stops.tracing)

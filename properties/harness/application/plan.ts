@@ -4,6 +4,7 @@ import type { Condition, FaultBudget, Requirements } from "#properties/harness/a
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { Outcome, Violation } from "#properties/harness/application/trial.ts"
 import type { HelmCommand } from "#model/events/helm.ts"
+import type { Header } from "#traces/format.ts"
 
 /** One run. */
 export interface Task {
@@ -18,7 +19,14 @@ export interface Task {
   /** The one property to check. */
   readonly only?: string
   /** With `broken`, a run that is stopped still writes its input and that violation. */
-  readonly trace?: { readonly file: string; readonly why: string; readonly broken?: Violation["broken"] } | undefined
+  readonly trace?:
+    | {
+        readonly file: string
+        readonly why: string
+        readonly source?: Header["source"]
+        readonly broken?: Violation["broken"]
+      }
+    | undefined
 }
 
 /** A single disruption. */
@@ -63,6 +71,8 @@ export interface Plan {
   readonly run: (task: Task, signal: AbortSignal) => Promise<Outcome>
   /** Names the trace of a finding or of a single disruption. */
   readonly traceFile: (name: string, folder?: "resilience") => string
+  /** Finds the violation's line in the manifests, for its trace. */
+  readonly sourceOf?: (violation: Violation) => Header["source"]
   readonly signal: AbortSignal
   readonly progress: (done: number, text: string) => void
 }

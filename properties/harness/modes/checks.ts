@@ -41,7 +41,7 @@ export const judging = (parts?: Options["parts"], choice: Choice = {}): Judging 
     properties: all.filter(({ id }) => ids.has(id)), waitsFor, judge, ...(parts === undefined ? {} : { parts }) } }
 }
 
-type About = Pick<Header, "why"> & Partial<Pick<Header, "bug" | "shrunk">>
+export type About = Pick<Header, "bug" | "shrunk" | "source" | "why">
 
 export interface Recorded {
   readonly text: string

@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { readTrace } from "#properties/harness/modes/stored.ts"
 import { counterexamplePage } from "#properties/harness/pages/counterexample-page.ts"
 import { tracePage } from "#properties/harness/pages/trace-page.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
 import { search } from "#properties/harness/search.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { blockOf, renamed, traceOfBug } from "#properties/testing/pages.ts"
@@ -86,6 +87,17 @@ describe("show --html", () => {
       .toMatchObject({ status: 0, stdout: `${JSON.stringify({ page })}\n` })
     expect(statSync(page).mode & 0o777).toBe(0o600)
     expect(indexOf(readFileSync(page, "utf8")).violation.id).toBe("informer.initial-list-fresh")
+  })
+  it("opens a blocked drain on the refused eviction, with the manifest's line", async () => {
+    const [out, manifest] = [newDirectory(), packageFile("examples/manifests/pdb-blocks-drain/broken.yaml")]
+    await inProcess("check", "-f", manifest, "--fail-fast", "--jobs", "1", "--out", out)
+    const trace = `${out}/app.drain-finishes.ndjson`
+    await inProcess("show", trace, "--html", `${out}/page.html`)
+    const index = indexOf(readFileSync(`${out}/page.html`, "utf8"))
+    const refusal = readTrace(trace).lines.find(({ event }) => event.code === 429)
+    expect(index.opening).toMatchObject({ marked: refusal.seq, row: refusal.seq })
+    expect(index.opening.key.map((row) => typeOf(index, row))).toContain("step.blocked")
+    expect(index.violation).toMatchObject({ mark: "refused attempt", source: `${manifest}:26 spec.minAvailable` })
   })
   it("does not overwrite the trace", async () => {
     expect(await inProcess("show", file, "--html", file))

@@ -17,7 +17,7 @@ import { why } from "#traces/why.ts"
 
 export interface ShownTrace {
   /** The page opens on the violation in `broke`. */
-  readonly header: Pick<Header, "broke" | "bug" | "shrunk" | "why">
+  readonly header: Pick<Header, "broke" | "bug" | "shrunk" | "source" | "why">
   /** Numbered by `seq` from 0. */
   readonly lines: ReadonlyArray<Line>
   readonly file?: string | undefined
@@ -67,13 +67,13 @@ const omissionOf = ({ from, to }: Excerpt, total: number): string =>
 
 /** `events_max` is for tests. */
 export const tracePage = (trace: ShownTrace, events_max = pageEvents_max): string => {
-  const { at, header: { broke, why: title }, lines } = trace
+  const { at, header: { broke, source, why: title }, lines } = trace
   const explained = lines.length === 0 || (broke ?? at) === undefined ? undefined : why(broke, lines, at)
   const excerpt = excerptOf(lines, explained?.seq ?? 0, explained?.relevant ?? [], events_max)
   const rowsBySeq = new Map(excerpt.lines.map(({ seq }, row) => [seq, row]))
   const rowOf = (seq: number | undefined): number => rowsBySeq.get(seq ?? -1) ?? -1
   const { history, names, rows } = follow(lines, excerpt, rowOf)
-  const { deadlines, ...opened } = openingOf({ at, broke, explained, history, lines, names, rowOf, rows })
+  const { deadlines, ...opened } = openingOf({ at, broke, explained, history, lines, names, rowOf, rows, source })
   return encodePage(rows, {
     title, notes: notesOf(trace), isTimed: true, ...opened,
     ...excerpt.to - excerpt.from < lines.length && { omission: omissionOf(excerpt, lines.length) },

@@ -40,6 +40,7 @@ export const Header = ({ view }: { view: View }): JSX.Element => {
             {violation.says !== violation.id &&
               <><dt>Property</dt><dd title={violation.invariants.join("\n")}>{violation.says}</dd></>}
             {violation.message !== "" && <><dt>Found</dt><dd class="found">{violation.message}</dd></>}
+            {violation.source !== undefined && <><dt>Source</dt><dd><code>{violation.source}</code></dd></>}
           </dl>
         </>}
         <p class="muted">{[...violation === undefined ? [] : [title], ...notes].join(" · ")}</p>

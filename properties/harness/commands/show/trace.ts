@@ -82,7 +82,8 @@ export const show = async (flags: ShowFlags): Promise<number> => {
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
       (hasLater ? ` The later events show what ${actors.join(", ")} did since.` : ""), ""],
     ...isDeadline || (at ?? header.broke?.seq ?? trace.lines.length - 1) === seq ? []
-      : [`The violation was found at the end of the run. Event ${seq} (✗) is the last change of its object.`, ""],
+      : [`The violation was found at the end of the run. Event ${seq} (✗) is ${
+        explained.refused === undefined ? "the last change of its object" : "the first refused attempt"}.`, ""],
     ...explanationText(explained, printedEvents, mark, names),
     ...omitted === 0 ? [] : ["", `Left out: ${plural(omitted, "less relevant event")}; --all prints them.`]
   ].join("\n"))

@@ -8,7 +8,7 @@ import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { parseFaults, parseRequirements } from "#properties/harness/application/flags.ts"
 import type { ManifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
 import { type Checked, manifestsReport } from "#properties/harness/modes/manifests/report.ts"
-import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
+import { refuseInvalid, tracedSourceOf } from "#properties/harness/modes/manifests/sources.ts"
 import { runnerOf } from "#properties/harness/modes/manifests/worker.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
@@ -67,6 +67,7 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
     limit_ms: (minutes ?? Infinity) * 60_000 - (performance.now() - began_ms),
     shrink_ms: flags.shrinkSeconds * 1000,
     progress: (done, text) => progress.update(done, text),
+    sourceOf: (violation) => tracedSourceOf(prepared, violation) ?? (old && tracedSourceOf(old, violation)),
     traceFile: (name, folder) => out.pathsFor(name, folder).trace
   }
   const found = await runnerOf({ application, checksCluster, selected }, choice, jobs).pipe(

@@ -1,9 +1,10 @@
 /** Finds the file and line of an object in the user's manifests. */
 import type { Warning as ObjectWarning } from "#model/events/steps.ts"
 import type { Prepared } from "#properties/harness/application/prepare.ts"
-import type { Outcome } from "#properties/harness/application/trial.ts"
+import type { Outcome, Violation } from "#properties/harness/application/trial.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type SourceLine, sourceText, type Warning } from "#properties/harness/report/report.ts"
+import type { Header } from "#traces/format.ts"
 
 export type Sources = Pick<Prepared, "sources">
 
@@ -15,6 +16,12 @@ export const sourceOf = (
 ): SourceLine | undefined => {
   const manifest = sources.get(subject ?? "")
   return manifest && { file: manifest.file, line: field === undefined ? manifest.line : manifest.lineOf(field) }
+}
+
+/** The violation's line and field, as the header of a trace has them. */
+export const tracedSourceOf = (sources: Sources, { field, subject }: Violation): Header["source"] => {
+  const source = sourceOf(sources, subject, field)
+  return source && { ...source, ...(field !== undefined && { field }) }
 }
 
 /** False for the size limit of `kubectl apply` if Helm installs the object, because Helm writes no such annotation. */

@@ -7,7 +7,7 @@ import type { Application } from "#properties/harness/application/prepare.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/application/run-input.ts"
 import { type Outcome, slicedTrial } from "#properties/harness/application/trial.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
-import { headerOf, traceOf } from "#properties/harness/modes/checks.ts"
+import { type About, headerOf, traceOf } from "#properties/harness/modes/checks.ts"
 import { inputTraceOf } from "#properties/harness/modes/input-trace.ts"
 import { runYielding, type Sliced } from "#properties/harness/processes/slices.ts"
 import { performTasks, taskWorkers } from "#properties/harness/processes/task-workers.ts"
@@ -27,17 +27,17 @@ export interface Setup {
 
 /** Writes the events up to the violation, where a replay ends too. */
 export const writeTrace = (
-  file: string, why: string, input: RunInput, lines: ReadonlyArray<Line>, broken: Broken | undefined
+  file: string, about: About, input: RunInput, lines: ReadonlyArray<Line>, broken: Broken | undefined
 ): void => {
   const recorder = makeRecorder()
   for (const line of lines.slice(0, (broken?.line?.seq ?? Infinity) + 1)) recorder.line(line)
-  writeText(file, traceOf(recorder, broken === undefined ? input : pinned(input, broken), broken, { why }),
+  writeText(file, traceOf(recorder, broken === undefined ? input : pinned(input, broken), broken, about),
     hasSecret(input.script!.objects, input.script!.steps))
 }
 
 /** The same without the events: a campaign measures many disruptions, and few of their traces are read. */
-const writeInputTrace: typeof writeTrace = (file, why, input, lines, broken) => {
-  const header = headerOf(broken === undefined ? input : pinned(input, broken), broken, { why })
+const writeInputTrace: typeof writeTrace = (file, about, input, lines, broken) => {
+  const header = headerOf(broken === undefined ? input : pinned(input, broken), broken, about)
   writeText(file, inputTraceOf(header, lines.slice(0, (broken?.line?.seq ?? Infinity) + 1)),
     hasSecret(input.script!.objects, input.script!.steps))
 }
@@ -53,10 +53,11 @@ function* perform(setup: Setup, choice: Choice, task: Task, signal: AbortSignal)
     record: trace && ((line) => void lines.push(line)),
     choice: only === undefined ? choice : { ...choice, only: [only], skip: [] } })
   if (trace === undefined) return outcome
-  const { file, why } = trace
+  const { file, source, why } = trace
+  const about: About = { why, ...source && { source } }
   if (outcome.isStopped) {
     const isReported = trace.broken !== undefined || outcome.violations.length > 0
-    if (isReported) writtenIfPossible(file, () => writeTrace(file, why, input, [], trace.broken))
+    if (isReported) writtenIfPossible(file, () => writeTrace(file, about, input, [], trace.broken))
     return outcome
   }
   const first = outcome.violations.find(({ broken }) => !measuring?.some((name) => `app.${name}` === broken.id))
@@ -64,7 +65,7 @@ function* perform(setup: Setup, choice: Choice, task: Task, signal: AbortSignal)
   // A trace ends at its violation, and a measuring run goes on after it.
   if (first !== undefined && measuring !== undefined && measuring.length > 0) {
     yield* perform(setup, choice, { ...task, measuring: [], trace: { file, why, broken: first.broken } }, signal)
-  } else writtenIfPossible(file, () => write(file, why, input, lines, first?.broken))
+  } else writtenIfPossible(file, () => write(file, about, input, lines, first?.broken))
   return outcome
 }
 

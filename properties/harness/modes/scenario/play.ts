@@ -6,12 +6,13 @@ import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/application/run-input.ts"
 import { type Outcome, slicedTrial } from "#properties/harness/application/trial.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
-import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
+import { refuseInvalid, type Sources, tracedSourceOf } from "#properties/harness/modes/manifests/sources.ts"
 import { writeTrace } from "#properties/harness/modes/manifests/worker.ts"
 import { withGrace } from "#properties/harness/processes/signals.ts"
 import { runYielding } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/report/outcome.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
+import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import type { Scenario } from "#properties/harness/scenario.ts"
 import type { Property, UserProperty } from "#properties/property.ts"
 import { idsOf, requestedIn } from "#properties/harness/report/claims.ts"
@@ -64,6 +65,14 @@ export const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }:
     : [`the step at ${file}:${origins[last]!.line} never returned; a fault may keep it from the API server`]
 }
 
+/** The manifests of the steps that began. A later one replaces an earlier one of the same object. */
+export const appliedSources = (scenario: Scenario, { began_ms }: Outcome): Sources => {
+  const applied = scenario.origins.slice(0, began_ms.length).flatMap(({ manifests }) => manifests)
+  const sources = new Map(scenario.sources)
+  for (const manifest of applied) sources.set(subjectOf(manifest.object), manifest)
+  return { sources }
+}
+
 /** Rejects with BadInput. */
 export const playScenario = async (scenario: Scenario, options: PlayOptions): Promise<Played> => {
   const began_ms = performance.now()
@@ -103,7 +112,9 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
       const name = basename(file).replace(/(?:\.scenario)?\.(?:ya?ml|json)$/, "")
       const path = out.pathsFor(`${name}-seed-${seed}`).trace
       const why = `plimsoll run ${file} found it with --seed ${seed}`
-      const trace = writtenIfPossible(path, () => writeTrace(path, why, input, lines, violation.broken))
+      const source = tracedSourceOf(appliedSources(scenario, outcome), violation)
+      const about = { why, ...source && { source } }
+      const trace = writtenIfPossible(path, () => writeTrace(path, about, input, lines, violation.broken))
       const found = { ...violation, steps, seed, requires: checks.requires ?? [], before: steps.length,
         isMinimal: true, outcome, trace: path }
       return { ...played(), found, trace, page: trace && options.writePage?.(trace) }

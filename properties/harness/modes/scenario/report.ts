@@ -10,7 +10,7 @@ import {
 } from "#properties/harness/modes/manifests/finding.ts"
 import { applicationFacts, statisticsOf, workedAroundIn } from "#properties/harness/modes/manifests/outcomes.ts"
 import { placedWarnings } from "#properties/harness/modes/manifests/sources.ts"
-import type { Played } from "#properties/harness/modes/scenario/play.ts"
+import { appliedSources, type Played } from "#properties/harness/modes/scenario/play.ts"
 import { addedCases, claimsOf, unexercisedIds } from "#properties/harness/report/claims.ts"
 import { reasonsOf } from "#properties/harness/report/conclude.ts"
 import {
@@ -20,7 +20,6 @@ import {
   type SourceLine,
   sourceText
 } from "#properties/harness/report/report.ts"
-import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import type { Scenario } from "#properties/harness/scenario.ts"
 
 interface PlacedStep {
@@ -40,9 +39,7 @@ const stepOf = (found: Counterexample, { file, apply, origins, steps }: Scenario
 }
 
 const scenarioFinding = (found: Counterexample, played: Played, scenario: Scenario, isVerbose: boolean): Finding => {
-  const applied = scenario.origins.slice(0, found.outcome.began_ms.length).flatMap(({ manifests }) => manifests)
-  const sources = new Map(scenario.sources)
-  for (const manifest of applied) sources.set(subjectOf(manifest.object), manifest)
+  const { sources } = appliedSources(scenario, found.outcome)
   const setting = { sources, apply: scenario.apply, properties: scenario.modules[0], isVerbose, isOnlyFinding: true }
   const finding = applicationFinding(found, played.trace, setting)
   const step = stepOf(found, scenario)

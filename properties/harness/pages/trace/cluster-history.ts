@@ -15,7 +15,8 @@ const isNormal = (leaf: string): boolean => /\.(ok|up|redundant|steady)$/.test(l
 const machinePart = (name: string, state: StateValue): Part => {
   const [power = "", ...others] = leavesOf(state)
   const faults = others.filter((leaf) => !isNormal(leaf)).map((leaf) => leaf.replace(".", " "))
-  return { kind: "machine", name, status: [power.replace(".", " "), ...faults].join(", "),
+  const status = power === "power.serving" ? "up" : power.replace(".", " ")
+  return { kind: "machine", name, status: [status, ...faults].join(", "),
     health: power !== "power.serving" ? "bad" : faults.length > 0 ? "warn" : "good" }
 }
 

@@ -14,6 +14,7 @@ type Broke = NonNullable<Header["broke"]>
 
 export interface Followed {
   readonly broke: Broke | undefined
+  readonly source: Header["source"]
   /** The event that `explained` is about, if that is not the violation. */
   readonly at: number | undefined
   readonly explained: Why | undefined
@@ -27,14 +28,15 @@ export interface Followed {
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
-const violationOf = (broke: Broke, names: Names, isRejected: boolean): Violation => {
+const violationOf = (broke: Broke, { explained, names, source }: Followed, isRejected: boolean): Violation => {
   const { id, invariants, kind, message, obligation, property, says, seq } = broke
   const isRejection = kind === "conformance" && obligation === undefined && isRejected
   return {
     heading: violationHeadings[kind], id: id ?? property, says: says ?? property, message: names.beside(message),
     invariants: invariants.flatMap((number) => invariantOf(number)?.says ?? []), isRejection,
+    source: source && `${source.file}:${source.line} ${source.field ?? ""}`.trimEnd(),
     mark: obligation !== undefined ? "starts the deadline" : isRejection ? "rejected"
-      : seq === undefined ? "last change" : "violation"
+      : seq !== undefined ? "violation" : explained?.refused === undefined ? "last change" : "refused attempt"
   }
 }
 
@@ -63,8 +65,9 @@ const tabOf = ({ id = "", kind, obligation }: Broke, marked: Line, hasObject: bo
 }
 
 export const openingOf = (
-  { at, broke, explained, history, lines, names, rowOf, rows }: Followed
+  followed: Followed
 ): { readonly opening: Opening; readonly violation?: Violation; readonly deadlines: ReadonlyArray<Span> } => {
+  const { at, broke, explained, history, lines, rowOf, rows } = followed
   const rowsOf = (some: ReadonlyArray<Line> = []): ReadonlyArray<number> =>
     [...new Set(some.map(({ seq }) => rowOf(seq)))].filter((row) => row >= 0).sort((a, b) => a - b)
   const focus = lines[explained?.seq ?? -1]
@@ -79,13 +82,14 @@ export const openingOf = (
     past: rowsOf(explained && [...explained.lines, ...explained.relevant])
   }
   if (broke === undefined) return { opening, deadlines: [] }
-  const violation = violationOf(broke, names, rows[marked]?.isRejected ?? false)
+  const violation = violationOf(broke, followed, rows[marked]?.isRejected ?? false)
   if (at !== undefined || explained === undefined || focus === undefined) return { opening, violation, deadlines: [] }
   const tab = tabOf(broke, focus, objects.length > 0)
   const end = lines[broke.seq ?? -1] ?? lines.at(-1)!
   const to = rowOf(end.seq) < 0 ? rows.length - 1 : rowOf(end.seq)
-  // The picture of the cluster shows the moment of the violation; a chart or a diff shows the marked event.
-  const opened = { ...opening, tab, row: tab === "cluster" ? to : opening.row }
+  // Without a refusal, the cluster is shown at the violation, and a chart or a diff at the marked event.
+  const row = explained.refused !== undefined ? rowOf(explained.refused) : tab === "cluster" ? to : opening.row
+  const opened = { ...opening, tab, row }
   if (broke.obligation === undefined) return { opening: opened, violation, deadlines: [] }
   return {
     opening: opened, violation: { ...violation, afterwards: afterwardsOf(explained, end, lines, named) },
