@@ -1,5 +1,6 @@
 /** One line for each known defect. */
 export { assumedPodLeaked } from "#properties/known-defects/assumed-pod-leaked.ts"
+export { attachmentNotListed } from "#properties/known-defects/attachment-not-listed.ts"
 export { blockedByHook } from "#properties/known-defects/blocked-by-post-start-hook.ts"
 export { budgetNotSynced } from "#properties/known-defects/budget-not-synced.ts"
 export { claimOwnerNotSynced } from "#properties/known-defects/claim-owner-not-synced.ts"
@@ -18,6 +19,7 @@ export { noActivePodsInBackOff } from "#properties/known-defects/no-active-pods-
 export { nodeHealthInherited } from "#properties/known-defects/node-health-inherited.ts"
 export { orphansCollected } from "#properties/known-defects/orphans-collected.ts"
 export { patchHitsNamesake } from "#properties/known-defects/patch-hits-namesake.ts"
+export { podMarkingLost } from "#properties/known-defects/pod-marking-lost.ts"
 export { preemptionWithoutBackoff } from "#properties/known-defects/preemption-without-backoff.ts"
 export { preemptorNotWoken } from "#properties/known-defects/preemptor-not-woken.ts"
 export { recreatedOwnerMissed } from "#properties/known-defects/recreated-owner-missed.ts"

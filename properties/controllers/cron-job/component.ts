@@ -10,7 +10,7 @@ import { equal } from "#model/objects/equality.ts"
 import { isFinished, type Job } from "#model/objects/job.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { beginsDeletion, keyOfOwner } from "#properties/controller/decisions.ts"
-import { skippedTimes } from "#properties/controllers/cron-job/schedule.ts"
+import { afterRescheduling, skippedTimes } from "#properties/controllers/cron-job/schedule.ts"
 import type { History } from "#properties/history.ts"
 import type { Period } from "#properties/history/periods.ts"
 import type { Stored } from "#properties/history/store.ts"
@@ -104,6 +104,7 @@ export const cronJobController: Component<View, Write> = cachedComponent<View, W
       if (isNamespaceTerminating(history, cronJob.metadata.namespace)) {
         return [{ exemption: namespaceTerminating, until_ms: Infinity }]
       }
-      return name === "start" ? skippedTimes(history, cronJob as CronJob) : []
+      const skipped = name === "start" ? skippedTimes(history, cronJob as CronJob) : []
+      return [...skipped, ...afterRescheduling(history, cronJob as CronJob)]
     }
 })

@@ -14,6 +14,7 @@ import { sync_ms, unable_max_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
 import type { Exemption } from "#properties/property.ts"
 import type { Postponement } from "#properties/specification/component.ts"
+import { awaitsResync } from "#properties/specification/waits.ts"
 
 const startingDeadline: Exemption = {
   name: "starting-deadline",
@@ -81,4 +82,18 @@ export const skippedTimes = (history: History, cronJob: CronJob): ReadonlyArray<
   const exemption = free_ms === due_ms ? startingDeadline : nameTaken
   if (free_ms === due_ms && cronJob.spec.startingDeadlineSeconds === undefined) return []
   return [{ exemption, until_ms: free_ms - history.epoch_ms + history.part(Clocks).skew().behind_ms }]
+}
+
+/** After a change of the schedule, Kubernetes syncs the CronJob only at the next time of the new one (updateCronJob). */
+export const afterRescheduling = (history: History, cronJob: CronJob): ReadonlyArray<Postponement> => {
+  const { epoch_ms, now, views } = history
+  if (!views.isExternal("cronjob-controller")) return []
+  const { uid } = cronJob.metadata
+  const change = now.cronjobs.since(uid, ({ spec: a }, { spec: b }) => a.schedule === b.schedule && a.timeZone === b.timeZone)!
+  if (change.seq === now.cronjobs.first(uid)!.seq) return []
+  const observed_ms = views.actedBy_ms("external", change.at_ms)
+  // A later edit causes a sync, unless the controller observes both as one update.
+  if (openSince_ms(history, cronJob) > observed_ms) return []
+  const next_ms = observed_ms === Infinity ? Infinity : nextTime_ms(cronJob, epoch_ms + observed_ms)
+  return [{ exemption: awaitsResync, until_ms: next_ms - epoch_ms }]
 }

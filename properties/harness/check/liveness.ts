@@ -195,12 +195,22 @@ export class Liveness {
       for (const [id, obligation] of monitors.pending(now_ms, this.healed_ms, "healed")) {
         const { entity, since_ms } = obligation
         if (now_ms > half_ms && since_ms > half_ms) continue
+        if (this.#outlastsRun(obligation)) continue
         if (isExtended && this.#hasRestarted(id, obligation)) continue
         first ??= `${id} was waiting for ${entity} since ${(since_ms / 1000).toFixed(1)} s`
         if (!isExtended) return first
       }
     }
     return first
+  }
+
+  /**
+   * True if a generated run with an external process ends before the deadline can, as when a large unhealthy zone gets
+   * one taint in 100 s. Waiting would decide nothing.
+   */
+  #outlastsRun({ within_ms }: Obligation): boolean {
+    const { healed_ms, script, topology } = this.#input
+    return script === undefined && topology.externalClock === "virtual" && within_ms > healed_ms
   }
 
   /**

@@ -1,0 +1,55 @@
+/**
+ * The attach-detach controller computes its patch of volumesAttached from the cached Node. If that still lists a volume
+ * which the controller has removed since, the patch that should add the volume again is empty, and is not repeated.
+ */
+import type { Node } from "#model/objects/node.ts"
+import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
+import { claimsOf, uniqueNameOf } from "#model/objects/volume-constants.ts"
+import type { History } from "#properties/history.ts"
+import { viewLag_ms } from "#properties/history/bounds.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+/** True if the Node lost the volume while a fault delayed the controller. */
+const wasRemovedUnobserved = ({ able, now }: History, node: Node, volumeName: string | undefined): boolean => {
+  const isListed = (version: Node | undefined): boolean =>
+    version?.status.volumesAttached?.some(({ name }) => name === volumeName) === true
+  if (isListed(node)) return false
+  const versions = now.nodes.versions(node.metadata.uid)
+  const lastListed = versions.findLastIndex(({ object }) => isListed(object))
+  const removal = lastListed < 0 ? undefined : versions[lastListed + 1]
+  return removal !== undefined && able.wasDelayed("external", removal.at_ms, removal.at_ms + viewLag_ms)
+}
+
+/** The volume of the finding, or those of its pod. */
+const volumesOf = (finding: Finding, history: History): ReadonlyArray<PersistentVolume> => {
+  const { persistentvolumeclaims, persistentvolumes } = history.now
+  const volume = objectOf(finding, history, "persistentvolumes")
+  if (volume !== undefined) return [volume]
+  const pod = objectOf(finding, history, "pods")
+  const claims = pod === undefined ? [] : claimsOf(pod).map((key) => persistentvolumeclaims.named(key))
+  return claims.flatMap((claim) => persistentvolumes.named(claim?.spec.volumeName ?? "") ?? [])
+}
+
+const cause = (finding: Finding, history: History): boolean => {
+  const { now, views } = history
+  if (!views.isExternal("persistentvolume-attach-detach-controller")) return false
+  const volumes = volumesOf(finding, history)
+  return now.volumeattachments.all().some(({ spec, status }) => {
+    const volume = volumes.find(({ metadata }) => metadata.name === spec.source.persistentVolumeName)
+    const node = now.nodes.named(spec.nodeName)
+    if (volume === undefined || node === undefined || !status.attached) return false
+    return wasRemovedUnobserved(history, node, uniqueNameOf(volume))
+  })
+}
+
+export const attachmentNotListed: KnownDefect = {
+  name: "attachment-not-listed",
+  says: "a volume that is attached to the same node again is missing from volumesAttached, so its pod never starts",
+  requires: "A fault delayed the controller when it removed the volume from that list",
+  source: "pkg/controller/volume/attachdetach/statusupdater updateNodeStatus",
+  scenario: "examples/known-defects/attachment-not-listed.scenario.yaml",
+  shownBy: { binaries: "Yes" },
+  isSimulated: false,
+  breaks: ["attach-detach.converges-promptly", "storage.pod-with-claims-runs"],
+  cause
+}
