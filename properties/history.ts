@@ -146,10 +146,15 @@ export class History {
 
   /** Returns state that several properties share. It is created with the first of their monitors, before any event. */
   part<P extends Part>(kind: new (moment: Moment, history: History) => P): P {
-    let part = this.#shared.get(kind)
+    return this.partFor(kind, () => new kind(this.#now, this))
+  }
+
+  /** Like `part`, for a class of which there is one instance for each key. */
+  partFor<P extends Part>(key: { readonly name: string }, make: () => P): P {
+    let part = this.#shared.get(key)
     if (part === undefined) {
-      if (this.#heard > 1) throw new Error(`${kind.name} has missed events: list it in the property's "uses"`)
-      this.#shared.set(kind, part = new kind(this.#now, this))
+      if (this.#heard > 1) throw new Error(`${key.name} has missed events: list it in the property's "uses"`)
+      this.#shared.set(key, part = make())
       // Release 0.1.0 named the method `hear`.
       part.onEvent ??= (part as unknown as { readonly hear: Part["onEvent"] }).hear
       this.#add(part)

@@ -75,7 +75,12 @@ export type CountExemption = (exemption: Exemption) => void
 /** Creates a monitor for one run. The history is as of the event being processed, or else the last event. */
 type Make<Monitor> = (history: History, giveUp?: GiveUp, exempted?: CountExemption) => Monitor
 
-export type Always = Named & { readonly kind: "always"; readonly make: Make<(line: Line) => MonitorResult> }
+export interface Idling {
+  /** Returns true if the monitor would ignore every event of the current batch, which it then does not receive. */
+  readonly isIdle?: () => boolean
+}
+
+export type Always = Named & { readonly kind: "always"; readonly make: Make<((line: Line) => MonitorResult) & Idling> }
 
 /** Something that must happen. deadline.ts computes by when. */
 export interface Obligation {
@@ -132,7 +137,7 @@ export type LeadsTo = Named & {
     /** For obligations on a running clock. It is called after each batch of events. */
     readonly missed?: () => Iterable<Missed>
     readonly share?: () => ClockShare
-  }>
+  } & Idling>
 }
 /** `holds` is called at quiescence. It returns a violation, or the number of objects that satisfy the claim. */
 export type Eventually = Named & {

@@ -85,12 +85,20 @@ export class Attempts {
     } else this.#noteEnd(line)
   }
 
+  /** True for an event of a request that is surely not the component's. */
+  isOfOthers(line: Line): boolean {
+    const { event } = line
+    if (event.type === "request.answered") return this.#inFlight.size === 0
+    return event.type === "request.sent" && !this.#isOwn(line, this.#history.requests.syncAt(line))
+  }
+
   #isOwn({ actor, event }: Line, sync: Sync<Request> | undefined): boolean {
     const { part, process, queues, reads } = this.#component
     if (sync !== undefined) return queues.includes(sync.queue)
     const { requests, views } = this.#history
+    if (requests.namesSyncs && actor !== externalActor) return false
     const isSender = views.isExternal(part) ? actor === externalActor : actor.startsWith(`${process}/`)
-    if (!isSender || (requests.namesSyncs && actor !== externalActor)) return false
+    if (!isSender) return false
     return !("resource" in event) || (reads as ReadonlyArray<string>).includes(event.resource ?? "")
   }
 

@@ -100,9 +100,9 @@ export const allowed = <View, Write extends AnyWrite>(
     const unknown = names === "all" ? undefined : names.find((name) => known.get(type)?.has(name) !== true)
     if (unknown !== undefined && unknown !== "hasSubject") throw new TypeError(`${type} has no condition ${unknown}`)
   }
-  const make = (history: History): ((line: Line) => MonitorResult) => {
+  const make: Always["make"] = (history) => {
     const watch = watchOf(history, component, claim.id)
-    return (line) => {
+    const check = (line: Line): MonitorResult => {
       watch.rethrow()
       const verdict = watch.verdictAt(line)
       if (verdict === undefined || !("write" in verdict)) return verdict
@@ -116,6 +116,7 @@ export const allowed = <View, Write extends AnyWrite>(
       const found = describe({ ...verdict, unmet }, component.name, line)
       return violation({ found, objects: [object, verdict.subject] })
     }
+    return Object.assign(check, { isIdle: watch.isIdle })
   }
   const property = always(claim.id, claim.says, claim.invariants ?? [], make, changesOf(component))
   return { ...property, ...traitsOf(component, claim), conditions }
@@ -137,6 +138,7 @@ export const overDeadlines = (
         const verdict = watch.verdictAt(line)
         return verdict !== undefined && "write" in verdict && writes.includes(verdict.write.type) ? 1 : 0
       },
+      isIdle: watch.isIdle,
       missed: () => deadlines.missed.filter(({ work }) => includes(work.name)),
       share: () => ({ ...watch.share }),
       open: function* () {

@@ -88,6 +88,7 @@ const frozen = (obligation: Obligation, at_ms: number): Obligation => {
 export class Deadlines {
   /** The obligations that were overdue at the events of the current batch. */
   readonly missed: Array<MissedWork> = []
+  nextSample_ms = 0
   readonly #history: History
   readonly #duty: Duty
   readonly #subjects = new Map<string, Subject>()
@@ -97,7 +98,6 @@ export class Deadlines {
   /** The uids of the subjects that have overdue work. */
   readonly #late = new Set<string>()
   #revision = 0
-  #nextSample_ms = 0
 
   constructor(history: History, duty: Duty) {
     this.#history = history
@@ -106,8 +106,8 @@ export class Deadlines {
 
   /** Call before anything else takes note of the event. Returns true if it has taken a sample. */
   before(line: Line): boolean {
-    if (line.at_ms < this.#nextSample_ms) return false
-    this.#nextSample_ms = line.at_ms + sample_ms
+    if (line.at_ms < this.nextSample_ms) return false
+    this.nextSample_ms = line.at_ms + sample_ms
     this.#markLapsed()
     if (this.#subjects.size > 0) this.#history.justBefore(() => this.#sample(line))
     return true

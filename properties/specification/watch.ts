@@ -8,7 +8,6 @@ import { type AnyWrite, stateCondition, type Unmet, unmetBy, type Work } from "#
 import { type History, isChange, type Part } from "#properties/history.ts"
 import { caughtUp_ms, slow, viewLag_ms } from "#properties/history/bounds.ts"
 import { Clocks } from "#properties/history/clocks.ts"
-import type { Moment } from "#properties/history/versioned.ts"
 import { nameOf } from "#properties/property/declaration.ts"
 import type { ClockShare, Exemption, Obligation } from "#properties/property/kinds.ts"
 import { attemptEvents, Attempts, type Failure } from "#properties/specification/attempts.ts"
@@ -106,12 +105,23 @@ export class Watch implements Part {
 
   onEvent(line: Line): void {
     if (this.#isAbsent || this.#error !== undefined) return
+    if (line.at_ms < this.prompt.nextSample_ms && this.#isUnrelated(line)) return
     try {
       this.#process(line)
     } catch (thrown) {
       this.#error = { thrown }
     }
   }
+
+  /** Most events are renewals of Leases, and requests of other components. */
+  #isUnrelated(line: Line): boolean {
+    const { event } = line
+    if (isChange(event)) return event.resource === "leases" && !this.#events.has("leases")
+    return this.attempts.isOfOthers(line) && !this.#events.has(event.type)
+  }
+
+  /** True if the current batch has nothing for the monitors of its writes. */
+  readonly isIdle = (): boolean => this.#verdicts.size === 0 && this.#error === undefined
 
   /** The monitors report an exception of this part as their own. */
   rethrow(): void {
@@ -267,21 +277,9 @@ export class Watch implements Part {
   }
 }
 
-const parts = new Map<AnyComponent, new (moment: Moment, history: History) => Watch>()
-
 /** Call it when the monitor of the property with this id is made. */
 export const watchOf = (history: History, component: AnyComponent, id: string): Watch => {
-  if (!parts.has(component)) {
-    parts.set(
-      component,
-      class extends Watch {
-        constructor(_: Moment, own: History) {
-          super(own, component)
-        }
-      }
-    )
-  }
-  const watch = history.part(parts.get(component)!)
+  const watch = history.partFor(component, () => new Watch(history, component))
   watch.ids.push(id)
   return watch
 }

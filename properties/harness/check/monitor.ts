@@ -14,21 +14,22 @@ export interface Monitor {
   readonly index: number
   /** True means that a `sometimes` property was reached. */
   onEvent: (line: Line) => MonitorResult | boolean | void
+  isIdle: (() => boolean) | undefined
   open: () => Iterable<Obligation>
   /** Present if its obligations have a running clock. */
-  missed?: () => Iterable<Missed>
-  share?: () => ClockShare
+  missed: (() => Iterable<Missed>) | undefined
+  share: (() => ClockShare) | undefined
   holds: () => MonitorResult
   isDone: boolean
   /** For a user's `leadsTo`: when its deadlines were last checked before an event. */
-  checked_ms?: number
+  checked_ms: number | undefined
   /** The cases that held; for `leadsTo`, the obligations that were opened. */
   cases: number
   readonly exempted: Map<string, number>
   /** By obligation: the name of the exemption under which it has been counted. */
   readonly counted: Map<string, string>
   /** For a built-in `leadsTo`: when its obligations were open. */
-  readonly openings?: Openings
+  readonly openings: Openings | undefined
   readonly defects: ReadonlyArray<KnownDefect>
   /** By obligation: the defect that has exempted it, and when its cause was last shown. */
   readonly byDefect: Map<string, { readonly exemption: KnownDefect; readonly until_ms: number }>

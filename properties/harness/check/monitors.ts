@@ -67,8 +67,9 @@ export class Monitors {
 
   #make(property: Property, index: number): Monitor {
     const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
+      isIdle: undefined, missed: undefined, share: undefined, checked_ms: undefined,
       isDone: false, cases: 0, exempted: new Map(), counted: new Map(), defects: defectsOf(property.id),
-      byDefect: new Map(), ...property.kind === "leadsTo" && isBuiltIn(property) && { openings: new Openings() } }
+      byDefect: new Map(), openings: property.kind === "leadsTo" && isBuiltIn(property) ? new Openings() : undefined }
     for (const part of monitor.defects.flatMap(({ uses = [] }) => uses)) this.#history.part(part)
     const instance = property.make(this.#history, (cause) => this.givenUp.push({ id: property.id, cause }),
       (exemption) => countExemption(monitor, exemption))
@@ -82,6 +83,7 @@ export class Monitors {
       monitor.onEvent = onEvent
       this.#subscriptions.add(monitor, property.hears, property.renewals)
     }
+    if ("isIdle" in instance) monitor.isIdle = instance.isIdle
     if ("open" in instance) monitor.open = () => instance.open()
     if ("missed" in instance) Object.assign(monitor, { missed: instance.missed, share: instance.share })
     if ("holds" in instance) monitor.holds = () => instance.holds()
@@ -103,7 +105,9 @@ export class Monitors {
     const found: Array<readonly [index: number, broken: BrokenAt]> = []
     for (const group of this.#subscriptions.groups) {
       if (group.count === 0) continue
-      for (const monitor of group.members) if (!monitor.isDone) this.#feed(monitor, group, lines, found)
+      for (const monitor of group.members) {
+        if (!monitor.isDone && monitor.isIdle?.() !== true) this.#feed(monitor, group, lines, found)
+      }
       group.count = 0
     }
     for (const monitor of this.#leadsTo) if (monitor.missed !== undefined) this.#reportMissed(monitor, found)
