@@ -16,12 +16,14 @@ import { commandOf } from "#properties/harness/cli/dispatch.ts"
 import { flagGroupsText } from "#properties/harness/cli/mode-help.ts"
 import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 
+export const contributorsGroup = "For contributors"
+
 export const plimsoll = Command.make("plimsoll").pipe(
   Command.withDescription(
     "An executable specification of a Kubernetes cluster, and a harness that checks implementations against it."),
   Command.withSubcommands([
     ...verdictCommands.map(commandOf), build, replay, show, record, spec, digest,
-    { group: "For contributors", commands: [bugs, convertToTriggers, mutateTraces, draw, rates] }
+    { group: contributorsGroup, commands: [bugs, convertToTriggers, mutateTraces, draw, rates] }
   ]),
   Command.withExamples([
     { command: "plimsoll check --bug API-01", description: "Plant a real Kubernetes bug, find it, and shrink it" },

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, Option } from "effect"
 import { CliOutput, Command, type HelpDoc } from "effect/cli"
-import { plimsoll, withDefault } from "#properties/harness/cli/command-tree.ts"
+import { contributorsGroup, plimsoll, withDefault } from "#properties/harness/cli/command-tree.ts"
 import { inputLimits } from "#properties/harness/read/files/limits.ts"
 import { runLimits } from "#properties/harness/read/files/run-limits.ts"
 import { scenarioTime_max_h } from "#properties/harness/scenario/limits.ts"
@@ -40,10 +40,16 @@ const section = async (name: string): Promise<string> => {
   return [
     ...head, "| Argument | Meaning |", "|---|---|",
     ...args.map((argument) => `| \`${argument.name}\` | ${cell(argument.description)} |`),
-    ...flags.map(withDefault).map((flag) => `| \`${[`--${flag.name}`, ...flag.aliases].join(", ")}${
+    ...flags.filter(({ name }) => name !== "json").map(withDefault).map((flag) =>
+      `| \`${[`--${flag.name}`, ...flag.aliases].join(", ")}${
       flag.type === "boolean" ? "" : ` ${flag.type}`}\` | ${cell(flag.description)} |`), ""
   ].join("\n")
 }
+
+const overview = (commands: ReadonlyArray<HelpDoc.SubcommandDoc>): string => [
+  "Each one's `--help` has its flags.", "", "| Command | Purpose |", "|---|---|",
+  ...commands.map(({ description, name }) => `| \`${name}\` | ${description} |`), ""
+].join("\n")
 
 const number = (value: number): string => value.toLocaleString("en-US")
 const mebibytes = (value: number): string => `${value / 2 ** 20} MiB`
@@ -103,7 +109,8 @@ export const cliPage = async (): Promise<string> => {
   const parts = [introduction, "## Flags of the report\n", "[Reports](reports.md) describes each format.", ...ofReport]
   for (const { commands, group = "Commands" } of (await helpOf()).subcommands ?? []) {
     parts.push(`## ${group}\n`)
-    for (const { name } of commands) parts.push(await section(name))
+    if (group === contributorsGroup) parts.push(overview(commands))
+    else for (const { name } of commands) parts.push(await section(name))
   }
   return parts.join("\n")
 }
