@@ -197,7 +197,29 @@ const withObject = (resource: string, object: object): Lie => (told) => {
 }
 const stray = { namespace: "default", name: "stray", uid: "stray", generation: 1 }
 
+const longAgo = "2025-01-01T00:00:00Z"
+const both = (first: Lie, second: Lie): Lie => (told) => second(first(told))
+
 const liesOfOthers: typeof lies = {
+  "cron-job.converges": [[withObject("cronjobs", { kind: "CronJob", status: {},
+    metadata: { ...stray, creationTimestamp: longAgo }, spec: { schedule: "0 0 1 6 *" } }), /has started no Job/]],
+  "ttl-after-finished.converges": [[withObject("jobs", { kind: "Job", metadata: stray,
+    spec: { ttlSecondsAfterFinished: 1, template: { spec: template } },
+    status: { conditions: [{ type: "Complete", status: "True", lastTransitionTime: longAgo }] } }), /TTL has expired/]],
+  "volume-protection.unbound-volume-removed": [[withObject("persistentvolumes", { kind: "PersistentVolume", spec: {},
+    status: { phase: "Available" }, metadata: { name: "stray", uid: "stray", deletionTimestamp: longAgo,
+      finalizers: ["kubernetes.io/pv-protection"] } }), /stray/]],
+  "ephemeral-volume.converges": [[withObject("pods", { kind: "Pod", metadata: stray, status: {},
+    spec: { ...template, volumes: [{ name: "tmp", ephemeral: { volumeClaimTemplate: { spec: {} } } }] } }),
+  /stray-tmp/]],
+  "endpoint-slice-mirroring.converges": [[both(
+    withObject("services", { kind: "Service", metadata: { ...stray, uid: "service" }, spec: {} }),
+    withObject("endpoints", { kind: "Endpoints", metadata: stray,
+      subsets: [{ addresses: [{ ip: "10.0.0.1" }], ports: [{ port: 80, protocol: "TCP" }] }] })), /10\.0\.0\.1/]],
+  "horizontal-pod-autoscaler.within-bounds-at-quiescence": [
+    [withFields("horizontalpodautoscalers", "spec", { minReplicas: 3 }), /has 2 replicas, expected 3 to 4/]],
+  "node-lifecycle.untolerated-pods-evicted": [
+    [withFields("nodes", "spec", { taints: [{ key: "gone", effect: "NoExecute" }] }), /does not tolerate/]],
   "replication-controller.converges": [[withObject("replicationcontrollers", { kind: "ReplicationController",
     metadata: stray, status: { replicas: 0 },
     spec: { replicas: 1, selector: { a: "b" }, template: { metadata: { labels: { a: "b" } }, spec: template } } }),

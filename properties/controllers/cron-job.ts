@@ -11,7 +11,7 @@ import { keyIn } from "#properties/controller/description.ts"
 import { cronJobController, isRunning, queue } from "#properties/controllers/cron-job/component.ts"
 import { nameTaken } from "#properties/exemptions.ts"
 import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
-import { allowed, prompt } from "#properties/specification/checks.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 
 const each = "cronjobs.updated"
 /** A status is written on the version that the sync read, so it comes with the spec that the Job was started for. */
@@ -106,6 +106,11 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     id: "cron-job.history-limited",
     says: "a CronJob's finished or deleted Jobs leave its active list, and its history limits apply, within seconds",
     work: { status: "status.written", cleanup: "job.deleted" }
+  }),
+  settled(cronJobController, {
+    id: "cron-job.converges",
+    says: "at quiescence no Job of a CronJob is left to start, to delete or to record",
+    needs: [writersAndFaults]
   }),
   sometimes({ id: "cron-job.job-started", says: "a CronJob starts a Job", each, while: startsJob }),
   sometimes({ id: "cron-job.job-replaced", says: "a CronJob replaces a Job that is still running",

@@ -9,7 +9,7 @@ import { equal } from "#model/objects/equality.ts"
 import { beginsDeletion, writersAndFaults } from "#properties/controller/decisions.ts"
 import { eventually, type Property, sometimes } from "#properties/property.ts"
 import { cachedComponent } from "#properties/specification/cached.ts"
-import { allowed, prompt } from "#properties/specification/checks.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 
 const isMirror = ({ metadata }: EndpointSlice): boolean =>
   metadata.labels?.[managedByLabel] === mirroringManager && metadata.deletionTimestamp === undefined
@@ -63,6 +63,11 @@ export const properties: ReadonlyArray<Property> = [
     says: "mirrored slices list exactly the Endpoints of a Service without a selector within seconds",
     needs: [writersAndFaults],
     work: { slices: "slice.written" }
+  }),
+  settled(mirroringController, {
+    id: "endpoint-slice-mirroring.converges",
+    says: "at quiescence the mirrored slices list exactly the Endpoints of each Service without a selector",
+    needs: [writersAndFaults]
   }),
   eventually({
     id: "endpoint-slice-mirroring.no-stale-slice",

@@ -8,7 +8,7 @@ import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { unlessObserved } from "#properties/controller/missed.ts"
 import { type Property, sometimes } from "#properties/property.ts"
 import { cachedComponent } from "#properties/specification/cached.ts"
-import { allowed, prompt } from "#properties/specification/checks.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 import { unlessStarted } from "#properties/storage/absent.ts"
 
 const part = "ephemeral-volume-controller"
@@ -62,6 +62,11 @@ export const properties: ReadonlyArray<Property> = [
     id: "ephemeral-volume.claim-created",
     says: "each ephemeral volume of a pod that is not terminating gets a claim within seconds",
     work: { creation: "claim.created" }
+  }),
+  settled(ephemeralVolumeController, {
+    id: "ephemeral-volume.converges",
+    says: "at quiescence each ephemeral volume of a pod that is not terminating has a claim",
+    needs: [writersAndFaults]
   }),
   sometimes({
     id: "ephemeral-volume.mounted",

@@ -9,7 +9,7 @@ import { followsMetrics } from "#properties/controllers/horizontal-pod-autoscale
 import { followsLoad } from "#properties/controllers/horizontal-pod-autoscaler/convergence.ts"
 import { autoscalerController } from "#properties/controllers/horizontal-pod-autoscaler/scalings.ts"
 import { always, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
-import { allowed, prompt } from "#properties/specification/checks.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 
 const each = "horizontalpodautoscalers.updated"
 /** The change of replicas that this update reports; 0 if it reports none. */
@@ -46,6 +46,11 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     id: "horizontal-pod-autoscaler.bounds-enforced-promptly",
     says: "a target with too few or too many replicas for its HorizontalPodAutoscaler is scaled within two periods",
     needs: [writersAndFaults], work: { bounds: "target.scaled" }
+  }),
+  settled(autoscalerController, {
+    id: "horizontal-pod-autoscaler.within-bounds-at-quiescence",
+    says: "at quiescence the replicas of a HorizontalPodAutoscaler's target are within its bounds",
+    needs: [writersAndFaults]
   }),
   followsLoad,
   sometimes({ id: "horizontal-pod-autoscaler.scaled-up", says: "a HorizontalPodAutoscaler scales its target up",

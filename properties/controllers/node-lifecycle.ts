@@ -118,6 +118,11 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     says: "a pod is evicted within seconds once it does not, or no longer, tolerate a NoExecute taint of its Node",
     work: { eviction: "pod.deleted" }
   }),
+  settled(evictionController, {
+    id: "node-lifecycle.untolerated-pods-evicted",
+    says: "at quiescence no pod is left to evict for a NoExecute taint",
+    needs: ["leases"]
+  }),
   alsoKnownAs(
     ids("token-taken-for-queued-node"),
     after({

@@ -6,7 +6,7 @@ import { beginsDeletion, isOnlyForItself, writersAndFaults } from "#properties/c
 import { keyIn } from "#properties/controller/description.ts"
 import { type Property, sometimes } from "#properties/property.ts"
 import { cachedComponent, liveIn } from "#properties/specification/cached.ts"
-import { allowed, prompt } from "#properties/specification/checks.ts"
+import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 
 const queue = "ttl_jobs_to_delete"
 
@@ -38,6 +38,11 @@ export const properties: ReadonlyArray<Property> = [
     id: "ttl-after-finished.expired-job-deleted",
     says: "a finished Job is deleted within seconds after its ttlSecondsAfterFinished have passed",
     work: { deletion: "job.deleted" }
+  }),
+  settled(ttlController, {
+    id: "ttl-after-finished.converges",
+    says: "at quiescence no finished Job has outlived its ttlSecondsAfterFinished",
+    needs: [writersAndFaults]
   }),
   sometimes({
     id: "ttl-after-finished.job-deleted",

@@ -96,5 +96,10 @@ export const properties: ReadonlyArray<Property> = sharing({ releasedBy: volumeF
     says: "a live volume gets its protection finalizer, and an unbound terminating one loses it, within seconds",
     needs: [writersAndFaults],
     work
+  }),
+  settled(volumeController, {
+    id: "volume-protection.unbound-volume-removed",
+    says: "at quiescence a terminating volume keeps its protection finalizer only if it is Bound",
+    needs: [writersAndFaults]
   })
 ])
