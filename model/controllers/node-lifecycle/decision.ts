@@ -75,7 +75,8 @@ const chart = decisionChart<View, Write>({
       place of the first observation. It may be absent while heartbeats arrive.`,
     zone: `The Node's zone at the last pass: the numbers of its counted Nodes that have Ready=True (ready) and that do
       not (notReady), whether there is a full disruption (isClusterDisrupted), and when one of these last changed
-      (since_ms). Absent before the first pass has ended, and for a zone without a counted Node.`,
+      (since_ms). If the zone's size has changed since it became partly disrupted, sizeAtDisruption is the size then.
+      Absent before the first pass has ended, and for a zone without a counted Node.`,
     isToBeCleared: `True from when the controller first observes the Node, or finds that a full disruption has begun,
       until it has removed the Node's evicting taints.`,
     podsToMark: `The keys of the Node's pods that have Ready=True, and already had it when the Node went from Ready=True
@@ -109,8 +110,9 @@ const chart = decisionChart<View, Write>({
     counted: "A Node without the label node.kubernetes.io/exclude-disruption.",
     "full disruption": "No counted Node of any zone has Ready=True.",
     "the zone's rate": `0 in a full disruption. If zone.ready is positive, and zone.notReady is at least 3 and at least
-      the share settings.unhealthyZoneThreshold of both: settings.secondaryNodeEvictionRate_per_s if both together
-      exceed settings.largeClusterThreshold, and otherwise 0. In any other case settings.nodeEvictionRate_per_s.`
+      the share settings.unhealthyZoneThreshold of both: settings.secondaryNodeEvictionRate_per_s if the zone's size
+      exceeds settings.largeClusterThreshold, and otherwise 0. That size is zone.sizeAtDisruption, or else the sum of
+      both. In any other case settings.nodeEvictionRate_per_s.`
   },
   states: {
     unreachable: {

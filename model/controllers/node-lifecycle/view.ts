@@ -9,6 +9,7 @@ export interface Zone {
   readonly notReady: number
   readonly isClusterDisrupted: boolean
   readonly since_ms: number
+  readonly sizeAtDisruption?: number
 }
 
 export interface Settings {
@@ -49,8 +50,7 @@ export const gracePeriod_ms = ({ node, settings }: View): number =>
   readyOf(node) === "none" ? nodeStartupGracePeriod_ms : settings.nodeMonitorGracePeriod_ms
 
 /**
- * Deviates: A partly disrupted zone's rate follows its current size. Kubernetes keeps the rate for the size at which
- * the disruption began.
+ * The rate is set only when the zone changes its state, so a zone that has grown since then keeps its rate.
  */
 export const rate_per_s = ({ settings, zone }: View): number => {
   if (zone === undefined) return settings.nodeEvictionRate_per_s
@@ -59,5 +59,6 @@ export const rate_per_s = ({ settings, zone }: View): number => {
   const isPartlyDisrupted =
     zone.ready > 0 && zone.notReady >= unhealthyZoneNodes_min && zone.notReady / size >= settings.unhealthyZoneThreshold
   if (!isPartlyDisrupted) return settings.nodeEvictionRate_per_s
-  return size > settings.largeClusterThreshold ? settings.secondaryNodeEvictionRate_per_s : 0
+  const sizeThen = zone.sizeAtDisruption ?? size
+  return sizeThen > settings.largeClusterThreshold ? settings.secondaryNodeEvictionRate_per_s : 0
 }

@@ -168,6 +168,17 @@ describe("work that is left undone", () => {
     expect(changedTo(node("False"), node("Unknown")).check(marking, 40_000)).toBe("untested")
   })
 
+  it("has the rate for the size that the zone had when it became disrupted", () => {
+    const names = Array.from({ length: 55 }, (_, index) => `spare-${index}`)
+    const spare = (status: string) => (name: string) => node(status, status === "True" ? [] : unready, name)
+    const unknown = (before: Array<string>): string => {
+      const start = new Outcomes().led().put(0, "nodes", node("True"), ...before.map(spare("True")))
+      return start.put(100_000, "nodes", ...names.map(spare("False"))).check(taints, 6_000_000)
+    }
+    expect(unknown(names)).toContain("no NoExecute taint")
+    expect(unknown([])).not.toContain("no NoExecute taint")
+  })
+
   it("keeps the cluster from being settled", () => {
     expect(changedTo(node("False", unready)).check("node-lifecycle.converges")).toBe("held")
     expect(changedTo(node("False")).check("node-lifecycle.converges")).toContain("should have")

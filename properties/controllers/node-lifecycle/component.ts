@@ -138,8 +138,9 @@ class NodeObserver implements Observer<View, Write> {
     const counts = this.#zones.get(labelledZone(node))
     if (counts === undefined) return undefined
     const changed_ms = Math.max(counts.changed_ms, recovered_ms, disruption?.from_ms ?? -Infinity)
-    const { notReady, ready } = counts
-    return { ready, notReady, isClusterDisrupted: isDisrupted, since_ms: this.#history.epoch_ms + changed_ms }
+    const { notReady, ready, sizeAtDisruption_min } = counts
+    const zone = { ready, notReady, isClusterDisrupted: isDisrupted, since_ms: this.#history.epoch_ms + changed_ms }
+    return sizeAtDisruption_min < ready + notReady ? { ...zone, sizeAtDisruption: sizeAtDisruption_min } : zone
   }
 
   /** Undefined unless the writer's last pass must have found the zone as it is now. */

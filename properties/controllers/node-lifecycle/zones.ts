@@ -1,6 +1,7 @@
 /** The counts of each zone and the full disruptions, from the committed Nodes (ComputeZoneState, handleDisruption). */
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
+import { unhealthyZoneNodes_min } from "#model/limits/controllers/node-lifecycle.ts"
 import { isCounted, labelledZone } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { committed } from "#properties/history.ts"
 import type { Period } from "#properties/history/periods.ts"
@@ -11,6 +12,10 @@ export interface Counts {
   changed_ms: number
   /** The most Nodes that the zone has had. */
   size_max: number
+  /**
+   * The fewest that it has had since too few were not ready for a partial disruption. A pass may have seen that size.
+   */
+  sizeAtDisruption_min: number
 }
 
 export class Zones {
@@ -57,10 +62,20 @@ export class Zones {
   }
 
   #add(name: string, count: "ready" | "notReady", nodes: number, at_ms: number): void {
-    const zone = this.#zones.get(name) ?? { ready: 0, notReady: 0, changed_ms: at_ms, size_max: 0 }
+    const zone = this.#zones.get(name) ?? {
+      ready: 0,
+      notReady: 0,
+      changed_ms: at_ms,
+      size_max: 0,
+      sizeAtDisruption_min: Infinity
+    }
     zone[count] += nodes
     zone.changed_ms = at_ms
     zone.size_max = Math.max(zone.size_max, zone.ready + zone.notReady)
+    const mayBeDisrupted = zone.notReady >= unhealthyZoneNodes_min
+    zone.sizeAtDisruption_min = mayBeDisrupted
+      ? Math.min(zone.sizeAtDisruption_min, zone.ready + zone.notReady)
+      : Infinity
     if (zone.ready + zone.notReady === 0) this.#zones.delete(name)
     else this.#zones.set(name, zone)
   }
