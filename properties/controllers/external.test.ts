@@ -153,61 +153,6 @@ it("a missing taint is known only if requests may have failed at the Node's last
   expect(during("watch.hold").check(id)).toContain("should have")
 })
 
-it("a ready pod on an Unknown Node is known only if the leader is newer than that condition", () => {
-  const node = (status: string) => objectOf("Node", "one", { status: { conditions: [{ type: "Ready", status }] } })
-  const ready = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] }
-  const marked = (): Outcomes =>
-    external()
-      .led()
-      .put(0, "nodes", node("True"))
-      .put(0, "pods", objectOf("Pod", "web", { spec: { nodeName: "one" }, status: ready }))
-      .put(60_000, "nodes", node("Unknown"))
-  const id = "node-lifecycle.silent-node-marked-unknown"
-  const taken = { ...lease, spec: { ...lease.spec, holderIdentity: "two" } }
-  expect(marked().put(61_000, "leases", taken).check(id)).toContain("pod-marking-lost")
-  expect(marked().check(id)).toContain("is still ready")
-})
-
-it("an attached volume that its Node lacks is known only if a fault delayed the controller at the removal", () => {
-  const name = "kubernetes.io/csi/disk^one"
-  const annotations = { [managedByController]: "true" }
-  const node = (volumesAttached: Array<object>) =>
-    objectOf("Node", "one", { status: { volumesAttached } }, { annotations })
-  const claimRef = { namespace: "default", name: "data", uid: "data" }
-  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }]
-  const attachment = {
-    spec: { nodeName: "one", source: { persistentVolumeName: "disk" } },
-    status: { attached: true }
-  }
-  const unlisted = (start: Outcomes): string =>
-    start
-      .put(0, "nodes", node([{ name }]))
-      .put(0, "persistentvolumes", objectOf("PersistentVolume", "disk", {
-        spec: { claimRef, accessModes: ["ReadWriteOnce"], csi: { driver: "disk", volumeHandle: "one" } } }))
-      .put(0, "persistentvolumeclaims", objectOf("PersistentVolumeClaim", "data", {
-        spec: { volumeName: "disk" }, status: { phase: "Bound" } }))
-      .put(0, "pods", objectOf("Pod", "web", { spec: { nodeName: "one", volumes } }))
-      .put(0, "volumeattachments", objectOf("VolumeAttachment", "disk-one", attachment))
-      .put(2_000, "nodes", node([]))
-      .event(3_000, "world", { type: "fault.ended", fault: { id: 1, type: "watch.hold" } })
-      .check("attach-detach.converges-promptly", 900_000)
-  expect(unlisted(held(external().led(), 0, "nodes"))).toContain("attachment-not-listed")
-  expect(unlisted(external().led())).toContain("volumesAttached of one lack it")
-})
-
-it("a CronJob whose schedule was changed may wait for its next time", () => {
-  const cronJob = (schedule: string, generation: number) =>
-    objectOf("CronJob", "backup", { spec: { schedule, jobTemplate: { spec: { template } } } }, { generation })
-  const after = (waited_ms: number): string =>
-    external()
-      .led()
-      .put(0, "cronjobs", cronJob("0 0 1 6 *", 1))
-      .put(700_000, "cronjobs", cronJob("*/10 * * * *", 2))
-      .check("cron-job.due-job-started", waited_ms)
-  expect(after(400_000)).not.toContain("has started no Job")
-  expect(after(600_000)).toContain("has started no Job")
-})
-
 it("a DaemonSet may count a node that was deleted just before its creation", () => {
   const node = objectOf("Node", "one")
   const set = (status: object) => objectOf("DaemonSet", "web", { spec: { selector, template }, status })

@@ -17,6 +17,10 @@ const missedByRelist: Unless<Pod> = {
     const leader = history.able.actor("controller-manager")
     const last = owner && now.jobs.versions(owner.uid).at(-1)
     if (last === undefined || last.object !== undefined || leader === undefined) return false
+    if (history.views.isExternal("job-controller")) {
+      const changed_ms = now.pods.versions(pod.metadata.uid).at(-1)!.at_ms
+      return history.views.mayHaveMissedDeletion("jobs", owner!.uid, changed_ms)
+    }
     const report = history.informers.observed(leader, "jobs", last.revision)
     if (report?.by !== "relist" || now.pods.versions(pod.metadata.uid).at(-1)!.at_ms > report.at_ms) return false
     return history.at(report.revision).jobs.named(`${pod.metadata.namespace}/${owner!.name}`) !== undefined
