@@ -1,9 +1,11 @@
 /** Each known defect is counted when it has its cause, and its symptom with another cause is a violation. */
 import { describe, expect, it } from "vitest"
+import { properties } from "#properties/all.ts"
 import { knownDefectsIn } from "#properties/harness/report/known-defects.ts"
 import { container, create, podSpecWith, workload } from "#properties/harness/generators/sessions/steps.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
 import { Run } from "#properties/harness/run.ts"
+import { knownDefects } from "#properties/known-defects.ts"
 import { eventually } from "#properties/property.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
@@ -19,6 +21,18 @@ const set = (image: string, replicas: number, desired?: number, availableReplica
       annotations: desired === undefined ? {} : {
       "deployment.kubernetes.io/desired-replicas": `${desired}`,
       "deployment.kubernetes.io/max-replicas": `${desired}` } })
+
+it("a defect that leaves work undone also breaks its component's check at quiescence", () => {
+  const unlisted = knownDefects.flatMap(({ breaks, name }) => {
+    const late = properties.filter(({ id, work }) => work !== undefined && breaks.includes(id))
+    return properties
+      .filter(({ id, kind, specified }) => kind === "eventually" && !breaks.includes(id)
+        && late.some((other) => other.specified === specified))
+      .map(({ id }) => `${name} ${id}`)
+  })
+  expect(unlisted).toEqual([])
+})
+
 describe("a Deployment that is stuck in scaling", () => {
   const id = "deployment.rollout-advances"
   const after = (strategy: object, ...sets: ReadonlyArray<ReturnType<typeof set>>) =>

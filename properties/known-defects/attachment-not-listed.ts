@@ -50,6 +50,6 @@ export const attachmentNotListed: KnownDefect = {
   scenario: "examples/known-defects/attachment-not-listed.scenario.yaml",
   shownBy: { binaries: "Yes" },
   isSimulated: false,
-  breaks: ["attach-detach.converges-promptly", "storage.pod-with-claims-runs"],
+  breaks: ["attach-detach.converges-promptly", "attach-detach.converges", "storage.pod-with-claims-runs"],
   cause
 }

@@ -23,6 +23,6 @@ export const existingJobNotFound: KnownDefect = {
   scenario: "examples/known-defects/existing-job-not-found.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
-  breaks: ["cron-job.due-job-started"],
+  breaks: ["cron-job.due-job-started", "cron-job.converges"],
   cause
 }

@@ -40,6 +40,6 @@ export const missedTimeOverlooked: KnownDefect = {
   scenario: "examples/known-defects/missed-time-overlooked.scenario.yaml",
   shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
-  breaks: ["cron-job.due-job-started"],
+  breaks: ["cron-job.due-job-started", "cron-job.converges"],
   cause
 }

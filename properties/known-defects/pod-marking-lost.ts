@@ -23,6 +23,6 @@ export const podMarkingLost: KnownDefect = {
   scenario: "examples/known-defects/pod-marking-lost.scenario.yaml",
   shownBy: { binaries: "Yes" },
   isSimulated: false,
-  breaks: ["node-lifecycle.silent-node-marked-unknown"],
+  breaks: ["node-lifecycle.silent-node-marked-unknown", "node-lifecycle.converges"],
   cause
 }
