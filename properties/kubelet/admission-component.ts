@@ -15,9 +15,14 @@ import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import type { Decision } from "#properties/specification/component.ts"
 import type { NodeObserver } from "#properties/specification/node-component.ts"
 
-/** The resources that the node last reported. A Node that a user recreated has none, but the machine is unchanged. */
+/**
+ * The resources that the node last reported, which always include its pods. A Node that a user recreated has none, or
+ * only those that a user has added, but the machine is unchanged.
+ */
 export const reportedAllocatable = ({ now }: History, machine: string): View["allocatable"] => {
-  for (const { object } of now.nodes.history(machine)) if (object?.status.allocatable) return object.status.allocatable
+  for (const { object } of now.nodes.history(machine)) {
+    if (object?.status.allocatable?.["pods"] !== undefined) return object.status.allocatable
+  }
   return undefined
 }
 
