@@ -4,7 +4,7 @@
  * Source: client-go tools/cache/the_real_fifo.go Replace, v1.36.
  */
 import type { Replaceable } from "#model/events/replaceable.ts"
-import type { ApiObject, Resource } from "#model/kinds.ts"
+import { type ApiObject, keyOf, type Resource } from "#model/kinds.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
 import type { History } from "#properties/history.ts"
 import { slow } from "#properties/history/bounds.ts"
@@ -41,6 +41,22 @@ export const unlessObserved = (
   return uid !== undefined && wasMissed(history, part, resource, uid)
     ? [{ exemption: missedByRelist, until_ms: Infinity }]
     : []
+}
+
+/**
+ * The last state of the object that had the subject's name before it, if an external controller's informer may have
+ * shown the two as an update. A handler that compares them can then find nothing to do.
+ */
+export const mergedPredecessor = <Subject extends ApiObject>(
+  { now, views }: History,
+  part: Replaceable,
+  resource: Resource,
+  subject: Subject
+): Subject | undefined => {
+  if (!views.isExternal(part)) return undefined
+  const versions = [...now[resource].history(keyOf(subject))].flatMap(({ object }) => object ?? [])
+  const earlier = versions.find(({ metadata }) => metadata.uid !== subject.metadata.uid)
+  return earlier && views.mayHaveMissedDeletion(resource, earlier.metadata.uid) ? (earlier as Subject) : undefined
 }
 
 /** A controller with expectations waits for such a pod until they expire. */

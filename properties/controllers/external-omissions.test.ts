@@ -104,3 +104,18 @@ it("the pod of a replaced Job may keep its finalizer only if the delayed control
   expect(replaced(held(external().led(), 0, "jobs"))).toBe("missed-by-relist")
   expect(replaced(external().led())).toContain("still has the job-tracking finalizer")
 })
+
+it("a quota that has replaced an equal one may wait for the resync only if the controller has listed again", () => {
+  const quota = (uid: string) => objectOf("ResourceQuota", "quota", { spec: { hard: { pods: "3" } } }, { uid })
+  const replaced = (start: Outcomes, waited_ms: number): string =>
+    start
+      .put(0, "resourcequotas", quota("first"))
+      .drop(1_000, "resourcequotas", quota("first"))
+      .put(1_000, "resourcequotas", quota("second"))
+      .list(2_000, "resourcequotas")
+      .event(3_000, "world", { type: "fault.ended", fault: { id: 1, type: "watch.hold" } })
+      .check("resource-quota.hard-limits-published", waited_ms)
+  expect(replaced(held(external().led(), 0, "resourcequotas"), 250_000)).toBe("awaits-resync")
+  expect(replaced(held(external().led(), 0, "resourcequotas"), 900_000)).toContain("status.hard differs")
+  expect(replaced(external().led(), 250_000)).toContain("status.hard differs")
+})

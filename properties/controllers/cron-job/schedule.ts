@@ -8,6 +8,7 @@ import { jobName } from "#model/controllers/cron-job/rules.ts"
 import { nextTime_ms } from "#model/controllers/cron-job/writes.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
 import { millisOf } from "#model/objects/time.ts"
+import { mergedPredecessor } from "#properties/controller/missed.ts"
 import { nameTaken } from "#properties/exemptions.ts"
 import type { History } from "#properties/history.ts"
 import { sync_ms, unable_max_ms } from "#properties/history/bounds.ts"
@@ -84,13 +85,19 @@ export const skippedTimes = (history: History, cronJob: CronJob): ReadonlyArray<
   return [{ exemption, until_ms: free_ms - history.epoch_ms + history.part(Clocks).skew().behind_ms }]
 }
 
-/** After a change of the schedule, Kubernetes syncs the CronJob only at the next time of the new one (updateCronJob). */
+/**
+ * After a change of the schedule, Kubernetes syncs the CronJob only at the next time of the new one (updateCronJob).
+ */
 export const afterRescheduling = (history: History, cronJob: CronJob): ReadonlyArray<Postponement> => {
   const { epoch_ms, now, views } = history
   if (!views.isExternal("cronjob-controller")) return []
   const { uid } = cronJob.metadata
-  const change = now.cronjobs.since(uid, ({ spec: a }, { spec: b }) => a.schedule === b.schedule && a.timeZone === b.timeZone)!
-  if (change.seq === now.cronjobs.first(uid)!.seq) return []
+  const change = now.cronjobs.since(
+    uid,
+    ({ spec: a }, { spec: b }) => a.schedule === b.schedule && a.timeZone === b.timeZone
+  )!
+  const isCreation = change.seq === now.cronjobs.first(uid)!.seq
+  if (isCreation && mergedPredecessor(history, "cronjob-controller", "cronjobs", cronJob) === undefined) return []
   const observed_ms = views.actedBy_ms("external", change.at_ms)
   // A later edit causes a sync, unless the controller observes both as one update.
   if (openSince_ms(history, cronJob) > observed_ms) return []

@@ -14,6 +14,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { objectsOf } from "#properties/controller/description.ts"
+import { mergedPredecessor } from "#properties/controller/missed.ts"
 import type { History } from "#properties/history.ts"
 import { slow } from "#properties/history/bounds.ts"
 import { definitionOf } from "#properties/history/definitions.ts"
@@ -80,6 +81,14 @@ const untilNextSync = (history: History, quota: ResourceQuota): Postponement => 
   return { exemption: awaitsResync, until_ms: changed_ms + (isPrompt ? 0 : slow(syncPeriod_ms)) }
 }
 
+/** An update triggers a sync only if it changes spec.hard, also when it stands for a quota that was created again. */
+const afterReplacement = (history: History, quota: ResourceQuota): ReadonlyArray<Postponement> => {
+  const predecessor = mergedPredecessor(history, "resourcequota-controller", "resourcequotas", quota)
+  if (predecessor === undefined || !equal(predecessor.spec.hard, quota.spec.hard)) return []
+  const observed_ms = history.views.actedBy_ms("external", history.now.resourcequotas.first(quota.metadata.uid)!.at_ms)
+  return [{ exemption: awaitsResync, until_ms: observed_ms + slow(syncPeriod_ms) }]
+}
+
 export const quotaController: Component<View, Write> = cachedComponent<View, Write>({
   name: "the quota controller",
   part: "resourcequota-controller",
@@ -112,6 +121,8 @@ export const quotaController: Component<View, Write> = cachedComponent<View, Wri
     (quota, { from_ms = 0, name }) => {
       if (name === "expiry")
         return [{ exemption: awaitsResync, until_ms: from_ms - history.epoch_ms - syncPeriod_ms + slow(syncPeriod_ms) }]
-      return name === "usage" ? [untilNextSync(history, quota as ResourceQuota)] : []
+      return name === "usage"
+        ? [untilNextSync(history, quota as ResourceQuota)]
+        : afterReplacement(history, quota as ResourceQuota)
     }
 })
