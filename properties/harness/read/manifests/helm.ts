@@ -6,7 +6,8 @@ import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { type Manifest, objectsIn } from "#properties/harness/read/manifests/manifest.ts"
-import { outputOf } from "#properties/harness/read/manifests/renderer.ts"
+import { withPinnedFunctions } from "#properties/harness/read/manifests/pinned-functions.ts"
+import { outputOf, withScratch } from "#properties/harness/read/manifests/renderer.ts"
 import { locatedIn } from "#properties/harness/read/manifests/template-lines.ts"
 import { KnownSecrets, knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
 import { isSecretObject } from "#properties/harness/secrets/values.ts"
@@ -132,8 +133,10 @@ export const renderChart = (
   options: RenderOptions,
   random = new RandomValues()
 ): ReadonlyArray<Manifest> => {
-  const first = templateOutput(chart, options)
-  const second = templateOutput(chart, options)
+  const [first, second] = withScratch((directory) => {
+    const pinned = { ...options, copy: withPinnedFunctions(options.copy ?? chart, {}, () => directory) }
+    return [templateOutput(chart, pinned), templateOutput(chart, pinned)]
+  })
   const manifests = manifestsOfChart(chart, first)
   const objectsOf = (all: ReadonlyArray<Manifest>): ReadonlyArray<ManifestObject> => all.map(({ object }) => object)
   if (first !== second) random.learn(objectsOf(manifests), objectsOf(manifestsOfChart(chart, second)))

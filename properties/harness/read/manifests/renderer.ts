@@ -8,7 +8,7 @@ import { inputLimits, overLimit } from "#properties/harness/read/files/limits.ts
 
 const timeout_minutes = 5
 
-/** The variables with which Helm has no connection setting, storage driver, plugin or cache of the user's. */
+/** The variables with which Helm has no connection setting, storage driver, plugin, cache or time zone of the user. */
 export const helmVariables = (directory: string): NodeJS.ProcessEnv => {
   const inherited = Object.keys(process.env).filter((name) => /^(?:HELM_|KUBERNETES_)/.test(name))
   return {
@@ -16,7 +16,9 @@ export const helmVariables = (directory: string): NodeJS.ProcessEnv => {
     HELM_CACHE_HOME: join(directory, "cache"),
     HELM_CONFIG_HOME: join(directory, "config"),
     HELM_DATA_HOME: join(directory, "data"),
-    KUBECACHEDIR: join(directory, "kube")
+    KUBECACHEDIR: join(directory, "kube"),
+    // A template's `date` writes the local time.
+    TZ: "UTC"
   }
 }
 

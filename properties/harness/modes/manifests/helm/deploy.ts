@@ -28,6 +28,7 @@ import {
   withoutRandomValues
 } from "#properties/harness/read/manifests/helm.ts"
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
+import { withPinnedFunctions } from "#properties/harness/read/manifests/pinned-functions.ts"
 import type { RandomValues } from "#properties/harness/read/manifests/random-values.ts"
 import { besideRelease } from "#properties/harness/run/script/helm.ts"
 
@@ -105,18 +106,27 @@ const learned = (
   return knownOf(known.version, [...kept, ...own], later)
 }
 
+interface Deployment {
+  readonly verb: "install" | "upgrade"
+  readonly known: Known
+  /** The number of Helm commands before it. */
+  readonly command: number
+}
+
 const deployment = (
   helm: RunHelm,
-  verb: "install" | "upgrade",
-  { adaptations, version }: Known
+  { command, known, verb }: Deployment,
+  { scratch }: HelmSettings
 ): ReturnType<RunHelm> => {
+  const { adaptations, version } = known
   const { namespace = "default", release = defaultRelease } = version.options
   const createsNamespace = verb === "install" && adaptations.subjects.includes(`Namespace ${namespace}`)
   const flags = [
     ...settingArguments(version.chart, version.options),
     ...(createsNamespace ? ["--create-namespace"] : [])
   ]
-  return helm([verb, ...flags, "--", release, resolve(version.options.copy ?? version.chart)], adaptations)
+  const chart = withPinnedFunctions(version.options.copy ?? version.chart, { command }, scratch)
+  return helm([verb, ...flags, "--", release, resolve(chart)], adaptations)
 }
 
 /** A command also deletes the custom objects of the version before, and with them their companions. */
@@ -151,16 +161,19 @@ const perform = (first: Known, next: Known | undefined, settings: HelmSettings):
     const cluster = new DrivenCluster(topology, [...(hasHome ? [] : [home]), ...first.before, ...assumed], steps)
     if (!cluster.nextStep()) return {}
     const helm = yield* helmSession({ ...settings, cluster, assumed, chart: (next ?? first).version.options })
-    const commands: Commands = { install: yield* deployment(helm, "install", first) }
-    if (commands.install!.release === undefined) return commands
+    const commands: Commands = {}
+    const deploy = (verb: Deployment["verb"], known: Known): ReturnType<RunHelm> =>
+      deployment(helm, { verb, known, command: Object.keys(commands).length }, settings)
+    commands.install = yield* deploy("install", first)
+    if (commands.install.release === undefined) return commands
     if (next !== undefined && cluster.nextStep()) {
-      commands.upgrade = yield* deployment(helm, "upgrade", succeeding(first, next))
+      commands.upgrade = yield* deploy("upgrade", succeeding(first, next))
       commands.rollback = yield* helm(
         ["rollback", `--namespace=${namespace}`, "--", release, "1"],
         succeeding(next, first).adaptations
       )
     }
-    if (loads.every(() => cluster.nextStep())) commands.reapply = yield* deployment(helm, "upgrade", first)
+    if (loads.every(() => cluster.nextStep())) commands.reapply = yield* deploy("upgrade", first)
     return commands
   }).pipe(Effect.scoped)
 
