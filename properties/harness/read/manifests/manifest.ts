@@ -40,6 +40,14 @@ const pathIn = (value: unknown, fieldPath: string): Path => {
   return [Array.isArray(value) ? Number(key) : key, ...inner]
 }
 
+/** The value of a field as the API server names it. Undefined if the object lacks the field. */
+export const valueOfField = (object: ManifestObject, fieldPath: string): unknown => {
+  const path = pathIn(object, fieldPath)
+  const withoutPunctuation = (text: string): string => text.replace(/[.[\]]/g, "")
+  if (withoutPunctuation(path.join("")) !== withoutPunctuation(fieldPath)) return undefined
+  return path.reduce<unknown>((inner, key) => Object(inner)[key], object)
+}
+
 const requireString = (at: Located, what: string, ...path: Path): void => {
   const { value } = childOf(at, ...path)
   if (typeof value === "string" && value !== "") return

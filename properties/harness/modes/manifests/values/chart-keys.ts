@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from "node:util"
 import { globSync } from "tinyglobby"
 import { groupBy } from "#properties/group-by.ts"
 import { commentedExamples } from "#properties/harness/modes/manifests/values/commented-examples.ts"
+import { derivedValues } from "#properties/harness/modes/manifests/values/derived-values.ts"
 import {
   type Combination,
   isEmpty,
@@ -13,13 +14,14 @@ import {
   leavesOf,
   merged,
   type Setting,
-  startsWith,
+  trustOrder,
   valueAt
 } from "#properties/harness/modes/manifests/values/setting.ts"
-import { Templates } from "#properties/harness/modes/manifests/values/templates.ts"
-import { typicalValues } from "#properties/harness/modes/manifests/values/typical-values.ts"
+import { anyItem } from "#properties/harness/modes/manifests/values/template-expressions.ts"
+import { reads, Templates } from "#properties/harness/modes/manifests/values/templates.ts"
+import { ValuesSchema } from "#properties/harness/modes/manifests/values/values-schema.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
-import { isMapping, parseDocuments } from "#properties/harness/read/files/documents.ts"
+import { isMapping, type Located, parseDocuments } from "#properties/harness/read/files/documents.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { listAt, textAt } from "#properties/harness/read/gitops/release.ts"
 
@@ -28,9 +30,14 @@ export interface Key {
   readonly candidates: ReadonlyArray<Setting>
   /** True if values.yaml has it, so that users expect it to have an effect. */
   readonly isDeclared: boolean
+  /** False if no template, and no other value, seems to read it. */
+  readonly isRead: boolean
 }
 
 export interface ChartKeys {
+  readonly directory: string
+  /** The line of a key in values.yaml. */
+  readonly lineOf: Located["lineAt"]
   readonly keys: ReadonlyArray<Key>
   readonly defaults: unknown
   readonly templates: Templates
@@ -38,29 +45,20 @@ export interface ChartKeys {
   readonly tests: ReadonlyArray<Combination>
 }
 
-const schemaDepth_max = 8
+type PathTest = (path: KeyPath) => boolean
+
+const loopEntries_max = 2
+/** Below a value, such a field is a mistake of the template, which a key of that name would hide. */
+const builtInObjects = ["Values", "Release", "Chart", "Capabilities", "Files", "Template"]
 const testFiles = ["ci/*.yaml", "{test,tests}/values/*.yaml", "{test,tests}/*values*.yaml", "examples/**/*values*.yaml"]
 
 /** True for an example that its reader must edit, such as `secret (or "configMap")` or `<name>`. */
 const hasProse = (value: unknown): boolean => /\w \((?:or|e\.g\.) |<[\w -]+>/.test(JSON.stringify(value))
 
-const valuesIn = (file: string): unknown =>
-  existsSync(file) ? (parseDocuments(readText(file), file, "kubectl")[0]?.value ?? {}) : {}
+const documentIn = (file: string): Located | undefined =>
+  existsSync(file) ? parseDocuments(readText(file), file, "kubectl")[0] : undefined
 
-const schemaSettings = (root: unknown, node: unknown, path: KeyPath): ReadonlyArray<Setting> => {
-  const pointer = textAt(node, "$ref")
-  const schema = Object(pointer?.startsWith("#/") ? valueAt(root, pointer.split("/").slice(1)) : node)
-  if (path.length > schemaDepth_max) return []
-  const choices = schema.type === "boolean" ? [true, false] : listAt(schema, "enum")
-  const own = [
-    ...choices.map((value): Setting => ({ path, value, trust: "choice" })),
-    ...listAt(schema, "examples").map((value): Setting => ({ path, value, trust: "example" }))
-  ]
-  const children = Object.entries(Object(schema.properties)).flatMap(([key, child]) =>
-    schemaSettings(root, child, [...path, key])
-  )
-  return [...(path.length === 0 ? [] : own.filter(({ value }) => !isEmpty(value))), ...children]
-}
+const valuesIn = (file: string): unknown => documentIn(file)?.value ?? {}
 
 /** A file that is no YAML may be a template for another tool. */
 const testCombination = (file: string, defaults: unknown): Combination => {
@@ -74,77 +72,119 @@ const testCombination = (file: string, defaults: unknown): Combination => {
   }
 }
 
+/** True if a template names the key, or one of its parts. */
+const isNamed = (path: KeyPath, templates: Templates): boolean =>
+  templates.usesOf(path).length + templates.usesBelow(path).length > 0
+
 /** The paths to vary. A mapping that a template copies is varied as a whole: its fields are Kubernetes' concern. */
-const pathsOf = (
-  value: unknown,
-  path: KeyPath,
-  templates: Templates,
-  read: ReadonlyArray<KeyPath>
-): ReadonlyArray<KeyPath> => {
+const pathsOf = (value: unknown, path: KeyPath, templates: Templates): ReadonlyArray<KeyPath> => {
   if (!isMapping(value) || isEmpty(value)) return path.length === 0 ? [] : [path]
-  const children = Object.keys(value).flatMap((key) => pathsOf(value[key], [...path, key], templates, read))
+  const children = Object.keys(value).flatMap((key) => pathsOf(value[key], [...path, key], templates))
   const isCopied = path.length > 0 && (/securityContext$|resources$/i.test(path.at(-1)!) || templates.isCopied(path))
   if (!isCopied) return children
-  return [
-    path,
-    ...children.filter((child) => child.at(-1) === "enabled" || read.some((other) => startsWith(other, child)))
+  return [path, ...children.filter((child) => child.at(-1) === "enabled" || isNamed(child, templates))]
+}
+
+/** The paths that a use means. A loop over a mapping of the defaults stands for its first entries. */
+const instancesOf = (pattern: KeyPath, defaults: unknown): ReadonlyArray<KeyPath> => {
+  const index = pattern.indexOf(anyItem)
+  if (index < 0) return [pattern]
+  const entries = valueAt(defaults, pattern.slice(0, index))
+  const names = isMapping(entries) ? Object.keys(entries).filter((name) => isMapping(entries[name])) : []
+  const first = names.filter((name) => name !== anyItem).slice(0, loopEntries_max)
+  return first.flatMap((name) => instancesOf(pattern.with(index, name), defaults))
+}
+
+/** The keys that the templates use and the defaults lack. */
+const undeclaredPaths = (defaults: unknown, templates: Templates): ReadonlyArray<KeyPath> => {
+  const all = templates.uses.flatMap(({ path }) => instancesOf(path, defaults))
+  const hasOnlyMappingsAbove = (path: KeyPath): boolean =>
+    path.every((_, length) => isMapping(valueAt(defaults, path.slice(0, length)) ?? {}))
+  // A template may ask whether the user's labels have a key. That tells nothing about its value.
+  const isTestedEntry = (path: KeyPath): boolean =>
+    path.at(-1) !== "enabled" &&
+    templates.isCopied(path.slice(0, -1)) &&
+    templates.usesOf(path).every(({ consumer }) => consumer === "if")
+  const isLeaf = (path: KeyPath): boolean => templates.usesBelow(path).every((use) => use.path[path.length] === anyItem)
+  return [...new Map(all.map((path) => [keyText(path), path])).values()].filter(
+    (path) =>
+      valueAt(defaults, path) === undefined &&
+      !path.some((key) => builtInObjects.includes(key)) &&
+      !isTestedEntry(path) &&
+      hasOnlyMappingsAbove(path) &&
+      isLeaf(path)
+  )
+}
+
+/** Says whether a path is the chart's own, and not that of a subchart. */
+const ownership = (chart: string, templates: Templates): { isOwn: PathTest; isCondition: PathTest } => {
+  const dependencies = ["Chart.yaml", "requirements.yaml"].flatMap((name) =>
+    listAt(valuesIn(join(chart, name)), "dependencies")
+  )
+  const subcharts = [
+    ...dependencies.map((dependency) => textAt(dependency, "alias") ?? textAt(dependency, "name")),
+    ...globSync("*/Chart.yaml", { cwd: join(chart, "charts") }).map((file) => file.split("/")[0])
   ]
+  const conditions = dependencies.flatMap((dependency) => textAt(dependency, "condition")?.split(",") ?? [])
+  const isCondition = (path: KeyPath): boolean => conditions.includes(keyText(path)) || path[0] === "tags"
+  const isOfSubchart = ([first]: KeyPath): boolean =>
+    subcharts.includes(first) || (first === "global" && subcharts.length > 0)
+  return { isCondition, isOwn: (path) => isNamed(path, templates) || isCondition(path) || !isOfSubchart(path) }
 }
 
 /** `files` are the user's values, which replace the defaults. Throws BadInput. */
 export const chartKeys = (chart: string, files: ReadonlyArray<string>): ChartKeys => {
   const file = join(chart, "values.yaml")
-  const own = valuesIn(file)
+  const document = documentIn(file)
+  const own = document?.value ?? {}
+  const ownText = existsSync(file) ? readText(file) : ""
   const defaults = files.map(valuesIn).reduce(merged, own)
   const templates = new Templates(chart)
-  const read = templates.references
-  const dependencies = listAt(valuesIn(join(chart, "Chart.yaml")), "dependencies")
-  const subcharts = dependencies.map((dependency) => textAt(dependency, "alias") ?? textAt(dependency, "name"))
-  const conditions = dependencies.flatMap((dependency) => textAt(dependency, "condition")?.split(",") ?? [])
-  const isRead = (path: KeyPath): boolean => read.some((other) => startsWith(other, path))
-  const isOwn = (path: KeyPath): boolean =>
-    isRead(path) ||
-    conditions.includes(keyText(path)) ||
-    !(subcharts.includes(path[0]) || (path[0] === "global" && subcharts.length > 0))
-  const isField = (parent: KeyPath, name: string): boolean =>
-    parent.length > 0 && isRead(parent) && !templates.isRanged(parent) && templates.mentions(`.${name}`)
+  const { isCondition, isOwn } = ownership(chart, templates)
+  const isLoopedOver = (path: KeyPath): boolean => templates.usesOf(path).some(({ consumer }) => consumer === "range")
   const isKey = (path: KeyPath): boolean =>
-    valueAt(defaults, path) !== undefined || isRead(path) || isField(path.slice(0, -1), path.at(-1)!)
+    valueAt(defaults, path) !== undefined || (isNamed(path, templates) && !isLoopedOver(path.slice(0, -1)))
+  const isRead = (path: KeyPath): boolean =>
+    templates.uses.some((use) => reads(use, path)) ||
+    templates.spellsOut(path) ||
+    isCondition(path) ||
+    ownText.includes(`.Values.${keyText(path)}`)
 
-  const declared = pathsOf(defaults, [], templates, read)
-  const isLeaf = (path: KeyPath): boolean =>
-    !read.some((other) => other.length > path.length && startsWith(other, path))
-  const undeclared = read.filter((path) => valueAt(defaults, path) === undefined && isLeaf(path))
+  const declared = pathsOf(defaults, [], templates)
+  const declaredTexts = new Set(declared.map(keyText))
   const tests = globSync(testFiles, { cwd: chart })
     .toSorted()
     .map((name) => testCombination(join(chart, name), defaults))
     .filter(({ length }) => length > 0)
-  const schema = valuesIn(join(chart, "values.schema.json"))
-  const examples = existsSync(file) ? commentedExamples(readText(file), own, isKey) : []
+  const schema = new ValuesSchema(valuesIn(join(chart, "values.schema.json")))
+  const listed = schema.paths().filter((path) => !declaredTexts.has(keyText(path)) && isNamed(path, templates))
   const settings: ReadonlyArray<Setting> = [
-    ...schemaSettings(schema, schema, []).filter(
-      ({ path }) => isRead(path) || declared.some((other) => keyText(other) === keyText(path))
-    ),
-    ...[...declared, ...undeclared].flatMap((path) => {
-      const literals = templates.literalsOf(path).map((value): Setting => ({ path, value, trust: "choice" }))
-      const held = valueAt(defaults, path)
-      const isText = typeof (held ?? "") === "string"
-      return literals.length > 0 && isText ? literals : typicalValues(path, held, templates.isCopied(path))
-    }),
-    ...examples.map(({ path, value }): Setting => ({
+    ...listed.flatMap((path) => schema.settingsOf(path, valueAt(defaults, path))),
+    ...[...declared, ...undeclaredPaths(defaults, templates)].flatMap((path) => [
+      ...schema.settingsOf(path, valueAt(defaults, path)),
+      ...derivedValues(path, valueAt(defaults, path), templates)
+    ]),
+    ...commentedExamples(ownText, own, isKey).map(({ isDoubtful, path, value }): Setting => ({
       path,
       value,
-      trust: hasTypeOf(value, valueAt(defaults, path)) && !hasProse(value) ? "example" : "guess"
+      trust: !isDoubtful && hasTypeOf(value, valueAt(defaults, path)) && !hasProse(value) ? "example" : "guess"
     })),
-    ...tests.flat().filter(({ path }) => isRead(path))
+    ...tests.flat().filter(({ path }) => isKey(path))
   ]
-  const useful = settings.filter(({ path, value }) => isOwn(path) && !isDeepStrictEqual(value, valueAt(defaults, path)))
-  const keys = [...groupBy(useful, ({ path }) => keyText(path)).values()].map((all) => ({
-    path: all[0]!.path,
-    candidates: [...groupBy(all, ({ value }) => JSON.stringify(value)).values()].map(([first]) => first!),
-    isDeclared: valueAt(own, all[0]!.path) !== undefined
-  }))
-  return { keys, defaults, templates, tests }
+  const useful = settings
+    .filter((one) => isOwn(one.path) && schema.admits(one))
+    .filter(({ path, value }) => !isDeepStrictEqual(value, valueAt(defaults, path)))
+  const keys = [...groupBy(useful, ({ path }) => keyText(path)).values()].map((all): Key => {
+    const { path } = all[0]!
+    const trusted = all.toSorted((a, b) => trustOrder.indexOf(a.trust) - trustOrder.indexOf(b.trust))
+    return {
+      path,
+      candidates: [...groupBy(trusted, ({ value }) => JSON.stringify(value)).values()].map(([first]) => first!),
+      isDeclared: valueAt(own, path) !== undefined,
+      isRead: isRead(path)
+    }
+  })
+  return { directory: chart, lineOf: (path) => document?.lineAt(path) ?? 1, keys, defaults, templates, tests }
 }
 
 /** A sentence in a comment can read as a key with a string. */

@@ -6,6 +6,8 @@ import { isMapping, parseDocuments } from "#properties/harness/read/files/docume
 export interface Example {
   readonly path: KeyPath
   readonly value: unknown
+  /** True if the comment may be about the next key instead. */
+  readonly isDoubtful?: boolean
 }
 
 interface OpenKey {
@@ -19,6 +21,7 @@ interface Block {
   readonly column: number
   /** Without their # signs. */
   readonly lines: Array<string>
+  readonly followsBlankLine: boolean
 }
 
 const keyLine = /^( *)([\w./-]+):(?: |$)/
@@ -27,10 +30,14 @@ const blocksOf = (text: string): ReadonlyArray<Block> => {
   const blocks: Array<Block> = []
   let open: ReadonlyArray<OpenKey> = []
   let current: Block | undefined
-  for (const line of text.split(/\r?\n/)) {
+  const lines = text.split(/\r?\n/)
+  for (const [index, line] of lines.entries()) {
     const [, indent, content] = /^( *)#+(.*)$/.exec(line) ?? []
     if (indent !== undefined) {
-      if (current === undefined) blocks.push((current = { open, column: indent.length, lines: [] }))
+      if (current === undefined) {
+        current = { open, column: indent.length, lines: [], followsBlankLine: lines[index - 1]?.trim() === "" }
+        blocks.push(current)
+      }
       current.lines.push(indent + content!)
       continue
     }
@@ -76,7 +83,7 @@ export const commentedExamples = (
   defaults: unknown,
   isKey: (path: KeyPath) => boolean
 ): ReadonlyArray<Example> =>
-  blocksOf(text).flatMap(({ column, lines, open }) => {
+  blocksOf(text).flatMap(({ column, followsBlankLine, lines, open }) => {
     const before = open.map(({ key }) => key)
     const parent = open.filter((key) => key.column < column).map(({ key }) => key)
     const examples: Array<Example> = []
@@ -93,9 +100,10 @@ export const commentedExamples = (
     const held = valueAt(defaults, before)
     // A comment at a lesser indentation, or with a description, is about the next key.
     const isAboutBefore = isEmpty(held) && column >= (open.at(-1)?.column ?? 0) && !/^ *--/.test(lines[0]!)
+    const isDoubtful = column === open.at(-1)?.column && (followsBlankLine || !/^ *(?:- |\S+:(?: |$))/.test(lines[0]!))
     if (isAboutBefore && items.length > 0 && (Array.isArray(held) || held === null))
-      examples.push({ path: before, value: items })
+      examples.push({ path: before, value: items, isDoubtful })
     if (isAboutBefore && !isEmpty(fields) && (isMapping(held) || held === null))
-      examples.push({ path: before, value: fields })
+      examples.push({ path: before, value: fields, isDoubtful })
     return examples.filter(({ value }) => !isEmpty(value))
   })

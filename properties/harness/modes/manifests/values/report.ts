@@ -4,10 +4,11 @@ import { count, plural } from "#properties/harness/counts.ts"
 import type { ManifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
 import { readSettings } from "#properties/harness/modes/manifests/settings.ts"
 import type { ChartKeys } from "#properties/harness/modes/manifests/values/chart-keys.ts"
-import { valueClaims } from "#properties/harness/modes/manifests/values/problems.ts"
-import type { Found, Search } from "#properties/harness/modes/manifests/values/search.ts"
+import { ignoredValues } from "#properties/harness/modes/manifests/values/ignored-values.ts"
+import { type Found, valueClaims } from "#properties/harness/modes/manifests/values/problems.ts"
+import type { Search } from "#properties/harness/modes/manifests/values/search.ts"
 import { flagsText, keyText } from "#properties/harness/modes/manifests/values/setting.ts"
-import type { Template } from "#properties/harness/modes/manifests/values/templates.ts"
+import { reads, type Template } from "#properties/harness/modes/manifests/values/templates.ts"
 import { existingText } from "#properties/harness/modes/manifests/waivers.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { defaultRelease } from "#properties/harness/read/manifests/helm.ts"
@@ -57,22 +58,25 @@ const commandOf = ({ smallest }: Found, { chart, flags }: Searched): string => {
 
 const valuesText = ({ smallest }: Found): string => (smallest.length === 0 ? "the defaults" : flagsText(smallest))
 
+const waiverOf = ({ problem: { id, subject } }: Found, { flags: { config } }: Searched): string | undefined => {
+  const waivers = config === undefined ? [] : readSettings(config).waivers
+  return waivers.find(({ object, property }) => property === id && object === subject)?.reason
+}
+
 const findingFor = (found: Found, searched: Searched): Finding => {
   const { field, id, message, simulated, source, subject } = found.problem
-  const { config, failOn } = searched.flags
+  const { failOn } = searched.flags
   const says = simulated ?? valueClaims[id as keyof typeof valueClaims] ?? "the rendered objects cause no such warning"
   const objects = subject === undefined ? [] : [refOfText(subject)]
   const kind = simulated === undefined ? "safety" : "liveness"
   const isExisting = searched.existing?.has(found)
-  const waivers = config === undefined ? [] : readSettings(config).waivers
-  const waiver = waivers.find(({ object, property }) => property === id && object === subject)?.reason
   const command = commandOf(found, searched)
   return {
     ...findingOf({ id, kind, says, invariants: [], objects, expected: says, found: message, message }),
     field,
     source,
     isExisting,
-    waiver: waiver ?? (isExisting === true && failOn === "new" ? existingText : undefined),
+    waiver: waiverOf(found, searched) ?? (isExisting === true && failOn === "new" ? existingText : undefined),
     details: [
       ["Values", valuesText(found)],
       ...listed("New", isExisting === undefined ? [] : [isExisting ? `no, ${existingText}` : "yes"])
@@ -86,6 +90,13 @@ const warningFor = (found: Found): Warning => ({
   source: found.problem.source,
   message: `with ${valuesText(found)}: ${found.problem.message}`
 })
+
+/** A run may confirm what a warning says about the same object under the same values. */
+const withoutEchoes = (all: ReadonlyArray<Found>): ReadonlyArray<Found> => {
+  const identityOf = (found: Found): string => `${found.problem.subject} ${valuesText(found)}`
+  const confirmed = new Set(all.filter(({ problem }) => problem.simulated !== undefined).map(identityOf))
+  return all.filter((found) => found.problem.id !== "values.reference" || !confirmed.has(identityOf(found)))
+}
 
 const claimsIn = ({ search }: Searched): ReadonlyArray<Claim> => {
   const { discarded, rendered, tried } = search.counts
@@ -111,19 +122,20 @@ const claimsIn = ({ search }: Searched): ReadonlyArray<Claim> => {
 export const valuesReport = (searched: Searched, { isVerbose, signal }: ModeContext): Report => {
   const { changed, chart, flags, keys, search, wall_ms } = searched
   const { counts, effects, outcomes } = search
-  const all = [...search.found.values()]
-  const fails = (found: Found): boolean => found.isViolation || flags.strict
-  const idle = [...effects.idle]
-    .filter(({ isDeclared, path }) => isDeclared && !keys.templates.notes.includes(`.Values.${path.join(".")}`))
-    .map(({ path }) => keyText(path))
-    .toSorted()
+  const isFinding = (found: Found): boolean =>
+    found.isViolation || flags.strict || waiverOf(found, searched) !== undefined
+  const idleKeys = [...effects.idle].filter(
+    ({ isDeclared, path }) => isDeclared && !keys.templates.notes.some((use) => reads(use, path))
+  )
+  const idle = idleKeys.map(({ path }) => keyText(path)).toSorted()
+  const all = [...withoutEchoes([...search.found.values()]), ...ignoredValues(keys, idleKeys)]
   const tried = `${count(counts.tried)} (seed ${flags.seed}) in ${duration(wall_ms)}`
   const results = `${count(counts.rendered)} rendered, ${count(counts.discarded)} refused by the chart`
-  const varied = `${count(keys.keys.length)} with values to try, ${count(effects.compared)} tried alone`
+  const varied = `${count(keys.keys.length)} with values to try, ${count(effects.tested.size)} tested for an effect`
   return {
     claims: claimsIn(searched),
-    findings: all.filter(fails).map((found) => findingFor(found, searched)),
-    warnings: all.filter((found) => !fails(found)).map(warningFor),
+    findings: all.filter(isFinding).map((found) => findingFor(found, searched)),
+    warnings: all.filter((found) => !isFinding(found)).map(warningFor),
     undecided: signal.aborted ? ["the search was interrupted"] : [],
     notChecked: ["disruptions, faults and upgrades, which check -f runs without --vary-values"],
     facts: [

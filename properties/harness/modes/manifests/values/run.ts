@@ -6,9 +6,10 @@ import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import type { ManifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
 import { withOldPaths } from "#properties/harness/modes/manifests/old-version.ts"
 import { type ChartKeys, chartKeys } from "#properties/harness/modes/manifests/values/chart-keys.ts"
+import type { Found } from "#properties/harness/modes/manifests/values/problems.ts"
 import { Renderings } from "#properties/harness/modes/manifests/values/renderings.ts"
 import { valuesReport } from "#properties/harness/modes/manifests/values/report.ts"
-import { type Found, Search } from "#properties/harness/modes/manifests/values/search.ts"
+import { Search } from "#properties/harness/modes/manifests/values/search.ts"
 import { type Template, Templates } from "#properties/harness/modes/manifests/values/templates.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { withTimeLimit } from "#properties/harness/processes/signals.ts"
@@ -43,10 +44,11 @@ const isInOld = async (
   chart: string,
   old: Renderings
 ): Promise<boolean> => {
-  const problems = await search.problemsOf(smallest, problem.simulated !== undefined, old)
+  const problems = await search.problemsOf(smallest, problem, old)
   const fileOf = (root: string, file = root): string => relative(root, file)
   return problems.some(
-    ({ field, id, source }) =>
+    ({ failure, field, id, source }) =>
+      failure?.type === problem.failure?.type &&
       id === problem.id &&
       field === problem.field &&
       fileOf(old.chart, source?.file) === fileOf(chart, problem.source?.file)
@@ -84,8 +86,9 @@ const check = async (
   })
   await search.run()
   const existing = new Set<Found>()
-  for (const found of old === undefined ? [] : search.found.values()) {
-    if (await isInOld(search, found, chart, new Renderings(old!, options, directory))) existing.add(found)
+  const oldRenderings = old === undefined ? undefined : new Renderings(old, options, directory)
+  for (const found of search.found.values()) {
+    if (oldRenderings !== undefined && (await isInOld(search, found, chart, oldRenderings))) existing.add(found)
   }
   return valuesReport(
     { chart, keys, search, changed, existing: old === undefined ? undefined : existing, flags, wall_ms: elapsed_ms() },

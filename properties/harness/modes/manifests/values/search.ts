@@ -1,15 +1,24 @@
-/** Tries combinations of values, and shrinks each that has a new problem. One seed gives one order of them. */
-import * as fc from "fast-check"
+/** Tries combinations of values, and shrinks each that has a new problem. */
 import type { Outcome } from "#properties/harness/application/trial.ts"
-import type { ChartKeys, Key } from "#properties/harness/modes/manifests/values/chart-keys.ts"
+import type { ChartKeys } from "#properties/harness/modes/manifests/values/chart-keys.ts"
 import { Combinations } from "#properties/harness/modes/manifests/values/combinations.ts"
+import { type Conflict, Conflicts } from "#properties/harness/modes/manifests/values/conflicts.ts"
 import { Effects } from "#properties/harness/modes/manifests/values/effects.ts"
-import { isExpected, isViolation, type Problem } from "#properties/harness/modes/manifests/values/problems.ts"
+import {
+  failureProblem,
+  type Found,
+  isExpected,
+  isViolation,
+  type Problem
+} from "#properties/harness/modes/manifests/values/problems.ts"
 import type { Rendering, Renderings } from "#properties/harness/modes/manifests/values/renderings.ts"
 import { type Combination, distinctSettings, valuesOf } from "#properties/harness/modes/manifests/values/setting.ts"
+import { shrunk } from "#properties/harness/modes/manifests/values/shrinking.ts"
 import { featuresOf, simulate } from "#properties/harness/modes/manifests/values/simulation.ts"
+import { lackingFor, suspectsOf } from "#properties/harness/modes/manifests/values/suspects.ts"
 import type { Template } from "#properties/harness/modes/manifests/values/templates.ts"
-import { crashProblem, type Examined, Validation } from "#properties/harness/modes/manifests/values/validation.ts"
+import { type Trial, trialsOf } from "#properties/harness/modes/manifests/values/trials.ts"
+import { type Examined, Validation } from "#properties/harness/modes/manifests/values/validation.ts"
 import type { ClusterDescription } from "#properties/harness/read/cluster-description/schema.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
@@ -32,24 +41,21 @@ export interface SearchOptions {
   readonly progress: (tried: number) => void
 }
 
-export interface Found {
-  readonly problem: Problem
-  /** No one of these can be left out, unless the check was interrupted. */
-  readonly smallest: Combination
-  readonly isViolation: boolean
-}
-
-interface Trial {
-  readonly combination: Combination
-  /** Present if the trial sets this key alone, beside its context. */
-  readonly single?: { readonly key: Key; readonly context: Combination }
-}
-
+/** What a batch finds steers only the later ones, so its size does not depend on the number of jobs. */
 const batch = 8
-/** The number of combinations for each changed template, before the others get any. */
-const perChanged = 40
-/** A problem that is only a warning may become a violation under other values. */
-const shrinks_max = 3
+/** The keys without an effect get another context after so many broad combinations. */
+const broadPerRetry = 6
+const startRepairs_max = 10
+/** How often one problem is shrunk. Other values may cause it too, and may leave the chart to blame. */
+const shrinks_max: Record<Conflict["hides"], number> = { rendering: 40, object: 3, nothing: 2 }
+
+const hiddenBy = ({ failure, id }: Problem): Conflict["hides"] => {
+  if (failure !== undefined) return "rendering"
+  return id === "values.accepted" ? "object" : "nothing"
+}
+
+const canRun = ({ manifests, problems }: Examined): boolean =>
+  manifests.length > 0 && problems.every((problem) => hiddenBy(problem) === "nothing")
 
 export class Search {
   readonly found = new Map<string, Found>()
@@ -59,45 +65,52 @@ export class Search {
   readonly effects: Effects
   readonly #options: SearchOptions
   readonly #combinations: Combinations
+  readonly #conflicts = new Conflicts()
   readonly #features = new Set<string>()
   readonly #shrinks = new Map<string, number>()
+  /** Combinations that failed, with what they lacked. They are tried next. */
+  readonly #repaired: Array<Combination> = []
   readonly #defaultsText: string
+  #broadRendered = 0
 
   constructor(options: SearchOptions) {
     const { chart, namespace, renderings } = options
-    const isRandom = chart.templates.isRandom
     this.#options = options
     this.#combinations = new Combinations(chart)
     this.#defaultsText = JSON.stringify(chart.defaults)
-    this.validation = new Validation(namespace, chart.templates.askedVersions)
-    this.effects = new Effects((combination) => renderings.render(combination), isRandom)
+    this.validation = new Validation(namespace, chart.templates)
+    this.effects = new Effects((combination) => renderings.render(combination), chart.keys)
   }
 
   /** Rejects with BadInput if no values are known with which the chart renders. */
   async run(): Promise<void> {
-    const { progress, runs } = this.#options
-    await this.#findStart()
-    const trials = this.#trials()
+    const { changed, chart, progress, runs, seed } = this.#options
+    const combinations = this.#combinations
+    combinations.start = await this.#start()
+    const unread = chart.keys.filter(({ isRead }) => !isRead)
+    await this.effects.compare(unread, combinations.start)
+    const { tested } = this.effects
+    const trials = trialsOf({ chart, combinations, conflicts: this.#conflicts, changed, tested, seed })
+    const nextTrial = (): Trial => {
+      const combination = this.#repaired.shift()
+      return combination === undefined ? trials.next().value : { combination }
+    }
     while (this.counts.tried < runs && !this.#isOver) {
-      const next = Array.from({ length: Math.min(batch, runs - this.counts.tried) }, () => trials.next().value!)
+      const next = Array.from({ length: Math.min(batch, runs - this.counts.tried) }, nextTrial)
       const renderings = await this.#renderAll(next.map(({ combination }) => combination))
       for (const [index, trial] of next.entries()) if (!this.#isOver) await this.#examine(trial, renderings[index]!)
-      const context = next.findLast(({ single }, index) => !single && renderings[index]?.type === "rendered")
-      if (context && !this.#isOver && this.counts.tried % (3 * batch) === 0)
-        await this.effects.retry(context.combination, (this.counts.tried / batch) | 0)
       progress(this.counts.tried)
     }
   }
 
-  /** The problems that the chart has under these values. `renderings` may be those of another version. */
-  async problemsOf(
-    combination: Combination,
-    simulates: boolean,
-    renderings = this.#options.renderings
-  ): Promise<ReadonlyArray<Problem>> {
-    const examined = this.#validated(combination, await renderings.render(combination), renderings.chart)
-    if (!simulates) return examined.problems
-    return this.#canRun(examined) ? this.#simulated(examined) : []
+  /** The problems that could be the same as `like`. `renderings` may be those of another version. */
+  async problemsOf(combination: Combination, like: Problem, renderings: Renderings): Promise<ReadonlyArray<Problem>> {
+    const rendering = await renderings.render(combination)
+    if (rendering.type === "rendered" && like.failure !== undefined) return []
+    const isLocal = like.simulated === undefined && renderings.chart === this.#options.renderings.chart
+    const examined = this.#validated(combination, rendering, renderings.chart, isLocal ? like.source?.file : undefined)
+    if (like.simulated === undefined) return examined.problems
+    return canRun(examined) ? this.#simulated(examined) : []
   }
 
   get #isOver(): boolean {
@@ -105,42 +118,27 @@ export class Search {
     return stop.aborted || (failFast && [...this.found.values()].some((found) => found.isViolation))
   }
 
-  async #findStart(): Promise<void> {
+  /** No values, those that the chart asks for, or those of one of its tests. */
+  async #start(): Promise<Combination> {
     const { chart, renderings } = this.#options
     const first = await renderings.render([])
-    if (first.type === "rendered") return
-    for (const start of [this.#combinations.required, ...chart.tests.toSorted((a, b) => a.length - b.length)]) {
-      this.#combinations.start = start
-      if ((await renderings.render(start)).type === "rendered") return
+    if (first.type === "rendered") return []
+    let start: Combination = []
+    let failure = first
+    for (let repairs = 0; repairs < startRepairs_max; repairs++) {
+      const repair = await this.#repairOf(failureProblem(renderings.chart, failure), start)
+      if (repair.length === 0) break
+      start = distinctSettings([...start, ...repair])
+      const rendering = await renderings.render(start)
+      if (rendering.type === "rendered") return start
+      failure = rendering
+    }
+    for (const test of chart.tests.toSorted((a, b) => a.length - b.length)) {
+      if ((await renderings.render(test)).type === "rendered") return test
     }
     throw new BadInput({
       message: `helm cannot render ${renderings.chart}: ${first.message}\nGive --values with which it renders.`
     })
-  }
-
-  /** After the defaults, the changed templates and the tests, single keys alternate with combinations. */
-  *#trials(): Generator<Trial, never> {
-    const { changed, chart, seed } = this.#options
-    const combinations = this.#combinations
-    const generated = (arbitrary: fc.Arbitrary<Combination>, index: number): Trial => ({
-      combination: fc.sample(arbitrary, { seed: (seed + 1_000_003 * index) % 0x7fff_ffff, numRuns: 1 })[0]!
-    })
-    yield { combination: combinations.start }
-    while (chart.keys.length === 0) yield { combination: combinations.start }
-    const ofChanged = combinations.arbitrary(changed, false)
-    for (let index = 0; index < Math.min(changed.length, 4) * perChanged; index++) yield generated(ofChanged, index)
-    for (const combination of chart.tests) yield { combination }
-    const ofAll = combinations.arbitrary(chart.templates.all, true)
-    const isSwitch = ({ candidates }: Key): number => Number(typeof candidates[0]!.value === "boolean")
-    const keys = chart.keys.toSorted((a, b) => isSwitch(b) - isSwitch(a))
-    for (let index = 0; ; index++) {
-      const key = keys[index]
-      if (key !== undefined) {
-        const context = combinations.contextOf(key)
-        yield { combination: distinctSettings([...context, key.candidates[0]!]), single: { key, context } }
-      }
-      yield generated(ofAll, index)
-    }
   }
 
   async #renderAll(combinations: ReadonlyArray<Combination>): Promise<ReadonlyArray<Rendering>> {
@@ -152,15 +150,10 @@ export class Search {
     return all
   }
 
-  #validated(combination: Combination, rendering: Rendering, chart: string): Examined {
-    if (rendering.type === "rendered") {
-      return this.validation.examine(chart, rendering.text, this.#defaultsText + JSON.stringify(valuesOf(combination)))
-    }
-    return { manifests: [], problems: rendering.type === "crashed" ? [crashProblem(chart, rendering.message)] : [] }
-  }
-
-  #canRun({ manifests, problems }: Examined): boolean {
-    return manifests.length > 0 && !problems.some(({ id }) => id === "values.accepted")
+  #validated(combination: Combination, rendering: Rendering, chart: string, onlyFile?: string): Examined {
+    if (rendering.type !== "rendered") return { manifests: [], problems: [failureProblem(chart, rendering)] }
+    const valuesText = this.#defaultsText + JSON.stringify(valuesOf(combination))
+    return this.validation.examine({ chart, text: rendering.text, valuesText, onlyFile })
   }
 
   async #simulated({ manifests }: Examined): Promise<ReadonlyArray<Problem>> {
@@ -170,50 +163,85 @@ export class Search {
     return problems
   }
 
-  async #examine({ combination, single }: Trial, rendering: Rendering): Promise<void> {
-    this.counts.tried++
-    if (rendering.type !== "crashed") this.counts[rendering.type]++
-    if (single !== undefined) await this.effects.compare(single.key, single.context, rendering)
-    if (single !== undefined && this.effects.idle.has(single.key)) {
-      await this.effects.retry(this.#combinations.widestContextOf(single.key), 0, [single.key])
-    }
-    const examined = this.#validated(combination, rendering, this.#options.renderings.chart)
-    const features = this.#canRun(examined) ? featuresOf(examined.manifests) : []
-    const isNew = features.some((feature) => !this.#features.has(feature))
+  async #simulatedIfNew(examined: Examined): Promise<ReadonlyArray<Problem>> {
+    const features = canRun(examined) ? featuresOf(examined.manifests) : []
+    if (features.every((feature) => this.#features.has(feature))) return []
     for (const feature of features) this.#features.add(feature)
-    for (const problem of [...examined.problems, ...(isNew ? await this.#simulated(examined) : [])]) {
-      const shrinks = this.#shrinks.get(problem.key) ?? 0
-      const known = this.found.get(problem.key)
-      const mayImprove =
-        known === undefined || (!known.isViolation && problem.blame !== "never" && known.smallest.length > 0)
-      if (!mayImprove || this.#isOver || shrinks >= shrinks_max) continue
-      this.#shrinks.set(problem.key, shrinks + 1)
-      const found = await this.#shrunk(problem, combination)
-      if (found !== undefined && (known === undefined || found.isViolation)) this.found.set(problem.key, found)
+    return this.#simulated(examined)
+  }
+
+  async #examine({ combination, isBroad, single }: Trial, rendering: Rendering): Promise<void> {
+    this.counts.tried++
+    if (rendering.type === "rendered") this.counts.rendered++
+    if (rendering.type === "refused") this.counts.discarded++
+    this.effects.notice(rendering)
+    if (single !== undefined) await this.effects.compare([single.key], single.context)
+    if (isBroad === true && rendering.type === "rendered" && ++this.#broadRendered % broadPerRetry === 0) {
+      await this.effects.compare([...this.effects.idle], combination, this.#broadRendered / broadPerRetry)
+    }
+    // A guess only tests whether its key has an effect.
+    if (single?.key.candidates[0]!.trust === "guess") return
+    const examined = this.#validated(combination, rendering, this.#options.renderings.chart)
+    const simulated = isBroad === true ? [] : await this.#simulatedIfNew(examined)
+    for (const problem of [...examined.problems, ...simulated]) {
+      if (!this.#isOver && this.#isWorthShrinking(problem, combination)) await this.#explain(problem, combination)
     }
   }
 
-  /** Removes halves and then single settings, the least trusted first. Undefined if the problem is the user's. */
-  async #shrunk(given: Problem, combination: Combination): Promise<Found | undefined> {
-    const order = ["guess", "example", "choice"]
-    let smallest: Combination = combination.toSorted((a, b) => order.indexOf(a.trust) - order.indexOf(b.trust))
+  #isWorthShrinking(problem: Problem, combination: Combination): boolean {
+    const hides = hiddenBy(problem)
+    const known = this.found.get(problem.key)
+    if ((this.#shrinks.get(problem.key) ?? 0) >= shrinks_max[hides]) return false
+    if (this.#conflicts.explains(problem.key, combination)) return false
+    return hides !== "nothing" || known === undefined || (!known.isViolation && problem.blame !== "never")
+  }
+
+  async #again(problem: Problem, combination: Combination, renderings: Renderings): Promise<Problem | undefined> {
+    if (this.#options.signal.aborted) return undefined
+    return (await this.problemsOf(combination, problem, renderings)).find(({ key }) => key === problem.key)
+  }
+
+  /** Shrinks the combination, keeps later ones from being stopped by the same problem, and records the finding. */
+  async #explain(given: Problem, combination: Combination): Promise<void> {
+    const { chart, renderings } = this.#options
+    const { start } = this.#combinations
+    const { key } = given
+    this.#shrinks.set(key, (this.#shrinks.get(key) ?? 0) + 1)
     let problem = given
-    for (
-      let size = smallest.length;
-      size >= 1;
-      size = size === 1 ? 0 : Math.ceil(Math.min(size, smallest.length) / 2)
-    ) {
-      for (let start = 0; start < smallest.length && !this.#options.signal.aborted;) {
-        const candidate = smallest.toSpliced(start, size)
-        const again = (await this.problemsOf(candidate, given.simulated !== undefined)).find(
-          ({ key }) => key === given.key
-        )
-        if (again === undefined) start += size
-        else [smallest, problem] = [candidate, again]
-      }
+    const smallest = await shrunk(combination, suspectsOf(given, combination, chart, start), async (part) => {
+      const again = await this.#again(given, part, renderings)
+      problem = again ?? problem
+      return again !== undefined
+    })
+    const settings = smallest.filter((setting) => !start.includes(setting))
+    const repair = await this.#repairOf(problem, smallest)
+    this.#conflicts.add({ key, settings, hides: hiddenBy(problem), repair })
+    if (repair.length > 0 && problem.failure !== undefined)
+      this.#repaired.push(distinctSettings([...smallest, ...repair]))
+    if (isExpected(problem, settings) || this.found.get(key)?.isViolation === true) return
+    // The user may have to supply a further value, or an object that only a cluster can look up.
+    const isExcused = (repair.length > 0 && settings.length > 0) || this.#followsLookup(problem)
+    const found = { problem, smallest, isViolation: !isExcused && isViolation(problem, settings, chart.defaults) }
+    if (this.found.has(key) && !found.isViolation) return
+    // The stand-in of a random function may have caused it.
+    const { original } = renderings
+    if (original === undefined || (await this.#again(problem, smallest, original))) this.found.set(key, found)
+  }
+
+  #followsLookup({ failure }: Problem): boolean {
+    return failure?.file !== undefined && this.#options.chart.templates.looksUpBefore(failure.file, failure.line)
+  }
+
+  /** Further settings with which the problem does not occur. */
+  async #repairOf(problem: Problem, settings: Combination): Promise<Combination> {
+    const { chart, renderings } = this.#options
+    if (hiddenBy(problem) === "nothing") return []
+    for (const lacking of lackingFor(problem, settings, chart)) {
+      const repair = this.#combinations.turnedOn(lacking)
+      if (repair.length === 0) continue
+      if ((await this.#again(problem, distinctSettings([...settings, ...repair]), renderings)) === undefined)
+        return repair
     }
-    return isExpected(problem, smallest)
-      ? undefined
-      : { problem, smallest, isViolation: isViolation(problem, smallest, this.#options.chart.defaults) }
+    return []
   }
 }

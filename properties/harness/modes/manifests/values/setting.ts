@@ -8,9 +8,11 @@ export type KeyPath = ReadonlyArray<string>
  * How sure it is that the chart's author meant the key to take the value.
  * - choice: the chart offers it, as the other boolean or in an enumeration, or it is valid for any key of that name.
  * - example: it has the right type, but may need other values with it.
- * - guess: even its type is inferred from the key's name.
+ * - derived: it has the form that the default or the templates suggest.
+ * - guess: nothing but the key's name suggests its type.
  */
-export type Trust = "choice" | "example" | "guess"
+export const trustOrder = ["choice", "example", "derived", "guess"] as const
+export type Trust = (typeof trustOrder)[number]
 
 export interface Setting {
   readonly path: KeyPath
@@ -31,6 +33,8 @@ export const isEmpty = (value: unknown): boolean =>
   value === null ||
   value === "" ||
   (typeof value === "object" && Object.keys(value).length === 0)
+
+export const turnsOff = ({ value }: Setting): boolean => value === false || value === null
 
 /** The scalars, lists and empty mappings of some values. */
 export const leavesOf = (value: unknown, path: KeyPath = []): ReadonlyArray<readonly [KeyPath, unknown]> => {

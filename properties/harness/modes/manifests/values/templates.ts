@@ -1,124 +1,118 @@
-/** What the text of a chart's templates says about its values. It steers the generation, and decides no verdict. */
+/** What a chart's templates say about its values. It steers the generation, and decides no violation. */
 import { join } from "node:path"
 import { globSync } from "tinyglobby"
+import { groupBy } from "#properties/group-by.ts"
 import { type KeyPath, keyText } from "#properties/harness/modes/manifests/values/setting.ts"
+import { anyItem, type Condition } from "#properties/harness/modes/manifests/values/template-expressions.ts"
+import {
+  parseTemplate,
+  type Statement,
+  TemplateUses,
+  type Use
+} from "#properties/harness/modes/manifests/values/template-uses.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 
 export interface Template {
   /** Relative to the chart. */
   readonly file: string
-  /** Its text, and that of the named templates that it includes. */
+  /** Its text, and the actions of named templates in which it uses a value. */
   readonly text: string
-  /** The values that it reads, as a whole or in parts. */
-  readonly reads: ReadonlyArray<KeyPath>
-  /** The values that its first conditions need to be set. */
-  readonly guards: ReadonlyArray<KeyPath>
+  readonly uses: ReadonlyArray<Use>
+  /** What each of its objects needs. */
+  readonly guards: ReadonlyArray<ReadonlyArray<Condition>>
 }
 
-const reference = String.raw`\.Values((?:\.\w+)+)`
+/** The condition of a `fail` is a few lines above it, and the value of a field a few lines below its key. */
+const nearLines = 3
+/** ASSUMED: a template uses the result of a `lookup` within so many lines. */
+const lookupLines = 10
 
-const pathsIn = (text: string, pattern: string): ReadonlyArray<KeyPath> => {
-  const paths = [...text.matchAll(new RegExp(pattern, "g"))].map(([, path]) => path!.slice(1).split("."))
-  return [...new Map(paths.map((path) => [keyText(path), path])).values()]
-}
+/** True if one path leads into the other. `pattern` is the path of a use. */
+export const overlaps = (pattern: KeyPath, path: KeyPath): boolean =>
+  pattern.every((key, index) => index >= path.length || key === anyItem || key === path[index])
 
-/** Spells out the variables that stand for a value, and removes the brackets that guard against nil. */
-const withoutAliases = (text: string): string => {
-  let plain = text.replace(
-    /\(+(\$?\.Values[\w.]*)((?:\)\.[\w.]+)+)/g,
-    (_, start, rest) => start + rest.replaceAll(")", "")
+/** False if the use only tests or loops over something that contains the path. */
+export const reads = ({ consumer, path: pattern }: Use, path: KeyPath): boolean =>
+  overlaps(pattern, path) && (pattern.length >= path.length || !["if", "range"].includes(consumer))
+
+const distinct = (uses: ReadonlyArray<Use>): ReadonlyArray<Use> => {
+  const identityOf = ({ consumer, literal, path, statement }: Use): string =>
+    `${statement.file}:${statement.line} ${consumer} ${literal} ${path.join(".")}`
+  return [...groupBy(uses, identityOf).values()].map((same) =>
+    same.reduce((best, use) => (use.conditions.length < best.conditions.length ? use : best))
   )
-  for (const [, name, path] of plain.matchAll(/\{\{-? *\$(\w+) := \$?(\.Values[\w.]+) *-?\}\}/g)) {
-    plain = plain.replace(new RegExp(String.raw`\$${name}\b(?! :?=)`, "g"), path!)
-  }
-  return plain
-}
-
-const guardsOf = (text: string): ReadonlyArray<KeyPath> => {
-  const head = text.slice(0, Math.max(0, text.search(/^(?:apiVersion|kind):/m)))
-  const conditions = [...head.matchAll(/\{\{-? *(?:if|with|range) (.*?)\}\}/gs)].map(([, condition]) => condition!)
-  return pathsIn(conditions.join(" ").replace(/\b(?:not|empty) \(?[$.\w]+/g, ""), reference)
 }
 
 export class Templates {
   /** Those that render objects. */
   readonly all: ReadonlyArray<Template>
-  readonly notes: string
+  /** Also those of NOTES.txt. */
+  readonly uses: ReadonlyArray<Use>
+  readonly notes: ReadonlyArray<Use>
+  /** The API versions for which a template asks the cluster. */
+  readonly askedVersions: ReadonlyArray<string>
   readonly #text: string
+  readonly #lookups: ReadonlyArray<Statement>
 
   constructor(chart: string) {
-    const files = globSync("templates/**", { cwd: chart }).toSorted()
-    const texts = new Map(files.map((file) => [file, withoutAliases(readText(join(chart, file)))]))
-    this.#text = [...texts.values()].join("\n")
-    this.notes = texts.get("templates/NOTES.txt") ?? ""
-    const definitions = [...texts.values()].flatMap((text) => text.split(/(?=\{\{-? *define )/))
-    const named = new Map(definitions.map((text) => [/^\{\{-? *define "([^"]+)"/.exec(text)?.[1], text]))
-    const withIncluded = (own: string): string => {
-      const parts = new Set([own])
-      for (const part of parts) {
-        for (const [, name] of part.matchAll(/\b(?:include|template) "([^"]+)"/g)) parts.add(named.get(name) ?? "")
-      }
-      return [...parts].join("\n")
-    }
-    this.all = [...texts]
-      .filter(([file]) => !/\/_[^/]*$|NOTES\.txt$/.test(file))
-      .map(([file, own]) => {
-        const text = withIncluded(own)
-        return { file, text, reads: pathsIn(text, reference), guards: guardsOf(own) }
+    const files = globSync(["templates/**", "charts/*/templates/**/_*"], { cwd: chart }).toSorted()
+    const parsed = files.map((file) => {
+      const text = readText(join(chart, file))
+      return { file, text, ...parseTemplate(text, file) }
+    })
+    const definitions = new Map(parsed.flatMap((one) => [...one.definitions]))
+    const templates = parsed
+      .filter(({ file }) => !/\/_[^/]*$/.test(file))
+      .map(({ body, file, text }): Template => {
+        const { guards, uses } = new TemplateUses(body, definitions)
+        const actions = uses.map(({ statement }) => statement.tokens.map((token) => token.text).join(" "))
+        return { file, text: [text, ...new Set(actions)].join("\n"), uses: distinct(uses), guards }
       })
+    const notes = templates.find(({ file }) => file === "templates/NOTES.txt")
+    this.#text = parsed.map(({ text }) => text).join("\n")
+    const asked = [...this.#text.matchAll(/APIVersions\.Has "([\w./-]+)"/g)]
+    this.askedVersions = [...new Set(asked.map(([, version]) => version!))]
+    this.#lookups = parsed
+      .flatMap(({ body, definitions: own }) => [body, ...own.values()].flat())
+      .filter(({ tokens }) => tokens.some(({ text }) => text === "lookup"))
+    this.all = templates.filter((template) => template !== notes)
+    this.uses = distinct(templates.flatMap(({ uses }) => uses))
+    this.notes = notes?.uses ?? []
   }
 
-  get references(): ReadonlyArray<KeyPath> {
-    return pathsIn(this.#text, reference)
+  /** True if the template writes values and has no object of its own. */
+  passesOn(file: string): boolean {
+    return this.all.some((one) => one.file === file && one.guards.length === 0 && one.uses.length > 0)
   }
 
-  /** The values that a template passes to `required`. */
-  get required(): ReadonlyArray<KeyPath> {
-    return [
-      ...pathsIn(this.#text, String.raw`required "[^"]*" \$?${reference}`),
-      ...pathsIn(this.#text, String.raw`${reference} \| required`)
-    ]
+  /** True if the text of a template has the whole path, even where no use was found. */
+  spellsOut(path: KeyPath): boolean {
+    return this.#text.includes(`.${keyText(path)}`)
   }
 
-  /** The API versions for which a template asks the cluster. */
-  get askedVersions(): ReadonlyArray<string> {
-    return [...new Set([...this.#text.matchAll(/APIVersions\.Has "([\w./-]+)"/g)].map(([, version]) => version!))]
+  /** True if a `lookup` comes shortly before the line, or without a line, anywhere in the file. */
+  looksUpBefore(file: string, line: number | undefined): boolean {
+    const isBefore = (other: number): boolean => line === undefined || (other <= line && line - other <= lookupLines)
+    return this.#lookups.some((lookup) => lookup.file === file && isBefore(lookup.line))
   }
 
-  /** True if two renderings with the same values may differ. */
-  get isRandom(): boolean {
-    return /\b(?:rand[A-Z]|gen[A-Z]|now\b|uuidv4|htpasswd|bcrypt|shuffle|encryptAES)/.test(this.#text)
+  /** The uses of exactly this value. */
+  usesOf(path: KeyPath): ReadonlyArray<Use> {
+    return this.uses.filter((use) => use.path.length === path.length && overlaps(use.path, path))
   }
 
-  mentions(word: string): boolean {
-    return this.#text.includes(word)
+  /** The uses of its parts. */
+  usesBelow(path: KeyPath): ReadonlyArray<Use> {
+    return this.uses.filter((use) => use.path.length > path.length && overlaps(use.path, path))
   }
 
-  /** The strings with which a template compares the value. */
-  literalsOf(path: KeyPath): ReadonlyArray<string> {
-    const value = this.#patternOf(path)
-    const keepsText = "(?:lower|upper|trim|toString|print|quote)"
-    const operand = String.raw`\(?(?:${keepsText} )?${value}(?: \| ${keepsText})?\)?`
-    const comparison = String.raw`\b(?:eq|ne) (?:${operand} "([^"]+)"|"([^"]+)" ${value})`
-    return [
-      ...new Set([...this.#text.matchAll(new RegExp(comparison, "g"))].map(([, after, before]) => after ?? before!))
-    ]
+  usesNear(file: string, line: number): ReadonlyArray<Use> {
+    return this.uses.filter(({ statement }) => statement.file === file && Math.abs(statement.line - line) <= nearLines)
   }
 
-  /** True if a template copies the value into an object as it is. */
+  /** True if a template copies the value, or each of its items, into an object as it is. */
   isCopied(path: KeyPath): boolean {
-    const value = this.#patternOf(path)
-    const inBlock = String.raw`with ${value}(?:.*\n){0,3}?.*(?:toYaml \.(?!\w)|\. \| toYaml)`
-    const copy = String.raw`toYaml ${value}|${value} \| toYaml|${inBlock}`
-    return new RegExp(copy).test(this.#text)
-  }
-
-  /** True if a template loops over the value, so that its keys are names that the user chooses. */
-  isRanged(path: KeyPath): boolean {
-    return new RegExp(String.raw`range [^}]*${this.#patternOf(path)}`).test(this.#text)
-  }
-
-  #patternOf(path: KeyPath): string {
-    return String.raw`\$?\.Values\.${path.map((key) => key.replace(/\W/g, ".")).join("\\.")}(?![\w.])`
+    const uses = [...this.usesOf(path), ...this.usesOf([...path, anyItem])]
+    return uses.some(({ consumer }) => /^(?:must)?[tT]o(?:Yaml|Json)/.test(consumer))
   }
 }

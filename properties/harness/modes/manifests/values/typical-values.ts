@@ -5,22 +5,43 @@ import { isEmpty, type KeyPath, type Setting, type Trust } from "#properties/har
 /** Every generated name has this word, so that a finding can tell it from the chart's own. */
 export const generatedWord = "varied"
 
-type Entry = readonly [name: RegExp, value: (word: string) => unknown, trust: Trust]
+const hashOf = (path: KeyPath): Buffer => createHash("sha256").update(path.join()).digest()
+
+/** A name that only this key gets, so that the output shows where its value went. */
+export const wordFor = (path: KeyPath): string => {
+  const name = path.findLast((key) => /[a-z]/i.test(key)) ?? "key"
+  const stem = name.toLowerCase().replace(/[^a-z0-9]/g, "")
+  return `${generatedWord}-${stem.slice(0, 12)}-${hashOf(path).toString("hex", 0, 2)}`
+}
+
+/** The generated names in a value or a text. */
+export const wordsIn = (value: unknown): ReadonlyArray<string> => {
+  const text = typeof value === "string" ? value : JSON.stringify(value ?? null)
+  return [...new Set(text.match(/varied-[a-z0-9]+-[0-9a-f]{4}/g))]
+}
+
+type Entry = readonly [name: RegExp, value: (word: string, path: KeyPath) => unknown, trust: Trust]
 
 const container = (name: string): object => ({ name, image: `example.com/${name}:1` })
 const term = { matchExpressions: [{ key: "kubernetes.io/os", operator: "In", values: ["linux"] }] }
 
 const collections: ReadonlyArray<Entry> = [
   [/(?:match|selector)labels$/i, (word) => ({ [word]: "a" }), "guess"],
-  [/(?:annotations|labels)$/i, (word) => ({ [`example.com/${word}`]: "a", [`example.com/${word}-2`]: "b" }), "choice"],
-  [/nodeSelector$/i, () => ({ "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" }), "choice"],
-  [/resources$/i, () => ({ requests: { cpu: "100m", memory: "64Mi" }, limits: { memory: "1Gi" } }), "example"],
+  // A template that does not quote the second value makes it a boolean.
+  [
+    /(?:annotations|labels)$/i,
+    (word) => ({ [`example.com/${word}`]: "a", [`example.com/${word}-2`]: "true" }),
+    "choice"
+  ],
+  [/nodeSelector$/i, () => ({ "example.com/varied-pool": "a", "example.com/varied-size": "b" }), "choice"],
+  [/resources$/i, () => ({ requests: { cpu: "10m", memory: "8Mi" }, limits: { memory: "64Gi" } }), "example"],
   [/securityContext$/i, () => ({ runAsUser: 1000, runAsGroup: 1000 }), "example"],
   [
     /^affinity$/i,
     () => ({ nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } } }),
     "example"
   ],
+  [/^(?:startup|readiness|liveness)Probe$/, () => ({ failureThreshold: 5, periodSeconds: 7 }), "derived"],
   [/dnsConfig$/i, () => ({ options: [{ name: "ndots", value: "2" }], searches: ["example.com"] }), "example"],
   [/lifecycle(?:Hooks)?$/i, () => ({ preStop: { exec: { command: ["sleep", "1"] } } }), "example"],
   [
@@ -38,7 +59,7 @@ const collections: ReadonlyArray<Entry> = [
   ],
   [/pullSecrets$/i, (word) => [{ name: word }], "example"],
   [/envFrom$/i, (word) => [{ secretRef: { name: word } }], "example"],
-  [/env(?:s|Vars)?$/i, (word) => [{ name: word.replaceAll("-", "_"), value: "a" }], "example"],
+  [/env(?:s|Vars)?$/i, (word) => [{ name: word, value: "a" }], "example"],
   [/volumes$/i, () => [{ name: generatedWord, emptyDir: {} }], "example"],
   [/mounts$/i, () => [{ name: generatedWord, mountPath: `/${generatedWord}` }], "example"],
   [/(?:containers|sidecars)$/i, (word) => [container(word)], "example"],
@@ -61,8 +82,7 @@ const scalars: ReadonlyArray<Entry> = [
   [/^(?:enabled?$|create$|automount)/, () => true, "choice"],
   [/(?:name|namespace)Override$/i, (word) => word, "choice"],
   [/IP$/, () => "192.0.2.1", "example"],
-  [/nodePort/i, () => 30_080, "example"],
-  [/port$/i, () => 8_088, "example"],
+  [/(?:^p|P)ort$|^nodePort/, (_, path) => portFor(path), "example"],
   [/(?:seconds|limit|replicas|(?<!ac)count|available)$/i, () => 1, "example"],
   [/(?:interval|timeout|period|duration)$/i, () => "30s", "example"],
   [/size$/i, () => "2Gi", "example"],
@@ -90,25 +110,30 @@ const alternatives: ReadonlyArray<ReadonlyArray<string>> = [
 ]
 
 /** Each key gets a port of its own, so that two of them do not collide. */
-const portFor = (path: KeyPath): number =>
-  30_000 + (createHash("sha256").update(path.join()).digest().readUInt16BE() % 2_768)
+const portFor = (path: KeyPath): number => 30_000 + (hashOf(path).readUInt16BE() % 2_768)
 
-const otherNumbers = (path: KeyPath, value: number): ReadonlyArray<number> => {
-  if (/port$/i.test(path.at(-1)!)) return value === 0 ? [] : [portFor(path)]
+const otherNumbers = (path: KeyPath, value: number, isPort: boolean): ReadonlyArray<number> => {
+  if (isPort) return value === 0 ? [] : [portFor(path)]
   return [...new Set([value + 1, 0, 3])].filter((other) => other !== value)
 }
 
-/** `isCopied` says whether a template copies the value, so that it has the shape that Kubernetes gives the field. */
-export const typicalValues = (path: KeyPath, held: unknown, isCopied: boolean): ReadonlyArray<Setting> => {
-  const name = path.at(-1)!
-  const word = `${generatedWord}-${name
-    .toLowerCase()
-    .replace(/[^a-z0-9]/g, "")
-    .slice(0, 16)}`.replace(/-$/, "")
+export interface NamedKey {
+  readonly path: KeyPath
+  /** Its own name, or that of the field into which a template writes it. */
+  readonly name: string
+  /** Its default. */
+  readonly held: unknown
+  /** True if a template copies the value, so that it has the shape that Kubernetes gives the field. */
+  readonly isCopied: boolean
+}
+
+export const typicalValues = ({ held, isCopied, name, path }: NamedKey): ReadonlyArray<Setting> => {
+  const word = wordFor(path)
   const settings = (trust: Trust, values: ReadonlyArray<unknown>): ReadonlyArray<Setting> =>
     values.map((value) => ({ path, value, trust }))
   if (typeof held === "boolean") return settings("choice", [!held])
-  if (typeof held === "number") return settings(/port$/i.test(name) ? "choice" : "example", otherNumbers(path, held))
+  const isPort = /(?:^p|P)ort$/.test(name)
+  if (typeof held === "number") return settings(isPort ? "choice" : "example", otherNumbers(path, held, isPort))
   const offered = alternatives.find((all) => all.includes(held as string))
   if (offered !== undefined)
     return settings(
@@ -118,14 +143,14 @@ export const typicalValues = (path: KeyPath, held: unknown, isCopied: boolean): 
 
   const isUntyped = held === undefined || held === null
   const fits = ([pattern, valueFor]: Entry): boolean => {
-    const value = valueFor(word)
+    const value = valueFor(word, path)
     if (!pattern.test(name)) return false
     if (isUntyped || held === "") return isUntyped || typeof value !== "object"
     return typeof value === typeof held && Array.isArray(value) === Array.isArray(held)
   }
   const [, valueFor, trust] = [...collections, ...scalars].find(fits) ?? []
-  if (valueFor === undefined || trust === undefined) return held === "" ? settings("guess", [word]) : []
-  const value = valueFor(word)
+  if (valueFor === undefined || trust === undefined) return []
+  const value = valueFor(word, path)
   if (Array.isArray(held) && !isEmpty(held)) return []
   const isShapeKnown = typeof value !== "object" || isCopied || (trust === "choice" && !isUntyped)
   return settings(isShapeKnown ? trust : "guess", [value])

@@ -1,24 +1,27 @@
 /** Finds the problems of a rendering without running it. Most objects repeat, so each text is examined once. */
 import { join } from "node:path"
 import { parseDocument } from "yaml"
+import { errorFromStatus } from "#impl/client/errors.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
 import type { Status } from "#model/objects/status.ts"
-import { errorFromStatus } from "#impl/client/errors.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { formatWarnings } from "#properties/harness/application/format-errors.ts"
 import { checkUnknownKind } from "#properties/harness/application/kinds.ts"
-import { needsOf } from "#properties/harness/application/needs.ts"
+import { unlessMalformed, valuesAt } from "#properties/harness/application/objects.ts"
 import { placed } from "#properties/harness/application/prepare.ts"
-import { declaredIn } from "#properties/harness/application/supplied.ts"
 import { DrivenCluster } from "#properties/harness/modes/manifests/helm/driven-cluster.ts"
-import type { Problem } from "#properties/harness/modes/manifests/values/problems.ts"
-import { generatedWord } from "#properties/harness/modes/manifests/values/typical-values.ts"
+import { danglingReferences } from "#properties/harness/modes/manifests/values/dangling-references.ts"
+import { omissions } from "#properties/harness/modes/manifests/values/omissions.ts"
+import { at, type Problem, warningAt } from "#properties/harness/modes/manifests/values/problems.ts"
+import { isEmpty } from "#properties/harness/modes/manifests/values/setting.ts"
+import type { Templates } from "#properties/harness/modes/manifests/values/templates.ts"
+import { generatedWord, wordsIn } from "#properties/harness/modes/manifests/values/typical-values.ts"
 import { clusterFor } from "#properties/harness/read/cluster-description.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { manifestsOfChart } from "#properties/harness/read/manifests/helm.ts"
-import { isDeployed, isHook } from "#properties/harness/read/manifests/hooks.ts"
-import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
+import { isHook } from "#properties/harness/read/manifests/hooks.ts"
+import { type Manifest, valueOfField } from "#properties/harness/read/manifests/manifest.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import { rejectionOf } from "#properties/harness/run/script/rejection.ts"
 
@@ -28,66 +31,97 @@ export interface Examined {
   readonly problems: ReadonlyArray<Problem>
 }
 
-const parts_max = 20_000
-
-/** Names, numbers and positions differ between the combinations that meet one bug. */
-const essenceOf = (message: string): string => message.replace(/"[^"]*"|\d+/g, "")
-
-const at = (
-  { file, line, lineOf, object }: Manifest,
-  field?: string
-): Pick<Problem, "field" | "source" | "subject"> => ({
-  subject: subjectOf(object),
-  field,
-  source: { file, line: field === undefined ? line : lineOf(field) }
-})
-
-/** The innermost template that Helm's error names is where it failed. */
-export const crashProblem = (chart: string, message: string): Problem => {
-  const [, file, line = "1"] =
-    [...message.matchAll(/[^\s/"(]+\/((?:charts\/\S+\/)?templates\/[^\s:"]+)(?::(\d+))?/g)].findLast(
-      (match) => match[2] !== undefined || !message.includes("executing")
-    ) ?? []
-  const source = { file: join(chart, file ?? "Chart.yaml"), line: Number(line) }
-  const key = message.includes("executing") ? `${file}:${line}` : `${file} ${essenceOf(message)}`
-  // A function got null for an argument, so a switch may need a further value that is left to the user.
-  const lacksValue = /invalid value; expected |wrong type for value; expected \S+ got interface \{\}/.test(message)
-  return { key, id: "values.renders", message, source, blame: lacksValue ? "never" : "always" }
+/** The output of one template, up to the next `---`. */
+interface Part {
+  readonly file: string
+  readonly text: string
+  readonly manifests: ReadonlyArray<Manifest>
+  /** Undefined until they are needed. */
+  problems: ReadonlyArray<Problem> | undefined
 }
 
-const refusalProblem = (manifest: Manifest, status: Status): Problem | undefined => {
-  // Other refusals depend on objects that a dry run does not create.
-  if (status.code !== 400 && status.code !== 422 && status.code !== 500) return undefined
-  const { field, message } = rejectionOf(errorFromStatus(status), manifest.object.kind)
-  const causes = status.details?.causes ?? []
-  const isIncomplete = causes.some(
-    (cause) => cause.reason === "FieldValueRequired" || /: (?:""|0|null|\[\]):/.test(cause.message ?? "")
-  )
-  const isMalformed = status.code !== 422
+export interface Given {
+  readonly chart: string
+  readonly text: string
+  /** The JSON of all values. */
+  readonly valuesText: string
+  /** Limits the API server's validation to the objects of one template. */
+  readonly onlyFile?: string | undefined
+}
+
+const parts_max = 5_000
+const id = "values.accepted"
+
+const withoutIndexes = (field: string | undefined): string | undefined => field?.replace(/\[\d+\]/g, "")
+
+const isPrerelease = (apiVersion: string): boolean => /^(?:[\w.]*k8s\.io|\w+)\/v\d(?:alpha|beta)/.test(apiVersion)
+
+/** The API server has decoded the object, and refuses its values. */
+const invalidProblem = (manifest: Manifest, status: Status): Problem | undefined => {
+  const { message } = rejectionOf(errorFromStatus(status), manifest.object.kind)
+  const causes = (status.details?.causes ?? [{}]).map(({ field, reason }) => ({
+    field,
+    reason,
+    faulty: valueOfField(manifest.object, field ?? "")
+  }))
   // The value of a mount, for one, needs that of its volume.
-  if (!isMalformed && causes.every((cause) => cause.message?.includes(`"${generatedWord}`))) return undefined
-  let blame: Problem["blame"] = isIncomplete ? "never" : "chosen"
-  if (isMalformed) blame = "always"
-  const key = `${manifest.file} ${field?.replace(/\d+/g, "") ?? essenceOf(message)} ${causes[0]?.reason}`
-  return { key, id: "values.accepted", message, ...at(manifest, field), blame }
+  const cause = causes.find(({ faulty }) => !JSON.stringify(faulty ?? "").startsWith(`"${generatedWord}`))
+  if (cause === undefined) return undefined
+  const isIncomplete = causes.some(
+    ({ faulty, reason }) => reason === "FieldValueRequired" || isEmpty(faulty) || faulty === 0
+  )
+  return {
+    key: `${manifest.file} ${withoutIndexes(cause.field)} ${cause.reason}`,
+    id,
+    message,
+    ...at(manifest, cause.field),
+    faulty: cause.faulty,
+    blame: isIncomplete ? "default" : "chosen"
+  }
+}
+
+const malformedProblem = (manifest: Manifest, status: Status, isUnknownField: boolean): Problem => {
+  const { field, message } = rejectionOf(errorFromStatus(status), manifest.object.kind)
+  // The decoder names no index of a list.
+  const values = valuesAt(manifest.object, withoutIndexes(field) ?? "").map(({ value }) => value)
+  const faulty = values.find((value) => wordsIn(value).length > 0) ?? values[0]
+  // Several keys of one misplaced mapping are one mistake.
+  const place = withoutIndexes(field)?.replace(/example\.com\/.*|varied.*/, "")
+  return {
+    key: `${manifest.file} ${place}`,
+    id,
+    message,
+    ...at(manifest, field),
+    faulty,
+    isUnknownField,
+    blame: "always"
+  }
+}
+
+/** True if a line may repeat a key of its mapping. It is much cheaper than parsing the text again. */
+const mayRepeatKey = (text: string): boolean => {
+  const open: Array<{ readonly column: number; readonly key: string }> = []
+  for (const [, indent = "", dash = "", key = ""] of text.matchAll(/^( *)(- +)?"?([^\s:"#]+)"?:(?: |$)/gm)) {
+    const column = indent.length + dash.length
+    while (open.length > 0 && open.at(-1)!.column > (dash === "" ? column : indent.length)) open.pop()
+    if (open.some((other) => other.column === column && other.key === key)) return true
+    open.push({ column, key })
+  }
+  return false
 }
 
 /** Helm keeps the last value of a repeated key. kubectl and the post-renderer of Flux refuse the object. */
-const repeatedKeys = (part: string, manifest: Manifest): ReadonlyArray<Problem> =>
-  parseDocument(part, { logLevel: "silent", prettyErrors: false })
+const repeatedKeys = ({ manifests: [manifest], text }: Part): ReadonlyArray<Problem> => {
+  if (manifest === undefined || isDefinition(manifest.object) || !mayRepeatKey(text)) return []
+  return parseDocument(text, { logLevel: "silent", prettyErrors: false })
     .errors.filter(({ code }) => code === "DUPLICATE_KEY")
-    .map(({ pos }) => /^[^:\n]*/.exec(part.slice(pos[0]))![0])
+    .map(({ pos }) => /^[^:\n]*/.exec(text.slice(pos[0]))![0])
     .filter((name) => !name.includes(generatedWord))
-    .map((name) => {
-      const message = `${subjectOf(manifest.object)} has the key ${name} twice in one mapping`
-      return {
-        key: `${manifest.file} twice ${name}`,
-        id: "values.repeated-key",
-        message,
-        ...at(manifest),
-        blame: "never"
-      }
-    })
+    .map((name) => ({
+      ...warningAt(manifest, { id: "values.repeated-key", text: `has the key ${name} twice in one mapping` }),
+      key: `twice ${name}`
+    }))
+}
 
 const repeatedObjects = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<Problem> => {
   const ordinary = manifests.filter(({ object }) => !isHook(object) && !isDefinition(object))
@@ -95,154 +129,125 @@ const repeatedObjects = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<Prob
     ([first, second]) => {
       if (second === undefined || second.object.metadata.name.includes(generatedWord)) return []
       const message = `${subjectOf(second.object)} is rendered twice, also by ${first!.file}`
-      return { key: `${second.file} repeated`, id: "values.accepted", message, ...at(second), blame: "chosen" } as const
+      return { key: `${second.file} repeated`, id, message, ...at(second), blame: "chosen" } as const
     }
   )
 }
 
-/** An object whose name is in the values is the user's to supply. An unused one of the kind suggests a wrong name. */
-const absentObjects = (manifests: ReadonlyArray<Manifest>, valuesText: string): ReadonlyArray<Problem> => {
-  const objects = manifests.map(({ object }) => object)
-  const present = new Set([...objects.map(subjectOf), ...declaredIn(objects, {}).keys()])
-  const needs = manifests.flatMap((manifest) => needsOf(manifest.object).map((need) => ({ manifest, need })))
-  const usedText = JSON.stringify(objects.map((object) => (isDefinition(object) ? 0 : { ...object, metadata: 0 })))
-  return needs
-    .filter(({ need }) => !present.has(subjectOf(need)) && !valuesText.includes(JSON.stringify(need.metadata.name)))
-    .map(({ manifest, need }) => {
-      const unused = objects.find(
-        ({ kind, metadata }) => kind === need.kind && !usedText.includes(JSON.stringify(metadata.name))
-      )
-      const hint = unused === undefined ? "" : `; nothing uses ${subjectOf(unused)}`
-      const message = `${subjectOf(manifest.object)} needs ${subjectOf(need)}, which the chart does not render${hint}`
-      const key = `${manifest.file} ${need.kind} ${need.field.replace(/\d+/g, "")}`
-      return { key, id: "values.complete", message, ...at(manifest, need.field), blame: unused ? "enabled" : "never" }
-    })
-}
-
-/** `helm template | kubectl apply`, and an override of the namespace, then put the object apart from the others. */
-const withoutNamespace = (manifests: ReadonlyArray<Manifest>, unplaced: WeakSet<Manifest>): ReadonlyArray<Problem> => {
-  const namespaced = manifests.filter(
-    ({ object }) =>
-      object.metadata.namespace !== undefined && locate(object.apiVersion, object.kind) && isDeployed(object)
-  )
-  const few = namespaced.filter(
-    (manifest) => unplaced.has(manifest) && !manifest.object.metadata.name.includes(generatedWord)
-  )
-  if (few.length > namespaced.length / 4) return []
-  return few.map((manifest) => {
-    const message = `${subjectOf(manifest.object)} names no namespace, unlike most objects of the chart`
-    return {
-      key: `${manifest.file} namespace`,
-      id: "values.namespace",
-      message,
-      ...at(manifest, "metadata"),
-      blame: "never"
-    }
-  })
+const unreadablePart = (file: string, text: string, { message }: BadInput): Part => {
+  // A name or an API version that is left empty may only lack a value.
+  const blame = /^(?: {2}name|apiVersion): *(?:""|'')?$/m.test(text) ? "default" : "always"
+  const problem: Problem = { key: `${file} unreadable`, id, message, source: { file, line: 1 }, blame }
+  return { file, text, manifests: [], problems: [problem] }
 }
 
 export class Validation {
   /** The number of distinct objects that the API server has examined. */
   objects = 0
   readonly #cluster = new DrivenCluster(clusterFor([], { nodes: 1 }).topology, [], [])
-  readonly #parts = new Map<string, Examined>()
+  readonly #parts = new Map<string, Part>()
   /** The manifests whose template names no namespace. */
   readonly #unplaced = new WeakSet<Manifest>()
   readonly #namespace: string
-  readonly #askedVersions: ReadonlyArray<string>
+  readonly #templates: Templates
 
-  /** Without a cluster, Helm claims to have removed API versions. So those in `askedVersions` are no finding. */
-  constructor(namespace: string, askedVersions: ReadonlyArray<string>) {
+  constructor(namespace: string, templates: Templates) {
     this.#namespace = namespace
-    this.#askedVersions = askedVersions
+    this.#templates = templates
     this.#cluster.nextStep()
   }
 
-  /** `valuesText` is the JSON of all values. */
-  examine(chart: string, text: string, valuesText: string): Examined {
+  examine({ chart, onlyFile, text, valuesText }: Given): Examined {
     if (this.#parts.size > parts_max) this.#parts.clear()
-    const parts = text.split(/^(?=---\r?\n# Source: )/m).map((part) => {
-      const key = `${chart}\n${part}`
-      if (!this.#parts.has(key)) this.#parts.set(key, this.#examinePart(chart, part))
-      return this.#parts.get(key)!
-    })
+    const parts = text.split(/^(?=---\r?\n# Source: )/m).map((part) => this.#partOf(chart, part))
     const manifests = parts.flatMap((part) => part.manifests)
-    const problems = parts.flatMap((part) => part.problems)
-    if (problems.some(({ id }) => id === "values.accepted")) return { manifests, problems }
+    const problems = parts
+      .filter(({ file }) => onlyFile === undefined || file === onlyFile)
+      .flatMap((part) => this.#problemsIn(part))
+    // An object that cannot be read would seem to be absent.
+    if (parts.some((part) => part.manifests.length === 0 && part.problems?.length)) return { manifests, problems }
+    const passesOn = (file: string): boolean => this.#templates.passesOn(file)
     return {
       manifests,
       problems: [
         ...problems,
         ...repeatedObjects(manifests),
-        ...withoutNamespace(manifests, this.#unplaced),
-        ...absentObjects(manifests, valuesText)
+        ...unlessMalformed(() => omissions(manifests, { unplaced: this.#unplaced, valuesText, passesOn }), []),
+        ...unlessMalformed(() => danglingReferences(manifests, valuesText), [])
       ]
     }
   }
 
-  #examinePart(chart: string, part: string): Examined {
+  #partOf(chart: string, text: string): Part {
+    const key = `${chart}\n${text}`
+    if (!this.#parts.has(key)) this.#parts.set(key, this.#read(chart, text))
+    return this.#parts.get(key)!
+  }
+
+  #read(chart: string, text: string): Part {
+    const file = join(chart, /^# Source: [^/\n]+\/(.+)/m.exec(text)?.[1] ?? "Chart.yaml")
     try {
-      const manifests = manifestsOfChart(chart, part).map((manifest) => {
+      const manifests = manifestsOfChart(chart, text).map((manifest) => {
         const isNamespaced = locate(manifest.object.apiVersion, manifest.object.kind)?.namespaced ?? true
         const result = { ...manifest, object: placed(manifest.object, isNamespaced, this.#namespace) }
         if (!manifest.object.metadata.namespace) this.#unplaced.add(result)
         return result
       })
-      const served = manifests.filter(({ object }) => !this.#isRemoved(object))
-      const problems = served.flatMap((manifest) => this.#problemsOf(manifest))
-      return {
-        manifests: served,
-        problems: [
-          ...problems,
-          ...served.slice(0, 1).flatMap((first) => (isDefinition(first.object) ? [] : repeatedKeys(part, first)))
-        ]
-      }
+      return { file, text, manifests: manifests.filter(({ object }) => !this.#isRemoved(object)), problems: undefined }
     } catch (error) {
       if (!(error instanceof BadInput)) throw error
-      const file = join(chart, /^# Source: [^/\n]+\/(.+)/m.exec(part)?.[1] ?? "Chart.yaml")
-      // A name that is left empty may only lack a value.
-      const blame = /^ {2}name: *(?:""|'')?$/m.test(part) ? "never" : "always"
-      const key = `${file} ${essenceOf(error.message.replaceAll(chart, ""))}`
-      return {
-        manifests: [],
-        problems: [{ key, id: "values.accepted", message: error.message, source: { file, line: 1 }, blame }]
+      return unreadablePart(file, text, error)
+    }
+  }
+
+  /** Without a cluster, Helm claims to have removed API versions. So those for which the chart asks are no finding. */
+  #isRemoved({ apiVersion, kind }: Manifest["object"]): boolean {
+    const isAsked = this.#templates.askedVersions.some((version) => version.startsWith(apiVersion))
+    return isAsked && isPrerelease(apiVersion) && locate(apiVersion, kind) === undefined
+  }
+
+  #problemsIn(part: Part): ReadonlyArray<Problem> {
+    part.problems ??= [...part.manifests.flatMap((manifest) => this.#problemsOf(manifest)), ...repeatedKeys(part)]
+    return part.problems
+  }
+
+  #problemsOf(manifest: Manifest): ReadonlyArray<Problem> {
+    const formats = formatWarnings(manifest).map((warning) => ({
+      ...warningAt(manifest, { id: warning.id, field: warning.field, text: "" }),
+      message: `${warning.subject}: ${warning.message}`
+    }))
+    const refusal = this.#refusalOf(manifest)
+    return refusal === undefined ? formats : [refusal, ...formats]
+  }
+
+  #refusalOf(manifest: Manifest): Problem | undefined {
+    const { file, object } = manifest
+    if (isDefinition(object)) return undefined
+    if (locate(object.apiVersion, object.kind) === undefined) {
+      try {
+        return void checkUnknownKind(manifest, [])
+      } catch (error) {
+        if (!(error instanceof BadInput)) throw error
+        // A chart may offer a removed API version for older clusters.
+        const blame = isPrerelease(object.apiVersion) ? "default" : "always"
+        return { key: `${file} kind`, id, message: error.message, ...at(manifest, "apiVersion"), blame }
       }
     }
-  }
-
-  #isRemoved({ apiVersion, kind }: Manifest["object"]): boolean {
-    const isAsked = this.#askedVersions.some((version) => version.startsWith(apiVersion))
-    return (
-      isAsked && /^[\w.]*(?:k8s\.io|^\w+)\/v\d(?:alpha|beta)/.test(apiVersion) && locate(apiVersion, kind) === undefined
-    )
-  }
-
-  /** Throws BadInput for a kind that no cluster has. */
-  #problemsOf(manifest: Manifest): ReadonlyArray<Problem> {
-    const { file, object } = manifest
-    const formats = formatWarnings(manifest).map(({ field, id, message, subject }): Problem => ({
-      key: `${file} ${field?.replace(/\d+/g, "")} format`,
-      id,
-      message: `${subject}: ${message}`,
-      ...at(manifest, field),
-      blame: "never"
-    }))
-    const located = locate(object.apiVersion, object.kind)
-    if (located === undefined) checkUnknownKind(manifest, [])
-    if (located === undefined || isDefinition(object)) return formats
-    const namespace = located.namespaced ? "default" : ""
-    const body = { ...object, metadata: { ...object.metadata, ...(located.namespaced && { namespace }) } }
-    const request = {
-      verb: "create",
-      resource: located.resource,
-      namespace,
-      object: body,
-      dryRun: true,
-      fieldValidation: "Strict"
-    }
-    const result = this.#cluster.call("plimsoll", request as Request)
     this.objects++
-    const refusal = result.type === "status" ? refusalProblem(manifest, result.status) : undefined
-    return refusal === undefined ? formats : [refusal, ...formats]
+    const status = this.#dryRun(manifest, "Strict")
+    if (status === undefined) return undefined
+    if (status.code === 422) return invalidProblem(manifest, status)
+    const lenient = this.#dryRun(manifest, "Ignore")
+    return malformedProblem(manifest, status, lenient === undefined || lenient.code === 422)
+  }
+
+  #dryRun({ object }: Manifest, fieldValidation: "Ignore" | "Strict"): Status | undefined {
+    const { namespaced, resource } = locate(object.apiVersion, object.kind)!
+    const namespace = namespaced ? "default" : ""
+    const body = { ...object, metadata: { ...object.metadata, ...(namespaced && { namespace }) } }
+    const request = { verb: "create", resource, namespace, object: body, dryRun: true, fieldValidation }
+    const result = this.#cluster.call("plimsoll", request as Request)
+    // Other refusals depend on objects that a dry run does not create.
+    return result.type === "status" && [400, 422, 500].includes(result.status.code) ? result.status : undefined
   }
 }

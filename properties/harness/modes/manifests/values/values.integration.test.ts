@@ -8,7 +8,6 @@ import { enterFileTree } from "#properties/testing/file-tree.ts"
 const files = {
   "chart/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}",
   "chart/values.yaml": `podLabels: {}
-unused: false
 metrics:
   enabled: false
   secure: false
@@ -85,9 +84,10 @@ it("takes values from the defaults, the comments, the schema and the chart's tes
 })
 
 it("a correct chart holds, its own refusals are discarded, and the value without effect is listed", async () => {
-  enterFileTree(files)
+  enterFileTree({ ...files, "chart/values.yaml": `${files["chart/values.yaml"]}idle: false\n` })
+  edit("web.yaml", "image: shop", "image: shop{{ if .Values.idle }}{{ end }}")
   const { combinations, findings, report, simulated, withoutEffect } = await vary()
-  expect([report.verdict, findings, withoutEffect, simulated]).toEqual(["held", [], ["unused"], 2])
+  expect([report.verdict, findings, withoutEffect, simulated]).toEqual(["held", [], ["idle"], 2])
   expect(combinations.discarded).toBeGreaterThan(0)
 })
 
@@ -164,7 +164,15 @@ it("the chart is not to blame for a value whose type it does not give", async ()
           {{ if eq (typeOf .Values.ports) "string" }}env: {{ .Values.ports }}{{ end }}
           {{ if eq (typeOf .Values.more) "string" }}envFrom: {{ .Values.more }}{{ end }}`
   edit("web.yaml", "image: shop", `image: shop\n          ${fields}`)
-  expect((await vary()).findings).toMatchObject([{ id: "values.accepted", isViolation: false }])
+  expect((await vary()).findings).toEqual([])
+})
+
+it("a waiver accepts a warning", async () => {
+  const waivers = [{ property: "values.repeated-key", object: "Deployment default/web", reason: "Helm keeps one." }]
+  enterFileTree({ ...files, "plimsoll.yaml": JSON.stringify({ waivers }) })
+  edit("web.yaml", "image: shop", "image: shop\n          image: shop")
+  const { report } = await vary()
+  expect([report.verdict, report.findings[0].waiver]).toEqual(["held", "Helm keeps one."])
 })
 
 it("a switch that needs a further value is a warning", async () => {
