@@ -66,6 +66,8 @@ export interface Plan {
   readonly shrink_ms: number
   /** Stops at the first violation, even among the single disruptions, and reports only that one. */
   readonly failFast?: boolean
+  /** Lets the single disruptions of independent workloads share a run. */
+  readonly sharesRuns?: boolean
   /** The runs at one time. */
   readonly width: number
   readonly run: (task: Task, signal: AbortSignal) => Promise<Outcome>
@@ -94,7 +96,13 @@ export interface Ran {
   /** A run with only allowed violations is repeated with those accepted. This is the outcome of the last repetition. */
   readonly outcome: Outcome
   readonly sightings: ReadonlyArray<Sighting>
+  /** For a run among the single disruptions: those that it stands for. */
+  readonly trials?: ReadonlyArray<Trial>
 }
+
+/** Its steps, and those of the disruptions that it stands for. */
+export const stepsOf = ({ task, trials = [] }: Ran): ReadonlyArray<Step> =>
+  [task, ...trials].flatMap(({ steps }) => steps)
 
 /** Violations with the same key are one finding. */
 export const keyOf = ({ broken, subject }: Violation): string =>

@@ -44,12 +44,14 @@ const failureOf = (subject: string, { problems, undecided, violations }: Outcome
 
 export const resilienceOf = (runs: ReadonlyArray<Ran>): ReadonlyArray<Row> => {
   const rows = new Map<string, Row["under"]>()
-  for (const { condition = "mixed", outcome, sightings, task } of runs) {
+  for (const { condition = "mixed", outcome, sightings, task, trials = [] } of runs) {
+    const conditions = new Set([condition, ...trials.map((trial) => trial.condition)])
     const trace = task.trace!.file
     const add = (subject: string, measured: Cell): void => {
-      const under = rows.get(subject) ?? {}
+      const under = { ...rows.get(subject) }
       const cell = { ...measured, failure: failureOf(subject, outcome) }
-      rows.set(subject, { ...under, [condition]: worstOf(cell, under[condition]) })
+      for (const column of conditions) under[column] = worstOf(cell, under[column])
+      rows.set(subject, under)
     }
     for (const [subject, replicas] of outcome.replicas) {
       const hangs = sightings.some((found) => found.subject === subject && found.broken.id === "app.rollout-finishes")

@@ -10,10 +10,13 @@ import {
   type Plan,
   type Ran,
   type Sighting,
+  stepsOf,
   type Task,
+  type Trial,
   workloadsOf
 } from "#properties/harness/application/plan.ts"
 import { randomSteps, sampleWith } from "#properties/harness/application/random-steps.ts"
+import { isUneventful, type Sharing, sharingsOf } from "#properties/harness/application/shared-runs.ts"
 import type { Outcome, Violation } from "#properties/harness/application/trial.ts"
 import { isRollback, isUpgrade, randomUpgrade, upgradeTrials } from "#properties/harness/application/upgrade-steps.ts"
 import { pool } from "#properties/harness/processes/pool.ts"
@@ -126,29 +129,62 @@ const goesOn = (runs: ReadonlyArray<Ran>, { failFast }: Plan): boolean => {
   return runs[0]!.outcome.placement.some(({ workloads }) => workloads.some((workload) => !broken.has(workload)))
 }
 
+const taskFor = ({ condition, name, seed, steps }: Trial, deployed: Ran, context: Context): Task => ({
+  ...startOf(steps, [deployed], context),
+  steps,
+  seed,
+  measuring: requiredUnder(context, condition),
+  trace: {
+    file: context.traceFile(name, "resilience"),
+    why: `plimsoll check -f measured the disruption ${name} with --seed ${seed}`
+  }
+})
+
 const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<Stages, "single" | "unfinished">> => {
   const { application, baseline, budget, progress, seed, upgrade } = context
+  const { placement } = deployed.outcome
   const trials = [
-    ...disruptions(application, deployed.outcome.placement, budget, seed),
+    ...disruptions(application, placement, budget, seed),
     ...(upgrade === undefined ? [] : upgradeTrials(upgrade, baseline!.deployed.placement, seed))
   ]
-  const work = async (index: number): Promise<Ran> => {
-    const { condition, name, steps } = trials[index]!
-    progress(index / (trials.length + context.runs), `disruption ${index + 1} of ${trials.length}: ${name}`)
-    const why = `plimsoll check -f measured the disruption ${name} with --seed ${seed}`
-    const task: Task = {
-      ...startOf(steps, [deployed], context),
-      steps,
-      seed,
-      measuring: requiredUnder(context, condition),
-      trace: { file: context.traceFile(name, "resilience"), why }
+  let done = 0
+  const announce = ({ name }: Trial): void =>
+    progress(done / (trials.length + context.runs), `disruption ${done + 1} of ${trials.length}: ${name}`)
+  const alone = async (trial: Trial): Promise<Ran> => {
+    announce(trial)
+    const ran = await perform(trial.condition, taskFor(trial, deployed, context), context)
+    const outcome = ran.sightings.length > 0 ? ran.outcome : withUnmoved(ran.outcome, trial, application)
+    done++
+    return { ...ran, outcome, trials: [trial] }
+  }
+  /** What goes wrong in a run of several disruptions is no finding. */
+  const together = async (trial: Trial): Promise<Ran> => {
+    announce(trial)
+    const task = taskFor(trial, deployed, context)
+    return {
+      condition: trial.condition,
+      task,
+      outcome: await context.run(task, context.stop),
+      sightings: [],
+      trials: []
     }
-    const ran = await perform(condition, task, context)
-    return ran.sightings.length > 0 ? ran : { ...ran, outcome: withUnmoved(ran.outcome, trials[index]!, application) }
+  }
+  const shared = async ({ covers, run }: Sharing): Promise<Ran> => {
+    const ran = await (trials.includes(run) ? alone(run) : together(run))
+    if (ran.sightings.length > 0 || !isUneventful(ran.outcome)) return ran
+    done += covers.length
+    return { ...ran, trials: [...ran.trials!, ...covers] }
   }
   const isLast = (ran: Ran): boolean => context.failFast === true && hasFailed(ran)
-  const single = await inOrder(trials.length, work, isLast, context)
-  const isFinished = single.length === trials.length || single.some(isLast)
+  const sharings = sharingsOf(trials, placement, context)
+  const first = await inOrder(sharings.length, (index) => shared(sharings[index]!), isLast, context)
+  const rest = trials.filter((trial) => !first.some((ran) => ran.trials!.includes(trial)))
+  const second = await inOrder(rest.length, (index) => alone(rest[index]!), isLast, context)
+  const positionOf = (ran: Ran): number => trials.indexOf(ran.trials![0]!)
+  const single = [...first, ...second]
+    .filter((ran) => ran.trials!.length > 0)
+    .sort((a, b) => positionOf(a) - positionOf(b))
+  const isFinished = second.length === rest.length || second.some(isLast)
   return { single, unfinished: isFinished ? undefined : "the single disruptions" }
 }
 
@@ -162,7 +198,7 @@ const generatedRuns = (
   const requires = requiredUnder(context, "mixed")
   const arbitraries = [...(upgrade ? [randomUpgrade(upgrade, budget)] : []), randomSteps(application, budget, requires)]
   // Each fault that the user named and no disruption had gets a run, so that the verdict does not depend on luck.
-  const owed = budget.named.filter((fault) => !earlier.some(({ task }) => task.steps.map(faultClassOf).includes(fault)))
+  const owed = budget.named.filter((fault) => !earlier.some((ran) => stepsOf(ran).map(faultClassOf).includes(fault)))
   const work = (index: number): Promise<Ran> => {
     const seed = (context.seed + 1_000_003 * (index + 1)) % 0x7fff_ffff
     const steps = sampleWith(arbitraries[index % arbitraries.length]!, seed, owed[index])

@@ -4,7 +4,7 @@ import type { Warning } from "#model/events/steps.ts"
 import { propertyIds } from "#properties/application.ts"
 import type { Result } from "#properties/harness/application.ts"
 import type { Counterexample } from "#properties/harness/application/counterexample.ts"
-import { keyOf } from "#properties/harness/application/plan.ts"
+import { keyOf, stepsOf } from "#properties/harness/application/plan.ts"
 import {
   type Condition,
   type FaultBudget,
@@ -130,7 +130,7 @@ const claimsIn = ({ choice, prepared, properties, requirements, result }: Checke
 
 /** The faults that --faults names, and that no run had. */
 const absentFaults = ({ budget, result }: Checked): ReadonlyArray<FaultClass> => {
-  const injected = new Set(result.runs.flatMap(({ task }) => task.steps.map(faultClassOf)))
+  const injected = new Set(result.runs.flatMap(stepsOf).map(faultClassOf))
   return budget.named.filter((fault) => !injected.has(fault))
 }
 
@@ -170,7 +170,10 @@ const notCheckedIn = (checked: Checked): ReadonlyArray<string> => {
 
 const runsText = ({ result, seed }: Checked): string => {
   const { generated, outcomes } = result
-  const others = `, ${plural(outcomes.length - 1 - generated, "single disruption")}, ${count(generated)} generated`
+  const disruptions = result.runs.flatMap(({ trials = [] }) => trials).length
+  const runs = outcomes.length - 1 - generated
+  const shared = disruptions > runs ? ` in ${plural(runs, "run")}` : ""
+  const others = `, ${plural(disruptions, "single disruption")}${shared}, ${count(generated)} generated`
   return `${count(outcomes.length)} (seed ${seed}): the deployment${outcomes.length === 1 ? " alone" : others}`
 }
 

@@ -63,6 +63,8 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
     width: jobs,
     signal: context.signal,
     failFast,
+    // Other properties than those of the application may tell a shared run from a single disruption.
+    sharesRuns: !failFast && !checksCluster && flags.properties === undefined,
     runs: flags.runs ?? (minutes === undefined ? defaultRuns : Infinity),
     limit_ms: (minutes ?? Infinity) * 60_000 - (performance.now() - began_ms),
     shrink_ms: flags.shrinkSeconds * 1000,
