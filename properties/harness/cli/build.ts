@@ -20,6 +20,11 @@ const flags = {
     Flag.withDescription("Count the statements that run, as check --go does"),
     Flag.withDefault(false)
   ),
+  coverPackages: Flag.String("cover-packages").pipe(
+    Flag.withMetavar("PATTERN"),
+    Flag.withDescription("Count only the statements of these packages, such as ./pkg/controller/...; implies --cover"),
+    Flag.atLeast(0)
+  ),
   json
 }
 
@@ -32,11 +37,11 @@ const copyTo = (output: string, binary: string): void => {
   }
 }
 
-const run = async ({ cover, json: isJson, output, target }: Values<typeof flags>): Promise<number> => {
+const run = async ({ cover, coverPackages, json: isJson, output, target }: Values<typeof flags>): Promise<number> => {
   requirePosix("plimsoll build")
   const { buildGo } = await import("#properties/harness/go/build.ts")
   const progress = new Progress()
-  const building = buildGo(target, (done, text) => progress.update(done, text), { cover })
+  const building = buildGo(target, (done, text) => progress.update(done, text), { cover, coverPackages })
   const { binary, unsupported, version } = await Effect.runPromise(building).finally(() => progress.clear())
   if (output !== undefined) copyTo(output, binary)
   if (unsupported !== undefined) console.error(`plimsoll: warning: the binary runs in real time: ${unsupported}`)
@@ -46,7 +51,7 @@ const run = async ({ cover, json: isJson, output, target }: Values<typeof flags>
 }
 
 export const build = Command.make("build", flags, handler(run)).pipe(
-  Command.withDescription("Build a Go controller for virtual time, and print the path of the binary"),
+  Command.withDescription("Build a Go controller or component for virtual time, and print the path of the binary"),
   Command.withExamples([
     { command: "plimsoll build ./cmd -o bin/simulated", description: "Build for `check -- COMMAND`" }
   ])

@@ -1,24 +1,23 @@
 /** Builds a user's Go package for virtual time. It writes only to its own cache, Go's caches and the output file. */
-import { existsSync, statSync } from "node:fs"
-import { basename, dirname, join, resolve } from "node:path"
+import { existsSync, realpathSync, statSync } from "node:fs"
+import { basename, dirname, join, relative, resolve } from "node:path"
 import { Effect } from "effect"
 import { plural } from "#properties/harness/counts.ts"
 import { cachePath, type GoEnvironment, overlayFlag, rootFor } from "#properties/harness/go/cache.ts"
+import { type ChangedFile, changesSince } from "#properties/harness/go/changed-lines.ts"
+import type { ReplacedFiles } from "#properties/harness/go/older-files.ts"
 import { isUntested, overlayFor } from "#properties/harness/go/overlay.ts"
+import { type GoPackage, listFormat, packagesIn } from "#properties/harness/go/packages.ts"
 import { selfTestFailure } from "#properties/harness/go/self-test.ts"
 import { inCache, type Invocation, runGo } from "#properties/harness/go/toolchain.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
-
-export interface GoPackage {
-  readonly importPath: string
-  readonly directory: string
-  readonly files: ReadonlyArray<string>
-}
 
 export interface Built {
   /** The user's own packages in the binary, and the toolchain that built them. */
   readonly packages: ReadonlyArray<GoPackage>
   readonly go: Invocation
+  /** Present with `coverChangesSince`. */
+  readonly changes: ReadonlyArray<ChangedFile> | undefined
   /** The path in the cache. The next build of the package replaces the file. */
   readonly binary: string
   /** "go1.26.1". */
@@ -28,36 +27,67 @@ export interface Built {
 }
 
 export interface BuildOptions {
-  /** Counts the statements of the main module that run. */
+  /** Counts the statements that run: those of the main module, unless one of the next two options names packages. */
   readonly cover?: boolean
+  /** Patterns of packages, as for Go's -coverpkg. */
+  readonly coverPackages?: ReadonlyArray<string>
+  /** Counts the statements of the packages that differ from this git revision or older main package. */
+  readonly coverChangesSince?: string | undefined
+  /** Go's coverage tool ignores these, so such a build has no counters. */
+  readonly replacedFiles?: ReplacedFiles | undefined
 }
 
-const listFormat = '{{.Name}}\t{{.ImportPath}}\t{{with .Module}}{{.Path}}{{end}}\t{{.Dir}}\t{{join .GoFiles "\\t"}}'
-
-/** The main package comes last in the list. Its module's packages are the user's own, and so are nested modules. */
-const ownPackages = (listed: ReadonlyArray<string>): ReadonlyArray<GoPackage> => {
-  const rows = listed.map((line) => line.split("\t"))
-  const main = rows.at(-1)!
-  const isOwn = (row: ReadonlyArray<string>): boolean =>
-    row === main || (main[2] !== "" && `${row[2]}/`.startsWith(`${main[2]}/`))
-  return rows.filter(isOwn).map(([, importPath = "", , directory = "", ...files]) => ({ importPath, directory, files }))
+interface Overlay {
+  /** Empty if the toolchain cannot have virtual time. */
+  readonly files: ReadonlyMap<string, string>
+  readonly unsupported?: string
 }
 
-/** Returns the flag for the overlay, or why the toolchain cannot have one. */
-const overlayOf = (
-  go: Invocation,
-  root: string,
-  version: string
-): Effect.Effect<{ readonly flag?: string; readonly unsupported?: string }, BadInput> =>
+const overlayOf = (go: Invocation, root: string, version: string): Effect.Effect<Overlay, BadInput> =>
   Effect.gen(function* () {
     const overlay = overlayFor(root, version)
-    if ("unsupported" in overlay) return overlay
-    const flag = yield* inCache(() => overlayFlag(root, overlay.files))
-    const failure = isUntested(version) ? yield* selfTestFailure(go, flag) : undefined
-    return failure === undefined
-      ? { flag }
-      : { unsupported: `${version} is newer than the tested releases, and ${failure}` }
+    if ("unsupported" in overlay) return { ...overlay, files: new Map() }
+    if (!isUntested(version)) return overlay
+    const failure = yield* selfTestFailure(go, yield* inCache(() => overlayFlag(root, overlay.files)))
+    if (failure === undefined) return overlay
+    return { files: new Map(), unsupported: `${version} is newer than the tested releases, and ${failure}` }
   })
+
+/** Go may know its directory by the name of a link, so the paths are relative to it. */
+const overlayEntries = (directory: string, files: ReplacedFiles = new Map()): Array<[string, string]> =>
+  Array.from(files, ([path, replacement]) => [relative(realpathSync(directory), path), replacement])
+
+/** `patterns` are those of the packages that get counters instead of the main module. */
+const coverFlags = (options: BuildOptions, patterns: ReadonlyArray<string>, main: GoPackage): ReadonlyArray<string> => {
+  // GOFLAGS may ask for coverage.
+  if (options.replacedFiles !== undefined) return ["-cover=false"]
+  if (patterns.length === 0) return options.cover === true ? ["-cover"] : []
+  // Go registers the counters only if the main package has some too.
+  return ["-cover", `-coverpkg=${[...new Set([...patterns, main.importPath])].join(",")}`]
+}
+
+/** The user's path begins at the current directory, and Go runs in that of the main package. */
+const patternIn = (directory: string, pattern: string): string => {
+  if (!/^[./]/.test(pattern)) return pattern
+  const path = relative(realpathSync(directory), resolve(pattern))
+  return path.split("/")[0] === ".." ? path : `./${path}`
+}
+
+/** Go only warns of a pattern that matches nothing, and the user would learn of it after the build. */
+const checkedPatterns = (
+  go: Invocation,
+  lists: ReadonlyArray<string>,
+  linked: ReadonlySet<string>
+): Effect.Effect<ReadonlyArray<string>, BadInput> =>
+  Effect.forEach(
+    lists.flatMap((list) => list.split(",")),
+    Effect.fnUntraced(function* (given) {
+      const pattern = patternIn(go.directory, given)
+      const matches = pattern === "" ? [] : yield* runGo(go, ["list", "-e", "-find", "--", pattern])
+      if (matches.some((importPath) => linked.has(importPath))) return pattern
+      return yield* new BadInput({ message: `--cover-packages "${given}" matches no package of the program` })
+    })
+  )
 
 /** A directory or a file is built in its own module, wherever Plimsoll runs. Anything else is an import path. */
 const locate = (target: string): Effect.Effect<{ directory: string; pattern: string }, BadInput> => {
@@ -75,7 +105,7 @@ const locate = (target: string): Effect.Effect<{ directory: string; pattern: str
 export const buildGo = (
   target: string,
   progress: (done: number, text: string) => void,
-  { cover = false }: BuildOptions = {}
+  options: BuildOptions = {}
 ): Effect.Effect<Built, BadInput> =>
   Effect.gen(function* () {
     const { directory, pattern } = yield* locate(target)
@@ -91,7 +121,12 @@ export const buildGo = (
     if (listed.filter((line) => line.startsWith("main\t")).length !== 1) {
       return yield* new BadInput({ message: `${target} must be one main package, such as ./cmd` })
     }
-    const packages = new Set(listed.map((line) => line.split("\t")[1]))
+    const linked = packagesIn(listed)
+    const packages = new Set(linked.map(({ importPath }) => importPath))
+    const { coverChangesSince, coverPackages = [], replacedFiles } = options
+    const named = yield* checkedPatterns(installed, coverPackages, packages)
+    const changes = coverChangesSince === undefined ? undefined : changesSince(coverChangesSince, linked)
+    const patterns = [...named, ...(changes ?? []).map(({ importPath }) => importPath)]
     let compiled = 0
     const isCompiled = (line: string): boolean => {
       if (!packages.has(line)) return false
@@ -102,10 +137,13 @@ export const buildGo = (
 
     const root = yield* inCache(() => rootFor(environment))
     const go = { program: join(root, "bin", "go"), directory, variables: { GOROOT: root, GOTOOLCHAIN: "local" } }
-    const { flag, unsupported } = yield* overlayOf(go, root, environment.GOVERSION)
-    const flags = flag === undefined ? [] : [flag, ...(cover ? ["-cover"] : [])]
-    const binary = cachePath("binary", [directory, pattern, cover])
-    const args = ["build", "-v", ...flags, "-o", binary, pattern]
+    const { files, unsupported } = yield* overlayOf(go, root, environment.GOVERSION)
+    const overlay = yield* inCache(() => overlayFlag(root, files, overlayEntries(directory, replacedFiles)))
+    const cover =
+      unsupported === undefined || replacedFiles !== undefined ? coverFlags(options, patterns, linked.at(-1)!) : []
+    const binary = cachePath("binary", [directory, pattern, cover[0]])
+    const args = ["build", "-v", overlay, ...cover, "-o", binary, pattern]
     yield* runGo(root === environment.GOROOT ? installed : go, args, isCompiled)
-    return { binary, version: environment.GOVERSION, unsupported, packages: ownPackages(listed), go }
+    const own = linked.filter(({ isOwn }) => isOwn)
+    return { binary, version: environment.GOVERSION, unsupported, packages: own, changes, go }
   })

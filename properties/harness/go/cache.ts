@@ -35,7 +35,12 @@ export const rootFor = ({ GOMODCACHE, GOROOT }: GoEnvironment): string => {
   return createOnce(cachePath("toolchain", GOROOT), (path) => symlinkSync(GOROOT, path))
 }
 
-export const overlayFlag = (root: string, files: ReadonlyMap<string, string>): string => {
+/** `files` has texts by their paths in the standard library. `others` has entries as Go reads them. */
+export const overlayFlag = (
+  root: string,
+  files: ReadonlyMap<string, string>,
+  others: ReadonlyArray<readonly [path: string, replacement: string]> = []
+): string => {
   const entries = [...files].map(([file, text]) => [join(root, "src", file), cachedText(text)])
-  return `-overlay=${cachedText(JSON.stringify({ Replace: Object.fromEntries(entries) }))}`
+  return `-overlay=${cachedText(JSON.stringify({ Replace: Object.fromEntries([...entries, ...others]) }))}`
 }

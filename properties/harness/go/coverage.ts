@@ -1,4 +1,5 @@
 /** The statement coverage of a program that was built with -cover. overlay/coverage.go.txt has the program's side. */
+import { dirname } from "node:path"
 import { Effect } from "effect"
 import { groupBy } from "#properties/group-by.ts"
 import { sumOf } from "#properties/harness/counts.ts"
@@ -25,6 +26,11 @@ export interface CoveredBlock extends Block {
 export interface Share {
   readonly covered: number
   readonly statements: number
+}
+
+export interface PackageShare extends Share {
+  /** The import path. */
+  readonly name: string
 }
 
 export interface UnreachedFunction {
@@ -55,15 +61,25 @@ const blockOf = (line: string): Block => {
   return { file, function: name, startLine, startColumn, endLine, endColumn, statements }
 }
 
-/** Starts the program, which lists its blocks and exits. Undefined if its initialization fails outside its pod. */
+/** Only a binary with counters contains this name. */
+export const listingVariable = "PLIMSOLL_LIST_BLOCKS"
+
+/** Starts a program with counters, which lists its blocks and exits. Empty if its initialization fails. */
+export const listBlocks = (command: ReadonlyArray<string>): Effect.Effect<ReadonlyArray<Block>, BadInput> =>
+  Effect.gen(function* () {
+    const variables = { [listingVariable]: "true" }
+    const { how, lines } = yield* runAlone({ command, seed: 1, variables, keepsAllOutput: true })
+    return how === "with code 0" ? lines.filter((line) => line.startsWith("block\t")).map(blockOf) : []
+  })
+
+/** Undefined if the program has no counters, or its initialization fails outside its pod. */
 export const coveredBlocks = (
   command: ReadonlyArray<string>,
   { bytes }: Coverage
 ): Effect.Effect<ReadonlyArray<CoveredBlock> | undefined, BadInput> =>
   Effect.gen(function* () {
     if (bytes.length === 0) return undefined
-    const { lines } = yield* runAlone({ command, seed: 1, variables: { PLIMSOLL_LIST_BLOCKS: "true" } })
-    const blocks = lines.filter((line) => line.startsWith("block\t")).map(blockOf)
+    const blocks = yield* listBlocks(command)
     if (blocks.length !== bytes.length) return undefined
     return blocks.map((block, index) => ({ ...block, hasRun: bytes[index] === 1 }))
   })
@@ -77,6 +93,15 @@ export const shareOf = (blocks: ReadonlyArray<CoveredBlock>): Share => ({
   covered: sumOf(blocks, ({ hasRun, statements }) => (hasRun ? statements : 0)),
   statements: sumOf(blocks, ({ statements }) => statements)
 })
+
+/** The files of a package that was given as a list of files have paths of this machine. */
+export const packageOf = ({ file }: Block): string => (file.startsWith("/") ? "main" : dirname(file))
+
+/** In the order of their names. */
+export const packageShares = (blocks: ReadonlyArray<CoveredBlock>): ReadonlyArray<PackageShare> =>
+  Array.from(groupBy(blocks, packageOf), ([name, own]) => ({ name, ...shareOf(own) })).sort((a, b) =>
+    a.name < b.name ? -1 : 1
+  )
 
 /** The largest comes first. */
 export const unreachedFunctions = (blocks: ReadonlyArray<CoveredBlock>): ReadonlyArray<UnreachedFunction> =>

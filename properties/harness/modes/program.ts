@@ -3,6 +3,7 @@ import { accessSync, constants, copyFileSync, readFileSync, statSync } from "nod
 import { delimiter, join } from "node:path"
 import { Effect, type Scope } from "effect"
 import { buildGo, type BuildOptions, type Built } from "#properties/harness/go/build.ts"
+import { listingVariable } from "#properties/harness/go/coverage.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import type { ProgramFlags } from "#properties/harness/modes/program-flags.ts"
 import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
@@ -30,13 +31,18 @@ const isExecutable = (path: string): boolean => {
 }
 
 /** The binary may follow a wrapper, as in `env NAME=VALUE ./controller`. */
-export const hasVirtualBinary = (command: ReadonlyArray<string>): boolean =>
+const hasBinaryWith = (command: ReadonlyArray<string>, text: string): boolean =>
   command.some((word, index) => {
     const directories = index === 0 ? (process.env["PATH"] ?? "").split(delimiter) : []
     const candidates = word.includes("/") ? [word] : directories.map((directory) => join(directory, word))
     const path = candidates.find(isExecutable)
-    return path !== undefined && readFileSync(path).includes(marker)
+    return path !== undefined && readFileSync(path).includes(text)
   })
+
+export const hasVirtualBinary = (command: ReadonlyArray<string>): boolean => hasBinaryWith(command, marker)
+
+/** True of a binary for virtual time that was built with coverage. */
+export const hasCounters = (command: ReadonlyArray<string>): boolean => hasBinaryWith(command, listingVariable)
 
 const programOf = (
   flags: ProgramFlags & BuildOptions,

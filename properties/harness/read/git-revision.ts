@@ -51,6 +51,20 @@ export const repositoryOf = (path: string): string | undefined =>
 const directoryOf = (path: string): string =>
   existsSync(path) && statSync(path).isDirectory() ? path : directoryOf(dirname(path))
 
+const refusalOf = (revision: string, cause: string): BadInput =>
+  new BadInput({ message: `--from ${revision}: there is no such file, and ${cause}` })
+
+/** The repository that contains `within`, and the hash of the revision's tree. Throws BadInput. */
+export const treeOf = (revision: string, within: string): { readonly root: string; readonly tree: string } => {
+  const refusal = (cause: string): BadInput => refusalOf(revision, cause)
+  if (git(".", ["--version"]) === undefined) throw refusal("git, which a revision needs, is not on the PATH")
+  const root = repositoryOf(within)
+  if (root === undefined) throw refusal(`${within} is not in a git repository`)
+  const tree = git(root, ["rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{tree}`])
+  if (tree === undefined) throw refusal("git has no such revision; a shallow clone must fetch it first")
+  return { root, tree }
+}
+
 /**
  * Calls `read` with a temporary checkout of the whole repository that contains `within`, because a kustomization may
  * refer to any part of it. Rejects with BadInput.
@@ -60,14 +74,7 @@ export const withCheckout = async <A>(
   within: string,
   read: (checkout: Checkout) => Promise<A>
 ): Promise<A> => {
-  const refusal = (cause: string): BadInput =>
-    new BadInput({ message: `--from ${revision}: there is no such file, and ${cause}` })
-  if (git(".", ["--version"]) === undefined) throw refusal("git, which a revision needs, is not on the PATH")
-  const root = repositoryOf(within)
-  if (root === undefined) throw refusal(`${within} is not in a git repository`)
-  const tree = git(root, ["rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{tree}`])
-  if (tree === undefined) throw refusal("git has no such revision; a shallow clone must fetch it first")
-
+  const { root, tree } = treeOf(revision, within)
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), "plimsoll-revision-")))
   const prefix = join(scratch, "tree") + sep
   const named = (text: string): string => text.replaceAll(prefix, () => `${revision}:`)
@@ -78,7 +85,9 @@ export const withCheckout = async <A>(
     return isOutside || isIgnored ? path : join(prefix, inRepository)
   }
   try {
-    if (!checkOut(root, tree, prefix, join(scratch, "index"))) throw refusal("git cannot check the revision out")
+    if (!checkOut(root, tree, prefix, join(scratch, "index"))) {
+      throw refusalOf(revision, "git cannot check the revision out")
+    }
     const absentSubmodules = addSubmodules(root, tree, prefix, join(scratch, "index"))
     return await read({ root: prefix.slice(0, -1), pathOf, named, absentSubmodules })
   } catch (error) {

@@ -9,10 +9,12 @@ const characters_max = 8_000_000
 export class LogFile {
   readonly descriptor: number
   readonly #decoder = new StringDecoder()
+  readonly #keepsAll: boolean
   #position = 0
   #rest = ""
 
-  constructor(path: string) {
+  constructor(path: string, keepsAll = false) {
+    this.#keepsAll = keepsAll
     this.descriptor = openSync(path, "ax+", 0o600)
     unlinkSync(path)
   }
@@ -24,7 +26,7 @@ export class LogFile {
       if (length === 0) break
       this.#position += length
       this.#rest += this.#decoder.write(buffer.subarray(0, length))
-      if (this.#rest.length > 2 * characters_max) this.#rest = this.#rest.slice(-characters_max)
+      if (!this.#keepsAll && this.#rest.length > 2 * characters_max) this.#rest = this.#rest.slice(-characters_max)
     }
     if (this.#rest === "") return []
     const lines = this.#rest.split("\n")

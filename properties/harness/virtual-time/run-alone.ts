@@ -5,7 +5,7 @@ import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type Launch, openSimulation } from "#properties/harness/virtual-time/simulation.ts"
 import type { Network } from "#properties/harness/virtual-time/sockets.ts"
 
-export interface AloneOptions extends Pick<Launch, "command" | "variables"> {
+export interface AloneOptions extends Pick<Launch, "command" | "keepsAllOutput" | "variables"> {
   readonly seed: number
   readonly turn_max_ms?: number
   readonly outside?: Network
@@ -21,7 +21,7 @@ const duration_max_ms = 3_600_000
 
 export const runAlone = (options: AloneOptions): Effect.Effect<Ended, BadInput> =>
   Effect.gen(function* () {
-    const { command, outside, seed, turn_max_ms = 10_000, variables = {} } = options
+    const { command, keepsAllOutput = false, outside, seed, turn_max_ms = 10_000, variables = {} } = options
     const lines: Array<string> = []
     let how: string | undefined
     const onExit = (text: string): void => void (how = text)
@@ -30,7 +30,7 @@ export const runAlone = (options: AloneOptions): Effect.Effect<Ended, BadInput> 
     const { signal } = new AbortController()
     const { kubeconfig, simulation } = yield* openSimulation({ seed, rbac: false, turn_max_ms, signal, onFailure })
     simulation.outside = outside
-    yield* simulation.launch({ command, variables, kubeconfig, backend: {} as Backend, onLine, onExit })
+    yield* simulation.launch({ command, keepsAllOutput, variables, kubeconfig, backend: {} as Backend, onLine, onExit })
     yield* Effect.promise(() => simulation.clock.until(() => how !== undefined, duration_max_ms))
     return { lines, how }
   }).pipe(Effect.scoped)

@@ -36,6 +36,8 @@ export interface Launch extends Pick<ProcessOptions, "onExit" | "onLine"> {
   readonly backend: Backend
   /** True of a server that the program under test calls. Its timers, ports and coverage are not that program's. */
   readonly isPeer?: boolean
+  /** Otherwise only the end of a very long output of one turn is kept. */
+  readonly keepsAllOutput?: boolean
 }
 
 /** Neighbouring seeds start at different minutes and seconds, so that two runs do not agree on a time by chance. */
@@ -107,6 +109,7 @@ export class Simulation implements SimulatedHost {
     backend,
     command,
     isPeer = false,
+    keepsAllOutput = false,
     kubeconfig,
     onExit,
     onLine,
@@ -128,7 +131,7 @@ export class Simulation implements SimulatedHost {
         GOGC: "off",
         GOMEMLIMIT: "2GiB"
       }
-      const log = new LogFile(join(dirname(kubeconfig), `log-${process.pid}`))
+      const log = new LogFile(join(dirname(kubeconfig), `log-${process.pid}`), keepsAllOutput)
       yield* Effect.addFinalizer(() => Effect.sync(() => log.close()))
       const stdio = ["ignore" as const, log.descriptor, log.descriptor, "pipe" as const]
       const child = yield* childProcess({ command, kubeconfig, variables, stdio, isGroup: true })

@@ -5,17 +5,17 @@ import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { parseFaults, parseRequirements, type Requirements } from "#properties/harness/application/flags.ts"
 import type { ControllerFlags } from "#properties/harness/modes/controller/flags.ts"
 import { type ControllerInput, readControllerInput } from "#properties/harness/modes/controller/input.ts"
-import { executableOf, olderVersion } from "#properties/harness/modes/controller/older-version.ts"
 import { checkWaivers, waiverFor } from "#properties/harness/modes/controller/waivers.ts"
 import { controllerReport } from "#properties/harness/modes/controller/report.ts"
 import { runnerOf } from "#properties/harness/modes/controller/worker.ts"
 import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
-import { clockOf, type Program, withProgram } from "#properties/harness/modes/program.ts"
+import { olderCommand } from "#properties/harness/modes/older-version.ts"
+import { clockOf, hasVirtualBinary, type Program, withProgram } from "#properties/harness/modes/program.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser } from "#properties/harness/modes/user-properties.ts"
 import { type Campaign, type CampaignOptions, checkOperator } from "#properties/harness/operator.ts"
-import type { Workload } from "#properties/harness/operator/workload.ts"
+import type { Executable, Workload } from "#properties/harness/operator/workload.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
 import { parseFaultList } from "#properties/harness/read/fault-list.ts"
 import { shardOf } from "#properties/harness/read/shard.ts"
@@ -40,6 +40,12 @@ const timingOf = (flags: ControllerFlags, program: Program): Pick<Workload, "qui
   const virtual = { horizon_ms: flags.horizonMinutes * 60_000, turn_max_ms: flags.turnSeconds * 1_000 }
   return { quiet_ms, skipsTime: false, virtual }
 }
+
+const executableOf = (command: ReadonlyArray<string>, { go }: ControllerFlags): Executable => ({
+  command,
+  argumentsAt: go === undefined ? command.length : 1,
+  readsMounts: hasVirtualBinary(command)
+})
 
 /** In real time, the ports of a pod are ports of the host, so only one trial can have them. */
 const defaultJobs = (program: Program, { shipped }: ControllerInput): number => {
@@ -90,6 +96,7 @@ const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promi
   Effect.gen(function* () {
     const { flags, input, namedFaults, requirements, seed, types } = setup
     const { application, checks, choice, faults, samples, shipped, steps } = input
+    const older = yield* olderCommand(flags, program, context)
     const workload: Workload = {
       ...timingOf(flags, program),
       application,
@@ -100,8 +107,8 @@ const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promi
       requirements,
       choice,
       shipped,
-      executable: executableOf(program, flags),
-      older: yield* olderVersion(flags, program, context),
+      executable: executableOf(program.command, flags),
+      older: older && executableOf(older, flags),
       world: yield* withBuiltServers(setup.world, flags, program, context),
       enforced: [...(choice.only ?? []), ...(namedFaults.includes("namesake") ? ["operator.deletes-observed-uid"] : [])]
     }
