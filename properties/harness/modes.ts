@@ -82,7 +82,6 @@ export const component: Mode = mode({
   title: "Another implementation of a component",
   selector: { text: "--without COMPONENT -- COMMAND", isMet: (given) => given.has("without") },
   flags: componentFlags,
-  ignores: ["examples"],
   run: async (flags, context) =>
     (await import("#properties/harness/modes/component/run.ts")).checkComponent(flags, context)
 })

@@ -16,7 +16,7 @@ export interface KeptInput extends Pick<RareState, "began" | "input"> {
   readonly pairs: ReadonlyArray<Sighting>
 }
 
-const keyOf = ({ fault, state }: Sighting): string => `${fault}, ${state}`
+export const keyOf = ({ fault, state }: Sighting): string => `${fault}, ${state}`
 /** The rarest of this many random pairs is varied. */
 const candidates = 24 // ASSUMED
 /** The share of variations that shift and drop steps anywhere, instead of acting at the pair's state. */
@@ -39,6 +39,10 @@ export class KeptInputs {
     }
   }
 
+  get isEmpty(): boolean {
+    return this.#pairs.length === 0
+  }
+
   /** Counts the pairs of a finished run. Returns its entry if it reached a new one. */
   add(name: string, input: RunInput, { began, sightings }: Pick<Pairs, "began" | "sightings">): KeptInput | undefined {
     const all = [...sightings.values()]
@@ -50,7 +54,7 @@ export class KeptInputs {
 
   /** The variation that follows the generated run `index`; undefined while nothing is kept. */
   variation(index: number): { readonly name: string; readonly input: RunInput } | undefined {
-    if (this.#pairs.length === 0) return undefined
+    if (this.isEmpty) return undefined
     const random = this.#chance.stream("campaign/kept", String(index))
     const runsOf = ([, pair]: readonly [KeptInput, Sighting]): number =>
       this.#runs.get(keyOf(pair))! * this.#runs.get(pair.state)!

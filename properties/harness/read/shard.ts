@@ -17,3 +17,6 @@ export const shardOf = (text = "1/1"): Shard => {
   checkLimit("shards", count, "--shard")
   return { index, count }
 }
+
+/** The index in the whole campaign of the shard's run at this position. Both count from 0. */
+export const indexAt = ({ count, index }: Shard, position: number): number => index - 1 + position * count

@@ -9,6 +9,7 @@ import { externalWriter } from "#model/events/api-server.ts"
 import type { Relay } from "#model/events/replaceable.ts"
 import { noWatch } from "#properties/harness/check/external-process.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { BlockReader } from "#properties/harness/serve/block-reader.ts"
 import { beginsPanic } from "#properties/harness/serve/log-excerpt.ts"
 import { Supervisor, type SupervisorOptions } from "#properties/harness/serve/supervisor.ts"
 import { concernsControl } from "#properties/faults.ts"
@@ -52,12 +53,15 @@ export class RelayState {
 export type ProcessOptions = Pick<SupervisorOptions, "scope" | "cluster" | "command" | "kubeconfig"> & {
   /** Replaces the process's own user agent. */
   readonly userAgent: string | undefined
+  /** Receives each line of its output, with the values of Secrets masked. */
+  readonly onOutput: ((text: string) => void) | undefined
 }
 
 export class ComponentProcess {
   /** Takes this process's requests. */
   readonly backend: Backend
   requests = 0
+  readonly blocks = new BlockReader()
   readonly #state: RelayState
   readonly #options: ProcessOptions
   readonly #supervisor: Supervisor
@@ -115,6 +119,12 @@ export class ComponentProcess {
     throw this.silence()
   }
 
+  /** For a program with counters. Call it while the process waits, so that its turn changes nothing. */
+  async readBlocks(): Promise<void> {
+    if (this.#isPaused) return
+    this.blocks.add(await this.#supervisor.coverage(), this.#options.cluster.elapsed_ms)
+  }
+
   /** The error for a process that has sent no request. */
   silence(): BadInput {
     const waited_ms = this.#options.cluster.elapsed_ms - this.#runsSince_ms
@@ -159,6 +169,7 @@ export class ComponentProcess {
 
   #onLine(text: string): void {
     if (beginsPanic(text)) this.#panic ??= text
+    this.#options.onOutput?.(text)
   }
 
   #onExit(how: string): void {

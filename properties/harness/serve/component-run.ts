@@ -8,6 +8,7 @@ import { relaysOf, type RunInput } from "#properties/harness/generators/run-inpu
 import { abortable } from "#properties/harness/processes/pool.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Broken, Options } from "#properties/harness/run.ts"
+import type { Reading } from "#properties/harness/serve/block-reader.ts"
 import { ComponentProcess, RelayState } from "#properties/harness/serve/component-process.ts"
 import { type Finished, LiveCluster, type LiveOptions, startingNow } from "#properties/harness/serve/live-cluster.ts"
 import { type Endpoint, endpoint } from "#properties/harness/serve/private-server.ts"
@@ -18,19 +19,28 @@ export interface ComponentOptions {
   readonly commands: ReadonlyArray<ReadonlyArray<string>>
   /** On virtual time, how long a process may compute or block at a stretch. */
   readonly turn_max_ms: number
+  /** For each command, whether to read its counters. Only on virtual time. */
+  readonly readsBlocks?: ReadonlyArray<boolean> | undefined
   readonly checks: Options
   readonly signal: AbortSignal
   /** Opens the files of the run. Without it the run leaves none. */
   readonly openFiles?: ((input: RunInput) => SessionFiles) | undefined
   readonly onViolation?: ((broken: Broken) => void) | undefined
   readonly onEvent?: ((line: Line) => void) | undefined
+  /** Receives each line that a process writes. `process` is the index of its command. */
+  readonly onOutput?: ((process: number, at_ms: number, text: string) => void) | undefined
 }
 
 export interface Played extends Finished {
   /** The caller writes the trace's header. */
   readonly files: SessionFiles | undefined
   readonly requests: number
+  /** For each command, when it first ran its blocks. */
+  readonly readings: ReadonlyArray<ReadonlyArray<Reading>>
 }
+
+/** ASSUMED: a variation acts within this time after a block first ran. Only the safety phase is varied so. */
+const readEvery_ms = { safety: 500, later: 20_000 }
 
 const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
@@ -48,7 +58,7 @@ const endpointsFor = (
 /** `given` comes from `withExternalProcesses`. Fails if a command does not reach the cluster. */
 export const componentRun = (given: RunInput, options: ComponentOptions): Effect.Effect<Played, BadInput> =>
   Effect.gen(function* () {
-    const { checks, commands, onEvent, onViolation = () => {}, openFiles, signal } = options
+    const { checks, commands, onEvent, onOutput, onViolation = () => {}, openFiles, readsBlocks = [], signal } = options
     let failure: unknown
     const onFailure = (error: unknown): void => void (failure ??= error)
     const endpoints = yield* endpointsFor(given, options, onFailure)
@@ -58,6 +68,7 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
     yield* Effect.addFinalizer((exit) => (Exit.isSuccess(exit) ? Effect.void : Effect.sync(() => files?.discard())))
 
     const relays = relaysOf(input.topology).map((relay) => new RelayState(relay))
+    let isSafetyPhase = true
     const cluster = new LiveCluster({
       input,
       checks,
@@ -67,6 +78,7 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       simulation,
       onEvent: (line) => {
         for (const relay of relays) relay.onEvent(line)
+        if (line.event.type === "phase.began") isSafetyPhase = line.event.phase === "safety"
         // The processes have the clock of the first control-plane machine, as the simulated components do.
         if (simulation !== undefined && line.event.type === "machine.clockJumped" && line.actor === "machine/cp-0") {
           simulation.skew_ms += line.event.by_ms
@@ -80,16 +92,31 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       const { kubeconfig, server } = endpoints[index]!
       // A commit names only its user agent, by which the properties must tell two processes apart.
       const userAgent = relays.length === 1 ? undefined : relay.relay.replace("external/", "kube-")
-      const started = new ComponentProcess(relay, { scope, cluster, command: commands[index]!, kubeconfig, userAgent })
+      const started = new ComponentProcess(relay, {
+        scope,
+        cluster,
+        command: commands[index]!,
+        kubeconfig,
+        userAgent,
+        onOutput: onOutput && ((text) => onOutput(index, cluster.elapsed_ms, text))
+      })
       server?.serve(started.backend)
       return started
     })
+
+    const counting = processes.filter((_, index) => readsBlocks[index] === true)
+    const nextReading_ms = (): number => {
+      if (counting.length === 0) return Infinity
+      return isSafetyPhase ? readEvery_ms.safety : readEvery_ms.later
+    }
 
     const follow = async (interrupted: AbortSignal): Promise<void> => {
       const isEnded = (): boolean => signal.aborted || interrupted.aborted || failure !== undefined || cluster.isOver
       while (!isEnded()) {
         for (const each of processes) await each.follow()
-        await cluster.clock.until(() => isEnded() || processes.some(({ isBehind }) => isBehind))
+        await cluster.clock.until(() => isEnded() || processes.some(({ isBehind }) => isBehind), nextReading_ms())
+        // The wait also ends just before a process is killed or paused, and at the end of the run.
+        for (const each of counting) await each.readBlocks()
       }
       if (signal.aborted || interrupted.aborted) return
       if (failure !== undefined) throw failure
@@ -99,5 +126,5 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
     }
     yield* abortable((interrupted) => follow(interrupted).finally(() => simulation?.clock.stop()))
     const finished = yield* Effect.promise(() => cluster.finish())
-    return { ...finished, files, requests: cluster.requests }
+    return { ...finished, files, requests: cluster.requests, readings: processes.map(({ blocks }) => blocks.readings) }
   }).pipe(Effect.scoped)

@@ -39,10 +39,16 @@ export interface SupervisorOptions {
 const tracedLines_max = 20_000
 const tracedCharacters_max = 2_000
 
+interface Launched {
+  readonly setPaused: (isPaused: boolean) => void
+  /** Present on virtual time. Call it inside `clock.onHost`. */
+  readonly coverage?: () => Promise<Uint8Array | undefined>
+}
+
 interface Incarnation {
   readonly scope: Scope.Closeable
   /** Absent while the process starts. */
-  setPaused?: (isPaused: boolean) => void
+  launched?: Launched
 }
 
 export class Supervisor {
@@ -78,11 +84,17 @@ export class Supervisor {
     this.#excerpt.processStarts()
     cluster.note({ type: "operator.started", ...this.#named })
     const launched = Scope.provide(this.#launch(), incarnation.scope)
-    incarnation.setPaused = await cluster.clock.onHost(() => Effect.runPromise(launched))
+    incarnation.launched = await cluster.clock.onHost(() => Effect.runPromise(launched))
   }
 
   setPaused(isPaused: boolean): void {
-    this.#current?.setPaused?.(isPaused)
+    this.#current?.launched?.setPaused(isPaused)
+  }
+
+  /** A byte for each block, which is 1 if the running process has run it. This gives the process a turn. */
+  async coverage(): Promise<Uint8Array | undefined> {
+    const read = this.#current?.launched?.coverage
+    return read && this.#options.cluster.clock.onHost(read)
   }
 
   /** Kills the process if one runs. `onExit` is not called. */
@@ -98,8 +110,7 @@ export class Supervisor {
     await this.#options.cluster.clock.onHost(() => Effect.runPromise(Scope.close(scope, Exit.void)))
   }
 
-  /** Returns the function that pauses and resumes the process. */
-  #launch(): Effect.Effect<(isPaused: boolean) => void, BadInput, Scope.Scope> {
+  #launch(): Effect.Effect<Launched, BadInput, Scope.Scope> {
     const { cluster, backend = cluster } = this.#options
     const invocation: Invocation = this.#options.invocation?.() ?? this.#options
     const { kubeconfig, variables = {} } = invocation
@@ -107,15 +118,15 @@ export class Supervisor {
     if (cluster.host === undefined) {
       return childProcess({ command, kubeconfig, variables, stdio: ["ignore", "pipe", "pipe"], isGroup: true }).pipe(
         Effect.tap((child) => Effect.forkScoped(this.#follow(child), { startImmediately: true })),
-        Effect.map((child) => (isPaused) => child.signal(isPaused ? "SIGSTOP" : "SIGCONT"))
+        Effect.map((child) => ({ setPaused: (isPaused) => child.signal(isPaused ? "SIGSTOP" : "SIGCONT") }))
       )
     }
     const onLine = (text: string): void => this.#onLine(text)
     const onExit = (how: string): void => this.#onExit(how)
-    return Effect.map(
-      cluster.host.launch({ command, kubeconfig, variables, backend, onLine, onExit }),
-      (started) => (isPaused) => void (started.isPaused = isPaused)
-    )
+    return Effect.map(cluster.host.launch({ command, kubeconfig, variables, backend, onLine, onExit }), (started) => ({
+      setPaused: (isPaused) => void (started.isPaused = isPaused),
+      coverage: () => started.coverage()
+    }))
   }
 
   /** Reports the output and the exit. The last lines, which often give the cause, come before `closed`. */

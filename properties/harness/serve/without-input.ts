@@ -4,7 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { componentsIn, type Relay, relayOf, type Replaced } from "#model/events/replaceable.ts"
+import { componentsIn, type Relay, relayOf, relays, type Replaced } from "#model/events/replaceable.ts"
 import type { Step } from "#model/events/steps.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
@@ -73,6 +73,16 @@ const adaptedTopology = (given: Topology, replaced: Replaced, externalClock: Ext
   }
 }
 
+/** Undefined if the input can be played against an external process. */
+export const whyUnplayable = ({ external, healed_ms, operations, topology }: RunInput): string | undefined => {
+  if (topology.apiServers === 0) return "its cluster has no API server"
+  if (topology.customControllers !== undefined) return "it needs the code of a custom controller"
+  if (external !== undefined && (topology.replaced === undefined || healed_ms + operations.length === 0)) {
+    return "its workload came from clients outside the simulator"
+  }
+  return undefined
+}
+
 /** Adapting the input of a finished run gives the input with which that run began. */
 export const withExternalProcesses = (given: RunInput, replaced: Replaced, clock: ExternalClock): RunInput => {
   const input = Struct.omit(given, ["stop_ms", "until_ms"])
@@ -97,11 +107,34 @@ export const withExternalProcesses = (given: RunInput, replaced: Replaced, clock
   }
 }
 
+/** The first process of the component for a relay, and any other process itself. */
+export const simulatedProcess = (process: string): string =>
+  relays.some((relay) => relay === process) ? `${componentOf(process)}/0` : process
+
+/**
+ * The input with simulated processes in place of its relays, because the generators of variations know only those.
+ * `withExternalProcesses` aims its faults at the relays again, the added ones too.
+ */
+export const withSimulatedProcesses = (input: RunInput): RunInput => {
+  const topology = Struct.omit(input.topology, ["externalClock", "replaced"])
+  const faults = input.faults.map((fault) => ({
+    ...fault,
+    ...("process" in fault && { process: simulatedProcess(fault.process) }),
+    ...(fault.upon && { upon: { ...fault.upon, actor: simulatedProcess(fault.upon.actor) } })
+  }))
+  return {
+    ...Struct.omit(input, ["external"]),
+    topology: { ...topology, schedulers: Math.max(1, topology.schedulers) },
+    faults
+  }
+}
+
 /** The director takes each relay for the first process of its component, and does not see the process's log. */
 export const directorWithRelays = (director: Director, replaced: Replaced): Director => {
-  const relays: ReadonlyArray<string> = componentsIn(replaced).map(relayOf)
-  const asSimulated = (line: Line): Line =>
-    relays.includes(line.actor) ? { ...line, actor: `${componentOf(line.actor)}/0` } : line
+  const asSimulated = (line: Line): Line => {
+    const actor = simulatedProcess(line.actor)
+    return actor === line.actor ? line : { ...line, actor }
+  }
   return {
     onEvent: (line) => {
       if (line.event.type.startsWith("operator.")) return undefined

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto"
 import { readdirSync, renameSync } from "node:fs"
 import { join } from "node:path"
 import { Schema } from "effect"
+import type { Replaced } from "#model/events/replaceable.ts"
 import type { KeptInput } from "#properties/harness/campaign/kept-inputs.ts"
 import { BadInput, probeDirectory, readText, writeText } from "#properties/harness/report/outcome.ts"
 import type { Plan } from "#properties/harness/modes/campaign/workers.ts"
@@ -17,7 +18,7 @@ import { simulatorVersion } from "#properties/harness/run/simulator-version.ts"
 
 /** Format 2 adds operations to the input. */
 export const corpusFormat = 2
-type Corpus = NonNullable<Plan["corpus"]>
+export type Corpus = NonNullable<Plan["corpus"]>
 
 const Time = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 const Times = Schema.Record(Schema.String, Time)
@@ -59,12 +60,15 @@ const read = (directory: string, file: string): KeptInput | string => {
   }
 }
 
-/** The entries of earlier generations, in a fixed order. `skipped` receives a message for every other file. */
+/**
+ * The entries of earlier generations, in a fixed order. `skipped` receives a message for every other file. An entry
+ * from a run against an external process is only for a campaign that has `replaced` the same component.
+ */
 export const loadCorpus = (
-  { directory, generation }: Corpus, skipped?: (message: string) => void
+  { directory, generation }: Corpus, skipped?: (message: string) => void, replaced?: Replaced
 ): ReadonlyArray<KeptInput> => filesIn(directory).filter((file) => generationOf(file) < generation).flatMap((file) => {
   const entry = read(directory, file)
-  if (typeof entry !== "string") return [entry]
+  if (typeof entry !== "string") return (entry.input.topology.replaced ?? replaced) === replaced ? [entry] : []
   skipped?.(`${join(directory, file)} is skipped and left as it is: ${entry}`)
   return []
 })

@@ -1,25 +1,30 @@
 /** Decides which runs `check --without` plays, and when it stops. */
 import { basename } from "node:path"
 import { Effect } from "effect"
+import type { Broken } from "#properties/harness/check/violation.ts"
 import { plural } from "#properties/harness/counts.ts"
-import { areasOf } from "#properties/harness/generators/component-runs.ts"
 import { saveInput } from "#properties/harness/modes/campaign/inconclusive.ts"
+import type { Code } from "#properties/harness/modes/component/code.ts"
+import { compareAll, type Comparison, isAllowed } from "#properties/harness/modes/component/comparison.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
 import type { GivenRun } from "#properties/harness/modes/component/given.ts"
+import type { Finished, Inputs } from "#properties/harness/modes/component/inputs.ts"
 import type { Cast, Outcome, Play, Task } from "#properties/harness/modes/component/player.ts"
-import { Tally } from "#properties/harness/modes/component/tally.ts"
+import { type RunOrigin, Tally } from "#properties/harness/modes/component/tally.ts"
 import { refuseInvalid } from "#properties/harness/modes/manifests/sources.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { unfinished } from "#properties/harness/modes/scenario/play.ts"
 import { abortable, pool } from "#properties/harness/processes/pool.ts"
 import { whenAborted, withTimeLimit } from "#properties/harness/processes/signals.ts"
-import type { Shard } from "#properties/harness/read/shard.ts"
+import { indexAt, type Shard } from "#properties/harness/read/shard.ts"
 import { Stalled } from "#properties/harness/virtual-time/stall.ts"
 
 export interface Plan {
   readonly flags: ComponentFlags
   readonly cast: Cast
   readonly given: GivenRun | undefined
+  /** Undefined for programs without counters, and in real time. */
+  readonly code: Code | undefined
   readonly seed: number
   readonly shard: Shard
   readonly jobs: number
@@ -51,12 +56,15 @@ export class ComponentCampaign {
   readonly #plan: Plan
   readonly #play: Play
   readonly #context: ModeContext
-  readonly #tally = new Tally()
+  readonly #inputs: Inputs
+  readonly #tally: Tally
   readonly #failedFast = new AbortController()
   readonly #limit_ms: number
   readonly #runs_max: number
 
-  constructor(plan: Plan, play: Play, context: ModeContext) {
+  constructor(plan: Plan, inputs: Inputs, play: Play, context: ModeContext) {
+    this.#inputs = inputs
+    this.#tally = new Tally(plan.code)
     this.#plan = plan
     this.#play = play
     this.#context = context
@@ -72,6 +80,7 @@ export class ComponentCampaign {
   async run(): Promise<Tally> {
     const timer = setInterval(() => this.#showProgress(), progressInterval_ms)
     await Effect.runPromise(pool(this.#plan.jobs, this.#tasks())).finally(() => clearInterval(timer))
+    this.#inputs.close()
     return this.#tally
   }
 
@@ -90,42 +99,78 @@ export class ComponentCampaign {
     const mayBegin = (count: number): boolean =>
       !stop.aborted && (count === 0 || this.#left_ms >= (isReal ? run_min_ms : 0))
     for (let count = 0; mayBegin(count); count++) {
-      const index = shard.index - 1 + count * shard.count
-      if (index >= this.#runs_max) return
+      if (indexAt(shard, count) >= this.#runs_max) return
       const delay = Effect.timeoutOption(whenAborted(stop), isReal && count < jobs ? count * stagger_ms : 0)
-      const run = abortable((interrupted) => this.#runOne(index, AbortSignal.any([stop, interrupted])))
+      const run = abortable((interrupted) => this.#runOne(count, AbortSignal.any([stop, interrupted])))
       yield Effect.flatMap(delay, () => (mayBegin(count) ? run : Effect.void))
     }
   }
 
-  #taskOf(index: number): Task & { readonly about: string } {
-    const { cast, flags, given, seed } = this.#plan
-    const areas = areasOf(cast.replaced)
-    const area = flags.about ?? areas[index % areas.length]!
+  async #sourceAt(position: number): Promise<RunOrigin & Pick<Task, "source">> {
+    const { cast, given, seed, shard } = this.#plan
+    const index = indexAt(shard, position)
+    if (given !== undefined) {
+      return { index, origin: "file", about: basename(given.file), source: { ...given.input, seed: seed + index } }
+    }
+    const chosen = await this.#inputs.at(position)
+    const { origin } = chosen
+    if (chosen.origin !== "generated") return { index, origin, about: chosen.entry.name, source: chosen.entry.input }
     const limit = cast.clock === "real" && { limit_ms: this.#left_ms - margin_ms }
-    // On virtual time the seed repeats a generated run, so only a violation needs a trace.
+    return { index, origin, about: chosen.area, source: { seed, index, about: chosen.area, ...limit } }
+  }
+
+  #taskOf(index: number, source: Task["source"]): Task {
+    const { cast, flags, given, seed } = this.#plan
+    const selfCheck = flags.selfCheck && cast.clock === "virtual"
+    // On virtual time the seed repeats a campaign, so only a violation needs a trace.
     const hasTrace = cast.clock === "real" || (given !== undefined && this.#runs_max === 1)
-    const name = `${cast.replaced}-${seed}-${index}`
+    if (!hasTrace) return { source, selfCheck }
+    const { log, trace } = this.#context.out.pathsFor(`${cast.replaced}-${seed}-${index}`)
     const why = `run ${index} of plimsoll check --without ${cast.replaced}`
-    return {
-      about: given === undefined ? area : basename(given.file),
-      source: given === undefined ? { seed, index, about: area, ...limit } : { ...given.input, seed: seed + index },
-      trace: hasTrace ? { path: this.#context.out.pathsFor(name).trace, why } : undefined,
-      selfCheck: flags.selfCheck && cast.clock === "virtual"
+    return { source, selfCheck, trace: { path: trace, log, why } }
+  }
+
+  /** Later runs wait for this one, so they learn of its end even if it fails. */
+  async #runOne(position: number, signal: AbortSignal): Promise<void> {
+    let finished: Finished | undefined
+    try {
+      finished = await this.#playAt(position, signal)
+    } finally {
+      this.#inputs.finish(position, finished)
     }
   }
 
-  async #runOne(index: number, signal: AbortSignal): Promise<void> {
-    const { about, ...task } = this.#taskOf(index)
-    const outcome = await this.#play(task, signal).catch((error: unknown) => this.#noteStall(index, error))
-    if (outcome === undefined) return
-    const completed = this.#completed(outcome)
-    this.#saveIfInconclusive(index, completed)
-    for (const { id } of this.#tally.add(index, about, completed)) {
-      if (this.#plan.optional.has(id)) continue
-      this.#context.say(`run ${index} violated ${id}`)
-      if (this.#plan.flags.failFast) this.#failedFast.abort()
+  async #playAt(position: number, signal: AbortSignal): Promise<Finished | undefined> {
+    const { source, ...origin } = await this.#sourceAt(position)
+    const { index } = origin
+    // The wait for earlier runs may have outlasted the campaign.
+    if (signal.aborted && position > 0) return undefined
+    const task = this.#taskOf(index, source)
+    const played = await this.#play(task, signal).catch((error: unknown) => this.#noteStall(index, error))
+    if (played === undefined) return undefined
+    const outcome = this.#completed(played)
+    this.#saveIfInconclusive(index, outcome)
+    for (const { broken, comparison } of this.#tally.add(origin, outcome, await this.#compared(outcome))) {
+      this.#announce(index, broken, comparison)
     }
+    const { input, isInterrupted, reached, violations } = outcome
+    const hasViolation = violations.some(({ id }) => !this.#plan.optional.has(id))
+    return isInterrupted ? undefined : { input, reached, hasViolation }
+  }
+
+  /** --minutes does not cut the older version's runs short, because the verdict depends on it. */
+  async #compared({ input, violations }: Outcome): Promise<ReadonlyMap<Broken, Comparison>> {
+    const { cast, optional } = this.#plan
+    const counted = violations.filter(({ id, kind }) => kind !== "crash" && !optional.has(id))
+    if (cast.olderCommand === undefined || counted.length === 0) return new Map()
+    return compareAll(counted, input, this.#play, this.#context.signal)
+  }
+
+  #announce(index: number, { id }: Broken, comparison: Comparison | undefined): void {
+    const { flags, optional } = this.#plan
+    if (optional.has(id)) return
+    this.#context.say(`run ${index} violated ${id}${comparison === undefined ? "" : ` (${comparison})`}`)
+    if (flags.failFast && !isAllowed(comparison, flags)) this.#failedFast.abort()
   }
 
   #saveIfInconclusive(index: number, { input, isInterrupted, trace, undecided }: Outcome): void {

@@ -1,6 +1,8 @@
 /** The conformance report as one page of HTML. It has no script, and loads nothing. */
 import { groupBy } from "#properties/group-by.ts"
-import { count, plural, total } from "#properties/harness/counts.ts"
+import { count, plural, sumOf, total } from "#properties/harness/counts.ts"
+import type { PackageShare } from "#properties/harness/go/coverage.ts"
+import { percent, shareText } from "#properties/harness/modes/coverage-report.ts"
 import { generatorTag } from "#properties/harness/pages/html.ts"
 import type { MetDefect } from "#properties/harness/report/report.ts"
 import { bullets, type Content, facts, html, joined, prose, sentence } from "#properties/harness/spec/site/markup.ts"
@@ -37,6 +39,8 @@ export interface Conformance {
   readonly facts: ReadonlyArray<Fact>
   readonly rows: ReadonlyArray<Row>
   readonly profiles: ReadonlyArray<{ readonly name: string; readonly says: string; readonly isRequired: boolean }>
+  /** Empty for a program without counters. */
+  readonly packages: ReadonlyArray<PackageShare>
   readonly knownDefects: ReadonlyArray<MetDefect>
   /** The properties and charts of the simulated rest of the cluster. */
   readonly othersHeld: number
@@ -57,6 +61,8 @@ pre { margin: .4rem 0; padding: .5rem; background: var(--panel); white-space: pr
 table { width: 100%; border-collapse: collapse; table-layout: fixed; }
 th, td { padding: .4rem .6rem .4rem 0; border-bottom: 1px solid var(--border); text-align: left; vertical-align: top; }
 th:first-child { width: 7.5rem; } th:last-child { width: 5rem; } th:last-child, td:last-child { text-align: right; }
+.packages th:first-child { width: auto; } .packages th + th { width: 6rem; }
+.packages th + th, .packages td + td { text-align: right; }
 td p { margin: .15rem 0 0; overflow-wrap: anywhere; } summary { cursor: pointer; }
 dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: .2rem 1.2rem; } dd { margin: 0; }
 dt, .muted { color: var(--muted); }
@@ -162,6 +168,38 @@ const profilesSection = ({ profiles, rows, specUrl }: Conformance): Content => {
   )
 }
 
+const packageRow = (share: PackageShare): Content =>
+  html`<tr>
+    <td><code>${share.name}</code></td>
+    <td>${count(share.statements)}</td>
+    <td>${count(share.covered)}</td>
+    <td>${percent(share)}</td>
+  </tr> `
+
+const coverageSection = (packages: ReadonlyArray<PackageShare>): Content => {
+  if (packages.length === 0) return false
+  const covered = sumOf(packages, (share) => share.covered)
+  const statements = sumOf(packages, (share) => share.statements)
+  return html`<h2 id="coverage">Statement coverage</h2>
+    <p>
+      The runs executed ${shareText({ covered, statements })}, without generated files. The verdict says nothing about
+      the others.
+    </p>
+    <table class="packages">
+      <thead>
+        <tr>
+          <th scope="col">Package</th>
+          <th scope="col">Statements</th>
+          <th scope="col">Executed</th>
+          <th scope="col">Share</th>
+        </tr>
+      </thead>
+      <tbody>
+        ${packages.map(packageRow)}
+      </tbody>
+    </table> `
+}
+
 const restSection = ({ otherFailures, othersHeld, specUrl }: Conformance): Content =>
   html`<h2 id="cluster">The rest of the cluster</h2>
     <p>
@@ -234,8 +272,9 @@ export const conformancePage = (conformance: Conformance): string => {
           ...conformance.facts.map(([label, ...lines]) => [label, prose(lines.join("; "))] as const),
           ["Command", html`<code>${command}</code>`]
         ])}
-        ${requirementsSection(requirements, specUrl)} ${profilesSection(conformance)} ${restSection(conformance)}
-        ${defectsSection(conformance.knownDefects)} ${internalSection(internal, specUrl)}
+        ${requirementsSection(requirements, specUrl)} ${profilesSection(conformance)}
+        ${coverageSection(conformance.packages)} ${restSection(conformance)} ${defectsSection(conformance.knownDefects)}
+        ${internalSection(internal, specUrl)}
       </main>
     </html> `.markup
 }

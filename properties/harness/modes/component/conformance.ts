@@ -1,5 +1,5 @@
 /** Collects the conformance report of a check, and writes it with the specification to which it links. */
-import { basename, join } from "node:path"
+import { basename, isAbsolute, join } from "node:path"
 import { checkedOf } from "#properties/harness/check/cases.ts"
 import { writeExport } from "#properties/harness/report/spec-directory.ts"
 import { type Conformance, conformancePage, type Row } from "#properties/harness/modes/component/conformance-page.ts"
@@ -27,6 +27,9 @@ import { recordedOnly } from "#properties/recorded-only.ts"
 const specDirectory = "spec"
 const statuses = { held: "passed", violated: "failed", "not checked": "not exercised" } as const
 const specified: ReadonlySet<string> = new Set([...builtIn, ...recordedOnly].map(({ id }) => id))
+
+/** These rows of the summary have paths of this machine, or sections of their own. */
+const omittedFacts = ["Replay", "Log", "Saved inputs", "Corpus", "Component", "Coverage"]
 
 /** The address of a property within the site of `plimsoll spec`. */
 const addressOf = (id: string): string | undefined =>
@@ -61,7 +64,13 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   const properties = flags.properties && basename(flags.properties)
   const clock = flags.clock === componentFlags.clock.default ? undefined : flags.clock
   const chosen = { without: cast.replaced, ...files, seed, runs, shard, about, require, only, skip, properties, clock }
-  return commandText(["check"], { ...chosen, command: flags.command.map(withoutDirectory) })
+  const inputs = { examples: flags.examples ? undefined : false, corpus: flags.corpus && basename(flags.corpus) }
+  const code = {
+    coverPackages: flags.coverPackages.map((pattern) => (isAbsolute(pattern) ? withoutDirectory(pattern) : pattern)),
+    from: flags.from.map(withoutDirectory),
+    failOn: flags.failOn === componentFlags.failOn.default ? undefined : flags.failOn
+  }
+  return commandText(["check"], { ...chosen, ...inputs, ...code, command: flags.command.map(withoutDirectory) })
 }
 
 export const conformanceOf = (report: Report, checked: Checked, specUrl: string): Conformance => {
@@ -77,7 +86,8 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
     specUrl: specUrl.replace(/\/?$/, "/"),
     verdict: { word: verdictWords[verdict], sentence, reasons: reasons.map(({ message }) => message) },
     command: commandOf(checked),
-    facts: report.facts.filter(([label]) => label !== "Replay" && label !== "Component"),
+    facts: report.facts.filter(([label]) => !omittedFacts.includes(label)),
+    packages: checked.coverage?.packages ?? [],
     rows,
     profiles: Object.entries(profiles).map(([name, says]) => ({
       name,

@@ -1,14 +1,22 @@
 /** Turns the failures of a campaign into findings. On virtual time each is shrunk against the process, and recorded. */
 import { Effect, Struct } from "effect"
 import type { Line } from "#model/events.ts"
-import { type Broken, keyOf } from "#properties/harness/check/violation.ts"
+import type { Broken } from "#properties/harness/check/violation.ts"
 import { plural } from "#properties/harness/counts.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { campaignFinding, sizeOf } from "#properties/harness/modes/campaign/finding.ts"
 import type { Plan } from "#properties/harness/modes/component/campaign.ts"
+import {
+  compare,
+  ignoreStall,
+  isAllowed,
+  playOlder,
+  sameViolation
+} from "#properties/harness/modes/component/comparison.ts"
 import { componentFlags } from "#properties/harness/modes/component/flags.ts"
 import type { Play, Player } from "#properties/harness/modes/component/player.ts"
 import type { Failure } from "#properties/harness/modes/component/tally.ts"
+import { existingText } from "#properties/harness/modes/manifests/waivers.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { liveFinding } from "#properties/harness/modes/serve/report.ts"
 import { pool } from "#properties/harness/processes/pool.ts"
@@ -19,7 +27,6 @@ import { duration } from "#properties/harness/report/terminal.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { Shrinker } from "#properties/harness/shrink.ts"
 import { failureOf, pinned } from "#properties/harness/shrink/counterexample.ts"
-import { Stalled } from "#properties/harness/virtual-time/stall.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
 interface Shrunk {
@@ -36,14 +43,22 @@ export interface Players {
   readonly local: Player
 }
 
-const sameViolation = (violations: ReadonlyArray<Broken>, wanted: Broken): Broken | undefined =>
-  violations.find((broken) => keyOf(broken) === keyOf(wanted))
-
-const ignoreStall = (error: unknown): undefined => {
-  if (!(error instanceof Stalled)) throw error
+/**
+ * The violation of a candidate. One that stalls, or is unfinished when the signal aborts, counts as held. A new
+ * violation must stay new, or it could shrink to another that both versions have.
+ */
+const violationOf = async (
+  candidate: RunInput,
+  failure: Failure,
+  play: Play,
+  signal: AbortSignal
+): Promise<Broken | undefined> => {
+  const outcome = await play({ source: candidate }, signal).catch(ignoreStall)
+  const broken = sameViolation(outcome?.violations ?? [], failure.broken)
+  if (broken === undefined || failure.comparison !== "new") return broken
+  return compare(broken, await playOlder(candidate, play, signal)) === "new" ? broken : undefined
 }
 
-/** A candidate that stalls, or is unfinished when the signal aborts, counts as held. */
 const shrink = async (failure: Failure, play: Play, signal: AbortSignal, onStep: () => void): Promise<Shrunk> => {
   const first = failureOf(failure.broken)
   const shrinker = new Shrinker(pinned(failure.input, failure.broken), first)
@@ -52,8 +67,7 @@ const shrink = async (failure: Failure, play: Play, signal: AbortSignal, onStep:
   let next = candidates.next()
   while (next.done !== true && !signal.aborted) {
     const candidate = next.value
-    const outcome = await play({ source: candidate }, signal).catch(ignoreStall)
-    const broken = sameViolation(outcome?.violations ?? [], failure.broken)
+    const broken = await violationOf(candidate, failure, play, signal)
     // The shrinker cuts its best input at the violation, which this run has not tried.
     if (broken !== undefined) input = candidate
     next = candidates.next(broken && failureOf(broken))
@@ -73,7 +87,8 @@ const shrinkAll = (
   const elapsed_ms = (): number => performance.now() - began_ms
   const tasks = failures.map((failure, index) =>
     Effect.promise(async (): Promise<Shrunk> => {
-      if (budget_ms === 0 || given?.mayShrink === false || failure.broken.kind === "crash") {
+      const isWorthShrinking = failure.broken.kind !== "crash" && !isAllowed(failure.comparison, flags)
+      if (budget_ms === 0 || given?.mayShrink === false || !isWorthShrinking) {
         return { failure, input: failure.input, isMinimal: undefined }
       }
       const share_ms = (budget_ms - elapsed_ms()) / Math.ceil((failures.length - index) / jobs)
@@ -88,7 +103,7 @@ const shrinkAll = (
 
 /** The command that plays the file against the process. It has the flags that change what a run does. */
 const rerunCommand = (file: string, { cast, flags }: Plan): string => {
-  const keys = ["go", "clock", "turnSeconds", "properties", "require"] as const
+  const keys = ["go", "coverPackages", "from", "failOn", "clock", "turnSeconds", "properties", "require"] as const
   const changed = keys.filter((key) => String(flags[key]) !== String(componentFlags[key].default))
   const { command } = flags
   return commandText(["check"], { without: cast.replaced, filename: file, ...Struct.pick(flags, changed), command })
@@ -97,10 +112,28 @@ const rerunCommand = (file: string, { cast, flags }: Plan): string => {
 const listedRuns_max = 10
 
 const runRow = ({ broken, count, indexes, run }: Failure, { given, seed }: Plan): Fact => {
-  const listed = indexes.slice(1, listedRuns_max).join(", ") + (count > listedRuns_max ? ", …" : "")
+  const rest = indexes.filter((index) => index !== run.index)
+  const listed = rest.slice(0, listedRuns_max - 1).join(", ") + (count > listedRuns_max ? ", …" : "")
   const others = count === 1 ? "" : `, and ${plural(count - 1, "more run")} (${listed})`
-  const origin = given === undefined ? `${run.index} of seed ${seed}` : `${run.about} with seed ${seed + run.index}`
+  const entry = run.origin === "generated" ? "" : ` (${run.origin}: ${run.about})`
+  const origin =
+    given === undefined ? `${run.index} of seed ${seed}${entry}` : `${run.about} with seed ${seed + run.index}`
   return ["Run", `${origin}, at ${duration(broken.at_ms)}${others}`]
+}
+
+const olderText = ({ comparison, count, existing }: Failure): string | undefined => {
+  if (comparison === undefined) return undefined
+  if (comparison === "existing") return `the old version has it too, in ${count === 1 ? "that run" : "each of those runs"}`
+  const others = existing === 0 ? "" : `, and has the violation in ${plural(existing, "other run")}`
+  return (comparison === "new" ? "the old version holds on this input" : "the old version stalled, or did not get that far") + others
+}
+
+/** What --from adds to a finding. */
+const comparedParts = ({ comparison }: Failure, { flags }: Plan): Pick<Finding, "isExisting" | "waiver"> => {
+  if (comparison === undefined) return {}
+  const isExisting = comparison === "not compared" ? undefined : comparison === "existing"
+  if (!isAllowed(comparison, flags)) return { isExisting }
+  return { isExisting, waiver: isExisting === true ? existingText : "the old version could not be compared" }
 }
 
 const recordedFinding = async (shrunk: Shrunk, plan: Plan, player: Player, context: ModeContext): Promise<Finding> => {
@@ -114,11 +147,16 @@ const recordedFinding = async (shrunk: Shrunk, plan: Plan, player: Player, conte
   } as const
   const { id } = failure.broken
   const why = `plimsoll check --without ${plan.cast.replaced} --seed ${plan.seed} found it in run ${failure.run.index}`
-  const request = { path: context.out.pathsFor(id).trace, id, why, shrunk: sizes }
+  const paths = context.out.pathsFor(id)
+  const request = { path: paths.trace, log: paths.log, id, why, shrunk: sizes }
   const lines: Array<Line> = []
   const onEvent = (line: Line): void => void lines.push(line)
   const signal = withGrace(context.signal)
-  const { isInterrupted, trace, violations } = await player.play({ source: input, trace: request }, signal, onEvent)
+  const { isInterrupted, log, trace, violations } = await player.play(
+    { source: input, trace: request },
+    signal,
+    onEvent
+  )
 
   const broken = sameViolation(violations, failure.broken)
   const upToViolation = broken === undefined ? [] : lines.filter(({ at_ms }) => at_ms <= broken.at_ms)
@@ -136,10 +174,13 @@ const recordedFinding = async (shrunk: Shrunk, plan: Plan, player: Player, conte
     : "the violation did not recur, so the process is not deterministic; --self-check tests that"
   return {
     ...finding,
+    ...comparedParts(failure, plan),
     details: [
       runRow(failure, plan),
+      ...optionalRow("Older", olderText(failure)),
       ...finding.details.filter(([label]) => label === "Shrunk" && isMinimal !== undefined),
-      ...optionalRow("Note", broken === undefined && failure.broken.kind !== "crash" ? whyMissing : undefined)
+      ...optionalRow("Note", broken === undefined && failure.broken.kind !== "crash" ? whyMissing : undefined),
+      ...optionalRow("Log", log)
     ],
     replay: trace && rerunCommand(trace, plan)
   }
@@ -151,7 +192,7 @@ const realTimeFinding = (failure: Failure, plan: Plan): Finding => {
   const { trace, violations } = run
   const finding =
     trace === undefined ? findingOf(broken) : liveFinding(broken, { trace, violations }, plan.flags.properties)
-  return { ...finding, runs: count, details: [runRow(failure, plan)] }
+  return { ...finding, runs: count, details: [runRow(failure, plan), ...optionalRow("Log", run.log)] }
 }
 
 const optionalFinding = (failure: Failure, plan: Plan): Finding => {

@@ -1,5 +1,5 @@
 /** The flags of `check --without COMPONENT -- COMMAND`. */
-import { defaulted, integer, text, list, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
+import { choice, defaulted, integer, text, list, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
 import { programFlags } from "#properties/harness/modes/program-flags.ts"
 import {
   about,
@@ -23,6 +23,16 @@ export const componentFlags = {
   runs: integer("Number of runs (default without --minutes: 30; in real time 3; with -f 1)", 1),
   jobs: integer("Number of runs at a time (default: 1 per core; in real time 1)", 1),
   shard: text("Run shard I/N of the runs, which gives its own verdict (default: 1/1)"),
+  examples: toggle("On virtual time, also run the corpus and variations; --no-examples disables it", true),
+  corpus: text("Directory that carries the inputs that reach new statements from one campaign to the next"),
+  coverPackages: list(
+    "With --go, count the statements of these packages (default: the main module; with --from, the changed packages)"
+  ),
+  from: list("Aim at the lines changed since this version: a git revision of --go, a Go package, or a program"),
+  failOn: defaulted(
+    choice("With --from: fail on all violations, or only on those that are new", ["all", "new"]),
+    "all"
+  ),
   selfCheck: toggle("On virtual time, repeat each run, and compare the events byte for byte"),
   require: list("Also require this optional profile: scores"),
   specUrl: text("Where conformance.html finds the specification (default: a copy beside it, in spec/)"),

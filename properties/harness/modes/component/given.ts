@@ -8,6 +8,7 @@ import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type FileKind, fileKindOf } from "#properties/harness/read/files/file-kind.ts"
 import { readText } from "#properties/harness/read/files/text.ts"
 import { readScenario, type Scenario } from "#properties/harness/scenario.ts"
+import { whyUnplayable } from "#properties/harness/serve/without-input.ts"
 
 export interface GivenRun {
   readonly file: string
@@ -22,16 +23,9 @@ const storedKinds: ReadonlyArray<FileKind> = ["trace", "saved input", "request l
 const storedRun = (file: string): GivenRun => {
   const stored = readStored(file)
   const input = runInputOf(("header" in stored ? stored.header : stored).input, file)
-  const { apiServers, customControllers, externalClock, replaced } = input.topology
-  const refuse = (why: string): never => {
-    throw new BadInput({ message: `${file} cannot be played against another process: ${why}` })
-  }
-  if (apiServers === 0) refuse("its cluster has no API server")
-  if (customControllers !== undefined) refuse("it needs the code of a custom controller")
-  if (input.external !== undefined && (replaced === undefined || input.healed_ms + input.operations.length === 0)) {
-    refuse("its workload came from clients outside the simulator")
-  }
-  return { file, input, mayShrink: externalClock === undefined && input.script === undefined }
+  const why = whyUnplayable(input)
+  if (why !== undefined) throw new BadInput({ message: `${file} cannot be played against another process: ${why}` })
+  return { file, input, mayShrink: input.topology.externalClock === undefined && input.script === undefined }
 }
 
 const scenarioRun = (file: string, { properties }: ComponentFlags): GivenRun => {
@@ -51,6 +45,7 @@ export const readGivenRun = (flags: ComponentFlags): GivenRun | undefined => {
   if (others.length > 0 || file === "-")
     throw new BadInput({ message: "with --without, -f takes the path of one file" })
   if (flags.about !== undefined) throw new BadInput({ message: "--about cannot be combined with -f" })
+  if (flags.corpus !== undefined) throw new BadInput({ message: "--corpus cannot be combined with -f" })
   const kind = fileKindOf(readText(file))
   if (storedKinds.includes(kind)) return storedRun(file)
   if (kind !== "manifest" || /^(?:steps|manifests):/m.test(readText(file))) return scenarioRun(file, flags)

@@ -3,8 +3,9 @@ import { basename, dirname } from "node:path"
 import { Effect } from "effect"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
-import { relays, type Replaced } from "#model/events/replaceable.ts"
+import { componentsIn, relays, type Replaced } from "#model/events/replaceable.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
+import { Pairs, type Sighting } from "#properties/harness/campaign/pairs.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
@@ -12,11 +13,14 @@ import type { Broken } from "#properties/harness/check/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { chartClaims } from "#properties/harness/modes/chart-claims.ts"
 import { headerOf, judging } from "#properties/harness/modes/checks.ts"
+import type { Code } from "#properties/harness/modes/component/code.ts"
 import { generatedRun, type Generation, type PlannedRun } from "#properties/harness/modes/component/generated.ts"
+import { ProcessLog } from "#properties/harness/modes/component/process-log.ts"
 import { loadChoice } from "#properties/harness/modes/user-properties.ts"
 import { withReached } from "#properties/harness/report/claims.ts"
 import { warn } from "#properties/harness/report/output-directory.ts"
 import type { Report } from "#properties/harness/report/report.ts"
+import type { Reading } from "#properties/harness/serve/block-reader.ts"
 import { componentRun, type ComponentOptions, type Played } from "#properties/harness/serve/component-run.ts"
 import { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { type ExternalClock, withExternalProcesses } from "#properties/harness/serve/without-input.ts"
@@ -30,10 +34,16 @@ export interface Cast extends Pick<ComponentOptions, "commands" | "turn_max_ms">
   readonly clock: ExternalClock
   /** The files of the user's properties. */
   readonly modules: ReadonlyArray<string>
+  /** Of the programs' blocks, if any has counters. */
+  readonly offsets?: Code["offsets"] | undefined
+  /** The version of --from. */
+  readonly olderCommand?: ReadonlyArray<string> | undefined
 }
 
 export interface TraceRequest extends Pick<Header, "shrunk" | "why"> {
   readonly path: string
+  /** The path for the output of the processes. */
+  readonly log: string
   /** The property whose violation the header names. Default: the first that is violated. */
   readonly id?: string
 }
@@ -43,6 +53,16 @@ export interface Task {
   readonly source: RunInput | (Pick<Generation, "about" | "index" | "seed"> & { readonly limit_ms?: number })
   readonly trace?: TraceRequest | undefined
   readonly selfCheck?: boolean
+  /** Plays the version of --from. */
+  readonly isOlder?: boolean
+}
+
+/** What a run reached, by which the campaign chooses later inputs. */
+export interface Reached extends Pick<Pairs, "began"> {
+  /** Empty if a program has counters. */
+  readonly pairs: ReadonlyArray<Sighting>
+  /** With the indexes of `Code`. `process` is the index of the command. */
+  readonly readings: ReadonlyArray<Reading & { readonly process: number }>
 }
 
 export interface Outcome {
@@ -61,6 +81,9 @@ export interface Outcome {
   /** The events of a script's steps and of the phases. */
   readonly milestones: ReadonlyArray<Line>
   readonly trace: string | undefined
+  /** The file with the output of the processes. A run has one if it has a trace, and they wrote anything. */
+  readonly log: string | undefined
+  readonly reached: Reached
   /** Of the replaced components' properties, and of all others. */
   readonly replacedCases: CaseCounts
   readonly cases: CaseCounts
@@ -124,16 +147,23 @@ export class Player {
   }
 
   async #playOnce(task: Task, signal: AbortSignal, onEvent?: (line: Line) => void): Promise<Outcome> {
-    const { clock, commands, replaced, turn_max_ms } = this.#cast
+    const { clock, offsets, olderCommand, replaced, turn_max_ms } = this.#cast
+    const commands = task.isOlder === true ? [olderCommand!] : this.#cast.commands
     const { director, input } = this.#planned(task)
     const { coverage, options, selection } = judging(undefined, this.#choice)
     const checks = input.script === undefined ? options : scriptChecks(input.script, this.#choice)
     const { trace } = task
     const milestones: Array<Line> = []
+    const pairs = new Pairs()
+    const log = trace && new ProcessLog(trace.log)
+    const prefixes = componentsIn(replaced).map((name) => (commands.length === 1 ? "" : `${name}: `))
     let processFaults = 0
     const run = componentRun(input, {
       commands,
       turn_max_ms,
+      // A turn changes the later order of goroutines, so the older version gets those of the readings too.
+      readsBlocks: offsets?.map((offset) => offset !== null),
+      onOutput: log && ((process, at_ms, text) => log.add(at_ms, prefixes[process] + text)),
       signal,
       checks: { ...checks, profiles: profileNames, ...(director && { director }) },
       openFiles:
@@ -142,10 +172,15 @@ export class Player {
         const { chart, event } = line
         if (chart === "run.step" || event.type === "phase.began") milestones.push(line)
         if (event.type === "fault.injected" && isOfRelay(event.fault)) processFaults++
+        pairs.onEvent(line)
         onEvent?.(line)
       }
     })
-    const played = await Effect.runPromise(run)
+    const played = await run.pipe(
+      Effect.onError(() => Effect.sync(() => log?.discard())),
+      Effect.ensuring(Effect.sync(() => log?.close())),
+      Effect.runPromise
+    )
     if (trace !== undefined) finishTrace(played, trace)
     const { counts, ...result } = played.result
     return {
@@ -161,11 +196,21 @@ export class Player {
       violations: result.all,
       milestones,
       trace: played.files?.trace,
+      log: log?.path,
+      reached: reachedBy(played, pairs, offsets),
       replacedCases: withLastProcess(played.replacedCases),
       cases: withReached(played.cases, result.reached),
       charts: input.script === undefined ? chartClaims(coverage, selection.ids) : []
     }
   }
+}
+
+const reachedBy = (played: Played, { began, sightings }: Pairs, offsets: Cast["offsets"]): Reached => {
+  if (offsets === undefined) return { began, pairs: [...sightings.values()], readings: [] }
+  const readings = played.readings.flatMap((own, process) =>
+    own.map(({ at_ms, blocks }) => ({ at_ms, process, blocks: blocks.map((block) => offsets[process]! + block) }))
+  )
+  return { began, pairs: [], readings }
 }
 
 /** The property sees only exits. The process that ran until the end is one more case. */

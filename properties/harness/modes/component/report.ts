@@ -2,8 +2,11 @@
 import type { Choice } from "#properties/harness/check/selection.ts"
 import { addedCounts, count, plural, sumOf, total } from "#properties/harness/counts.ts"
 import type { Plan } from "#properties/harness/modes/component/campaign.ts"
+import { changesDoubt, changesUndecided, codeFacts } from "#properties/harness/modes/component/code-report.ts"
+import { isAllowed } from "#properties/harness/modes/component/comparison.ts"
 import { replacedParts, replacedReport } from "#properties/harness/modes/component/replaced-report.ts"
 import type { RunRecord, Tally } from "#properties/harness/modes/component/tally.ts"
+import type { CodeCoverage } from "#properties/harness/modes/coverage-report.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import type { Program } from "#properties/harness/modes/program.ts"
 import { violationJson } from "#properties/harness/modes/serve/report.ts"
@@ -26,6 +29,10 @@ export interface Checked {
   /** All that the runs checked, whether selected or not. */
   readonly properties: ReadonlyArray<Property>
   readonly choice: Choice
+  /** Undefined for programs without counters. */
+  readonly coverage: CodeCoverage | undefined
+  /** What was read from the directory of --corpus, and added to it. */
+  readonly corpusNote: string | undefined
   /** Without the time for shrinking. */
   readonly wall_ms: number
 }
@@ -40,6 +47,15 @@ const runsText = ({ plan, tally, wall_ms }: Checked, runs: ReadonlyArray<RunReco
   const cutShort = interrupted === 0 ? "" : `; ${interrupted} interrupted`
   const givenUp = tally.stalls.size === 0 ? "" : `; ${tally.stalls.size} more given up, because the process stalled`
   return `${count(runs.length)}${ofFile} (seed ${seed}${ofShard}) in ${duration(wall_ms)}${cutShort}${givenUp}`
+}
+
+const originsText = (runs: ReadonlyArray<RunRecord>): string | undefined => {
+  const countOf = (origin: RunRecord["origin"]): number => runs.filter((run) => run.origin === origin).length
+  const entries = countOf("corpus")
+  const variations = countOf("variation")
+  if (entries + variations === 0) return undefined
+  const generated = countOf("generated")
+  return `${count(generated)} generated, ${count(entries)} from the corpus, ${plural(variations, "variation")}`
 }
 
 const clockFact = ({ plan, program }: Checked, runs: ReadonlyArray<RunRecord>): Fact => {
@@ -62,6 +78,8 @@ const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArra
   const trace = runs[0]?.trace
   return [
     ["Runs", runsText(checked, runs)],
+    ...optionalRow("Inputs", originsText(runs)),
+    ...optionalRow("Corpus", checked.corpusNote),
     clockFact(checked, runs),
     [
       "Quiescence",
@@ -70,6 +88,7 @@ const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArra
     ["Requests", `${count(sumOf(runs, (run) => run.requests))} of ${processes}`],
     ["Faults", `${count(clusterFaults)} in the cluster; ${count(processFaults)} aimed at ${processes}`],
     ...optionalRow("Replay", trace && commandText(["replay", trace], { properties: flags.properties })),
+    ...optionalRow("Log", runs[0]?.log),
     ...listed(
       "Saved inputs",
       Array.from(checked.tally.savedInputs, ([index, file]) => `run ${index}: -f ${file}`)
@@ -92,6 +111,17 @@ const undecidedOf = ({ runs, stalls }: Tally, { signal }: ModeContext): Readonly
   ]
 }
 
+/** --fail-on new allows such a violation, but the check cannot say that the change is not its cause. */
+const notCompared = ({ plan, tally }: Checked): ReadonlyArray<string> =>
+  tally.failures
+    .filter(({ comparison }) => comparison === "not compared" && isAllowed(comparison, plan.flags))
+    .map(({ broken, run }) => `${broken.id} is violated, and the old version did not get that far (run ${run.index})`)
+
+const heldSentence = ({ findings }: Checked, doubt: string | undefined): string => {
+  const held = findings.some(({ isExisting }) => isExisting) ? "no violation is new" : "no property was violated"
+  return doubt === undefined ? held : `${held}, but ${doubt}`
+}
+
 const runJson = ({ faults, violations, ...run }: RunRecord): object => ({
   ...run,
   clusterFaults: total(faults) - run.processFaults,
@@ -99,7 +129,7 @@ const runJson = ({ faults, violations, ...run }: RunRecord): object => ({
 })
 
 export const componentReport = (checked: Checked, context: ModeContext): Report => {
-  const { choice, findings, plan, tally, wall_ms } = checked
+  const { choice, coverage, findings, plan, tally, wall_ms } = checked
   const { cast, given, seed, selected } = plan
   const { runs } = tally
   const cases = tally.cases.counts()
@@ -114,13 +144,19 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
   )
   const otherProperties = others.filter(({ premises }) => premises !== 0).length
   const { claims, facts, undecided } = replacedParts(replaced, others)
+  const doubt = changesDoubt(plan, coverage)
   return {
     claims: [...claims, ...tally.charts.filter(({ id }) => selected.has(id))],
     only: choice.only,
     findings,
     knownDefects: knownDefectsIn(addedCases([replacedCases, cases])),
-    undecided: [...undecidedOf(tally, context), ...undecided],
-    facts: [...factsOf(checked, runs), ...facts],
+    undecided: [...undecidedOf(tally, context), ...notCompared(checked), ...changesUndecided(coverage), ...undecided],
+    facts: [
+      ...factsOf(checked, runs),
+      ...facts,
+      ...(coverage === undefined ? [] : codeFacts(coverage, tally, context.isVerbose))
+    ],
+    sentences: { held: heldSentence(checked, doubt?.message) },
     statistics: {
       runs: runs.length,
       events: sumOf(runs, (run) => run.lines),
@@ -129,8 +165,8 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     },
     seed,
     input: given?.file,
-    warnings: secretWarnings(!knownSecrets.isEmpty),
+    warnings: [...secretWarnings(!knownSecrets.isEmpty), ...(doubt === undefined ? [] : [doubt])],
     junit: { suite: `plimsoll check --without ${cast.replaced} --seed ${seed}`, conclusive: campaignCase },
-    json: () => ({ seed, wall_ms, clock: cast.clock, runs: runs.map(runJson), replaced, otherProperties })
+    json: () => ({ seed, wall_ms, clock: cast.clock, runs: runs.map(runJson), replaced, otherProperties, coverage })
   }
 }

@@ -1,25 +1,32 @@
 /** plimsoll check --without: drives real components with generated workloads and faults, and checks them. */
 import { availableParallelism } from "node:os"
-import { Effect } from "effect"
+import { Effect, type Scope } from "effect"
 import { bothReplaced, type Replaced } from "#model/events/replaceable.ts"
 import { properties as builtIn } from "#properties/all.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { type Choice, select } from "#properties/harness/check/selection.ts"
+import type { BuildOptions } from "#properties/harness/go/build.ts"
+import { hasSource } from "#properties/harness/go/changed-lines.ts"
 import { ComponentCampaign, type Plan } from "#properties/harness/modes/component/campaign.ts"
+import { codeOf } from "#properties/harness/modes/component/code.ts"
+import { coverageOf } from "#properties/harness/modes/component/code-report.ts"
 import { withConformancePage } from "#properties/harness/modes/component/conformance.ts"
 import { findingsOf } from "#properties/harness/modes/component/counterexample.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
 import { type GivenRun, readGivenRun } from "#properties/harness/modes/component/given.ts"
+import { openInputs } from "#properties/harness/modes/component/open-inputs.ts"
 import { type Cast, loadProperties, Player, profileNames } from "#properties/harness/modes/component/player.ts"
 import { componentReport } from "#properties/harness/modes/component/report.ts"
 import { playerFor } from "#properties/harness/modes/component/worker.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { olderCommand } from "#properties/harness/modes/older-version.ts"
 import { clockOf, hasVirtualBinary, type Program, withProgram } from "#properties/harness/modes/program.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
 import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { shardOf } from "#properties/harness/read/shard.ts"
+import { flagName } from "#properties/harness/report/command-text.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
 import { warn } from "#properties/harness/report/output-directory.ts"
 import type { Report } from "#properties/harness/report/report.ts"
@@ -37,6 +44,13 @@ const commandsIn = (words: ReadonlyArray<string>, replaced: Replaced): Cast["com
   throw new BadInput({ message: `--without ${replaced} needs two commands: -- SCHEDULER… -- CONTROLLER-MANAGER…` })
 }
 
+/** Throws BadInput if a flag needs repeatable runs or counters. */
+const refuseRealTime = (flags: ComponentFlags, whyReal: string): void => {
+  const key = (["from", "corpus", "coverPackages"] as const).find((name) => (flags[name]?.length ?? 0) > 0)
+  if (key === undefined) return
+  throw new BadInput({ message: `${flagName(key)} needs virtual time, and the clock is real because ${whyReal}` })
+}
+
 /** Throws BadInput. */
 const checkFlags = (flags: ComponentFlags, replaced: Replaced): void => {
   const refuse = (message: string): never => {
@@ -50,12 +64,25 @@ const checkFlags = (flags: ComponentFlags, replaced: Replaced): void => {
   }
   const unknown = flags.require.find((name) => !profileNames.some((profile) => profile === name))
   if (unknown !== undefined) refuse(`--require ${unknown}: expected one of ${profileNames.join(", ")}`)
+  if (flags.failOn === "new" && flags.from.length === 0) refuse("--fail-on new needs --from")
+  if (flags.clock === "real") refuseRealTime(flags, "the command line asks for it")
+  if (flags.from.length > 1) refuse("--from names one older version of a program")
+  if (flags.coverPackages.length > 0 && flags.go === undefined) {
+    refuse("--cover-packages needs --go; for a binary, pass it to `plimsoll build`")
+  }
   if (replaced !== bothReplaced) return
+  if (flags.from.length > 0) refuse("--from names the older version of one program, so leave out one component")
   if (flags.go !== undefined) refuse("--go builds one program; build each of the two with `plimsoll build`")
   const virtualBinaries = commandsIn(flags.command, replaced).filter(hasVirtualBinary)
   if (flags.clock === undefined && virtualBinaries.length === 1) {
     refuse(`two processes share one clock, but only ${virtualBinaries[0]![0]} was built with \`plimsoll build\``)
   }
+}
+
+/** With the source of an older version, the changed packages get counters instead of the whole module. */
+const buildOptionsOf = ({ clock, from: [from] }: ComponentFlags): BuildOptions => {
+  const coverChangesSince = from !== undefined && hasSource(from) ? from : undefined
+  return { cover: clock !== "real" && coverChangesSince === undefined, coverChangesSince }
 }
 
 /** The properties that the runs check, before --only and --skip. */
@@ -70,6 +97,56 @@ const jobsOf = ({ jobs, minutes, runs }: ComponentFlags, { clock }: Cast, given:
   const isSingleRun = given !== undefined && runs === undefined && minutes === undefined
   return clock === "real" || isSingleRun ? 1 : Math.min(availableParallelism(), runs ?? Infinity)
 }
+
+/** What is known before the program is built. */
+interface Setup
+  extends
+    Pick<Plan, "flags" | "given" | "optional" | "seed" | "selected" | "shard">,
+    Pick<Cast, "modules" | "replaced"> {
+  /** The user's properties. */
+  readonly own: Choice
+  readonly filter: Choice
+  readonly properties: ReadonlyArray<Property>
+}
+
+/** Builds the older version, and lists the blocks of the newer one. */
+const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.Effect<Plan, BadInput, Scope.Scope> =>
+  Effect.gen(function* () {
+    const { flags, given, modules, optional, replaced, seed, selected, shard } = setup
+    const clock = clockOf(program)
+    if (flags.selfCheck && clock === "real") warn("--self-check has no effect in real time")
+    if (program.whyReal !== undefined) refuseRealTime(flags, program.whyReal)
+    const commands = commandsIn(program.command, replaced)
+    const older = yield* olderCommand(flags, program, context)
+    const code = clock === "real" ? undefined : yield* codeOf(commands, program.built?.changes)
+    const turn_max_ms = flags.turnSeconds * 1_000
+    const cast: Cast = { replaced, clock, commands, modules, turn_max_ms, offsets: code?.offsets, olderCommand: older }
+    // --minutes does not count a build.
+    const began_ms = flags.go === undefined && older === undefined ? context.began_ms : performance.now()
+    return { flags, cast, given, code, seed, shard, selected, optional, began_ms, jobs: jobsOf(flags, cast, given) }
+  })
+
+const checkProgram = (setup: Setup, program: Program, context: ModeContext): Promise<Report> =>
+  Effect.gen(function* () {
+    const { filter, own, properties } = setup
+    const plan = yield* planFor(setup, program, context)
+    const { describeCorpus, inputs } = openInputs(plan)
+    const play = yield* playerFor(plan.cast, own, plan.jobs)
+    const tally = yield* Effect.promise(() => new ComponentCampaign(plan, inputs, play, context).run())
+    const wall_ms = Math.round(performance.now() - plan.began_ms)
+    const { failures } = tally
+    blameUser(
+      failures.map(({ broken }) => broken),
+      own
+    )
+    const players = { play, local: new Player(plan.cast, own) }
+    const findings = yield* Effect.promise(() => findingsOf(failures, plan, players, context))
+    const choice = { ...filter, ...own }
+    const coverage = coverageOf(plan, tally, context.out)
+    const corpusNote = describeCorpus?.()
+    const checked = { plan, program, tally, findings, properties, choice, coverage, corpusNote, wall_ms }
+    return withConformancePage(componentReport(checked, context), checked, context)
+  }).pipe(Effect.scoped, Effect.runPromise)
 
 export const checkComponent = async (flags: ComponentFlags, context: ModeContext): Promise<Report> => {
   requirePosix("--without")
@@ -90,42 +167,11 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
     )
   )
   probeDirectory(context.out.path)
+  if (flags.corpus !== undefined) probeDirectory(flags.corpus)
 
-  const check = (program: Program): Promise<Report> =>
-    Effect.gen(function* () {
-      const clock = clockOf(program)
-      if (flags.selfCheck && clock === "real") warn("--self-check has no effect in real time")
-      const commands = commandsIn(program.command, replaced)
-      const cast: Cast = { replaced, clock, commands, modules, turn_max_ms: flags.turnSeconds * 1_000 }
-      // --minutes does not count a build.
-      const began_ms = flags.go === undefined ? context.began_ms : performance.now()
-      const plan: Plan = {
-        flags,
-        cast,
-        given,
-        seed,
-        shard,
-        selected,
-        optional,
-        began_ms,
-        jobs: jobsOf(flags, cast, given)
-      }
-      const play = yield* playerFor(cast, own, plan.jobs)
-      const tally = yield* Effect.promise(() => new ComponentCampaign(plan, play, context).run())
-      const wall_ms = Math.round(performance.now() - began_ms)
-      const { failures } = tally
-      blameUser(
-        failures.map(({ broken }) => broken),
-        own
-      )
-      const players = { play, local: new Player(cast, own) }
-      const findings = yield* Effect.promise(() => findingsOf(failures, plan, players, context))
-      const choice = { ...filter, ...own }
-      const checked = { plan, program, tally, findings, properties, choice, wall_ms }
-      return withConformancePage(componentReport(checked, context), checked, context)
-    }).pipe(Effect.scoped, Effect.runPromise)
-
-  return withProgram(flags, context, check).catch((error: NodeJS.ErrnoException) => {
+  const setup = { flags, given, replaced, seed, shard, modules, own, filter, properties, selected, optional }
+  const check = (program: Program): Promise<Report> => checkProgram(setup, program, context)
+  return withProgram({ ...flags, ...buildOptionsOf(flags) }, context, check).catch((error: NodeJS.ErrnoException) => {
     if (error.syscall === undefined) throw error
     throw new BadInput({ message: `cannot write to ${context.out.path}: ${describeFileError(error)}` })
   })

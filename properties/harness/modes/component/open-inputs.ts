@@ -1,0 +1,32 @@
+/** Gives a campaign its sources of inputs: the generators, the corpus, and the directory of --corpus. */
+import type { KeptInput } from "#properties/harness/campaign/kept-inputs.ts"
+import { areasOf } from "#properties/harness/generators/component-runs.ts"
+import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
+import { corpusNote, loadCorpus, openCorpus, saveEntry } from "#properties/harness/modes/campaign/corpus-directory.ts"
+import type { Plan } from "#properties/harness/modes/component/campaign.ts"
+import { Inputs } from "#properties/harness/modes/component/inputs.ts"
+import { warn, writtenIfPossible } from "#properties/harness/report/output-directory.ts"
+
+export interface OpenInputs {
+  readonly inputs: Inputs
+  /** With --corpus: says how many entries were read, and how many have been added. */
+  readonly describeCorpus?: () => string
+}
+
+/** The corpus has runs of many minutes, so real time has none of it. Throws BadInput. */
+export const openInputs = ({ cast, code, flags, given, seed, shard }: Plan): OpenInputs => {
+  const areas = flags.about === undefined ? areasOf(cast.replaced) : [flags.about]
+  const options = { seed, shard, areas, code }
+  const hasCorpus = cast.clock === "virtual" && given === undefined && (flags.examples || flags.corpus !== undefined)
+  if (!hasCorpus) return { inputs: new Inputs(options) }
+  const shipped = flags.examples ? wholeCorpus() : []
+  if (flags.corpus === undefined) return { inputs: new Inputs({ ...options, corpus: { shipped } }) }
+
+  const corpus = openCorpus(flags.corpus)
+  const loaded = loadCorpus(corpus, warn, cast.replaced)
+  const save = (entry: KeptInput): void => void writtenIfPossible(corpus.directory, () => saveEntry(corpus, entry))
+  return {
+    inputs: new Inputs({ ...options, corpus: { shipped, loaded, save } }),
+    describeCorpus: () => corpusNote(corpus, loaded.length)
+  }
+}
