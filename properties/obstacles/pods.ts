@@ -4,6 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { sidecarsOf } from "#model/objects/pod/roles.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
+import type { History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
@@ -104,15 +105,20 @@ export const toStart: ReadonlyArray<Obstacle<Pod>> = [
 
 export const machineGone = {
   name: "machine-gone",
-  reason: "Nothing can run on a machine that no longer exists, and the cloud routes nothing to it."
+  reason: "Nothing can run on a machine that does not exist, and the cloud routes nothing to it."
 }
+
+/** True for a Node that a user has created, and for which no kubelet has ever started. */
+const isOnlyAnObject = ({ now, processes, requests }: History, node: string): boolean =>
+  requests.hasFaults && now.nodes.named(node) !== undefined && processes.get(`kubelet/${node}`) === undefined
 
 /** No kubelet is left to act. A run heals every machine that it has not destroyed, but a recording may end earlier. */
 export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
   {
     ...machineGone,
     uses: [CloudMachines],
-    applies: ({ spec }, { history }) => history.part(CloudMachines).goneSince_ms(spec.nodeName!) !== undefined
+    applies: ({ spec }, { history }) =>
+      history.part(CloudMachines).goneSince_ms(spec.nodeName!) !== undefined || isOnlyAnObject(history, spec.nodeName!)
   },
   {
     name: "node-down-at-end",
