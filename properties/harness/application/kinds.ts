@@ -26,7 +26,7 @@ export const kindCounts = (objects: ReadonlyArray<ManifestObject>): string =>
     .sort()
     .join(", ")
 
-const builtInNamesake = ({ kind }: ManifestObject): Kind | undefined =>
+export const builtInNamesake = ({ kind }: ManifestObject): Kind | undefined =>
   builtInResources.map(builtInKind).find((candidate) => candidate?.kind === kind)
 
 /** A custom kind may have a built-in kind's name, but not in a group that Kubernetes reserves or nearly has. */

@@ -188,8 +188,35 @@ const cases = [
     right: "b"
   },
   {
+    name: "a field in the wrong mapping, whatever the type of its value",
+    id: "values.accepted",
+    isViolation: true,
+    values: "minReadySeconds:",
+    template: (place: string) =>
+      deployment({ [place]: "{{ with .Values.minReadySeconds }}minReadySeconds: {{ . }}{{ end }}" }),
+    wrong: "pod",
+    right: "spec"
+  },
+  {
+    name: "a template that cannot be parsed",
+    id: "values.renders",
+    isViolation: true,
+    template: (ending: string) => map("a", ending),
+    wrong: "{{ end }}",
+    right: ""
+  },
+  {
+    name: "a removed kind behind a switch",
+    id: "values.accepted",
+    values: "policy: false",
+    template: (kind: string) => `{{ if .Values.policy }}\n${kind}{{ end }}`,
+    wrong: object("policy/v1beta1", "PodSecurityPolicy", "a"),
+    right: map("a")
+  },
+  {
     name: "a removed API version behind a switch",
     id: "values.accepted",
+    isViolation: true,
     values: "budget: false",
     template: (version: string) =>
       `{{ if .Values.budget }}\n${object(`policy/${version}`, "PodDisruptionBudget", "web", "spec: {selector: {}}")}{{

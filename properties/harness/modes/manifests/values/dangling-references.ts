@@ -70,7 +70,7 @@ const faultOf = (
   if (target !== undefined) {
     const port = portIn(value, reference)
     const isMissing = port !== undefined && portsOf(target).length > 0 && !portsOf(target).includes(port)
-    return isMissing ? `refers to port ${String(port)}, which ${subject} lacks` : undefined
+    return isMissing ? `refers to port ${JSON.stringify(port)}, which ${subject} lacks` : undefined
   }
   const ofKind = [...rendered.objects.values()].filter((object) => object.kind === kind)
   const namesake = ofKind.find(({ metadata }) => metadata.name === name)

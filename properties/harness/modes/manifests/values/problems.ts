@@ -106,6 +106,8 @@ const mayBeMalformed = (setting: Setting, problem: Problem, defaults: unknown): 
   // One field of a mapping that the defaults leave to the user may lack its neighbours.
   if (failure !== undefined && isEmpty(valueAt(defaults, path.slice(0, -1)))) return true
   if (trust === "choice" || (failure?.cause === "absent parent" && isScalar)) return false
+  // A field is unknown whatever its value is, unless the value gave it its name.
+  if (isScalar && problem.isUnknownField === true) return field?.includes(String(value)) !== false
   if (trust === "derived" || hasUnknownField(setting, problem)) return true
   if (failure !== undefined) return failure.cause === "wrong type"
   // Only the key's name, or a comment, gives the type of such a scalar. Without a field, its encoding was refused.

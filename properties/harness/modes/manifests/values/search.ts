@@ -1,4 +1,5 @@
 /** Tries combinations of values, and shrinks each that has a new problem. */
+import { relative } from "node:path"
 import type { Outcome } from "#properties/harness/application/trial.ts"
 import type { ChartKeys } from "#properties/harness/modes/manifests/values/chart-keys.ts"
 import { Combinations } from "#properties/harness/modes/manifests/values/combinations.ts"
@@ -86,7 +87,9 @@ export class Search {
   async run(): Promise<void> {
     const { changed, chart, progress, runs, seed } = this.#options
     const combinations = this.#combinations
-    combinations.start = await this.#start()
+    const start = await this.#start()
+    if (start === undefined) return
+    combinations.start = start
     const unread = chart.keys.filter(({ isRead }) => !isRead)
     await this.effects.compare(unread, combinations.start)
     const { tested } = this.effects
@@ -110,7 +113,10 @@ export class Search {
     const isLocal = like.simulated === undefined && renderings.chart === this.#options.renderings.chart
     const examined = this.#validated(combination, rendering, renderings.chart, isLocal ? like.source?.file : undefined)
     if (like.simulated === undefined) return examined.problems
-    return canRun(examined) ? this.#simulated(examined) : []
+    // A run is costly, and cannot show the problem without its template's objects.
+    const file = relative(this.#options.renderings.chart, like.source?.file ?? "")
+    const hasObject = examined.manifests.some((manifest) => relative(renderings.chart, manifest.file) === file)
+    return canRun(examined) && (hasObject || like.source === undefined) ? this.#simulated(examined) : []
   }
 
   get #isOver(): boolean {
@@ -118,8 +124,8 @@ export class Search {
     return stop.aborted || (failFast && [...this.found.values()].some((found) => found.isViolation))
   }
 
-  /** No values, those that the chart asks for, or those of one of its tests. */
-  async #start(): Promise<Combination> {
+  /** No values, those that the chart asks for, or a part of one of its tests. Undefined if the chart is broken. */
+  async #start(): Promise<Combination | undefined> {
     const { chart, renderings } = this.#options
     const first = await renderings.render([])
     if (first.type === "rendered") return []
@@ -133,8 +139,14 @@ export class Search {
       if (rendering.type === "rendered") return start
       failure = rendering
     }
+    const renders = async (part: Combination): Promise<boolean> => (await renderings.render(part)).type === "rendered"
     for (const test of chart.tests.toSorted((a, b) => a.length - b.length)) {
-      if ((await renderings.render(test)).type === "rendered") return test
+      if (await renders(test)) return shrunk(test, [], renders)
+    }
+    if (first.type === "crashed" && first.file !== undefined && first.cause === undefined) {
+      this.counts.tried++
+      this.found.set(first.key, { problem: failureProblem(renderings.chart, first), smallest: [], isViolation: true })
+      return undefined
     }
     throw new BadInput({
       message: `helm cannot render ${renderings.chart}: ${first.message}\nGive --values with which it renders.`

@@ -41,7 +41,7 @@ const collections: ReadonlyArray<Entry> = [
     () => ({ nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } } }),
     "example"
   ],
-  [/^(?:startup|readiness|liveness)Probe$/, () => ({ failureThreshold: 5, periodSeconds: 7 }), "derived"],
+  [/^(?:startup|readiness|liveness)Probe$/, () => ({ tcpSocket: { port: 8_080 }, periodSeconds: 7 }), "derived"],
   [/dnsConfig$/i, () => ({ options: [{ name: "ndots", value: "2" }], searches: ["example.com"] }), "example"],
   [/lifecycle(?:Hooks)?$/i, () => ({ preStop: { exec: { command: ["sleep", "1"] } } }), "example"],
   [
@@ -151,7 +151,8 @@ export const typicalValues = ({ held, isCopied, name, path }: NamedKey): Readonl
   const [, valueFor, trust] = [...collections, ...scalars].find(fits) ?? []
   if (valueFor === undefined || trust === undefined) return []
   const value = valueFor(word, path)
-  if (Array.isArray(held) && !isEmpty(held)) return []
+  // A list replaces its default, and a probe cannot get a second handler.
+  if ((Array.isArray(held) || trust === "derived") && !isEmpty(held)) return []
   const isShapeKnown = typeof value !== "object" || isCopied || (trust === "choice" && !isUntyped)
   return settings(isShapeKnown ? trust : "guess", [value])
 }

@@ -7,7 +7,7 @@ import { isDefinition, locate } from "#model/kinds/catalogue.ts"
 import type { Status } from "#model/objects/status.ts"
 import { groupBy } from "#properties/group-by.ts"
 import { formatWarnings } from "#properties/harness/application/format-errors.ts"
-import { checkUnknownKind } from "#properties/harness/application/kinds.ts"
+import { builtInNamesake, checkUnknownKind } from "#properties/harness/application/kinds.ts"
 import { unlessMalformed, valuesAt } from "#properties/harness/application/objects.ts"
 import { placed } from "#properties/harness/application/prepare.ts"
 import { DrivenCluster } from "#properties/harness/modes/manifests/helm/driven-cluster.ts"
@@ -228,8 +228,9 @@ export class Validation {
         return void checkUnknownKind(manifest, [])
       } catch (error) {
         if (!(error instanceof BadInput)) throw error
-        // A chart may offer a removed API version for older clusters.
-        const blame = isPrerelease(object.apiVersion) ? "default" : "always"
+        // A chart may offer a removed kind for older clusters.
+        const isRemovedKind = isPrerelease(object.apiVersion) && builtInNamesake(object) === undefined
+        const blame = isRemovedKind ? "default" : "chosen"
         return { key: `${file} kind`, id, message: error.message, ...at(manifest, "apiVersion"), blame }
       }
     }

@@ -167,6 +167,19 @@ it("the chart is not to blame for a value whose type it does not give", async ()
   expect((await vary()).findings).toEqual([])
 })
 
+it("a chart that needs its test's values to render is not to blame for the other values of that test", async () => {
+  enterFileTree({ ...files, "chart/ci/hosts-values.yaml": "{owner: {team: a}, tag: 'no:tag'}" })
+  const check = '{{ if not (contains "team" (toJson .Values)) }}{{ fail "who owns it?" }}{{ end }}'
+  edit(
+    "web.yaml",
+    "image: shop",
+    `image: shop{{ if eq (toJson .Values.tag) (quote "no:tag") }}:no:tag{{ end }}${check}`
+  )
+  const { findings, report } = await vary()
+  expect(report.verdict).toBe("held")
+  expect(findings).toMatchObject([{ id: "app.pod-ready", isViolation: false }])
+})
+
 it("a waiver accepts a warning", async () => {
   const waivers = [{ property: "values.repeated-key", object: "Deployment default/web", reason: "Helm keeps one." }]
   enterFileTree({ ...files, "plimsoll.yaml": JSON.stringify({ waivers }) })
