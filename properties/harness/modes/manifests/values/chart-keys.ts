@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { globSync } from "tinyglobby"
 import { groupBy } from "#properties/group-by.ts"
-import { commentedExamples } from "#properties/harness/modes/manifests/values/commented-examples.ts"
+import { commentedExamples, type Example } from "#properties/harness/modes/manifests/values/commented-examples.ts"
 import { derivedValues } from "#properties/harness/modes/manifests/values/derived-values.ts"
 import {
   type Combination,
@@ -18,6 +18,7 @@ import {
   valueAt
 } from "#properties/harness/modes/manifests/values/setting.ts"
 import { anyItem } from "#properties/harness/modes/manifests/values/template-expressions.ts"
+import type { Use } from "#properties/harness/modes/manifests/values/template-uses.ts"
 import { reads, Templates } from "#properties/harness/modes/manifests/values/templates.ts"
 import { ValuesSchema } from "#properties/harness/modes/manifests/values/values-schema.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
@@ -164,11 +165,7 @@ export const chartKeys = (chart: string, files: ReadonlyArray<string>): ChartKey
       ...schema.settingsOf(path, valueAt(defaults, path)),
       ...derivedValues(path, valueAt(defaults, path), templates)
     ]),
-    ...commentedExamples(ownText, own, isKey).map(({ isDoubtful, path, value }): Setting => ({
-      path,
-      value,
-      trust: !isDoubtful && hasTypeOf(value, valueAt(defaults, path)) && !hasProse(value) ? "example" : "guess"
-    })),
+    ...commentedExamples(ownText, own, isKey).map((example) => exampleSetting(example, defaults, templates)),
     ...tests.flat().filter(({ path }) => isKey(path))
   ]
   const useful = settings
@@ -195,4 +192,13 @@ const hasTypeOf = (value: unknown, held: unknown): boolean => {
     held === null ||
     (typeof value === typeof held && Array.isArray(value) === Array.isArray(held))
   )
+}
+
+/** A comment may belong to another key than the one before it. */
+const exampleSetting = ({ isDoubtful, path, value }: Example, defaults: unknown, templates: Templates): Setting => {
+  const written = templates.usesOf(path).filter(({ consumer }) => consumer !== "if")
+  const isText = ({ consumer, statement }: Use): boolean => statement.isInline && ["output", "quote"].includes(consumer)
+  const isMisplaced = typeof value === "object" && written.length > 0 && written.every(isText)
+  const isUsable = !isDoubtful && !isMisplaced && hasTypeOf(value, valueAt(defaults, path)) && !hasProse(value)
+  return { path, value, trust: isUsable ? "example" : "guess" }
 }

@@ -110,8 +110,8 @@ const mayBeMalformed = (setting: Setting, problem: Problem, defaults: unknown): 
   if (isScalar && problem.isUnknownField === true) return field?.includes(String(value)) !== false
   if (trust === "derived" || hasUnknownField(setting, problem)) return true
   if (failure !== undefined) return failure.cause === "wrong type"
-  // Only the key's name, or a comment, gives the type of such a scalar. Without a field, its encoding was refused.
-  return isScalar && (field === undefined || typeof value !== typeof valueAt(defaults, path))
+  // Only the key's name, or a comment, gives the type of such a scalar.
+  return isScalar && typeof value !== typeof valueAt(defaults, path)
 }
 
 export const isViolation = (problem: Problem, smallest: Combination, defaults: unknown): boolean => {

@@ -84,7 +84,8 @@ const malformedProblem = (manifest: Manifest, status: Status, isUnknownField: bo
   const { field, message } = rejectionOf(errorFromStatus(status), manifest.object.kind)
   // The decoder names no index of a list.
   const values = valuesAt(manifest.object, withoutIndexes(field) ?? "").map(({ value }) => value)
-  const faulty = values.find((value) => wordsIn(value).length > 0) ?? values[0]
+  const faulty =
+    values.find((value) => wordsIn(value).length > 0) ?? values[0] ?? valueOfField(manifest.object, field ?? "")
   // Several keys of one misplaced mapping are one mistake.
   const place = withoutIndexes(field)?.replace(/example\.com\/.*|varied.*/, "")
   return {
@@ -94,7 +95,8 @@ const malformedProblem = (manifest: Manifest, status: Status, isUnknownField: bo
     ...at(manifest, field),
     faulty,
     isUnknownField,
-    blame: "always"
+    // Without a field, the encoding of a value was refused. It may be a placeholder that the user is to replace.
+    blame: field === undefined ? "default" : "always"
   }
 }
 

@@ -176,8 +176,34 @@ it("a chart that needs its test's values to render is not to blame for the other
     `image: shop{{ if eq (toJson .Values.tag) (quote "no:tag") }}:no:tag{{ end }}${check}`
   )
   const { findings, report } = await vary()
-  expect(report.verdict).toBe("held")
-  expect(findings).toMatchObject([{ id: "app.pod-ready", isViolation: false }])
+  expect([report.verdict, findings]).toEqual(["held", []])
+})
+
+it.each([
+  [
+    "a list in the comment of a key that is written as text",
+    "owner:\n# - team: a\n#   floor: 2",
+    "{owner: a{{ .Values.owner }} }"
+  ],
+  ["an example of the wrong type", "notes: {}\n# example.com/a: true", "{{ toJson .Values.notes }}"]
+])("the chart is not to blame for %s", async (_, values, annotations) => {
+  const template = `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  annotations: ${annotations}`
+  enterFileTree({
+    "chart/Chart.yaml": files["chart/Chart.yaml"],
+    "chart/values.yaml": values,
+    "chart/templates/a.yaml": template
+  })
+  expect((await vary()).findings).toEqual([])
+})
+
+it("a placeholder of the defaults that a switch needs is a warning", async () => {
+  enterFileTree({
+    "chart/Chart.yaml": files["chart/Chart.yaml"],
+    "chart/values.yaml": "upload: false\nencoded: your-key-here",
+    "chart/templates/a.yaml": `{apiVersion: v1, kind: Secret, metadata: {name: a},
+  data: { {{ if .Values.upload }}key: {{ .Values.encoded }}{{ end }} }}`
+  })
+  expect((await vary()).findings).toMatchObject([{ id: "values.accepted", isViolation: false }])
 })
 
 it("a waiver accepts a warning", async () => {
