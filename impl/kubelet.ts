@@ -60,6 +60,9 @@ const problemOf = (
 const isObservedGone = (pods: Informer<Pod>, { metadata: { name, namespace, resourceVersion } }: Pod): boolean =>
   pods.get(`${namespace}/${name}`) === undefined && Number(pods.resourceVersion()) >= Number(resourceVersion)
 
+const isCached = (pods: Informer<Pod>, { metadata: { name, namespace, uid } }: Pod): boolean =>
+  pods.get(`${namespace}/${name}`)?.metadata.uid === uid
+
 /** Routes mirror pods to the static pod manager, and all other pods to the pod workers. */
 const followPods = (pods: Informer<Pod>, workers: PodWorkers, staticPods: StaticPods, isReady: () => boolean) => {
   const podChanged = (pod: Pod): void => isMirror(pod) ? staticPods.seen(pod) : workers.onPod(pod)
@@ -129,7 +132,7 @@ const run = (
     forgotten: (uid) => staticPods.ended(uid)
   })
   const staticPods = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
-    statuses, parts, hasGone: (mirror) => isObservedGone(pods, mirror) })
+    statuses, parts, hasGone: (mirror) => isObservedGone(pods, mirror), isCached: (mirror) => isCached(pods, mirror) })
   yield* staticPods.load
   const hasRuntime = connect(process, runtime, podCidr, workers, staticPods)
   const nodeChanged = (one: Node): void => (agent.observe(one), podCidr.follow(one))

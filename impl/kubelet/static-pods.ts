@@ -32,6 +32,7 @@ interface Dependencies {
   readonly workers: PodWorkers
   /** Whether the informer is past the mirror's revision and lacks it, as when it came and went in a watch gap. */
   readonly hasGone: (mirror: Pod) => boolean
+  readonly isCached: (mirror: Pod) => boolean
   readonly statuses: StatusManager
   readonly parts: Parts
 }
@@ -158,7 +159,20 @@ export class StaticPods {
     return Effect.map(parts.shows(client.create("pods", { apiVersion: "v1", kind: "Pod", spec: pod.spec, metadata: {
       name, namespace, annotations: { ...annotations, [mirrorKey]: uid },
       ownerReferences: [{ apiVersion: "v1", kind: "Node", name: machine, uid: owner.metadata.uid, controller: true }]
-    } }), owner), (knownMirror) => this.seen(knownMirror))
+    } }), owner), (created) => {
+      this.seen(created)
+      this.#untilCached(created)
+    })
+  }
+
+  /** No event reports the deletion of a mirror pod that the informer never had. */
+  #untilCached(mirror: Pod): void {
+    const { name, uid } = mirror.metadata
+    this.#on.process.after(syncErrorBackOff_ms, () => {
+      if (this.#mirrors.get(name)?.metadata.uid !== uid || this.#on.isCached(mirror)) return
+      this.#reconcile(name)
+      this.#untilCached(mirror)
+    })
   }
 }
 
