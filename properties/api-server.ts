@@ -12,6 +12,7 @@ import { serviceProperties } from "#properties/api-server/services.ts"
 import { resetNeedsCompaction } from "#properties/api-server/relists.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
 import { always, leadsTo, type Property, satisfied, sharing, sometimes, type Traits } from "#properties/property.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
 import { dialTimeout_ms } from "#model/limits/hardware.ts"
 import { customResourceProperties } from "#properties/api-server/custom-resources.ts"
 import { slack_ms } from "#properties/history/bounds.ts"
@@ -22,8 +23,8 @@ const readiness = leadsTo({ id: "api-server.becomes-ready",
   trust: { taken: "that it started and is ready: its machine reports the first; it serves nothing earlier, and the "
     + "core must work" },
   each: ["apiServer.started", "apiServer.becameUnready"], until: ["apiServer.becameReady", "process.terminating"],
-  // It dials etcd, and lists every resource.
-  within_ms: dialTimeout_ms + 2 * slack_ms })
+  // It dials etcd, and lists every resource. A list whose response the last fault has lost must first time out.
+  within_ms: dialTimeout_ms + requestTimeout_ms + 2 * slack_ms })
 
 /** A request in the same instant was already accepted. The machine reports the signal, whatever the server does. */
 const closed = always("api-server.no-requests-after-shutdown",

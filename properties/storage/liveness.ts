@@ -91,8 +91,8 @@ class Claimers {
     })
   }
   /**
-   * True if the claim's volume can be used on the node. A class without a provisioner has only the volumes that an
-   * administrator creates (FindPodVolumes, v1.36).
+   * True if the claim's volume can be used on the node. A claim without a class, or whose class has no provisioner,
+   * gets only a volume that an administrator creates (FindPodVolumes, v1.36).
    */
   #isUsableOn(claim: PersistentVolumeClaim, node: Node): boolean {
     const { persistentvolumes, storageclasses } = this.#now
@@ -102,7 +102,7 @@ class Claimers {
       return terms === undefined || isSelectedBy(terms, node)
     }
     if (volumeName !== undefined) return reaches(persistentvolumes.named(volumeName))
-    if (storageclasses.named(storageClassName)?.provisioner !== noProvisioner) return true
+    if ((storageclasses.named(storageClassName)?.provisioner ?? noProvisioner) !== noProvisioner) return true
     return persistentvolumes.all().some((volume) => volume.spec.claimRef === undefined
       && !hasDeletionTimestamp(volume) && meetsRequest(volume, claim) && reaches(volume))
   }
