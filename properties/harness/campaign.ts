@@ -8,6 +8,7 @@
  * that the other runs show how often it occurs and what else fails. This file prints nothing: runs and progress go to
  * callbacks, and the summary is data.
  */
+import { TargetCounts } from "#properties/harness/campaign/target-counts.ts"
 import { isBuiltIn } from "#properties/harness/check/built-in.ts"
 import { checkedInRig } from "#properties/harness/check/left-out.ts"
 import { setImmediate } from "node:timers/promises"
@@ -71,6 +72,8 @@ export interface CampaignOptions extends Options {
     readonly transitions: { readonly reached: number }
     readonly rarity: () => number
   }
+  /** Receives the targets of the rules that each run reaches. They steer the generator too. */
+  readonly targets?: TargetCounts
   readonly progress?: (progress: Progress) => void
   /** Called at the start of each epoch, with the index of its first run and its weights. */
   readonly epoch?: (run: number, weights: Weights) => void
@@ -124,10 +127,14 @@ class Campaign {
   readonly #cutOff: AbortSignal
   /** The weights of the current epoch. */
   #weights: Weights
+  readonly #targets: TargetCounts
+  /** What the last run has added to the targets. */
+  #gain = { novelty: 0, rarity: 0 }
   #triples = 0
   readonly #began_ms = performance.now()
   #yielded_ms = performance.now()
   #isStopped = false
+  #varied = 0
 
   constructor(options: CampaignOptions) {
     this.#options = options
@@ -138,6 +145,7 @@ class Campaign {
     this.#cutOff = withTimeLimit(options.signal ?? new AbortController().signal, limit_ms)
     this.#weights = this.#feedback.frozen()
     this.#kept = options.kept && new KeptInputs(options.seed, options.kept.loaded)
+    this.#targets = options.targets ?? new TargetCounts()
     this.#memory = options.memory ?? new Memory()
     this.#tally = new Tally({
       seed: options.seed,
@@ -155,7 +163,8 @@ class Campaign {
     if (Number.isFinite(this.#options.runs)) await this.#runEntries(waiting.splice(0), first)
     for (let count = 0; this.#shouldContinue(count); count++) {
       const index = first + count * every
-      while (waiting.length > 0 && this.#isDue("example")) await this.#runEntries(waiting.splice(0, 1), index)
+      while (waiting.length > 0 && this.#isDue("example") && this.#shouldContinue(0))
+        await this.#runNext(waiting, index)
       if (!this.#shouldContinue(count)) break
       if (index > (this.#options.lastRun?.() ?? Infinity)) break
       const next = givenInputs?.next()
@@ -203,7 +212,8 @@ class Campaign {
     const reachedBefore = coverage?.transitions.reached ?? 0
     const ran = await this.#runOne(input, { ...which, component: source.component }, { ...this.#options, director })
     if (ran === undefined) return false
-    this.#division.charge(source, ran, (coverage?.transitions.reached ?? 0) - reachedBefore)
+    const novelty = coverage === undefined ? 0 : coverage.transitions.reached - reachedBefore + this.#gain.novelty
+    this.#division.charge(source, ran, novelty)
     // The next run of the whole cluster must not get the credit for this run's transitions.
     coverage?.rarity()
     return true
@@ -214,6 +224,21 @@ class Campaign {
       if (!this.#shouldContinue(0)) return
       await this.#runOne(entry.input, { kind: "example", run, example: entry.name }, this.#options.examples!.options)
     }
+  }
+
+  /** Every seed would repeat the same entries, so a campaign about components varies them, in turn and without end. */
+  async #runNext(waiting: Array<Example>, run: number): Promise<void> {
+    const { examples, hasComponentRuns = false, seed } = this.#options
+    if (!hasComponentRuns) return this.#runEntries(waiting.splice(0, 1), run)
+    const [entry] = waiting.splice(new Random(seed, `entry ${this.#varied}`).below(Math.ceil(waiting.length / 2)), 1)
+    const variation = ++this.#varied
+    waiting.push(entry!)
+    const example = `${entry!.name}, variation ${variation}`
+    await this.#runOne(
+      generateVariation(seed, entry!, -variation),
+      { kind: "example", run, example },
+      examples!.options
+    )
   }
 
   async #varyKept(index: number): Promise<void> {
@@ -286,6 +311,7 @@ class Campaign {
     }
     const ran: Ran = {
       ...which,
+      ...(checkedInRig(given.topology) !== undefined && { isInRig: true }),
       rested,
       ...counts,
       reached: [...reached],
@@ -296,6 +322,8 @@ class Campaign {
     }
     this.#tally.add(ran)
     this.#division.add(ran)
+    this.#gain = this.#targets.addRun(run.targets.keys())
+    pairs?.addTargets(run.targets)
     if (pairs !== undefined) this.#keep(input, ran, pairs)
     this.#options.each?.(ran, run.cases())
     return ran
@@ -333,7 +361,8 @@ class Campaign {
 
   #learn(input: RunInput): void {
     this.#triples = this.#options.coverage?.reached ?? 0
-    if (this.#options.coverage !== undefined) this.#feedback.learn(input.swarm, this.#options.coverage.rarity())
+    const { coverage } = this.#options
+    if (coverage !== undefined) this.#feedback.learn(input.swarm, coverage.rarity() + this.#gain.rarity)
   }
 
   async #checkDeterminism(input: RunInput, isFirst: boolean): Promise<Broken | undefined> {

@@ -11,6 +11,7 @@ import { HiddenJournal } from "#properties/harness/check/hidden-journal.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { checkedInRig } from "#properties/harness/check/left-out.ts"
 import { healedCheck_ms } from "#properties/harness/check/liveness.ts"
+import type { Monitors } from "#properties/harness/check/monitors.ts"
 import type { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { type Broken, textOf } from "#properties/harness/check/violation.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
@@ -138,10 +139,26 @@ export class Run {
   #isWorkloadOver(): boolean {
     const { directed, player } = this.#workload
     if (directed === undefined) return player?.isOver === true
-    return directed.endsSafetyPhase(this.#now_ms, (ignored) => {
-      this.#checker.flush()
-      return this.#checker.monitors.firstUnmet(this.#now_ms, ignored)
+    const checker = this.#checker
+    return directed.endsSafetyPhase(this.#now_ms, {
+      unmet: (ignored) => {
+        checker.flush()
+        return checker.monitors.firstUnmet(this.#now_ms, ignored)
+      },
+      windows: () => {
+        checker.flush()
+        return this.#allMonitors.flatMap((monitors) => monitors.windows(this.#now_ms))
+      }
     })
+  }
+
+  get #allMonitors(): ReadonlyArray<Monitors> {
+    return [this.#checker.monitors, ...this.#checker.replacements.map(({ monitors }) => monitors)]
+  }
+
+  /** When the run first reached each target of the rules. */
+  get targets(): ReadonlyMap<string, number> {
+    return new Map(this.#allMonitors.flatMap(({ targets }) => [...targets]))
   }
 
   #sliceEnd_ms(): number {

@@ -108,6 +108,8 @@ export interface Obligation {
   readonly field?: string
   /** If present, the bound counts in every phase, on a clock that has run for this long between the two times. */
   readonly running_ms?: (from_ms: number, to_ms: number) => number
+  /** The timer or the back-off before whose end the work is not expected. */
+  readonly wait?: { readonly name: string; readonly until_ms: number }
   /** True if the API server refuses the attempts to meet it, so that a run does not wait for it. */
   readonly isRefused?: boolean
   /** When it ceased to be open after its deadline, and whether the responsible component met it then. */

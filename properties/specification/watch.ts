@@ -13,6 +13,7 @@ import type { ClockShare, Exemption, Obligation } from "#properties/property/kin
 import { attemptEvents, Attempts, type Failure } from "#properties/specification/attempts.ts"
 import type { AnyComponent, Decision, Observer, Postponement } from "#properties/specification/component.ts"
 import { Deadlines, type Duty, isListedCommit, type Item } from "#properties/specification/deadlines.ts"
+import { ReachedTargets, TargetWatch } from "#properties/specification/targets.ts"
 
 /** The result of checking one write. */
 export interface Verdict {
@@ -65,6 +66,7 @@ export class Watch implements Part {
   readonly #history: History
   readonly #component: AnyComponent
   readonly #clocks: Clocks
+  readonly #targets: TargetWatch
   readonly #events: ReadonlySet<string>
   /** Empty for a component that runs on every node. Its observer says what each process waits for. */
   readonly #attemptEvents: ReadonlySet<string>
@@ -75,12 +77,18 @@ export class Watch implements Part {
   /** When `share` was last updated; undefined outside the faulty phases. */
   #shareSampled_ms: number | undefined
   #isAbsent = false
+  /** False while a deadline is polled, which must change nothing. */
+  #isProcessing = false
   #error: { readonly thrown: unknown } | undefined
 
   constructor(history: History, component: AnyComponent) {
     this.#history = history
     this.#component = component
     this.#clocks = history.part(Clocks)
+    const { at_ms: reached_ms } = history.part(ReachedTargets)
+    this.#targets = new TargetWatch(component, (target) => {
+      if (!reached_ms.has(target)) reached_ms.set(target, history.at_ms)
+    })
     const attempted = component.machineOf === undefined ? attemptEvents : []
     const events = (component.events ?? []).filter((type) => type !== "leases")
     this.hears = [...new Set([...commonEvents, ...attempted, ...events])]
@@ -91,7 +99,11 @@ export class Watch implements Part {
     this.prompt = this.follow({
       ...this.observer,
       of: component.of,
-      owed: (store, subject, changes) => component.specification.due(this.observer.viewOf(store, subject, changes)),
+      owed: (store, subject, changes) => {
+        const view = this.observer.viewOf(store, subject, changes)
+        if (this.#isProcessing && store === history.now) this.#targets.noteView(view)
+        return component.specification.due(view)
+      },
       obligationOf: (subject, item) => this.obligationOf(subject, item, () => true),
       done_ms: (subject, { write }) => this.written_ms(subject, write)
     })
@@ -106,11 +118,13 @@ export class Watch implements Part {
   onEvent(line: Line): void {
     if (this.#isAbsent || this.#error !== undefined) return
     if (line.at_ms < this.prompt.nextSample_ms && this.#isUnrelated(line)) return
+    this.#isProcessing = true
     try {
       this.#process(line)
     } catch (thrown) {
       this.#error = { thrown }
     }
+    this.#isProcessing = false
   }
 
   /** Most events are renewals of Leases, and requests of other components. */
@@ -188,6 +202,7 @@ export class Watch implements Part {
     const isAllowed = someView((view) => {
       const unmet = unmetBy(chart, view, write)
       if (closest === undefined || distanceOf(unmet) < distanceOf(closest)) closest = unmet
+      if (unmet.length === 0) this.#targets.noteWrite(view, write)
       return unmet.length === 0
     })
     return typeof isAllowed === "object" ? isAllowed : (closest ?? noView)
@@ -266,9 +281,12 @@ export class Watch implements Part {
     }
     if (!requests.hasFaults) return { ...common, reads, within_ms: within_ms + caughtUp_ms }
     const last = failures.at(-1)
+    const ofTimer = { name: `${work.name} timer`, until_ms: since_ms + timer_ms }
+    const isBackingOff = last !== undefined && last.retry_ms > ofTimer.until_ms
     return {
       ...common,
       within_ms,
+      wait: isBackingOff ? { name: `${work.name} back-off`, until_ms: last.retry_ms } : ofTimer,
       isRefused: last !== undefined && last.isRefusal && last.at_ms >= since.line.at_ms - 1_000,
       running_ms: (from_ms, to_ms) =>
         able.running_ms(process, reads, { from_ms, to_ms }, this.attempts.busy) -

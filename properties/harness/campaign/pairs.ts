@@ -54,6 +54,14 @@ export class Pairs {
     }
   }
 
+  /** A target of the rules counts like a state, so that the inputs that reach rare targets are varied too. */
+  addTargets(reached_ms: ReadonlyMap<string, number>): void {
+    for (const [state, at_ms] of reached_ms) {
+      const actor = state.startsWith("scheduler/") ? "scheduler/0" : "controller-manager/0"
+      this.sightings.set(state, { fault: "any", state, at_ms, actor })
+    }
+  }
+
   #seenOf(chart: string, state: string): Seen {
     let states = this.#seen.get(chart)
     if (states === undefined) this.#seen.set(chart, states = new Map())

@@ -15,6 +15,8 @@ export interface Ran {
   readonly run: number
   /** The component that a generated run is about. Absent for a run of the whole cluster. */
   readonly component?: string
+  /** The run had only one component and its environment. Since format 6 of the results. */
+  readonly isInRig?: true
   /** The name of the corpus entry or variation. */
   readonly example?: string
   /** The run became quiescent and every property held. */
@@ -67,6 +69,9 @@ export interface Summary {
   readonly seed: number
   /** The number of generated runs. */
   readonly runs: number
+  /** How many of them were runs of a rig, and how many were of the whole cluster and about no one component. */
+  readonly rigRuns: number
+  readonly wholeClusterRuns: number
   /** The numbers of corpus entries and of variations that were run. */
   readonly examples: number
   readonly variations: number
@@ -126,8 +131,8 @@ export class Tally {
   readonly #inconclusive: Array<Inconclusive> = []
   readonly #unfinished: Array<string> = []
   readonly #work: Record<string, number> = {}
-  /** The rates of `sometimes` properties are those of such runs. */
   #wholeClusterRuns = 0
+  #rigRuns = 0
   #undecidedRuns = 0
   #examples = 0
   #variations = 0
@@ -144,7 +149,8 @@ export class Tally {
   add(ran: Ran): void {
     if (ran.kind === "numbered") {
       this.runs++
-      if (ran.component === undefined && this.#options.isFocused !== true) this.#wholeClusterRuns++
+      if (ran.component === undefined) this.#wholeClusterRuns++
+      if (ran.isInRig === true) this.#rigRuns++
       if (ran.rested) this.#rested++
     } else if (ran.kind === "example") this.#examples++
     else this.#variations++
@@ -190,8 +196,9 @@ export class Tally {
     const { bug, isGiven, seed } = this.#options
     const failures = [...this.#failures.values()].sort((a, b) => a.run - b.run)
     const never = [...this.#sometimes].filter(([, runs]) => runs === 0).map(([name]) => name)
-    const missed =
-      isGiven === true || bug !== undefined ? [] : never.filter((id) => requiredAfter(id) <= this.#wholeClusterRuns)
+    // The rates of `sometimes` properties are those of runs of the whole cluster without a topic.
+    const hasRates = isGiven !== true && bug === undefined && this.#options.isFocused !== true
+    const missed = hasRates ? never.filter((id) => requiredAfter(id) <= this.#wholeClusterRuns) : []
     const unfinished =
       bug === undefined || failures.length > 0
         ? this.#unfinished
@@ -200,6 +207,8 @@ export class Tally {
       failures,
       seed,
       runs: this.runs,
+      rigRuns: this.#rigRuns,
+      wholeClusterRuns: this.#wholeClusterRuns,
       examples: this.#examples,
       variations: this.#variations,
       rested: this.#rested,

@@ -35,9 +35,9 @@ const shares = (lines: number, novelty: number): Record<string, number> => {
   return Object.fromEntries(work.map(([part, cost]) => [part, cost / total]))
 }
 
-it("gives every component a share, and the whole cluster at least a quarter", () => {
+it("gives every component a share, and the whole cluster at least a fifth", () => {
   const { "whole cluster": whole, ...components } = shares(1_000, 0)
-  expect(whole).toBeGreaterThan(0.25)
+  expect(whole).toBeGreaterThan(0.2)
   expect(Object.keys(components).toSorted()).toEqual(componentNames.toSorted())
 })
 

@@ -8,7 +8,7 @@ import { Random } from "#properties/harness/generators/directed/random.ts"
 import { focusAreaNames } from "#properties/harness/generators/focus-area-names.ts"
 
 /** Shares of all work, ASSUMED. The corpus and the variations count towards that of the whole cluster. */
-const shares = { example: 0.23, variation: 0.02, wholeCluster: 0.3 }
+const shares = { example: 0.07, variation: 0.07, wholeCluster: 0.3 }
 /** Without feedback, one run in this many is of the whole cluster. */
 const wholeClusterEvery = 12 // ASSUMED
 /** A source that reaches new transitions in every run gets up to this many times its share. */

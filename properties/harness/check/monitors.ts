@@ -19,6 +19,7 @@ import { foreignWrite, ReleasedObjects } from "#properties/harness/check/release
 import { subjectInText } from "#properties/harness/check/message-subject.ts"
 import { type Group, Subscriptions } from "#properties/harness/check/subscriptions.ts"
 import type { Broken, BrokenAt } from "#properties/harness/check/violation.ts"
+import { type Window, windowsOf } from "#properties/harness/check/windows.ts"
 import { scheduledWork } from "#properties/history/scheduled-work.ts"
 import { History } from "#properties/history.ts"
 import type { Limits } from "#properties/history/limits.ts"
@@ -28,6 +29,7 @@ import type { Exemption, Obligation, Property, MonitorResult } from "#properties
 import { type Deadline, deadlineOf } from "#properties/property/deadline.ts"
 import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 import { isViolation, type Violation } from "#properties/property/violation.ts"
+import { ReachedTargets } from "#properties/specification/targets.ts"
 
 type Phase = "core" | "healed"
 
@@ -40,6 +42,8 @@ export class Monitors {
   /** What monitors could not decide. */
   readonly givenUp: Array<{ readonly id: string; readonly cause: string }> = []
   readonly released = new ReleasedObjects()
+  /** When the run first reached each target of the rules. */
+  readonly targets: ReadonlyMap<string, number>
   readonly #history: History
   readonly #all: ReadonlyArray<Monitor>
   #leadsTo: ReadonlyArray<Monitor>
@@ -60,6 +64,7 @@ export class Monitors {
     this.#isReplacement = isReplacement
     this.#keepsGoing = keepsGoing
     this.#history = new History(limits)
+    this.targets = this.#history.part(ReachedTargets).at_ms
     this.#all = properties.map((property, index) => this.#make(property, index))
     this.#leadsTo = this.#all.filter(({ property }) => property.kind === "leadsTo")
     this.#eventually = this.#all.filter(({ property }) => property.kind === "eventually")
@@ -390,6 +395,12 @@ export class Monitors {
     const unlisted = scheduledWork(this.#history)
     const unmet = this.#leadsTo.find(isUnmet) ?? this.#history.without(unlisted, () => this.#eventually.find(isUnmet))
     return unmet?.property.id
+  }
+
+  /** The timers and back-offs that run now. */
+  windows(now_ms: number): ReadonlyArray<Window> {
+    this.#history.advanceTo(now_ms)
+    return this.#leadsTo.flatMap((monitor) => windowsOf(monitor, now_ms))
   }
 
   /** At the end of external input: the overdue obligations, and the properties that do not hold at quiescence. */

@@ -7,7 +7,7 @@ import type { Line } from "#model/events.ts"
 import { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
 import { Operation } from "#model/events/operations.ts"
-import type { Director, UnmetProperty } from "#properties/harness/generators/directed/director.ts"
+import type { Director, Questions } from "#properties/harness/generators/directed/director.ts"
 import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { userCount } from "#properties/harness/run/users.ts"
@@ -71,8 +71,8 @@ export class DirectedSteps {
   }
 
   /** True if the director ends the safety phase now. The input then has that length. */
-  endsSafetyPhase(now_ms: number, unmet: UnmetProperty): boolean {
-    if (this.#director.isDone?.(now_ms, unmet) !== true) return false
+  endsSafetyPhase(now_ms: number, questions: Questions): boolean {
+    if (this.#director.isDone?.(now_ms, questions) !== true) return false
     this.input = { ...this.input, safety_ms: now_ms }
     return true
   }

@@ -8,6 +8,7 @@ import type { DecisionSpec, LimitSpec } from "#properties/harness/spec/shape.ts"
 import { headerOf, sourceNotes } from "#properties/harness/spec/source-notes.ts"
 import type { Property } from "#properties/property.ts"
 import type { AnyComponent } from "#properties/specification/component.ts"
+import { deciderName } from "#properties/specification/targets.ts"
 import { deadlineOf_ms } from "#properties/specification/watch.ts"
 
 /** A component that has a decision chart, with the properties that follow from it. */
@@ -24,8 +25,7 @@ export const deciders = (): ReadonlyArray<Decider> => {
   return [...components].flatMap((component) => {
     const { chart } = component.specification
     if (chart === undefined) return []
-    const words = [component.name.replace(/^the /, ""), component.decides ?? []].flat()
-    const name = words.join("-").replaceAll(" ", "-").toLowerCase()
+    const name = deciderName(component)
     return { name, component, chart, properties: allProperties.filter(({ specified }) => specified === component) }
   })
 }

@@ -1,5 +1,6 @@
 /** A director chooses operations and faults while a run goes on. run/directed-steps.ts adds them to the run's input. */
 import type { Line } from "#model/events.ts"
+import type { Window } from "#properties/harness/check/windows.ts"
 import type { FaultBody } from "#properties/harness/generators/faults/kind.ts"
 import type { OperationBody } from "#properties/harness/generators/operations/operation-kind.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -13,12 +14,18 @@ export type Reaction = { readonly delay_ms: number } & (
 /** Returns the id of a liveness property that does not hold yet, other than the ignored ones. */
 export type UnmetProperty = (ignored: ReadonlySet<string>) => string | undefined
 
+/** What a director can ask the checker about the current state. */
+export interface Questions {
+  readonly unmet: UnmetProperty
+  readonly windows: () => ReadonlyArray<Window>
+}
+
 /** It has state, so it serves one run. */
 export interface Director {
   /** Receives each event of the safety phase. */
   readonly onEvent: (line: Line) => ReadonlyArray<Reaction> | undefined
   /** Called every simulated second. True ends the safety phase, which requires that all its faults have ended. */
-  readonly isDone?: (now_ms: number, unmet: UnmetProperty) => boolean
+  readonly isDone?: (now_ms: number, questions: Questions) => boolean
 }
 
 export interface DirectedRun {

@@ -5,7 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
-import type { Director, Reaction, UnmetProperty } from "#properties/harness/generators/directed/director.ts"
+import type { Director, Questions, Reaction } from "#properties/harness/generators/directed/director.ts"
 import { NextFault } from "#properties/harness/generators/directed/next-fault.ts"
 import { NextOperation } from "#properties/harness/generators/directed/next-operation.ts"
 import type { FaultPattern, Profile } from "#properties/harness/generators/directed/profiles.ts"
@@ -15,6 +15,7 @@ import { Situations } from "#properties/harness/generators/directed/situations.t
 import type { Subject } from "#properties/harness/generators/directed/subjects.ts"
 import { Targets } from "#properties/harness/generators/directed/targets.ts"
 import type { Tried } from "#properties/harness/generators/directed/tried.ts"
+import { type Landing, Windows } from "#properties/harness/generators/directed/windows.ts"
 import { WriteSweep } from "#properties/harness/generators/directed/write-sweep.ts"
 import type { OperationBody, Scene } from "#properties/harness/generators/operations/operation-kind.ts"
 
@@ -102,6 +103,9 @@ export class LifeCycleDirector implements Director {
   readonly #situations: Situations
   readonly #sweep: WriteSweep
   readonly #settling: Settling
+  readonly #windows: Windows
+  /** The name of the object that is surely created again after its deletion. */
+  #toRecreate: string | undefined
   readonly #waiting: Array<Operation["type"]>
   /** The operations in progress that create their object again themselves. */
   readonly #replacing = new Set<number>()
@@ -130,6 +134,7 @@ export class LifeCycleDirector implements Director {
     this.#situations = new Situations(profile, tried)
     this.#sweep = new WriteSweep(random, profile, tried)
     this.#settling = new Settling(random, tried)
+    this.#windows = new Windows(random, tried, this.#targets)
     this.#waiting = [...plan.further]
     this.#nextEpisode_ms = from_ms + 5_000
   }
@@ -140,8 +145,9 @@ export class LifeCycleDirector implements Director {
     return reactions
   }
 
-  isDone(now_ms: number, unmet: UnmetProperty): boolean {
-    const { episodes, until_ms } = this.#plan
+  isDone(now_ms: number, { unmet, windows }: Questions): boolean {
+    const { episodes, from_ms, profile, until_ms } = this.#plan
+    if (now_ms > from_ms && profile.patterns === undefined) this.#windows.poll(now_ms, windows)
     const mayEnd = now_ms > Math.max(this.#settling.disturbed_ms, until_ms)
     if (now_ms < this.#nextEpisode_ms) return false
     if (this.#episodes >= episodes) return mayEnd
@@ -163,13 +169,16 @@ export class LifeCycleDirector implements Director {
       if (repair !== undefined && this.#random.chance(0.8)) this.#repairs.push(repair)
       return this.#followUp()
     }
+    const landing = this.#windows.onEvent(line)
+    if (landing !== undefined) return this.#land(landing, line)
     const swept = this.#mayInject ? this.#sweep.onEvent(line) : undefined
     if (swept !== undefined) {
       this.#faultCount++
       return [{ delay_ms: 0, fault: swept }]
     }
     if (event.type === "object.deleted" && focus !== undefined && this.#replacing.size === 0) {
-      const recreation = this.#random.chance(0.6) ? this.operations.recreation(focus) : undefined
+      const isWanted = focus.name === this.#toRecreate || this.#random.chance(0.6)
+      const recreation = isWanted ? this.operations.recreation(focus) : undefined
       if (recreation !== undefined) return [...this.#fault(0.1, line, focus), ...this.#operation(recreation, 1_000)]
     }
     const isDue = at_ms >= this.#nextEpisode_ms && !this.#mustSettle && this.#episodes < this.#plan.episodes
@@ -182,10 +191,25 @@ export class LifeCycleDirector implements Director {
     return isFirst ? this.#faultDuring(operation.type, line) : undefined
   }
 
+  #land({ delay_ms, step, subject }: Landing, line: Line): ReadonlyArray<Reaction> {
+    const { operations } = this
+    if (step === "recreate") this.#toRecreate = subject.name
+    const reactions = (): ReadonlyArray<Reaction> => {
+      if (step === "change") return this.#operation(operations.any(subject), 30)
+      if (step === "relabel") return this.#operation(operations.relabelling(subject), 30)
+      if (step !== "restart") return this.#operation(operations.deletion(subject), 30)
+      if (!this.#mayInject) return []
+      this.#faultCount++
+      return this.#faults.of("crash", line, subject)
+    }
+    return reactions().map((reaction) => ({ ...reaction, delay_ms }))
+  }
+
   #episode(line: Line): ReadonlyArray<Reaction> {
     const random = this.#random
     const { pace } = this.#plan
     this.#episodes++
+    this.#windows.beginEpisode()
     // Two writes to one Node at the same time would conflict.
     const due = random.chance(0.8) ? this.#repairs.splice(0, 2) : []
     const repairs = due.map((repair, index) => ({ ...repair, delay_ms: 100 * index }))

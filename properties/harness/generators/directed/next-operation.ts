@@ -77,6 +77,22 @@ export class NextOperation {
     return undo
   }
 
+  /** Undefined if no generated run deletes such an object. */
+  deletion({ name, namespace, resource }: Subject): OperationBody | undefined {
+    if (resource === "nodes") return this.#ifEnabled("node.recreate")
+    if (!isDeletable(resource) && resource !== "services") return undefined
+    return { type: "any.delete", resource, namespace, name, ...this.#random.sample(manner(resource)) }
+  }
+
+  /** Changes a label that selectors read: the subject's own, or that of a pod. */
+  relabelling(subject: Subject): OperationBody | undefined {
+    return this.#ifEnabled(subject.resource === "nodes" ? "node.label" : "pod.update", subject)
+  }
+
+  #ifEnabled(type: Type, focus?: Subject): OperationBody | undefined {
+    return this.#types.includes(type) ? this.#targets.aim(this.#generate(type), focus) : undefined
+  }
+
   /** Creates a deleted object again under its name, with the same spec or another. */
   recreation({ name, resource }: Subject): OperationBody | undefined {
     const creation = this.#earlier.findLast((body) => {
@@ -150,8 +166,7 @@ export class NextOperation {
     if (target === undefined) return undefined
     const { name, namespace } = target
     if (type === "any.patch") return { type, resource, namespace, name, patch: this.#random.sample(patchOf(resource)) }
-    if (!isDeletable(resource) && resource !== "services") return undefined
-    return { type, resource, namespace, name, ...this.#random.sample(manner(resource)) }
+    return resource === "nodes" ? undefined : this.deletion(target)
   }
 
   /** Pods are most of a run's cost, so a workload rarely has many. */

@@ -72,6 +72,10 @@ export class Targets {
     return target
   }
 
+  withUid(uid: string): Target | undefined {
+    return this.#objects.get(uid)
+  }
+
   all(resource: string): ReadonlyArray<Target> {
     return [...this.#objects.values()].filter(
       (target) => target.resource === resource && (target.namespace === namespace || target.namespace === "")

@@ -1,5 +1,6 @@
 /** The rows of a campaign's summary. */
 import type { Summary } from "#properties/harness/campaign/tally.ts"
+import type { ConditionCoverage } from "#properties/harness/campaign/target-counts.ts"
 import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
 import { count, plural, total } from "#properties/harness/counts.ts"
 import { listed } from "#properties/harness/report/report.ts"
@@ -32,9 +33,14 @@ export const runFacts = (summary: Summary, isVerbose: boolean): ReadonlyArray<Fa
   const isOnlyGenerated = examples + variations === 0
   const sorts = `: ${count(runs)} generated, ${count(examples)} from the corpus, ${plural(variations, "variation")}`
   const obstacle = failures.length === 0 ? "the time limit" : "a violation or the time limit"
+  const { rigRuns, wholeClusterRuns } = summary
+  const scopes =
+    `${count(wholeClusterRuns)} of the whole cluster, ${count(runs - wholeClusterRuns - rigRuns)} about one ` +
+    `component, ${count(rigRuns)} in a component's rig`
   const others = rested === runs ? "" : `; ${count(runs - rested)} hit ${obstacle} first`
   return [
     ["Runs", `${count(runs + examples + variations)} (seed ${seed})${isOnlyGenerated ? "" : sorts}`],
+    ...listed("Generated", wholeClusterRuns === runs ? [] : [scopes]),
     ...listed("Stopped", isAborted ? ["by a signal"] : []),
     [
       "Quiescence",
@@ -67,4 +73,14 @@ export const coverageFacts = (coverage: Coverage, isVerbose: boolean): ReadonlyA
     ],
     ...listed("Not covered", uncovered.length === 0 || !isVerbose ? [] : lines)
   ]
+}
+
+const lackOf = { true: "never true for a write", decisive: "never the only unmet one" } as const
+
+export const conditionFacts = (coverage: ConditionCoverage | undefined, isVerbose: boolean): ReadonlyArray<Fact> => {
+  if (coverage === undefined || coverage.total === 0) return []
+  const { missing, seenBothWays, total: conditions } = coverage
+  const lines = missing.map(({ condition, lacks }) => `  ${condition}: ${lacks.map((side) => lackOf[side]).join(", ")}`)
+  const seen = `${seenBothWays} of the rules' ${conditions} were both met and the only reason against a write`
+  return [["Conditions", seen, ...(isVerbose ? lines : [])]]
 }

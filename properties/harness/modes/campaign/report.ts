@@ -1,10 +1,11 @@
 /** Turns the results of a campaign into its report. `check` and `merge` share it. */
 import { nameOf, type Summary } from "#properties/harness/campaign/tally.ts"
+import { conditionCoverage } from "#properties/harness/campaign/target-counts.ts"
 import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import { plural } from "#properties/harness/counts.ts"
 import { counterexampleOf } from "#properties/harness/modes/campaign/counterexample.ts"
-import { coverageFacts, runFacts, speed } from "#properties/harness/modes/campaign/facts.ts"
+import { conditionFacts, coverageFacts, runFacts, speed } from "#properties/harness/modes/campaign/facts.ts"
 import { campaignFinding } from "#properties/harness/modes/campaign/finding.ts"
 import { saveInconclusive } from "#properties/harness/modes/campaign/inconclusive.ts"
 import type { Campaign } from "#properties/harness/modes/campaign/results.ts"
@@ -154,6 +155,7 @@ export const campaignReport = async (
   const inconclusive = saveInconclusive(campaign, context.out)
   const replays = inconclusive.flatMap(({ name, replay }) => (replay === undefined ? [] : `${name}: ${replay}`))
   const charts = isOfOtherSimulator ? undefined : coveredCharts(coverage)
+  const conditions = campaign.targets && conditionCoverage(campaign.targets, options.properties)
   return {
     claims: [...propertyClaims(campaign, checks), ...chartClaims(coverage, selection.ids)],
     only: choice.only,
@@ -168,7 +170,8 @@ export const campaignReport = async (
       ...listed("Saved inputs", replays),
       ...(isOfOtherSimulator
         ? listed("Coverage", ["not shown: another version of the simulator counted it, on its own charts"])
-        : coverageFacts(coverage, context.isVerbose))
+        : coverageFacts(coverage, context.isVerbose)),
+      ...conditionFacts(conditions, context.isVerbose)
     ],
     statistics: { runs: runs + examples + variations, events: lines, wall_ms, faults, operations, charts },
     sentences: { held: selection.isNarrowed ? "no selected property was violated" : undefined },
@@ -178,6 +181,7 @@ export const campaignReport = async (
       ...jsonOf(summary, coverage, options.properties, findings),
       inconclusive,
       cases,
+      conditions,
       knownDefects,
       reducedCluster: reductions
     })

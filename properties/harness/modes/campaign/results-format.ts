@@ -1,5 +1,6 @@
 /** The lines of a results file, and their decoder. Format 2, of release 0.1.0, named properties by their sentences. */
 import { Schema } from "effect"
+import type { RunsByTarget } from "#properties/harness/campaign/target-counts.ts"
 import { describeViolation } from "#properties/harness/report/violation.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { isTooDeep, overLimit } from "#properties/harness/read/files/limits.ts"
@@ -46,6 +47,8 @@ export type ResultLine =
   | { readonly coverage: CoverageCounts }
   /** The worker's totals so far. Since format 4, and with `clock` since format 6. */
   | { readonly cases: CaseCounts }
+  /** The same for the targets of the rules. Since format 6. */
+  | { readonly targets: RunsByTarget }
   | { readonly end: { readonly unfinished: ReadonlyArray<string>; readonly isAborted: boolean } }
 
 /** The fields that the tally computes with. */
@@ -61,6 +64,7 @@ const isResultLine = Schema.is(Schema.Union([
   Schema.Struct({ epoch: Schema.Struct({ run: Schema.Number }) }),
   Schema.Struct({ coverage: Schema.ObjectKeyword }),
   Schema.Struct({ cases: Schema.Record(Schema.String, Schema.Struct({ premises: Schema.Number, exempted: Counts })) }),
+  Schema.Struct({ targets: Counts }),
   Schema.Struct({ end: Schema.Struct({ unfinished: Strings, isAborted: Schema.Boolean }) })
 ]))
 

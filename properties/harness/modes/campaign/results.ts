@@ -5,6 +5,7 @@
  */
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { type RunsByTarget, TargetCounts } from "#properties/harness/campaign/target-counts.ts"
 import { BadInput, readText, version } from "#properties/harness/report/outcome.ts"
 import type { Plan, Worker } from "#properties/harness/modes/campaign/workers.ts"
 import type { Weights } from "#properties/harness/generators/swarm.ts"
@@ -41,6 +42,7 @@ type OnUnwritten = (line: string, problem: string) => void
 
 /** Writes the results file of one worker. */
 export class Writer {
+  readonly targets = new TargetCounts()
   readonly #path: string
   readonly #file: number
   readonly #numbers: ReadonlyMap<string, number>
@@ -79,6 +81,7 @@ export class Writer {
   #totals(): void {
     this.#line({ coverage: this.#coverage() })
     this.#line({ cases: this.#cases.counts() })
+    this.#line({ targets: this.targets.counts() })
     this.#totalsWrittenAt_ms = performance.now()
   }
 
@@ -114,6 +117,8 @@ export interface Campaign {
   readonly coverage: ReadonlyArray<CoverageCounts>
   /** Undefined for results of a format that has no premise counts. */
   readonly cases?: CaseCounts | undefined
+  /** Undefined for results of a format that does not count the targets of the rules. */
+  readonly targets?: RunsByTarget | undefined
   readonly selected?: Header["selected"]
   /** The planted bug that the campaign searched for. */
   readonly bug?: string | undefined
@@ -190,8 +195,16 @@ const joinResults = (
   const cases = new Cases()
   for (const { lines } of all) cases.add(lines.findLast((line) => "cases" in line)?.cases ?? {})
   const counts = all.some(({ header }) => header.format < 4) ? undefined : cases.counts()
-  return { bug, coverage, cases: counts, selected: all[0]?.header.selected, summary: tally.summary(),
-    isOfOtherSimulator: simulator !== simulatorVersion, hasWorkerFailed: (ended?.failedWorkers ?? 0) > 0 }
+  return { bug, coverage, cases: counts, targets: targetsOf(all), selected: all[0]?.header.selected,
+    summary: tally.summary(), isOfOtherSimulator: simulator !== simulatorVersion,
+    hasWorkerFailed: (ended?.failedWorkers ?? 0) > 0 }
+}
+
+const targetsOf = (all: ReadonlyArray<Results>): RunsByTarget | undefined => {
+  if (all.some(({ header }) => header.format < 6)) return undefined
+  const sum = new TargetCounts()
+  for (const { lines } of all) sum.add(lines.findLast((line) => "targets" in line)?.targets ?? {})
+  return sum.counts()
 }
 
 const addToTally = ({ header, lines }: Results, tally: Tally, lastRun: number): ReadonlyArray<CoverageCounts> => {

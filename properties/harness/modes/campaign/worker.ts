@@ -31,7 +31,7 @@ export const work = async (
     sometimes: generated.options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
   }, coverageOfBoth, (line, problem) => report({ type: "unwritten", line, problem }))
   writer.end(await campaign({
-    ...generated.options, ...worker, seed, signal, hasComponentRuns: true, selfCheck, lastRun,
+    ...generated.options, ...worker, seed, signal, hasComponentRuns: true, selfCheck, lastRun, targets: writer.targets,
     // Without coverage feedback a run depends on its index alone, so any number of workers finds a bug in the same run.
     ...(bug === undefined ? { coverage: generated.coverage } : {}),
     ...(about === undefined ? {} : { about }),
