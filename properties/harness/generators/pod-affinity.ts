@@ -8,10 +8,12 @@ import { replicaSetNames } from "#properties/harness/generators/operations/opera
 type Constraints = Pick<GivenPodSpec, "affinity" | "topologySpreadConstraints">
 
 const topologyKey = fc.constantFrom("kubernetes.io/hostname", zoneLabel)
-/** Selects the pods of one ReplicaSet, or of all. */
+/** Selects the pods of one ReplicaSet, of all, or of some. */
 const labelSelector = fc.oneof(
-  fc.constantFrom(...replicaSetNames).map((app) => ({ matchLabels: { app } })),
-  fc.constant({ matchExpressions: [{ key: "app", operator: "Exists" as const }] }))
+  { weight: 1, arbitrary: fc.constantFrom(...replicaSetNames).map((app) => ({ matchLabels: { app } })) },
+  { weight: 2, arbitrary: fc.constant({ matchExpressions: [{ key: "app", operator: "Exists" as const }] }) },
+  { weight: 1, arbitrary: fc.constantFrom("In" as const, "In" as const, "NotIn" as const)
+    .map((operator) => ({ matchExpressions: [{ key: "app", operator, values: replicaSetNames.slice(0, 2) }] })) })
 
 const term = fc.record({ topologyKey, labelSelector })
 const weighted = fc.record({ podAffinityTerm: term, weight: fc.constantFrom(1, 50, 100) })

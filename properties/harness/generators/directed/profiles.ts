@@ -119,6 +119,20 @@ export const profiles: ReadonlyArray<Profile> = [
     hasNodes: true
   },
   {
+    // The bare pods have no labels, so their terms avoid the ReplicaSet's pods without being avoided in turn.
+    component: "scheduler",
+    areas: ["preemption", "nodes"],
+    weight: 1.5,
+    first: ["pod.create", "replicaSet.create", "pod.create"],
+    own: /^(pod\.(create|delete|update)|replicaSet\.scale)/,
+    around: /^(node\.(label|cordon|uncordon)|replicaSet\.create)/,
+    processes: ["scheduler"],
+    resources: ["pods"],
+    options: ["spec:affinities"],
+    specs: /priorities|requests|spreads|hostPorts|graces/,
+    hasNodes: true
+  },
+  {
     component: "kubelet",
     areas: ["termination", "termination", "probes", "probes", "programs"],
     weight: 4,

@@ -10,6 +10,7 @@ import { watchedIn } from "#properties/harness/generators/focus-areas.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
 import { namespace as usual, sendRequest } from "#properties/harness/generators/operations/objects.ts"
 import type { Act, OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+import { specEdit } from "#properties/harness/generators/spec-edits.ts"
 
 type Deletion = OperationOf<"any.delete">
 type Target = Pick<Deletion, "name" | "namespace" | "resource">
@@ -87,13 +88,11 @@ const notDeleted: ReadonlySet<string> =
   new Set(["leases", "volumeattachments", "namespaces", "nodes", "services", "ipaddresses", "servicecidrs"])
 export const isDeletable = (resource: string): boolean => !notDeleted.has(resource)
 
-/** The changes of a spec for which there is no other operation. */
-const edits: Readonly<Record<string, ReadonlyArray<Fields>>> = {
-  poddisruptionbudgets: [0, 1, 2].map((maxUnavailable) => ({ spec: { maxUnavailable, minAvailable: null } })),
-  resourcequotas: ["20", null].map((most) => ({ spec: { hard: { "count/configmaps": most } } }))
+export const patchOf = (resource: string): fc.Arbitrary<Fields> => {
+  const noted = fc.nat(9).map((n) => note(String(n)))
+  const edited = specEdit(resource)?.map((spec): Fields => ({ spec }))
+  return edited === undefined ? noted : fc.oneof(noted, edited, edited, edited)
 }
-export const patchOf = (resource: string): fc.Arbitrary<Fields> =>
-  fc.oneof(fc.nat(9).map((n) => note(String(n))), ...(edits[resource] ?? []).map((edit) => fc.constant(edit)))
 
 /** A volume that an administrator adds, of a class that no generated claim asks for. */
 const spareVolume = (name: string): Fields => ({ metadata: { name }, spec: {

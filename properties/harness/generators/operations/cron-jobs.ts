@@ -8,9 +8,10 @@ import {
   createOrReplace, namespace, removal, sendRequest, withoutPolicy, withoutSpecField
 } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds, type Scene } from "#properties/harness/generators/operations/operation-kind.ts"
+import { longName } from "#properties/harness/generators/spec-edits.ts"
 
 const needs = "operation:cronJob.create"
-const name = fc.constantFrom("report", "report", "backup")
+const name = fc.constantFrom("report", "report", "report", "report", "backup", longName("report", 52))
 
 /** A run begins at midnight UTC, which is 05:45 in Kathmandu and 19:00 in New York. */
 const timing = fc.constantFrom<Pick<CronJob["spec"], "schedule" | "timeZone">>(

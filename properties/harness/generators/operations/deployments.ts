@@ -10,10 +10,11 @@ import {
 } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 import { fewer, withPlainer } from "#properties/harness/generators/operations/replica-set-create.ts"
+import { longName } from "#properties/harness/generators/spec-edits.ts"
 
 const likelihood = 0.25 // ASSUMED: the same as for Jobs
 const needs = "operation:deployment.create"
-export const deploymentName = fc.constantFrom("shop-0", "shop-1")
+export const deploymentName = fc.constantFrom("shop-0", "shop-0", "shop-0", "shop-1", "shop-1", longName("shop", 63))
 const replicas = fc.oneof({ weight: 4, arbitrary: fc.integer({ min: 1, max: 4 }) }, { weight: 1, arbitrary: fc.nat(8) })
 
 type Strategy = OperationOf<"deployment.create">["strategy"]
@@ -56,7 +57,7 @@ export const deploymentOperation: OperationKinds<
     weight: 3, likelihood,
     generate: ({ on, topology }) => fields("deployment.create", {
       name: deploymentName, replicas, template: podSpec(on, topology, "Always"), strategy,
-      minReadySeconds: fc.constantFrom(undefined, undefined, 5),
+      minReadySeconds: fc.constantFrom(undefined, undefined, undefined, 5, 15),
       progressDeadlineSeconds: fc.constantFrom(undefined, undefined, 20, 60),
       revisionHistoryLimit: fc.constantFrom(undefined, 0, 1)
     }),

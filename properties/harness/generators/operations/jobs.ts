@@ -6,11 +6,12 @@ import { plainer, podSpec } from "#properties/harness/generators/pod-spec.ts"
 import type { Swarm, Topology } from "#properties/harness/generators/run-input.ts"
 import { sendRequest, change, namespace, removal } from "#properties/harness/generators/operations/objects.ts"
 import { fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
+import { longName } from "#properties/harness/generators/spec-edits.ts"
 
 type GivenJobSpec = NonNullable<GivenJob["spec"]>
 type Rules = Pick<GivenJobSpec, "backoffLimitPerIndex" | "maxFailedIndexes" | "podFailurePolicy" | "successPolicy">
 
-export const jobName = fc.constantFrom("batch-0", "batch-1")
+export const jobName = fc.constantFrom("batch-0", "batch-0", "batch-0", "batch-1", "batch-1", longName("batch", 61))
 const likelihood = 0.25 // ASSUMED: most runs are about long-running workloads
 
 const policies: fc.Arbitrary<Rules> = fc.constantFrom<Rules>({}, {}, {},

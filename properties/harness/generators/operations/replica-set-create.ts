@@ -21,7 +21,7 @@ export const replicaSetCreation: OperationKinds<"replicaSet.create"> = {
     weight: 4,
     generate: (scene) => fields("replicaSet.create", {
       name: setName, replicas, template: podSpec(scene.on, scene.topology, "Always"),
-      minReadySeconds: fc.constantFrom(undefined, undefined, undefined, 5, 30), held: held(scene)
+      minReadySeconds: fc.constantFrom(undefined, undefined, undefined, undefined, 5, 30, 60), held: held(scene)
     }),
     act: ({ held: isHeld, minReadySeconds, name, replicas, template }) =>
       sendRequest((client) => client.create("replicasets",

@@ -13,6 +13,7 @@ import {
 import { fewer } from "#properties/harness/generators/operations/replica-set-create.ts"
 import { diskLabel } from "#properties/harness/generators/pod-spec.ts"
 import type { Swarm } from "#properties/harness/generators/run-input.ts"
+import { longName } from "#properties/harness/generators/spec-edits.ts"
 
 const likelihood = 0.05 // ASSUMED: most such runs come from the focus areas.
 const resourceOf = { statefulSet: "statefulsets", daemonSet: "daemonsets" } as const
@@ -25,7 +26,7 @@ const sometimes = <T>(...values: ReadonlyArray<T>) => fc.constantFrom(undefined,
 const [first, second] = ["1", "2"].map((tag) => containerOf({ kind: "server" }, tag).image!)
 const image = fc.constantFrom(first!, first!, second!, second!, "missing/server:1")
 const replicas = fc.constantFrom(0, 1, 2, 2, 3, 3, 4)
-const common = { minReadySeconds: sometimes(5), revisionHistoryLimit: sometimes(0, 1) }
+const common = { minReadySeconds: sometimes(undefined, 5, 45), revisionHistoryLimit: sometimes(0, 1) }
 
 const partitioned = fc.nat(3).map((partition) => ({ type: "RollingUpdate", rollingUpdate: { partition } }))
 const retention = fc.record(
@@ -44,7 +45,7 @@ interface Options {
 }
 const options: Readonly<Record<Kind, Options>> = {
   statefulSet: {
-    names: ["db", "db", "queue"],
+    names: ["db", "db", "db", "db", "queue", longName("db", 52)],
     spec: ({ topology }) => ({
       ...common, replicas, podManagementPolicy: sometimes("Parallel"), ordinals: sometimes({ start: 1 }),
       updateStrategy: fc.oneof(sometimes({ type: "OnDelete" }, { type: "RollingUpdate" }), sometimes(), partitioned),
@@ -56,7 +57,7 @@ const options: Readonly<Record<Kind, Options>> = {
       fc.record({ persistentVolumeClaimRetentionPolicy: retention }))
   },
   daemonSet: {
-    names: ["agent", "agent", "logger"],
+    names: ["agent", "agent", "agent", "agent", "logger", longName("agent", 63)],
     spec: () => ({ ...common, updateStrategy: daemonStrategy }),
     change: () => fc.record({ updateStrategy: daemonStrategy })
   }
