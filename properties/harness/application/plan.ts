@@ -22,6 +22,8 @@ export interface Task {
   readonly trace?:
     | {
         readonly file: string
+        /** The files of the disruptions that share this run. One that later runs alone replaces its copy. */
+        readonly copies?: ReadonlyArray<string>
         readonly why: string
         readonly source?: Header["source"]
         readonly broken?: Violation["broken"]

@@ -129,15 +129,17 @@ const goesOn = (runs: ReadonlyArray<Ran>, { failFast }: Plan): boolean => {
   return runs[0]!.outcome.placement.some(({ workloads }) => workloads.some((workload) => !broken.has(workload)))
 }
 
-const taskFor = ({ condition, name, seed, steps }: Trial, deployed: Ran, context: Context): Task => ({
+const taskFor = (
+  { condition, name, seed, steps }: Trial,
+  files: { readonly file: string; readonly copies: ReadonlyArray<string> },
+  deployed: Ran,
+  context: Context
+): Task => ({
   ...startOf(steps, [deployed], context),
   steps,
   seed,
   measuring: requiredUnder(context, condition),
-  trace: {
-    file: context.traceFile(name, "resilience"),
-    why: `plimsoll check -f measured the disruption ${name} with --seed ${seed}`
-  }
+  trace: { ...files, why: `plimsoll check -f measured the disruption ${name} with --seed ${seed}` }
 })
 
 const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<Stages, "single" | "unfinished">> => {
@@ -147,20 +149,25 @@ const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<
     ...disruptions(application, placement, budget, seed),
     ...(upgrade === undefined ? [] : upgradeTrials(upgrade, baseline!.deployed.placement, seed))
   ]
+  const files = new Map(trials.map((trial) => [trial, context.traceFile(trial.name, "resilience")]))
+  const filesOf = (trial: Trial, covers: ReadonlyArray<Trial>): Parameters<typeof taskFor>[1] => ({
+    file: files.get(trial) ?? context.traceFile(trial.name, "resilience"),
+    copies: covers.map((cover) => files.get(cover)!)
+  })
   let done = 0
   const announce = ({ name }: Trial): void =>
     progress(done / (trials.length + context.runs), `disruption ${done + 1} of ${trials.length}: ${name}`)
-  const alone = async (trial: Trial): Promise<Ran> => {
+  const alone = async (trial: Trial, covers: ReadonlyArray<Trial> = []): Promise<Ran> => {
     announce(trial)
-    const ran = await perform(trial.condition, taskFor(trial, deployed, context), context)
+    const ran = await perform(trial.condition, taskFor(trial, filesOf(trial, covers), deployed, context), context)
     const outcome = ran.sightings.length > 0 ? ran.outcome : withUnmoved(ran.outcome, trial, application)
     done++
     return { ...ran, outcome, trials: [trial] }
   }
   /** What goes wrong in a run of several disruptions is no finding. */
-  const together = async (trial: Trial): Promise<Ran> => {
+  const together = async (trial: Trial, covers: ReadonlyArray<Trial>): Promise<Ran> => {
     announce(trial)
-    const task = taskFor(trial, deployed, context)
+    const task = taskFor(trial, filesOf(trial, covers), deployed, context)
     return {
       condition: trial.condition,
       task,
@@ -170,7 +177,7 @@ const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<
     }
   }
   const shared = async ({ covers, run }: Sharing): Promise<Ran> => {
-    const ran = await (trials.includes(run) ? alone(run) : together(run))
+    const ran = await (trials.includes(run) ? alone(run, covers) : together(run, covers))
     if (ran.sightings.length > 0 || !isUneventful(ran.outcome)) return ran
     done += covers.length
     return { ...ran, trials: [...ran.trials!, ...covers] }

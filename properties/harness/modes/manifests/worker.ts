@@ -53,7 +53,7 @@ function* perform(setup: Setup, choice: Choice, task: Task, signal: AbortSignal)
     record: trace && ((line) => void lines.push(line)),
     choice: only === undefined ? choice : { ...choice, only: [only], skip: [] } })
   if (trace === undefined) return outcome
-  const { file, source, why } = trace
+  const { copies = [], file, source, why } = trace
   const about: About = { why, ...source && { source } }
   if (outcome.isStopped) {
     const isReported = trace.broken !== undefined || outcome.violations.length > 0
@@ -65,7 +65,9 @@ function* perform(setup: Setup, choice: Choice, task: Task, signal: AbortSignal)
   // A trace ends at its violation, and a measuring run goes on after it.
   if (first !== undefined && measuring !== undefined && measuring.length > 0) {
     yield* perform(setup, choice, { ...task, measuring: [], trace: { file, why, broken: first.broken } }, signal)
-  } else writtenIfPossible(file, () => write(file, about, input, lines, first?.broken))
+    return outcome
+  }
+  for (const path of [file, ...copies]) writtenIfPossible(path, () => write(path, about, input, lines, first?.broken))
   return outcome
 }
 
