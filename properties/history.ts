@@ -150,11 +150,11 @@ export class History {
   }
 
   /** Like `part`, for a class of which there is one instance for each key. */
-  partFor<P extends Part>(key: { readonly name: string }, make: () => P): P {
+  partFor<P extends Part>(key: { readonly name: string }, make: (history: History) => P): P {
     let part = this.#shared.get(key)
     if (part === undefined) {
       if (this.#heard > 1) throw new Error(`${key.name} has missed events: list it in the property's "uses"`)
-      this.#shared.set(key, part = make())
+      this.#shared.set(key, part = make(this))
       // Release 0.1.0 named the method `hear`.
       part.onEvent ??= (part as unknown as { readonly hear: Part["onEvent"] }).hear
       this.#add(part)

@@ -109,8 +109,10 @@ export const machineGone = {
 }
 
 /** True for a Node that a user has created, and for which no kubelet has ever started. */
-const isOnlyAnObject = ({ now, processes, requests }: History, node: string): boolean =>
-  requests.hasFaults && now.nodes.named(node) !== undefined && processes.get(`kubelet/${node}`) === undefined
+const isOnlyAnObject = (history: History, node: string): boolean => {
+  if (!history.requests.hasFaults || history.now.nodes.named(node) === undefined) return false
+  return history.processes.get(`kubelet/${node}`) === undefined
+}
 
 /** No kubelet is left to act. A run heals every machine that it has not destroyed, but a recording may end earlier. */
 export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [

@@ -297,7 +297,7 @@ export class Watch implements Part {
 
 /** Call it when the monitor of the property with this id is made. */
 export const watchOf = (history: History, component: AnyComponent, id: string): Watch => {
-  const watch = history.partFor(component, () => new Watch(history, component))
+  const watch = history.partFor(component, (own) => new Watch(own, component))
   watch.ids.push(id)
   return watch
 }

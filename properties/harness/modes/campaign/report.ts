@@ -4,6 +4,7 @@ import { conditionCoverage } from "#properties/harness/campaign/target-counts.ts
 import type { Coverage } from "#properties/harness/check/conformance/coverage.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import { plural } from "#properties/harness/counts.ts"
+import { componentNames } from "#properties/harness/generators/component-names.ts"
 import { counterexampleOf } from "#properties/harness/modes/campaign/counterexample.ts"
 import { conditionFacts, coverageFacts, runFacts, speed } from "#properties/harness/modes/campaign/facts.ts"
 import { campaignFinding } from "#properties/harness/modes/campaign/finding.ts"
@@ -109,6 +110,7 @@ const jsonOf = (
   const { reachable, reached, transitions } = coverage
   return {
     ...summary,
+    work: { ...Object.fromEntries(componentNames.map((component) => [component, 0])), ...summary.work },
     times: speed(summary),
     never: summary.never.map(named),
     missed: summary.missed.map(named),
