@@ -20,6 +20,7 @@ export { nodeHealthInherited } from "#properties/known-defects/node-health-inher
 export { orphansCollected } from "#properties/known-defects/orphans-collected.ts"
 export { patchHitsNamesake } from "#properties/known-defects/patch-hits-namesake.ts"
 export { podMarkingLost } from "#properties/known-defects/pod-marking-lost.ts"
+export { preemptionNeverEnds } from "#properties/known-defects/preemption-never-ends.ts"
 export { preemptionWithoutBackoff } from "#properties/known-defects/preemption-without-backoff.ts"
 export { preemptorNotWoken } from "#properties/known-defects/preemptor-not-woken.ts"
 export { recreatedOwnerMissed } from "#properties/known-defects/recreated-owner-missed.ts"
