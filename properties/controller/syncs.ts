@@ -115,6 +115,16 @@ const hasTrigger = (controller: Controller) => (history: History) => {
   const arm = (key: string, at_ms: number | undefined): void => {
     if (at_ms !== undefined) timers.set(key, (timers.get(key) ?? new Set()).add(at_ms))
   }
+  /** A new minReadySeconds moves the timers of the pods that exist. */
+  const onOwnerChange = (owner: ApiObject, at_ms: number): void => {
+    changed_ms.set(keyOf(owner), at_ms)
+    if (due_ms === undefined || history.now[of].versions(owner.metadata.uid).at(-2)?.object?.metadata.generation
+      === owner.metadata.generation) return
+    for (const owned of objectsOf(history.now, owns).by("owner", owner.metadata.uid)) {
+      const wall_ms = due_ms(owner, owned)
+      if (wall_ms !== undefined) arm(keyOf(owner), wall_ms - history.epoch_ms)
+    }
+  }
   const onChange = (line: Line, versions: ReadonlyArray<ApiObject>): void => {
     for (const owner of ownersAffected(controller, history, line)) {
       changed_ms.set(keyOf(owner), line.at_ms)
@@ -142,7 +152,7 @@ const hasTrigger = (controller: Controller) => (history: History) => {
     if (isFirstList || event.type === "controllerManager.controllerStarted") listed_ms = at_ms
     if (isChange(event)) {
       const versions = [event.object, ...event.type === "object.updated" ? [event.previous] : []] as Array<ApiObject>
-      if (event.resource === of) changed_ms.set(keyOf(versions[0]!), at_ms)
+      if (event.resource === of) onOwnerChange(versions[0]!, at_ms)
       else if (event.resource === owns) onChange(line, versions)
     }
     const key = keyIn(queue, entity)
