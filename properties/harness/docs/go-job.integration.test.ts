@@ -29,10 +29,10 @@ const goTest = (cwd) => {
   return spawnSync("go", ["test", "-vet=off", "-count=1", "-v", "."], { cwd, env, encoding: "utf8" })
 }
 
-const check = async (source) => {
+const check = async (source, ...limit) => {
   const binary = join(directory, "job")
   expect((await inProcess("build", source, "-o", binary)).status).toBe(0)
-  const flags = ["--seed", "1", "--runs", "4", "--jobs", "1", "--shrink-seconds", "0", "--out", join(directory, "out")]
+  const flags = ["--seed", "1", ...limit, "--jobs", "1", "--shrink-seconds", "0", "--out", join(directory, "out")]
   return inProcess("check", "--without", "job", ...flags, "--", binary)
 }
 
@@ -46,13 +46,14 @@ it("the Go Job controller is formatted, and passes every exported vector", { tim
 })
 
 it("it holds in the simulated cluster", { timeout: 900_000 }, async () => {
-  const { status, stdout } = await check(example)
+  const { status, stdout } = await check(example, "--runs", "4")
   expect(status, stdout).toBe(0)
 })
 
 it("a mistake fails both the vectors and the check", { timeout: 900_000 }, async () => {
   expect(goTest(mistaken).stdout).toContain("--- FAIL: TestWrites/createsMissingPod")
-  const { status, stdout } = await check(mistaken)
-  expect(status, stdout).toBe(1)
-  expect(stdout).toContain("the Job controller made the write pod.created")
+  const { status, stdout } = await check(mistaken, "--runs", "30", "--fail-fast")
+  // Whichever comes first: it creates the surplus pod, or keeps it after a scale-down.
+  expect([1, 2], stdout).toContain(status)
+  expect(stdout).toMatch(/the Job controller made the write pod\.created|active pods, and wants/)
 })
