@@ -123,9 +123,12 @@ const runRow = ({ broken, count, indexes, run }: Failure, { given, seed }: Plan)
 
 const olderText = ({ comparison, count, existing }: Failure): string | undefined => {
   if (comparison === undefined) return undefined
-  if (comparison === "existing") return `the old version has it too, in ${count === 1 ? "that run" : "each of those runs"}`
+  if (comparison === "existing") {
+    return `the old version has it too, in ${count === 1 ? "that run" : "each of those runs"}`
+  }
   const others = existing === 0 ? "" : `, and has the violation in ${plural(existing, "other run")}`
-  return (comparison === "new" ? "the old version holds on this input" : "the old version stalled, or did not get that far") + others
+  if (comparison === "new") return `the old version holds on this input${others}`
+  return `the old version stalled, or did not get that far${others}`
 }
 
 /** What --from adds to a finding. */
