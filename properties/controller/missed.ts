@@ -3,6 +3,7 @@
  * then does not replace it until another event triggers a sync.
  * Source: client-go tools/cache/the_real_fifo.go Replace, v1.36.
  */
+import { controllerOf } from "#model/controller.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import { type ApiObject, keyOf, type Resource } from "#model/kinds.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
@@ -59,12 +60,18 @@ export const mergedPredecessor = <Subject extends ApiObject>(
   return earlier && views.mayHaveMissedDeletion(resource, earlier.metadata.uid) ? (earlier as Subject) : undefined
 }
 
-/** A controller with expectations waits for such a pod until they expire. */
-export const missedPodsWait = (history: History, part: Replaceable, { metadata }: ApiObject): Postponement => {
+/** A controller with expectations waits for such a pod until they expire. It keeps them by the owner's name. */
+export const missedPodsWait = (history: History, part: Replaceable, { kind, metadata }: ApiObject): Postponement => {
   const { pods } = history.now
-  const missed = [...pods.changedBy("owner", metadata.uid, -Infinity)].filter((uid) =>
-    wasMissed(history, part, "pods", uid)
-  )
+  const isOfName = (uid: string): boolean => {
+    const owner = controllerOf(pods.first(uid)?.object ?? pods.known(uid)!)
+    return owner?.name === metadata.name && owner.kind === kind
+  }
+  const uids = new Set([
+    ...pods.changedBy("owner", metadata.uid, -Infinity),
+    ...[...pods.changedBy("namespace", metadata.namespace ?? "", -Infinity)].filter(isOfName)
+  ])
+  const missed = [...uids].filter((uid) => wasMissed(history, part, "pods", uid))
   const created_ms = Math.max(...missed.map((uid) => pods.first(uid)!.at_ms))
   return { exemption: missedByRelist, until_ms: created_ms + slow(expectationsTimeout_ms) }
 }
