@@ -35,6 +35,12 @@ export interface BuildOptions {
   readonly coverChangesSince?: string | undefined
   /** Go's coverage tool ignores these, so such a build has no counters. */
   readonly replacedFiles?: ReplacedFiles | undefined
+  /** What the progress calls the program. Default: the target. */
+  readonly name?: string
+  /** The checkout whose changes count, if the main package is not in it. */
+  readonly repository?: string | undefined
+  /** For the `go` command. */
+  readonly variables?: Invocation["variables"]
 }
 
 interface Overlay {
@@ -109,12 +115,13 @@ export const buildGo = (
 ): Effect.Effect<Built, BadInput> =>
   Effect.gen(function* () {
     const { directory, pattern } = yield* locate(target)
-    const installed: Invocation = { program: "go", directory, variables: {} }
+    const { coverChangesSince, coverPackages = [], name = target, replacedFiles, repository, variables = {} } = options
+    const installed: Invocation = { program: "go", directory, variables }
     const isDownload = (line: string): boolean => {
       if (line.startsWith("go: downloading ")) progress(0, line)
       return line.startsWith("go: downloading ")
     }
-    progress(0, `building ${target}`)
+    progress(0, `building ${name}`)
     const settings = yield* runGo(installed, ["env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE"], isDownload)
     const environment = JSON.parse(settings.join("")) as GoEnvironment
     const listed = yield* runGo(installed, ["list", "-deps", "-f", listFormat, pattern], isDownload)
@@ -123,20 +130,23 @@ export const buildGo = (
     }
     const linked = packagesIn(listed)
     const packages = new Set(linked.map(({ importPath }) => importPath))
-    const { coverChangesSince, coverPackages = [], replacedFiles } = options
     const named = yield* checkedPatterns(installed, coverPackages, packages)
-    const changes = coverChangesSince === undefined ? undefined : changesSince(coverChangesSince, linked)
+    const changes = coverChangesSince === undefined ? undefined : changesSince(coverChangesSince, linked, repository)
     const patterns = [...named, ...(changes ?? []).map(({ importPath }) => importPath)]
     let compiled = 0
     const isCompiled = (line: string): boolean => {
       if (!packages.has(line)) return false
       compiled++
-      progress(compiled / packages.size, `building ${target}: ${compiled} of ${plural(packages.size, "package")}`)
+      progress(compiled / packages.size, `building ${name}: ${compiled} of ${plural(packages.size, "package")}`)
       return true
     }
 
     const root = yield* inCache(() => rootFor(environment))
-    const go = { program: join(root, "bin", "go"), directory, variables: { GOROOT: root, GOTOOLCHAIN: "local" } }
+    const go = {
+      program: join(root, "bin", "go"),
+      directory,
+      variables: { ...variables, GOROOT: root, GOTOOLCHAIN: "local" }
+    }
     const { files, unsupported } = yield* overlayOf(go, root, environment.GOVERSION)
     const overlay = yield* inCache(() => overlayFlag(root, files, overlayEntries(directory, replacedFiles)))
     const cover =

@@ -22,11 +22,17 @@ const createOnce = (path: string, create: (temporary: string) => void): string =
 
 const cachedText = (text: string): string => createOnce(cachePath("overlay", text), (path) => writeFileSync(path, text))
 
+/** A directory with these texts, by their relative paths. */
+export const cachedDirectory = (kind: string, files: ReadonlyMap<string, string>): string => {
+  const directory = cachePath(kind, [...files])
+  for (const [name, text] of files) createOnce(join(directory, name), (path) => writeFileSync(path, text))
+  return directory
+}
+
 /** A module with this text as its only file. Returns the path of that file. */
 export const cachedModule = (text: string): string => {
-  const directory = cachePath("module", text)
-  createOnce(join(directory, "go.mod"), (path) => writeFileSync(path, "module plimsoll.invalid/program\n\ngo 1.24\n"))
-  return createOnce(join(directory, "main.go"), (path) => writeFileSync(path, text))
+  const files = { "go.mod": "module plimsoll.invalid/program\n\ngo 1.24\n", "main.go": text }
+  return join(cachedDirectory("module", new Map(Object.entries(files))), "main.go")
 }
 
 /** Go refuses an overlay beneath the module cache, so a toolchain there is reached through a link. */

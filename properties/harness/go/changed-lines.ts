@@ -1,6 +1,6 @@
 /** Finds the lines of a program that differ from an older version of its source, and those of them that never ran. */
 import { spawnSync } from "node:child_process"
-import { existsSync, readFileSync, statSync } from "node:fs"
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { devNull } from "node:os"
 import { join, relative, resolve } from "node:path"
 import { groupBy } from "#properties/group-by.ts"
@@ -88,11 +88,15 @@ export const hasSource = (from: string): boolean =>
 
 /**
  * `from` is the older main package, or a git revision, with which vendored packages are compared too. The main package
- * is the last of `packages`. Throws BadInput.
+ * is the last of `packages`, and is in the revision's repository unless another is given. Throws BadInput.
  */
-export const changesSince = (from: string, packages: ReadonlyArray<GoPackage>): ReadonlyArray<ChangedFile> => {
+export const changesSince = (
+  from: string,
+  packages: ReadonlyArray<GoPackage>,
+  repository?: string
+): ReadonlyArray<ChangedFile> => {
   const isRevision = !existsSync(from)
-  const mainDirectory = packages.at(-1)!.directory
+  const mainDirectory = repository === undefined ? packages.at(-1)!.directory : realpathSync(repository)
   const patchOf = isRevision ? patchesFromRevision(from, mainDirectory) : patchesFromDirectory(from, mainDirectory)
   const compared = packages.filter(({ isOwn }) => isOwn || isRevision)
   return compared.flatMap(({ directory, files, importPath }) =>

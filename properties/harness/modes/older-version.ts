@@ -1,8 +1,8 @@
-/** The version that --from names: a Go package, a program, or a git revision of the package of --go. */
+/** The version that --from names: a Go package, a program, or a git revision of the source. */
 import { constants, copyFileSync, existsSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { Effect, type Scope } from "effect"
-import { buildGo } from "#properties/harness/go/build.ts"
+import { buildGo, type BuildOptions, type Built } from "#properties/harness/go/build.ts"
 import { hasSource } from "#properties/harness/go/changed-lines.ts"
 import { olderFiles, type ReplacedFiles } from "#properties/harness/go/older-files.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
@@ -16,16 +16,26 @@ interface VersionFlags {
   readonly go: string | undefined
 }
 
+/** Where the program's source is, and how it is built from that directory or from an older copy. */
+export interface Source {
+  readonly directory: string | undefined
+  readonly build: (
+    directory: string,
+    progress: (done: number, text: string) => void,
+    options: BuildOptions
+  ) => Effect.Effect<Built, BadInput>
+}
+
 /** A binary that is built goes into `directory`. Rejects with BadInput. */
 const binaryOf = async (
   from: string,
-  go: string | undefined,
+  source: Source,
   { progress }: ModeContext,
   directory: string
 ): Promise<string> => {
   const build = async (target: string, replacedFiles?: ReplacedFiles): Promise<string> => {
     const onProgress = (done: number, text: string): void => progress.update(done, `--from ${from}: ${text}`)
-    const { binary } = await buildGo(target, onProgress, { replacedFiles }).pipe(
+    const { binary } = await source.build(target, onProgress, { replacedFiles }).pipe(
       Effect.mapError(({ message }) => new BadInput({ message: `--from ${from}: ${message}` })),
       Effect.runPromise
     )
@@ -34,8 +44,9 @@ const binaryOf = async (
     return copy
   }
   if (existsSync(from)) return hasSource(from) ? build(from) : resolve(from)
+  const { directory: go } = source
   if (go === undefined) {
-    throw new BadInput({ message: `--from ${from}: there is no such file, and a git revision needs --go` })
+    throw new BadInput({ message: `--from ${from}: there is no such file, and a git revision needs --go or --source` })
   }
   const replacedFiles = olderFiles(from, go, directory)
   if (replacedFiles !== undefined) return build(go, replacedFiles)
@@ -46,14 +57,15 @@ const binaryOf = async (
 export const olderCommand = (
   flags: VersionFlags,
   program: Program,
-  context: ModeContext
+  context: ModeContext,
+  source: Source = { directory: flags.go, build: buildGo }
 ): Effect.Effect<ReadonlyArray<string> | undefined, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
     const [from, other] = flags.from
     if (from === undefined) return undefined
     if (other !== undefined) return yield* new BadInput({ message: "--from names one older version of a program" })
     const directory = yield* temporaryDirectory("build")
-    const binary = yield* Effect.promise(() => binaryOf(from, flags.go, context, directory))
+    const binary = yield* Effect.promise(() => binaryOf(from, source, context, directory))
     if (clockOf(program) === "real" || hasVirtualBinary([binary])) return [binary, ...program.command.slice(1)]
     const message = `--from ${from} was not built for virtual time; use \`plimsoll build\`, or --clock real`
     return yield* new BadInput({ message })

@@ -15,8 +15,10 @@ export interface Program {
   readonly command: ReadonlyArray<string>
   /** Why it runs in real time. Undefined on virtual time. */
   readonly whyReal: string | undefined
-  /** Present with --go. */
+  /** Present with --go, and for an adapter. */
   readonly built?: Built
+  /** The names of the adapters, if the program is Plimsoll's own. */
+  readonly adapters?: ReadonlyArray<string>
 }
 
 export const clockOf = ({ whyReal }: Program): "virtual" | "real" => (whyReal === undefined ? "virtual" : "real")
@@ -44,6 +46,13 @@ export const hasVirtualBinary = (command: ReadonlyArray<string>): boolean => has
 /** True of a binary for virtual time that was built with coverage. */
 export const hasCounters = (command: ReadonlyArray<string>): boolean => hasBinaryWith(command, listingVariable)
 
+/** Another build of the package must not change the program in the middle of a check. */
+export const privateCopy = (binary: string, name: string): Effect.Effect<string, BadInput, Scope.Scope> =>
+  Effect.map(temporaryDirectory("build"), (directory) => {
+    copyFileSync(binary, join(directory, name), constants.COPYFILE_FICLONE)
+    return join(directory, name)
+  })
+
 const programOf = (
   flags: ProgramFlags & BuildOptions,
   { progress, say }: ModeContext
@@ -59,29 +68,34 @@ const programOf = (
     const { binary, unsupported } = built
     if (unsupported !== undefined && clock === "virtual") return yield* new BadInput({ message: unsupported })
     if (unsupported !== undefined && clock === undefined) say(`The check runs in real time: ${unsupported}.`)
-    // Another build of the package must not change the program in the middle of this check.
-    const copy = join(yield* temporaryDirectory("build"), "controller")
-    copyFileSync(binary, copy, constants.COPYFILE_FICLONE)
+    const copy = yield* privateCopy(binary, "controller")
     return { command: [copy, ...command], whyReal: requested ?? unsupported, built }
   })
 
-/** `check` rejects with Stalled if the program cannot run on virtual time, and is then called again. */
+/**
+ * `check` rejects with Stalled if the program cannot run on virtual time, and is then called again, except for an
+ * adapter. `program` is the user's by default.
+ */
 export const withProgram = <A>(
   flags: ProgramFlags & BuildOptions,
   context: ModeContext,
-  check: (program: Program) => Promise<A>
+  check: (program: Program) => Promise<A>,
+  program: Effect.Effect<Program, BadInput, Scope.Scope> = programOf(flags, context)
 ): Promise<A> => {
   const checkOrFallBack = (program: Program): Promise<A> =>
     check(program).catch((error: unknown) => {
       if (!(error instanceof Stalled)) throw error
+      if (program.adapters !== undefined) {
+        throw new BadInput({ message: `${program.adapters.join(" or ")} ${error.message}; raise --turn-seconds` })
+      }
       const whyReal = `on virtual time the controller ${error.message}`
       if (flags.clock === "virtual")
         throw new BadInput({ message: `${whyReal}; raise --turn-seconds, or use --clock real` })
       context.say(`The check starts again in real time, because ${whyReal}.`)
       return check({ ...program, whyReal })
     })
-  return programOf(flags, context).pipe(
-    Effect.flatMap((program) => Effect.promise(() => checkOrFallBack(program))),
+  return program.pipe(
+    Effect.flatMap((built) => Effect.promise(() => checkOrFallBack(built))),
     Effect.scoped,
     Effect.runPromise
   )

@@ -66,6 +66,8 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   const chosen = { without: cast.replaced, ...files, seed, runs, shard, about, require, only, skip, properties, clock }
   const inputs = { examples: flags.examples ? undefined : false, corpus: flags.corpus && basename(flags.corpus) }
   const code = {
+    source: flags.source.map(withoutDirectory),
+    release: flags.release,
     coverPackages: flags.coverPackages.map((pattern) => (isAbsolute(pattern) ? withoutDirectory(pattern) : pattern)),
     from: flags.from.map(withoutDirectory),
     failOn: flags.failOn === componentFlags.failOn.default ? undefined : flags.failOn
@@ -76,12 +78,14 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
 export const conformanceOf = (report: Report, checked: Checked, specUrl: string): Conformance => {
   const { cast, flags } = checked.plan
   const rows = rowsOf(checked)
+  const ownPrograms =
+    flags.go === undefined ? cast.commands.map(([program]) => basename(program!)) : [basename(flags.go)]
   const own = new Set(rows.map(({ id }) => id))
   const others = report.claims.filter(({ id, kind }) => !own.has(id) && kind !== "sometimes")
   const { reasons, sentence, verdict } = conclude(report)
   return {
     component: cast.replaced.replace(",", " and "),
-    programs: flags.go === undefined ? cast.commands.map(([program]) => basename(program!)) : [basename(flags.go)],
+    programs: checked.program.adapters ?? ownPrograms,
     version,
     specUrl: specUrl.replace(/\/?$/, "/"),
     verdict: { word: verdictWords[verdict], sentence, reasons: reasons.map(({ message }) => message) },

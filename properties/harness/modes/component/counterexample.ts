@@ -103,7 +103,18 @@ const shrinkAll = (
 
 /** The command that plays the file against the process. It has the flags that change what a run does. */
 const rerunCommand = (file: string, { cast, flags }: Plan): string => {
-  const keys = ["go", "coverPackages", "from", "failOn", "clock", "turnSeconds", "properties", "require"] as const
+  const keys = [
+    "go",
+    "source",
+    "release",
+    "coverPackages",
+    "from",
+    "failOn",
+    "clock",
+    "turnSeconds",
+    "properties",
+    "require"
+  ] as const
   const changed = keys.filter((key) => String(flags[key]) !== String(componentFlags[key].default))
   const { command } = flags
   return commandText(["check"], { without: cast.replaced, filename: file, ...Struct.pick(flags, changed), command })

@@ -13,9 +13,11 @@ import {
 } from "#properties/harness/modes/shared-flags.ts"
 
 export const componentFlags = {
-  command: command("the process that takes the component's place; a second -- separates two"),
+  command: command("the process that takes the component's place (default: the real one); a second -- separates two"),
   ...programFlags,
   without: text("The component to leave out: scheduler, controller-manager, both with a comma, or a controller"),
+  source: list("Build the real component from this checkout of its repository"),
+  release: text("Build this published version of the real component, such as v1.35.4"),
   filename: {
     ...filename(""),
     description: "Play this scenario, trace or saved input instead of generated runs"
@@ -26,9 +28,11 @@ export const componentFlags = {
   examples: toggle("On virtual time, also run the corpus and variations; --no-examples disables it", true),
   corpus: text("Directory that carries the inputs that reach new statements from one campaign to the next"),
   coverPackages: list(
-    "With --go, count the statements of these packages (default: the main module; with --from, the changed packages)"
+    "Count the statements of these packages (default: the component's; with --from, the changed packages)"
   ),
-  from: list("Aim at the lines changed since this version: a git revision of --go, a Go package, or a program"),
+  from: list(
+    "Aim at the lines changed since this version: a git revision of --go or --source, a Go package, or a program"
+  ),
   failOn: defaulted(
     choice("With --from: fail on all violations, or only on those that are new", ["all", "new"]),
     "all"

@@ -77,6 +77,7 @@ const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArra
   const processes = cast.commands.length === 1 ? "the process" : "the processes"
   const trace = runs[0]?.trace
   return [
+    ...optionalRow("Program", checked.program.adapters?.join(", and ")),
     ["Runs", runsText(checked, runs)],
     ...optionalRow("Inputs", originsText(runs)),
     ...optionalRow("Corpus", checked.corpusNote),

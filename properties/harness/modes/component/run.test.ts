@@ -17,8 +17,13 @@ const directory = () => {
 }
 
 it.each([
-  [["--without", "scheduler"], "needs the command that takes its place"],
-  [["--without", "kubelet", "--", "true"], "expected one of scheduler, controller-manager, cronjob"],
+  [["--without", "node-ipam"], "needs the command that takes its place"],
+  [["--without", "coredns", "--", "true"], "expected one of scheduler, controller-manager, "],
+  [["--without", "scheduler", "--source", ".", "--release", "v1.35.4"], "either --source or --release"],
+  [["--without", "scheduler", "--release", "v1.35.4", "--", "true"], "give no command and no --go"],
+  [["--without", "scheduler", "--clock", "real"], "an adapter runs only on virtual time"],
+  [["--without", "scheduler", "--from", "HEAD"], "--from needs --source"],
+  [["--without", "scheduler,controller-manager", "--", "--v=4"], "are for one adapter"],
   [["--without", "scheduler,controller-manager", "--", "true"], "needs two commands"],
   [["--without", "job", "--require", "speed", "--", "true"], "--require speed: expected one of scores"],
   [["--without", "job", "-f", "examples/scenario/app.yaml", "--", "true"], "-f takes a scenario that names them"],

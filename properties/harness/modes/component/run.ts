@@ -1,8 +1,14 @@
 /** plimsoll check --without: drives real components with generated workloads and faults, and checks them. */
 import { availableParallelism } from "node:os"
 import { Effect, type Scope } from "effect"
-import { bothReplaced, type Replaced } from "#model/events/replaceable.ts"
+import { componentsIn } from "#model/events/replaceable.ts"
 import { properties as builtIn } from "#properties/all.ts"
+import {
+  adapterFor,
+  adapterProgram,
+  buildAdapter,
+  usesAdapter
+} from "#properties/harness/modes/component/adapter-program.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { type Choice, select } from "#properties/harness/check/selection.ts"
 import type { BuildOptions } from "#properties/harness/go/build.ts"
@@ -12,72 +18,27 @@ import { codeOf } from "#properties/harness/modes/component/code.ts"
 import { coverageOf } from "#properties/harness/modes/component/code-report.ts"
 import { withConformancePage } from "#properties/harness/modes/component/conformance.ts"
 import { findingsOf } from "#properties/harness/modes/component/counterexample.ts"
+import { checkFlags, commandsIn, refuseRealTime } from "#properties/harness/modes/component/flag-checks.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
 import { type GivenRun, readGivenRun } from "#properties/harness/modes/component/given.ts"
 import { openInputs } from "#properties/harness/modes/component/open-inputs.ts"
-import { type Cast, loadProperties, Player, profileNames } from "#properties/harness/modes/component/player.ts"
+import { type Cast, loadProperties, Player } from "#properties/harness/modes/component/player.ts"
 import { componentReport } from "#properties/harness/modes/component/report.ts"
 import { playerFor } from "#properties/harness/modes/component/worker.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
-import { olderCommand } from "#properties/harness/modes/older-version.ts"
-import { clockOf, hasVirtualBinary, type Program, withProgram } from "#properties/harness/modes/program.ts"
+import { olderCommand, type Source } from "#properties/harness/modes/older-version.ts"
+import { clockOf, type Program, withProgram } from "#properties/harness/modes/program.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
 import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { shardOf } from "#properties/harness/read/shard.ts"
-import { flagName } from "#properties/harness/report/command-text.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
 import { warn } from "#properties/harness/report/output-directory.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import { componentNamed } from "#properties/harness/serve/without.ts"
 import type { Property } from "#properties/property.ts"
 import { externalOnly } from "#properties/replaced.ts"
-
-/** Throws BadInput. */
-const commandsIn = (words: ReadonlyArray<string>, replaced: Replaced): Cast["commands"] => {
-  if (replaced !== bothReplaced) return [words]
-  const separator = words.indexOf("--")
-  if (separator > 0 && separator < words.length - 1 && separator === words.lastIndexOf("--")) {
-    return [words.slice(0, separator), words.slice(separator + 1)]
-  }
-  throw new BadInput({ message: `--without ${replaced} needs two commands: -- SCHEDULER… -- CONTROLLER-MANAGER…` })
-}
-
-/** Throws BadInput if a flag needs repeatable runs or counters. */
-const refuseRealTime = (flags: ComponentFlags, whyReal: string): void => {
-  const key = (["from", "corpus", "coverPackages"] as const).find((name) => (flags[name]?.length ?? 0) > 0)
-  if (key === undefined) return
-  throw new BadInput({ message: `${flagName(key)} needs virtual time, and the clock is real because ${whyReal}` })
-}
-
-/** Throws BadInput. */
-const checkFlags = (flags: ComponentFlags, replaced: Replaced): void => {
-  const refuse = (message: string): never => {
-    throw new BadInput({ message })
-  }
-  if (flags.command.length === 0 && flags.go === undefined) {
-    refuse(`--without ${flags.without} needs the command that takes its place, after --`)
-  }
-  if (flags.shard !== undefined && flags.seed === undefined) {
-    refuse("--shard needs --seed N: all shards of a campaign use the same seed")
-  }
-  const unknown = flags.require.find((name) => !profileNames.some((profile) => profile === name))
-  if (unknown !== undefined) refuse(`--require ${unknown}: expected one of ${profileNames.join(", ")}`)
-  if (flags.failOn === "new" && flags.from.length === 0) refuse("--fail-on new needs --from")
-  if (flags.clock === "real") refuseRealTime(flags, "the command line asks for it")
-  if (flags.from.length > 1) refuse("--from names one older version of a program")
-  if (flags.coverPackages.length > 0 && flags.go === undefined) {
-    refuse("--cover-packages needs --go; for a binary, pass it to `plimsoll build`")
-  }
-  if (replaced !== bothReplaced) return
-  if (flags.from.length > 0) refuse("--from names the older version of one program, so leave out one component")
-  if (flags.go !== undefined) refuse("--go builds one program; build each of the two with `plimsoll build`")
-  const virtualBinaries = commandsIn(flags.command, replaced).filter(hasVirtualBinary)
-  if (flags.clock === undefined && virtualBinaries.length === 1) {
-    refuse(`two processes share one clock, but only ${virtualBinaries[0]![0]} was built with \`plimsoll build\``)
-  }
-}
 
 /** With the source of an older version, the changed packages get counters instead of the whole module. */
 const buildOptionsOf = ({ clock, from: [from] }: ComponentFlags): BuildOptions => {
@@ -109,6 +70,16 @@ interface Setup
   readonly properties: ReadonlyArray<Property>
 }
 
+/** Undefined unless the program is an adapter. */
+const adapterSource = ({ flags, replaced }: Setup): Source | undefined => {
+  if (!usesAdapter(flags)) return undefined
+  const adapter = adapterFor(componentsIn(replaced)[0]!)!
+  return {
+    directory: flags.source[0],
+    build: (source, progress, options) => buildAdapter(adapter, { source }, progress, options)
+  }
+}
+
 /** Builds the older version, and lists the blocks of the newer one. */
 const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.Effect<Plan, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
@@ -117,12 +88,12 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
     if (flags.selfCheck && clock === "real") warn("--self-check has no effect in real time")
     if (program.whyReal !== undefined) refuseRealTime(flags, program.whyReal)
     const commands = commandsIn(program.command, replaced)
-    const older = yield* olderCommand(flags, program, context)
+    const older = yield* olderCommand(flags, program, context, adapterSource(setup))
     const code = clock === "real" ? undefined : yield* codeOf(commands, program.built?.changes)
     const turn_max_ms = flags.turnSeconds * 1_000
     const cast: Cast = { replaced, clock, commands, modules, turn_max_ms, offsets: code?.offsets, olderCommand: older }
     // --minutes does not count a build.
-    const began_ms = flags.go === undefined && older === undefined ? context.began_ms : performance.now()
+    const began_ms = program.built === undefined && older === undefined ? context.began_ms : performance.now()
     return { flags, cast, given, code, seed, shard, selected, optional, began_ms, jobs: jobsOf(flags, cast, given) }
   })
 
@@ -171,7 +142,9 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
 
   const setup = { flags, given, replaced, seed, shard, modules, own, filter, properties, selected, optional }
   const check = (program: Program): Promise<Report> => checkProgram(setup, program, context)
-  return withProgram({ ...flags, ...buildOptionsOf(flags) }, context, check).catch((error: NodeJS.ErrnoException) => {
+  const options = { ...flags, ...buildOptionsOf(flags) }
+  const adapter = usesAdapter(flags) ? adapterProgram(replaced, options, context) : undefined
+  return withProgram(options, context, check, adapter).catch((error: NodeJS.ErrnoException) => {
     if (error.syscall === undefined) throw error
     throw new BadInput({ message: `cannot write to ${context.out.path}: ${describeFileError(error)}` })
   })

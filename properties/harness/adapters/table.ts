@@ -1,0 +1,46 @@
+/** The adapters: our own Go programs in go/, each of which runs a real component as a library. */
+import type { Replaceable } from "#model/events/replaceable.ts"
+
+export interface Project {
+  readonly name: string
+  /** The published Go module that has the component. */
+  readonly module: string
+  /** The version at which a release publishes the nested modules that its go.mod replaces with directories. */
+  readonly nestedVersion: (release: string) => string
+}
+
+export interface Adapter {
+  /** The directory of its main package, in go/. */
+  readonly directory: string
+  readonly project: Project
+  /** The user's arguments follow these. */
+  readonly arguments: ReadonlyArray<string>
+  /** The packages that get coverage counters, unless the user names others. */
+  readonly coverPackages: ReadonlyArray<string>
+}
+
+export const kubernetes: Project = {
+  name: "Kubernetes",
+  module: "k8s.io/kubernetes",
+  nestedVersion: (release) => release.replace(/^v1\./, "v0.")
+}
+
+export const etcd: Project = { name: "etcd", module: "go.etcd.io/etcd/server/v3", nestedVersion: (release) => release }
+
+const asClient = ["--kubeconfig={kubeconfig}", "--secure-port=0"]
+
+export const adapters: Partial<Record<Replaceable, Adapter>> = {
+  scheduler: {
+    directory: "scheduler",
+    project: kubernetes,
+    arguments: asClient,
+    coverPackages: ["k8s.io/kubernetes/pkg/scheduler/..."]
+  },
+  "controller-manager": {
+    directory: "controller-manager",
+    project: kubernetes,
+    // The volume controllers create the directory of FlexVolume plugins, by default under /usr.
+    arguments: [...asClient, "--flex-volume-plugin-dir={kubeconfig}.plugins"],
+    coverPackages: ["k8s.io/kubernetes/pkg/controller/..."]
+  }
+}

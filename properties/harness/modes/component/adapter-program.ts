@@ -1,0 +1,87 @@
+/** Builds the adapters that take the places of components when the user gives no command. */
+import { Effect, type Scope } from "effect"
+import { partsOf, componentsIn, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
+import { adapterPackage, moduleVariables, type Version } from "#properties/harness/adapters/module.ts"
+import { type Adapter, adapters } from "#properties/harness/adapters/table.ts"
+import { buildGo, type BuildOptions, type Built } from "#properties/harness/go/build.ts"
+import type { ModeContext } from "#properties/harness/modes/mode.ts"
+import { privateCopy, type Program } from "#properties/harness/modes/program.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+
+export interface AdapterFlags {
+  /** At most one. */
+  readonly source: ReadonlyArray<string>
+  readonly release: string | undefined
+  readonly command: ReadonlyArray<string>
+  readonly go: string | undefined
+}
+
+/** Words after `--` that begin with a flag are arguments for the adapter. */
+export const usesAdapter = ({ command: [first], go }: AdapterFlags): boolean =>
+  go === undefined && (first === undefined || first.startsWith("-"))
+
+/** The controllers that kube-controller-manager knows by other names. */
+const counterparts: Partial<Record<Replaceable, string>> = {
+  "node-lifecycle": "node-lifecycle-controller,taint-eviction-controller",
+  "persistentvolumeclaim-protection":
+    "persistentvolumeclaim-protection-controller,persistentvolume-protection-controller"
+}
+
+/** A single controller is the controller manager with only that controller. */
+export const adapterFor = (component: Replaceable): Adapter | undefined => {
+  if (!partsOf("controller-manager").includes(component)) return adapters[component]
+  const manager = adapters["controller-manager"]!
+  return { ...manager, arguments: [...manager.arguments, `--controllers=${counterparts[component] ?? component}`] }
+}
+
+type Progress = (done: number, text: string) => void
+
+export const buildAdapter = (
+  adapter: Adapter,
+  version: Version,
+  progress: Progress,
+  options: BuildOptions
+): Effect.Effect<Built & { readonly label: string }, BadInput> =>
+  Effect.gen(function* () {
+    progress(0, `preparing the adapter for ${adapter.directory}`)
+    const { label, path } = yield* adapterPackage(adapter, version)
+    const name = `${adapter.directory} of ${label}`
+    const built = yield* buildGo(path, progress, {
+      ...options,
+      name,
+      repository: version.source,
+      variables: moduleVariables
+    })
+    if (built.unsupported !== undefined) return yield* new BadInput({ message: built.unsupported })
+    return { ...built, label: name }
+  })
+
+/** The commands of two components have `--` between them, as on the command line. */
+export const adapterProgram = (
+  replaced: Replaced,
+  flags: AdapterFlags & BuildOptions,
+  { progress }: ModeContext
+): Effect.Effect<Program, BadInput, Scope.Scope> =>
+  Effect.gen(function* () {
+    const { coverChangesSince, coverPackages = [] } = flags
+    const version = { source: flags.source[0], release: flags.release }
+    const isChosen = coverChangesSince !== undefined || coverPackages.length > 0
+    const programs = yield* Effect.forEach(
+      componentsIn(replaced),
+      Effect.fnUntraced(function* (component) {
+        const adapter = adapterFor(component)!
+        const options = { coverChangesSince, coverPackages: isChosen ? coverPackages : adapter.coverPackages }
+        const built = yield* buildAdapter(adapter, version, (done, text) => progress.update(done, text), options)
+        return {
+          built,
+          command: [yield* privateCopy(built.binary, adapter.directory), ...adapter.arguments, ...flags.command]
+        }
+      })
+    )
+    return {
+      command: programs.flatMap(({ command }, index) => (index === 0 ? command : ["--", ...command])),
+      whyReal: undefined,
+      built: programs[0]!.built,
+      adapters: programs.map(({ built }) => built.label)
+    }
+  })
