@@ -27,6 +27,8 @@ interface File {
 
 export class MachineDisk {
   state: DiskState = "ok"
+  /** Is told when the page cache or the whole content is lost. It keeps the files of real processes. */
+  onLoss: ((lost: "cache" | "content") => void) | undefined
   readonly #machine: string
   readonly #chance: Chance
   #files = new Map<string, File>()
@@ -128,6 +130,7 @@ export class MachineDisk {
   /** Discards the page cache, and with it data that was not yet durable. */
   loseCache(): void {
     this.#cacheLosses++
+    this.onLoss?.("cache")
     for (const [name, file] of this.#files) {
       if (file.replaced === undefined && file.synced === file.records.length) continue
       const draws = this.#chance.stream("disk/powerLoss", `${this.#machine} ${name}`)
@@ -147,6 +150,7 @@ export class MachineDisk {
   /** Replaces the disk with an empty one. */
   replaceByEmpty(): void {
     this.#cacheLosses++
+    this.onLoss?.("content")
     this.#files = new Map()
     this.#used_bytes = 0
   }

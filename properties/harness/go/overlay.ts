@@ -51,7 +51,9 @@ const scheduling = [
   replace("runtime/proc.go", "newm(sysmon, nil, -1)", "if sim.on { simStartThreads() } else { $& }"),
   begin("runtime/proc.go", "procresize", "if sim.on { nprocs = 1 }"),
   begin("runtime/proc.go", "runqput", "if sim.on { next = false }"),
-  begin("runtime/proc.go", "runqget", "if sim.on { simChooseNext(pp) }")
+  begin("runtime/proc.go", "runqget", "if sim.on { simChooseNext(pp) }"),
+  begin("sync/mutex.go", "(m *Mutex) Lock", "simDelay()"),
+  begin("sync/rwmutex.go", "(rw *RWMutex) RLock", "simDelay()")
 ]
 
 const randomness = [
@@ -108,6 +110,24 @@ const mounts = [
   )
 ]
 
+const onDisk = (name: string, lastArguments: string): Edit =>
+  begin(
+    "syscall/syscall_linux.go",
+    name,
+    `if SimDisk.IsOn { if r, e, isMade := simOnDisk(trap, a1, a2, a3, ${lastArguments}); isMade { return r, 0, e } }`
+  )
+
+const onMachine = (name: string, result: string): Edit =>
+  begin("net/interface_linux.go", name, `if simAddress != nil { return ${result}, nil }`)
+
+const machine = [
+  onDisk("Syscall", "0, 0"),
+  onDisk("Syscall6", "a4, a5"),
+  begin("syscall/netlink_linux.go", "NetlinkRIB", "if SimDisk.IsOn { return nil, EAFNOSUPPORT }"),
+  onMachine("interfaceTable", "simInterfaces(ifindex)"),
+  onMachine("interfaceAddrTable", "simInterfaceAddresses(ifi)")
+]
+
 /** The name in the certificate of the servers that Plimsoll simulates. */
 export const trustedName = "plimsoll-simulated-server"
 
@@ -120,12 +140,19 @@ const trust = begin(
 
 const coverage = begin("internal/coverage/cfile/hooks.go", "InitHook", "if simTakesCoverage() { return }")
 
-const edits = [...clock, ...scheduling, ...randomness, ...network, ...mounts, trust, coverage]
+const edits = [...clock, ...scheduling, ...randomness, ...network, ...mounts, ...machine, trust, coverage]
 
 const added = {
   "syscall/zz_plimsoll.go": "mounts.go.txt",
   "syscall/zz_plimsoll_linux.go": "mounts-linux.go.txt",
+  "syscall/zz_plimsoll_hooks.go": "disk-hooks.go.txt",
+  "syscall/zz_plimsoll_disk_linux.go": "disk.go.txt",
+  "syscall/zz_plimsoll_nodisk_linux.go": "disk-absent.go.txt",
   "runtime/zz_plimsoll.go": "runtime.go.txt",
+  "runtime/zz_plimsoll_delays.go": "delays.go.txt",
+  "sync/zz_plimsoll.go": "locks.go.txt",
+  "os/signal/zz_plimsoll.go": "signal.go.txt",
+  "net/zz_plimsoll_machine.go": "machine.go.txt",
   "net/zz_plimsoll_agent.go": "agent.go.txt",
   "net/zz_plimsoll_socket.go": "socket.go.txt",
   "net/zz_plimsoll_raw.go": "raw.go.txt",

@@ -8,7 +8,7 @@ import type { Clock } from "#properties/harness/serve/clock.ts"
 export interface Member {
   /** When it needs its next turn. */
   readonly due_ms: number
-  turn(): Promise<void>
+  turn(): Promise<void> | void
 }
 
 interface Timer {

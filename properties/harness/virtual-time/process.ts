@@ -17,6 +17,13 @@ import {
 import { type Network, Sockets } from "#properties/harness/virtual-time/sockets.ts"
 import { Stalled, type StallKind, watchTurns } from "#properties/harness/virtual-time/stall.ts"
 
+/** A monotonic clock that may run at another rate than the virtual one. */
+export interface Timebase {
+  now_ms(): number
+  /** The reading of the virtual clock at which this one has reached `at_ms`. */
+  instantOf(at_ms: number): number
+}
+
 export interface ProcessOptions {
   readonly clock: VirtualClock
   readonly network: Network
@@ -24,6 +31,10 @@ export interface ProcessOptions {
   readonly turn_max_ms: number
   /** The process's wall clock, as Unix time. */
   readonly unix_ms: () => number
+  /** Default: the virtual clock. */
+  readonly timebase?: Timebase
+  /** Present for a process on a machine. Receives its changes of files and its syncs. */
+  readonly onDisk?: (frame: Frame) => void
   readonly onLine: (text: string) => void
   readonly onExit: (how: string) => void
 }
@@ -47,7 +58,8 @@ export class VirtualProcess implements Member {
   readonly #channel: Duplex
   readonly #options: ProcessOptions
   readonly #endWatch: () => void
-  /** The virtual time at which the process's monotonic clock read 0. */
+  readonly #timebase: Timebase
+  /** The reading of the timebase at which the process's monotonic clock read 0. */
   #zero_ms: number
   #nextTimer_ms = 0
   #turns = 0
@@ -55,6 +67,8 @@ export class VirtualProcess implements Member {
   #second = { began_ms: 0, turns: 0 }
   #hostWaiters = 0
   #received = noBytes
+  /** These wait for the end of the turn, because the host's speed would decide how far Node gets with them. */
+  readonly #forStreams: Array<Frame> = []
   #exit: ExitStatus | undefined
   #stall: StallKind | undefined
   #isClosed = false
@@ -64,7 +78,8 @@ export class VirtualProcess implements Member {
   constructor(child: Child, options: ProcessOptions) {
     this.#child = child
     this.#options = options
-    this.#zero_ms = options.clock.now_ms() - monotonicStart_ms
+    this.#timebase = options.timebase ?? { now_ms: () => options.clock.now_ms(), instantOf: (at_ms) => at_ms }
+    this.#zero_ms = this.#timebase.now_ms() - monotonicStart_ms
     this.sockets = new Sockets(options.network)
     this.#channel = child.process.stdio[3] as Duplex
     // A write fails if the process has ended, which its exit reports.
@@ -73,7 +88,9 @@ export class VirtualProcess implements Member {
       this.#received = this.#received.length === 0 ? chunk : Buffer.concat([this.#received, chunk])
       this.#wake?.()
     })
-    child.process.once("exit", (code, signal) => {
+    // The last changes of files may arrive after the exit. Descendants would keep the channel open.
+    if (options.onDisk !== undefined) child.process.once("exit", () => child.signal("SIGKILL"))
+    child.process.once(options.onDisk === undefined ? "exit" : "close", (code, signal) => {
       this.#exit = { code, signal }
       this.#wake?.()
     })
@@ -88,7 +105,7 @@ export class VirtualProcess implements Member {
 
   get due_ms(): number {
     if (this.isPaused) return Infinity
-    return this.sockets.outgoing.length > 0 ? 0 : this.#zero_ms + this.#nextTimer_ms
+    return this.sockets.outgoing.length > 0 ? 0 : this.#timebase.instantOf(this.#zero_ms + this.#nextTimer_ms)
   }
 
   /** Throws Stalled. */
@@ -110,7 +127,7 @@ export class VirtualProcess implements Member {
   /** Call this inside `clock.onHost`. */
   async timers(): Promise<ReadonlyArray<PendingTimer>> {
     return (await this.#request(kinds.timers)).map(decodeTimer).map(({ callers, monotonic_ms }) => ({
-      due_ms: this.#zero_ms + monotonic_ms,
+      due_ms: this.#timebase.instantOf(this.#zero_ms + monotonic_ms),
       purpose: purposeOf(callers)
     }))
   }
@@ -119,6 +136,11 @@ export class VirtualProcess implements Member {
   async coverage(): Promise<Uint8Array | undefined> {
     const [frame] = await this.#request(kinds.coverage)
     return frame && Uint8Array.from(frame.bytes)
+  }
+
+  /** The frame goes out with the next turn. */
+  send(kind: number, id: number, bytes = noBytes): void {
+    this.sockets.outgoing.push({ kind, id, bytes })
   }
 
   /** Moves only the monotonic clock, so that the timers are due earlier. */
@@ -154,16 +176,15 @@ export class VirtualProcess implements Member {
 
   /** Returns undefined if the process has ended. */
   async #exchange(frames: ReadonlyArray<Frame>): Promise<Response | undefined> {
-    const { clock, log, onExit, onLine, unix_ms } = this.#options
+    const { log, onExit, onLine, unix_ms } = this.#options
     if (this.#isClosed) return undefined
-    if (this.#turns++ > 0) this.#channel.write(encodeTurn(clock.now_ms() - this.#zero_ms, unix_ms(), frames))
-    let response = decodeResponse(this.#received)
+    if (this.#turns++ > 0) this.#channel.write(encodeTurn(this.#timebase.now_ms() - this.#zero_ms, unix_ms(), frames))
+    let response = this.#takeMessages()
     while (response === undefined && this.#exit === undefined && !this.#isClosed) {
       await new Promise<void>((resolve) => (this.#wake = resolve))
-      response = decodeResponse(this.#received)
+      response = this.#takeMessages()
     }
     this.#wake = undefined
-    this.#received = noBytes
     if (this.#isClosed) return undefined
     const lines = log.read(response === undefined)
     if (this.#stall !== undefined) {
@@ -178,8 +199,27 @@ export class VirtualProcess implements Member {
       return undefined
     }
     this.#nextTimer_ms = response.next_ms
-    if (response.frames.length > 0) clock.expectNodeWork()
-    for (const frame of response.frames) this.sockets.receive(frame)
+    this.#dispatch(response.frames)
+    const forStreams = this.#forStreams.splice(0)
+    if (forStreams.length > 0) this.#options.clock.expectNodeWork()
+    for (const frame of forStreams) this.sockets.receive(frame)
     return response
+  }
+
+  /** Returns the message that ends the turn, if it has arrived. */
+  #takeMessages(): Response | undefined {
+    for (let message; !this.#isClosed && (message = decodeResponse(this.#received)) !== undefined;) {
+      this.#received = this.#received.subarray(message.size_bytes)
+      if (message.endsTurn) return message
+      this.#dispatch(message.frames)
+    }
+    return undefined
+  }
+
+  #dispatch(frames: ReadonlyArray<Frame>): void {
+    for (const frame of frames) {
+      if (frame.kind === kinds.change || frame.kind === kinds.sync) this.#options.onDisk?.(frame)
+      else if (!this.sockets.forward(frame)) this.#forStreams.push(frame)
+    }
   }
 }

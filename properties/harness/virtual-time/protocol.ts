@@ -1,11 +1,14 @@
 /**
  * The messages between the simulator and a process on descriptor 3. A turn is one message each way; the first turn
  * begins with the start of the process. A message is the length of its frames (u32), two numbers (u64), and the frames.
+ * A process on a machine also sends messages during its turn, and marks them in the high half of the second number.
  * A frame is a kind (u8), an id (u32), a length (u32) and bytes. Numbers are little-endian, and times in milliseconds.
  */
 
 /** A binary that speaks this protocol contains this text. */
 export const marker = "[plimsoll-virtual-time-protocol-1]"
+/** A binary that can also run on a simulated machine contains this text too. */
+export const machineMarker = "[plimsoll-machines-1]"
 /** The monotonic clock of a new process. */
 export const monotonicStart_ms = 1_000
 
@@ -31,7 +34,17 @@ export const kinds = {
   /** The process collects its garbage. */
   collect: 11,
   /** A process that was built with -cover responds with a byte for each block, which is 1 if the block has run. */
-  coverage: 12
+  coverage: 12,
+  /** The process has changed a file or a directory. See disk/changes.ts. */
+  change: 13,
+  /** The process waits until a file is durable. The response has the number of an error (u8), or no bytes. */
+  sync: 14,
+  /** From now on a change fails with the error whose number is `id`, unless that is 0. */
+  diskFailure: 15,
+  /** The process gets the signal whose number is `id`. */
+  signal: 16,
+  /** One goroutine in `id` waits before it takes a lock or changes a file, for at most this time (u32). */
+  delays: 17
 } as const
 
 export interface Frame {
@@ -46,6 +59,8 @@ export interface Response {
   /** The number of goroutines that wait for a descriptor of the host. */
   readonly hostWaiters: number
   readonly frames: ReadonlyArray<Frame>
+  readonly endsTurn: boolean
+  readonly size_bytes: number
 }
 
 export const noBytes: Buffer = Buffer.alloc(0)
@@ -80,17 +95,19 @@ export const encodeTurn = (monotonic_ms: number, unix_ms: number, frames: Readon
   return message
 }
 
-/** Returns undefined while the message is incomplete. */
+/** Decodes the first message. Returns undefined while that is incomplete. */
 export const decodeResponse = (message: Buffer): Response | undefined => {
   if (message.length < header_bytes || message.length < header_bytes + message.readUInt32LE()) return undefined
   const frames: Array<Frame> = []
-  for (let offset = header_bytes; offset < message.length;) {
+  const size_bytes = header_bytes + message.readUInt32LE()
+  for (let offset = header_bytes; offset < size_bytes;) {
     const start = offset + frameHeader_bytes
     const end = start + message.readUInt32LE(offset + 5)
     frames.push({ kind: message[offset]!, id: message.readUInt32LE(offset + 1), bytes: message.subarray(start, end) })
     offset = end
   }
-  return { next_ms: message.readUIntLE(4, time_bytes) || Infinity, hostWaiters: message.readUInt32LE(12), frames }
+  const next_ms = message.readUIntLE(4, time_bytes) || Infinity
+  return { next_ms, hostWaiters: message.readUInt32LE(12), frames, endsTurn: message[16] === 0, size_bytes }
 }
 
 /** The innermost caller comes first. */

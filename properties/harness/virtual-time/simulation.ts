@@ -40,6 +40,18 @@ export interface Launch extends Pick<ProcessOptions, "onExit" | "onLine"> {
   readonly keepsAllOutput?: boolean
 }
 
+export interface Start
+  extends Omit<ProcessOptions, "clock" | "log" | "turn_max_ms">, Pick<Launch, "command" | "variables"> {
+  /** Decides the process's seed. */
+  readonly identity: Buffer
+  /** An unused path. The file is removed at once. */
+  readonly logPath: string
+  readonly kubeconfig?: string
+  /** The working directory. */
+  readonly directory?: string
+  readonly keepsAllOutput?: boolean
+}
+
 /** Neighbouring seeds start at different minutes and seconds, so that two runs do not agree on a time by chance. */
 const startOf = (seed: number): number => epoch_ms + (1 + (Math.abs(seed) % 1_000)) * 61_000
 
@@ -116,14 +128,38 @@ export class Simulation implements SimulatedHost {
     variables: given
   }: Launch): Effect.Effect<VirtualProcess, BadInput, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
+      const identity = this.identityOf(String(this.#starts++))
+      const started = yield* this.start({
+        command,
+        identity,
+        kubeconfig,
+        keepsAllOutput,
+        logPath: join(dirname(kubeconfig), `log-${process.pid}`),
+        variables: { PLIMSOLL_HOSTNAME: `controller-${identity.toString("hex")}`, ...given },
+        network: this.#networkFor(backend, isPeer),
+        unix_ms: () => this.clock.unix_ms() + (isPeer ? 0 : this.skew_ms),
+        onExit,
+        onLine
+      })
+      if (!isPeer) this.#processes.add(started)
+      yield* Effect.addFinalizer(() => Effect.sync(() => this.#processes.delete(started)))
+      return started
+    })
+  }
+
+  identityOf(start: string): Buffer {
+    return this.#bytesFor(`process ${start}`, 6)
+  }
+
+  /** Starts a process with the surroundings that the caller gives it. Nothing else may run meanwhile. */
+  start(options: Start): Effect.Effect<VirtualProcess, BadInput, Scope.Scope> {
+    return Effect.gen({ self: this }, function* () {
       const { signal, turn_max_ms } = this.#options
-      const identity = this.#bytesFor(`process ${this.#starts++}`, 6)
-      const unix_ms = (): number => this.clock.unix_ms() + (isPeer ? 0 : this.skew_ms)
+      const { identity, keepsAllOutput, logPath, onLine, unix_ms } = options
       const variables = {
-        PLIMSOLL_HOSTNAME: `controller-${identity.toString("hex")}`,
         // The host's proxy does not exist in the simulation.
         NO_PROXY: "*",
-        ...given,
+        ...options.variables,
         PLIMSOLL_CLOCK: String(unix_ms()),
         PLIMSOLL_SEED: String(identity.readUIntLE(0, identity.length)),
         TZ: "UTC",
@@ -131,25 +167,21 @@ export class Simulation implements SimulatedHost {
         GOGC: "off",
         GOMEMLIMIT: "2GiB"
       }
-      const log = new LogFile(join(dirname(kubeconfig), `log-${process.pid}`), keepsAllOutput)
+      const log = new LogFile(logPath, keepsAllOutput)
       yield* Effect.addFinalizer(() => Effect.sync(() => log.close()))
       const stdio = ["ignore" as const, log.descriptor, log.descriptor, "pipe" as const]
-      const child = yield* childProcess({ command, kubeconfig, variables, stdio, isGroup: true })
+      const child = yield* childProcess({ ...options, variables, stdio, isGroup: true })
       const started = new VirtualProcess(child, {
+        ...options,
         clock: this.clock,
-        network: this.#networkFor(backend, isPeer),
         log,
         turn_max_ms,
-        unix_ms,
-        onExit,
         onLine: (text) => onLine(withoutHostDetails(text))
       })
       const close = (): void => {
         signal.removeEventListener("abort", close)
-        this.#processes.delete(started)
         started.close()
       }
-      if (!isPeer) this.#processes.add(started)
       signal.addEventListener("abort", close)
       if (signal.aborted) close()
       yield* Effect.addFinalizer(() => Effect.sync(close))

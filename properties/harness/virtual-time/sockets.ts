@@ -12,12 +12,20 @@ export interface Silence {
   readonly ignore: (giveUp: () => void) => void
 }
 
+/** Takes the frames of one direction of a connection. */
+export type Send = (kind: number, bytes: Buffer) => void
+
+/** Carries a connection's frames elsewhere. It gets the way to the process, and returns the way from it. */
+export interface Carrier {
+  readonly carry: (toProcess: Send) => Send
+}
+
 /** What a process can reach, apart from its own listeners. */
 export interface Network {
   /** Returns the IP address of a name, if it has one. */
   resolve(name: string): string | undefined
   /** Returns what takes a connection to "ADDRESS:PORT". Without one, the connection is refused. */
-  serverAt(address: string): Server | Silence | undefined
+  serverAt(address: string): Server | Silence | Carrier | undefined
 }
 
 const ownAddress = /^(?:127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\]|):(\d+)$/
@@ -28,6 +36,7 @@ export class Sockets {
   readonly ports = new Set<number>()
   readonly #network: Network
   readonly #connections = new Map<number, Duplex>()
+  readonly #carried = new Map<number, Send>()
   #lastId = -1
 
   constructor(network: Network) {
@@ -36,12 +45,28 @@ export class Sockets {
 
   /** Connects to one of `ports`. */
   connect(port: number, ends?: Ends): Duplex {
-    this.#lastId += 2
-    this.#send(kinds.open, this.#lastId, Buffer.concat([Buffer.from(String(port)), encodeEnds(ends)]))
-    return this.#connection(this.#lastId)
+    return this.#connection(this.#announce(port, ends))
   }
 
-  receive({ bytes, id, kind }: Frame): void {
+  /** Like `connect`, for a connection that is carried from elsewhere. Returns the way to the process. */
+  admit(port: number, ends: Ends, fromProcess: Send): Send {
+    const id = this.#announce(port, ends)
+    this.#carried.set(id, fromProcess)
+    return this.#wayTo(id)
+  }
+
+  /** Passes a frame of a carried connection on, which leaves Node no work. Returns false for any other frame. */
+  forward({ bytes, id, kind }: Frame): boolean {
+    const send = kind >= kinds.data && kind <= kinds.close ? this.#carried.get(id) : undefined
+    if (send === undefined) return false
+    if (kind === kinds.close) this.#carried.delete(id)
+    send(kind, bytes)
+    return true
+  }
+
+  receive(frame: Frame): void {
+    if (this.forward(frame)) return
+    const { bytes, id, kind } = frame
     switch (kind) {
       case kinds.open:
         return this.#open(id, bytes.toString())
@@ -69,6 +94,19 @@ export class Sockets {
     this.outgoing.push({ kind, id, bytes })
   }
 
+  #announce(port: number, ends: Ends | undefined): number {
+    this.#lastId += 2
+    this.#send(kinds.open, this.#lastId, Buffer.concat([Buffer.from(String(port)), encodeEnds(ends)]))
+    return this.#lastId
+  }
+
+  #wayTo(id: number): Send {
+    return (kind, bytes) => {
+      if (kind === kinds.close) this.#carried.delete(id)
+      this.#send(kind, id, bytes)
+    }
+  }
+
   #open(id: number, address: string): void {
     const port = Number(ownAddress.exec(address)?.[1])
     const toItself = (connection: Duplex): void => void connection.pipe(this.connect(port)).pipe(connection)
@@ -77,6 +115,7 @@ export class Sockets {
       : this.#network.serverAt(address)
     if (server === undefined) return this.#send(kinds.close, id)
     if ("ignore" in server) return server.ignore(() => this.#send(kinds.close, id))
+    if ("carry" in server) return void this.#carried.set(id, server.carry(this.#wayTo(id)))
     this.#send(kinds.accept, id, encodeEnds(server.ends))
     server.accept(this.#connection(id))
   }

@@ -140,6 +140,8 @@ func main() {
 		awaitChild()
 	case "read-child":
 		readChild()
+	case "machine":
+		onMachine(os.Args[2], os.Args[3:])
 	default:
 		control(os.Args[1], os.Args[2:])
 	}

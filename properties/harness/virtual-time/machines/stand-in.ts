@@ -1,0 +1,46 @@
+/**
+ * The simulated process that stands for a real one on its machine. It has that process's address and faults, and does
+ * nothing by itself, so a replay needs no real process.
+ */
+import { Effect } from "effect"
+import { Journal } from "#impl/journal.ts"
+import { type Cell, type Connection, Disk, Network, Process } from "#impl/ports.ts"
+import type { Program } from "#impl/sim/world.ts"
+
+/** The services of one start. They do nothing once it has ended. */
+export interface Incarnation {
+  readonly process: Process["Service"]
+  readonly network: Network["Service"]
+  readonly disk: Disk["Service"]
+  readonly journal: Journal["Service"]
+  /** A graceful stop waits for this, up to its timeout. */
+  readonly exited: Cell<void>
+}
+
+export class StandIn {
+  readonly name: string
+  /** The latest start, which may have ended. */
+  latest: Incarnation | undefined
+  /** Each is offered a new connection, until one returns true. */
+  readonly acceptors: Array<(connection: Connection, incarnation: Incarnation) => boolean> = []
+
+  readonly program: Program = Effect.gen({ self: this }, function* () {
+    const process = yield* Process
+    const network = yield* Network
+    const incarnation = { process, network, disk: yield* Disk, journal: yield* Journal, exited: process.cell<void>() }
+    this.latest = incarnation
+    network.listen((connection) => {
+      if (!this.acceptors.some((accept) => accept(connection, incarnation))) connection.close()
+    })
+    yield* Effect.onInterrupt(incarnation.exited.await, () => incarnation.exited.await)
+  })
+
+  constructor(name: string) {
+    this.name = name
+  }
+
+  /** The real process has ended by itself. Call it inside the simulation. */
+  exit(): void {
+    this.latest?.exited.succeed()
+  }
+}
