@@ -182,7 +182,7 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
   register(): void {
     const { also = {}, alsoAfter_ms = {}, delay_ms = 0, batch_ms = delay_ms, of, wakes = () => true } = this.#rule
     const context = {
-      of, objects: this.#objects,
+      of, objects: this.#objects, expects: this.#expectations !== undefined,
       selects: (object: Objects[R], orphan: ApiObject) => this.#selects(object, orphan),
       enqueue: (object: Objects[R], isNew = false) => {
         if (wakes(object, isNew)) this.#queue.addAfter(keyOf(object), isNew ? delay_ms : batch_ms)

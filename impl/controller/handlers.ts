@@ -11,6 +11,8 @@ import { equal } from "#model/objects/equality.ts"
 export interface HandlerContext<O extends ApiObject> {
   readonly of: Resource
   readonly objects: Informer<O>
+  /** A controller with expectations takes each update of a terminating object as its deletion. */
+  readonly expects: boolean
   /** Whether the object may adopt the orphan. */
   readonly selects: (object: O, orphan: ApiObject) => boolean
   /** `isNew`: added or deleted, or the generation changed. Otherwise its status or an owned object changed. */
@@ -84,7 +86,7 @@ export const ownedHandlers = <O extends ApiObject>(context: HandlerContext<O>): 
       if (before.metadata.uid !== owned.metadata.uid) {
         deleted(before)
         added(owned)
-      } else if (owned.metadata.deletionTimestamp !== undefined) deleted(owned)
+      } else if (context.expects && owned.metadata.deletionTimestamp !== undefined) deleted(owned)
       else changed(before, owned)
     },
     deleted
