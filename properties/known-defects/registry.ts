@@ -18,6 +18,7 @@ export { hostPortForgotten } from "#properties/known-defects/host-port-forgotten
 export { missedTimeOverlooked } from "#properties/known-defects/missed-time-overlooked.ts"
 export { noActivePodsInBackOff } from "#properties/known-defects/no-active-pods-in-backoff.ts"
 export { nodeHealthInherited } from "#properties/known-defects/node-health-inherited.ts"
+export { orphanedWhileTerminating } from "#properties/known-defects/orphaned-while-terminating.ts"
 export { orphansCollected } from "#properties/known-defects/orphans-collected.ts"
 export { patchHitsNamesake } from "#properties/known-defects/patch-hits-namesake.ts"
 export { podMarkingLost } from "#properties/known-defects/pod-marking-lost.ts"
