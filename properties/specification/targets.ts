@@ -3,14 +3,15 @@
  * component makes, and it is the only reason why some write is not allowed.
  *
  * A correct component never makes a write of the second kind. So each of its writes is also tried in the views before
- * and after it, as if it had come too early or too late. The condition of a state counts as the only reason when it
- * passes a view on to a later state.
+ * and after it, as if it had come too early or too late, and in its own view with one field changed. The condition of
+ * a state counts as the only reason when it passes a view on to a later state.
  */
 import type { AnyStateMachine } from "xstate"
 import type { Rule } from "#model/described.ts"
 import { type AnyWrite, rulesOf } from "#model/specification.ts"
 import type { Part } from "#properties/history.ts"
 import type { AnyComponent } from "#properties/specification/component.ts"
+import { drawsFrom, editedWrite } from "#properties/specification/edited-write.ts"
 
 export const sides = ["true", "decisive"] as const
 export type Side = (typeof sides)[number]
@@ -77,6 +78,7 @@ export class ReachedTargets implements Part {
 
 const writesTried_max = 3 // ASSUMED: a run has few objects of one kind.
 const earlierViews_max = 6 // ASSUMED
+const editsTried = 6 // ASSUMED: for the first write of each rule in a run.
 const viewsTried_max = 150 // ASSUMED: a large cluster would otherwise spend its time here.
 
 /** Follows one component in one run. */
@@ -87,6 +89,8 @@ export class TargetWatch {
   readonly #writes = new Map<string, ReadonlyArray<AnyWrite>>()
   /** The newest last. */
   readonly #earlier: Array<{ readonly view: unknown; readonly state: NamedState }> = []
+  /** The rules of which a write has been edited. */
+  readonly #edited = new Set<ReadonlyArray<NamedCondition>>()
   #views = 0
 
   constructor(component: AnyComponent, reach: (target: string) => void) {
@@ -94,13 +98,19 @@ export class TargetWatch {
     this.#reach = reach
   }
 
-  /** Call it for a write that the component has made, with a view that allows it. */
-  noteWrite(view: unknown, write: AnyWrite): void {
+  /** Call it for a write that the component has made, with a view that allows it. `seq` is that of its event. */
+  noteWrite(view: unknown, write: AnyWrite, seq: number): void {
     const state = this.noteView(view)
     if (state === undefined) return
     for (const earlier of this.#earlier) this.#try(earlier.state.rules.get(write.type) ?? [], earlier.view, write)
     const rule = state.rules.get(write.type)?.find((conditions) => conditions.every(({ holds }) => holds(view, write)))
     for (const { name } of rule ?? []) if (name !== undefined) this.#reach(targetOf(name, "true"))
+    if (rule !== undefined && !this.#edited.has(rule)) {
+      this.#edited.add(rule)
+      const draw = drawsFrom(Math.imul(seq, 0x9e37_79b1))
+      for (let edit = 0; edit < editsTried; edit++)
+        this.#try(state.rules.get(write.type)!, view, editedWrite(write, draw))
+    }
     this.#writes.set(write.type, [write, ...(this.#writes.get(write.type) ?? [])].slice(0, writesTried_max))
   }
 
@@ -136,7 +146,7 @@ export class TargetWatch {
   }
 }
 
-/** Undefined if a condition cannot be evaluated, because the write was made for another object. */
+/** Undefined if a condition cannot be evaluated, because the write was edited or made for another object. */
 const firstTwoUnmet = (
   conditions: ReadonlyArray<NamedCondition>,
   view: unknown,

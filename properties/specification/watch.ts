@@ -191,18 +191,18 @@ export class Watch implements Part {
     this.#written_ms.set(`${subject.metadata.uid} ${write.type}`, line.at_ms)
     // Each write that an external process has yet to observe can make it postpone a sync.
     if (!isExact && this.#history.requests.of(line).length > 0) this.attempts.notePossibleFailure(keyOf(subject))
-    const unmet = this.#unmetBy(decision)
+    const unmet = this.#unmetBy(decision, line)
     this.#verdicts.set(line, "name" in unmet ? unmet : { write, subject, isExact, unmet })
   }
 
-  #unmetBy({ someView, write }: Decision<never, AnyWrite>): ReadonlyArray<Unmet> | Exemption {
+  #unmetBy({ someView, write }: Decision<never, AnyWrite>, { seq }: Line): ReadonlyArray<Unmet> | Exemption {
     const { chart } = this.#component.specification
     if (chart === undefined) return []
     let closest: ReadonlyArray<Unmet> | undefined
     const isAllowed = someView((view) => {
       const unmet = unmetBy(chart, view, write)
       if (closest === undefined || distanceOf(unmet) < distanceOf(closest)) closest = unmet
-      if (unmet.length === 0) this.#targets.noteWrite(view, write)
+      if (unmet.length === 0) this.#targets.noteWrite(view, write, seq)
       return unmet.length === 0
     })
     return typeof isAllowed === "object" ? isAllowed : (closest ?? noView)
