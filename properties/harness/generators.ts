@@ -11,7 +11,6 @@ import type { Operation } from "#model/events/operations.ts"
 import { Chance } from "#impl/sim/draws.ts"
 import { withGeneratedStore } from "#properties/harness/generators/abstract-store.ts"
 import { programRules } from "#properties/harness/generators/unknown-images.ts"
-import { watchDelays, deafNodes } from "#properties/harness/generators/watch-delay-scenarios.ts"
 import { withEtcdSnapshots } from "#properties/harness/generators/etcd-snapshots.ts"
 import { withEtcdWatches } from "#properties/harness/generators/etcd-watches.ts"
 import { single } from "#properties/harness/generators/faults.ts"
@@ -22,7 +21,7 @@ import { setResources } from "#properties/harness/generators/operations/sets.ts"
 import { moment, placed } from "#properties/harness/generators/fault-timing.ts"
 import { interruptedAtRareEvent, halfDone, scenario } from "#properties/harness/generators/scenarios.ts"
 import { about } from "#properties/harness/generators/focus-areas.ts"
-import { sizeIn, small, takesVolumes } from "#properties/harness/generators/sizes.ts"
+import { sizeIn, small } from "#properties/harness/generators/sizes.ts"
 import { features, largeOnly, swarm, type Weights } from "#properties/harness/generators/swarm.ts"
 import { sometimesWithRequestFaults } from "#properties/harness/generators/request-faults.ts"
 import { sometimesWithLongFault } from "#properties/harness/generators/long-faults.ts"
@@ -119,7 +118,6 @@ const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safe
   const scenarioFaults = scenario(targets, on)
   const placing = { operationTimes: times, faultFree_ms: on.has("run:calmStart") ? faultFreeStart_ms : 0, safety_ms,
     moments: on.has("run:moments") ? moment(targets) : fc.constant(undefined) }
-  const fromTheBeginning = { ...placing, faultFree_ms: 0, minLength: 1, maxLength: 1, waits: true }
   return fc.tuple(
     singleFaults === undefined ? none
       : placed({ ...placing, group: singleFaults,
@@ -129,10 +127,7 @@ const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safe
     on.has("run:halfDone")
       ? placed({ ...placing, group: halfDone(targets), maxLength: Math.min(maxFaults, interruptions) }) : none,
     on.has("run:cutOff")
-      ? placed({ ...placing, group: interruptedAtRareEvent(), minLength: 1, maxLength: 1, waits: true }) : none,
-    on.has("run:blindSpots")
-      ? placed({ ...fromTheBeginning, group: watchDelays(on, targets) }) : none,
-    takesVolumes(on) ? placed({ ...fromTheBeginning, group: deafNodes }) : none
+      ? placed({ ...placing, group: interruptedAtRareEvent(), minLength: 1, maxLength: 1, waits: true }) : none
   ).map((all) => {
     const valid = validFaults(all.flat().sort((a, b) => a.at_ms - b.at_ms), drawn)
     return on.has("run:blackouts") ? valid : survivable(valid, drawn)

@@ -140,7 +140,7 @@ export const isOwn = (area: FocusArea, kind: string): boolean => areas[area].ope
 const featureLikelihood = 0.95 // ASSUMED: now and then an area runs without one of its features.
 /** Most controller bugs need a stale cache, so these options are likely, and other scenarios are rare. */
 const staleViewOptions: ReadonlyMap<string, number> = new Map([
-  ["scenario:heldBack", 0.8], ["scenario:overlooked", 0.4], ["run:answers", 0.8], ["run:blindSpots", 0.8]
+  ["scenario:heldBack", 0.8], ["scenario:overlooked", 0.4], ["run:answers", 0.8]
 ])
 const faultLikelihood = ({ longRuns, withoutStaleViews }: Definition, feature: string): number | undefined =>
   (feature === "run:longRun" ? longRuns : withoutStaleViews === true ? undefined : staleViewOptions.get(feature))

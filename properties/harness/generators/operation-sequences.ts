@@ -23,7 +23,7 @@ import { servedTraffic } from "#properties/harness/generators/served-traffic.ts"
 
 type Sequence = fc.Arbitrary<ReadonlyArray<Operation>>
 
-export const rushNames = Array.from({ length: 10 }, (_, i) => `rush-${i}`)
+const rushNames = Array.from({ length: 10 }, (_, i) => `rush-${i}`)
 const filler = "filler"
 
 const spec = (cpu: string, stop_ms: number, priority: number): GivenPodSpec => ({
@@ -65,7 +65,7 @@ const rushes = (topology: Topology, from_ms: number, to_ms: number): Sequence =>
   fc.array(rush(topology, from_ms, to_ms), { minLength: 1, maxLength: rushes_max, size: "max" })
     .map((all) => all.flat())
 
-export const tenants = ["tenant-0", "tenant-1", "tenant-2"] as const
+const tenants = ["tenant-0", "tenant-1", "tenant-2"] as const
 const provisioning_ms = 300 // ASSUMED: usually while the volume is being provisioned.
 const stay_ms = 30_000 // ASSUMED: usually longer than it takes to attach a volume.
 

@@ -140,14 +140,6 @@ const notGenerated = {
     /^pods containers\.(env|\w+Probe|terminationMessage|volumeMounts)/,
     /^pods (volumes\.projected|enableServiceLinks|serviceAccount$)/,
     /^horizontalpodautoscalers metrics\.resource\.container$/
-  ],
-  "no generator sets it": [
-    /^(deployments|replicasets) selector\.matchExpressions\.values$/,
-    /^jobs managedBy$/,
-    /^persistentvolume(claim)?s (volumeAttributesClassName|volumeMode)$/,
-    /^pods (overhead|runtimeClassName)$/,
-    /^resourcequotas scopeSelector$/,
-    /^services loadBalancerClass$/
   ]
 }
 const isListed = (field: string): boolean =>

@@ -17,7 +17,7 @@ export const sessionRun = (topic: string, seed: number): RunInput => {
     store: "abstract",
     leaderElect: false,
     hasStorage: true,
-    resources: legacyResources
+    resources: [...legacyResources, "runtimeclasses", "statefulsets", "daemonsets", "controllerrevisions"]
   } as const
   const steps = nth(sessions[topic]!({ topology } as unknown as Scene), seed, 0)
   const phases = { safety_ms: 80_000, core_ms: 0, healed_ms: 1_500_000 }

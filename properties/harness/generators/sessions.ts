@@ -10,7 +10,9 @@ import { apiSessions } from "#properties/harness/generators/sessions/api.ts"
 import { batchSessions } from "#properties/harness/generators/sessions/batch.ts"
 import { customSessions } from "#properties/harness/generators/sessions/custom-resources.ts"
 import { foreignWriteSessions } from "#properties/harness/generators/sessions/foreign-writes.ts"
+import { ownershipSessions } from "#properties/harness/generators/sessions/ownership.ts"
 import { podSessions } from "#properties/harness/generators/sessions/pods.ts"
+import { rareFieldSessions } from "#properties/harness/generators/sessions/rare-fields.ts"
 import { schedulingSessions } from "#properties/harness/generators/sessions/scheduling.ts"
 import { serviceSessions } from "#properties/harness/generators/sessions/services.ts"
 import type { Sessions } from "#properties/harness/generators/sessions/steps.ts"
@@ -23,7 +25,7 @@ import { provisioningSessions } from "#properties/harness/generators/sessions/pr
 export const sessions: Sessions = {
   ...apiSessions, ...admissionSessions, ...podSessions, ...schedulingSessions, ...workloadSessions, ...batchSessions,
   ...serviceSessions, ...storageSessions, ...customSessions, ...setSessions, ...foreignWriteSessions,
-  ...legacySessions, ...provisioningSessions, ...applySessions
+  ...legacySessions, ...provisioningSessions, ...applySessions, ...rareFieldSessions, ...ownershipSessions
 }
 
 /** The swarm option that a topic needs, by its first part. Most of them give the cluster the kinds that it uses. */

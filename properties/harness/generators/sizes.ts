@@ -47,7 +47,7 @@ const losesNodes = (on: Swarm): boolean => on.has("scenario:lostNode") || on.has
 const isPeriodic = (on: Swarm): boolean => on.has(about("cronjobs")) || on.has(about("autoscalers"))
 
 /** True of long runs about volumes. They must last until volumes are force-detached from unresponsive nodes. */
-export const takesVolumes = (on: Swarm): boolean => on.has("run:longRun") && on.has(about("volumes"))
+const takesVolumes = (on: Swarm): boolean => on.has("run:longRun") && on.has(about("volumes"))
 const takingVolumes_ms = unmountTimeout_ms + 90_000 // ASSUMED: the time for a pod to start and be deleted.
 
 /**

@@ -56,7 +56,6 @@ export const features: ReadonlyMap<string, number> = new Map<string, number>([
     ["run:manyWorkers", 0.3], ["run:moments", 0.6], ["run:compactions", 0.3], ["run:focused", 0.5],
   ["run:calmStart", 0.6], ["run:persistentUsers", 0.5], ["run:halfDone", 0.6], ["run:cutOff", 0.6],
   ["run:services", 0.35], ["run:answers", 0.5], ["run:cloud", 0.25], ["run:storage", 0.2], ["run:files", 0.15],
-  ["run:blindSpots", 0.25],
   /** Custom resources, and kinds that are only stored. */
   ["run:openKinds", 0.1],
   /** Small nodes and large pods, so that few pods fit on a node. */

@@ -197,12 +197,15 @@ export class LifeCycleDirector implements Director {
     const reactions = (): ReadonlyArray<Reaction> => {
       if (step === "change") return this.#operation(operations.any(subject), 30)
       if (step === "relabel") return this.#operation(operations.relabelling(subject), 30)
-      if (step !== "restart") return this.#operation(operations.deletion(subject), 30)
+      if (step === "delete" || step === "recreate") return this.#operation(operations.deletion(subject), 30)
       if (!this.#mayInject) return []
       this.#faultCount++
-      return this.#faults.of("crash", line, subject)
+      if (step === "restart") return this.#faults.of("crash", line, subject)
+      // The component acts at the end of the window without having observed this change.
+      const change = this.#random.chance(0.5) ? operations.deletion(subject) : operations.any(subject)
+      return [...this.#faults.of("staleWatch", line, subject), ...this.#operation(change, 30)]
     }
-    return reactions().map((reaction) => ({ ...reaction, delay_ms }))
+    return reactions().map((reaction) => ({ ...reaction, delay_ms: delay_ms + reaction.delay_ms }))
   }
 
   #episode(line: Line): ReadonlyArray<Reaction> {

@@ -32,7 +32,7 @@ const landingsAt = (now_ms: number) => {
 
 it("each kind of step lands on a Job during its back-off", () => {
   const landings = landingsAt(26_000)
-  expect(new Set(landings.map(({ step }) => step)).size).toBe(5)
+  expect(new Set(landings.map(({ step }) => step)).size).toBe(6)
   expect(new Set(landings.map(({ subject }) => `${subject.resource} ${subject.name}`))).toEqual(
     new Set(["jobs batch-0"])
   )

@@ -10,7 +10,7 @@ import type { Targets } from "#properties/harness/generators/directed/targets.ts
 import type { Tried } from "#properties/harness/generators/directed/tried.ts"
 import { committed } from "#properties/history.ts"
 
-const steps = ["delete", "recreate", "relabel", "restart", "change"] as const
+const steps = ["delete", "recreate", "relabel", "restart", "change", "delayWatch"] as const
 
 export interface Landing {
   readonly step: (typeof steps)[number]

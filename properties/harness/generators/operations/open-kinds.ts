@@ -12,7 +12,7 @@ import { legacyResources } from "#properties/harness/generators/sessions/legacy.
 
 const needs = "run:openKinds"
 /** The `topology.resources` of a run with these operations. */
-export const openResources = ["customresourcedefinitions", "ingresses", "roles", ...legacyResources]
+export const openResources = ["customresourcedefinitions", "ingresses", "roles", "runtimeclasses", ...legacyResources]
 
 const [widgets, services, gizmos] = ["widgets.example.com", "services.example.com", "gizmos.example.com"] as const
 const size = { type: "integer", minimum: 1 }
