@@ -44,6 +44,13 @@ const perform = ({ balancers, fleet, routes }: Parts, call: CloudCall, age_ms: n
     case "resizeGroup": return fleet.resize(call.group, call.size) ? { type: "done" } : failed("InvalidSize")
     case "ensureBalancer":
       return { type: "balancer", balancer: balancers.ensure(call) }
+    case "getBalancer":
+    case "setBalancerHosts": {
+      const found = balancers.named(call.name)
+      if (found === undefined) return failed("NotFound")
+      const balancer = call.verb === "getBalancer" ? found : balancers.ensure({ ...found, hosts: call.hosts })
+      return { type: "balancer", balancer }
+    }
     case "deleteBalancer":
       balancers.remove(call.name)
       return { type: "done" }

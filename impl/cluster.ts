@@ -261,7 +261,8 @@ export const build = (
   for (const worker of workers) addWorker(world, worker, parts, topology)
   if (cloud !== undefined) {
     addCloud(world, topology.controllerManagers, cloud, workers, (name, template) =>
-      addWorker(world, { ...template, name }, parts, topology), parts.cloud, topology.addonsElect)
+      addWorker(world, { ...template, name }, parts, topology), parts.cloud, topology.addonsElect,
+      topology.replaced === "cloud-controller-manager")
   }
   return { world }
 }

@@ -27,7 +27,8 @@ export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operat
 /** The properties that are about the component, whether or not they can be checked. */
 export const propertiesOf = (component: Replaceable): ReadonlyArray<Property> => {
   const parts = partsOf(component)
-  const own = parts.flatMap((name) => byComponent[name] ?? [])
+  // The cluster autoscaler is a program of its own in Kubernetes, so it stays simulated.
+  const own = parts.flatMap((name) => byComponent[name] ?? []).filter((property) => prefixOf(property) !== "node-group")
   const prefixes = new Set(own.map(prefixOf))
   const reliesOnIt = ({ alsoAbout = [] }: Property): boolean => alsoAbout.some((name) => parts.includes(name))
   return [...properties, ...externalOnly].filter((property) =>

@@ -46,7 +46,7 @@ export const isSource = (need: Need): need is Source => Object.hasOwn(sources, n
 
 const bySubject: Readonly<Record<string, Source>> = {
   object: "objects", ranges: "objects", history: "raft",
-  request: "clients", liveRead: "clients", cloudCall: "clients",
+  request: "clients", liveRead: "clients", cloudCall: "cloud",
   write: "requests", read: "servers", finalizers: "servers",
   apiServer: "servers",
   watchCache: "servers", serverWatch: "servers",

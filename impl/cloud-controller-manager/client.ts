@@ -8,7 +8,8 @@ import { callTimeout_ms } from "#model/limits/cloud-provider.ts"
 
 const failed = (reason: CloudFailed["reason"]): CloudFailed => new CloudFailed({ reason })
 
-export const makeCloud = Effect.fnUntraced(function*(endpoint: string) {
+/** Returns the function that makes any call. A refusal is an answer. */
+export const makeCloudCall = Effect.fnUntraced(function*(endpoint: string) {
   const network = yield* Network
   const process = yield* Process
   const journal = yield* Journal
@@ -27,7 +28,7 @@ export const makeCloud = Effect.fnUntraced(function*(endpoint: string) {
       connection.close()
     }))
   })
-  const call = (request: CloudCall): Effect.Effect<CloudAnswer, CloudFailed> => Effect.flatMap(CurrentSync, (sync) => {
+  return (request: CloudCall): Effect.Effect<CloudAnswer, CloudFailed> => Effect.flatMap(CurrentSync, (sync) => {
     const record = journalOf(journal, "cloud-controller-manager.call", `${process.incarnation}.call-${++calls}`)
     record({ type: "cloudCall.sent", call: request, ...sync && { sync } }, "waiting")
     return send(request).pipe(
@@ -35,6 +36,10 @@ export const makeCloud = Effect.fnUntraced(function*(endpoint: string) {
       Effect.tapError(({ reason }) => Effect.sync(() =>
         record({ type: "cloudCall.ended", response: { type: "failed", reason } }, "ended"))))
   })
+})
+
+export const makeCloud = Effect.fnUntraced(function*(endpoint: string) {
+  const call = yield* makeCloudCall(endpoint)
   const callFor = <Type extends CloudAnswer["type"]>(request: CloudCall, type: Type) =>
     Effect.flatMap(call(request), (response) => response.type === type
       ? Effect.succeed(response as Extract<CloudAnswer, { readonly type: Type }>)

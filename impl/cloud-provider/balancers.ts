@@ -40,6 +40,10 @@ export class Balancers {
     this.#on = on
   }
 
+  named(name: string): Balancer | undefined {
+    return this.#all.get(name)?.balancer
+  }
+
   /** Creates or updates the load balancer. */
   ensure({ check, hosts, name, ports }: Omit<Balancer, "ip">): Balancer {
     const before = this.#all.get(name)

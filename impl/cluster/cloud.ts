@@ -27,13 +27,17 @@ export interface CloudParts {
 
 const machine = "cloud"
 /** The address of the cloud's API. */
-const address = `cloud-provider/${machine}`
+export const cloudAddress = `cloud-provider/${machine}`
 
-/** `managers` is the number of cloud-controller-manager instances. `addWorker` sets up a new worker machine. */
+/**
+ * `managers` is the number of cloud-controller-manager instances. `addWorker` sets up a new worker machine.
+ * If an external process replaces them, they run only the cluster autoscaler, and leave the Lease to that process.
+ */
 export const addCloud = (
   world: World, managers: number, { groups, quota }: CloudConfig,
   workers: ReadonlyArray<{ readonly name: string; readonly zone: string }>,
-  addWorker: (name: string, template: Template) => void, parts: CloudParts = {}, leaderElect = true
+  addWorker: (name: string, template: Template) => void, parts: CloudParts = {}, leaderElect = true,
+  isReplaced = false
 ): void => {
   const hosts: Hosts = {
     carry: (name, template) => {
@@ -54,7 +58,7 @@ export const addCloud = (
   }
   world.addMachine({ name: machine, role: "outside", capacity: {}, labels: {} })
   world.addProcess({
-    name: address, machine, program: cloudProvider.program({
+    name: cloudAddress, machine, program: cloudProvider.program({
       quota, hosts, groups: groups.map((group) => ({
         ...group,
         members: workers.filter(({ name, zone }) => group.members?.includes(name) ?? zone === group.zone)
@@ -62,15 +66,16 @@ export const addCloud = (
       }))
     })
   })
-  const controllers = [
+  const autoscaler = nodeGroup.controller((nodes, pods) => new Simulation(nodes, pods), parts.nodeGroup)
+  const controllers = isReplaced ? [autoscaler] : [
     cloudNode.controller(), cloudNodeLifecycle.controller(parts.cloudNodeLifecycle),
-    service.controller(parts.service), route.controller(),
-    nodeGroup.controller((nodes, pods) => new Simulation(nodes, pods), parts.nodeGroup)
+    service.controller(parts.service), route.controller(), autoscaler
   ]
   for (let i = 0; i < managers; i++) {
     world.addProcess({
       name: `cloud-controller-manager/${i}`, machine: `cp-${i}`,
-      program: cloudControllerManager.program({ controllers, endpoint: address, leaderElect })
+      program: cloudControllerManager.program({ controllers, endpoint: cloudAddress,
+        leaderElect: leaderElect && !isReplaced })
     })
   }
 }

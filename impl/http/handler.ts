@@ -8,6 +8,7 @@ import { groupVersionOf } from "#impl/http/api-resources.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { decodeBody, mediaTypeOf, readBody } from "#impl/http/bodies.ts"
 import type { Call, Reply } from "#impl/http/call.ts"
+import { cloudCallAt } from "#impl/http/cloud-calls.ts"
 import { componentStatusAt } from "#impl/http/component-statuses.ts"
 import { converted, hasConversionWebhook } from "#impl/http/conversion.ts"
 import { discoveryAt } from "#impl/http/discovery.ts"
@@ -74,7 +75,7 @@ class Exchange {
     const document = discoveryAt(path, resources, isAggregated) ?? openApiAt(path, resources)
     if (document !== undefined && method !== "GET") throw new Refusal(methodNotAllowed)
     if (document !== undefined) return this.#send(200, document, isAggregated ? aggregated : mediaType)
-    const computed = componentStatusAt(call, as === "Table") ?? podMetricsAt(call)
+    const computed = componentStatusAt(call, as === "Table") ?? podMetricsAt(call) ?? cloudCallAt(call)
     return computed === undefined ? this.#forward(call, as) : this.#reply(await computed)
   }
 

@@ -9,6 +9,9 @@ import type {
 
 export type { Balancer, BalancerPort, CloudAnswer, CloudCall, Instance, InstanceGroup, Route, Template }
 
+/** An external process sends a call to the cloud as the creation of an object of this resource. */
+export const cloudCallResource = "cloudcalls"
+
 /** "unreachable": the call had no effect. "unknown": it may have taken effect, or may still do so. */
 export class CloudFailed extends Schema.TaggedError<CloudFailed>()("CloudFailed", {
   reason: Schema.Literals(["InternalError", "Throttling", "InvalidSize", "NotFound", "unreachable", "unknown"])

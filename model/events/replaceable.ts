@@ -4,7 +4,9 @@ import { type ControllerName, controllerNames } from "#model/controllers/names.t
 /** By the names under which the simulated controller manager starts them. */
 export const replaceableControllers: ReadonlyArray<ControllerName> = controllerNames
 
-export const replaceable = ["scheduler", "controller-manager", ...replaceableControllers] as const
+export const replaceable = [
+  "scheduler", "controller-manager", "cloud-controller-manager", ...replaceableControllers
+] as const
 export type Replaceable = typeof replaceable[number]
 
 /** kube-controller-manager assigns no podCIDRs unless it is configured to, so that controller stays simulated. */
@@ -24,9 +26,14 @@ export const componentsIn = (replaced: Replaced | undefined): ReadonlyArray<Repl
 
 /** The machine of the relays. No fault is generated for it. */
 export const relayMachine = "external"
-export const relays = ["external/scheduler", "external/controller-manager"] as const
+export const relays =
+  ["external/scheduler", "external/controller-manager", "external/cloud-controller-manager"] as const
 /** The simulated process that sends an external process's requests. Its faults are those of that process. */
 export type Relay = typeof relays[number]
 
 export const relayOf = (component: Replaceable): Relay =>
-  component === "scheduler" ? "external/scheduler" : "external/controller-manager"
+  relays.find((relay) => relay === `external/${component}`) ?? "external/controller-manager"
+
+/** The name of the Lease in kube-system for which the relay's process competes. */
+export const electionOf = (relay: Relay): string =>
+  relay.replace("external/", relay === "external/cloud-controller-manager" ? "" : "kube-")

@@ -60,6 +60,9 @@ export type CloudCall =
   | { readonly verb: "deleteInstance"; readonly id: string }
   /** Creates or updates the load balancer. Idempotent. */
   | ({ readonly verb: "ensureBalancer" } & Omit<Balancer, "ip">)
+  | { readonly verb: "getBalancer"; readonly name: string }
+  /** Changes nothing else, and creates no load balancer. */
+  | { readonly verb: "setBalancerHosts"; readonly name: string; readonly hosts: ReadonlyArray<string> }
   /** Succeeds if the load balancer does not exist. */
   | { readonly verb: "deleteBalancer"; readonly name: string }
   | { readonly verb: "listRoutes" }

@@ -5,6 +5,7 @@
 import type { EventOf, Line } from "#model/events.ts"
 import type { CloudCall, Instance, InstanceGroup, Route } from "#model/objects/cloud.ts"
 import type { History, Part } from "#properties/history.ts"
+import { externalActor } from "#properties/history/clients.ts"
 import type { Request, Requests } from "#properties/history/requests.ts"
 import type { Sync } from "#properties/history/syncs.ts"
 import type { Moment } from "#properties/history/versioned.ts"
@@ -15,6 +16,11 @@ export interface Call {
   readonly call: CloudCall
   /** Absent while the call is in flight. */
   response?: Response
+}
+
+export interface EndedCall extends Required<Call> {
+  readonly sent_ms: number
+  readonly at_ms: number
 }
 
 /** The last lists that a process has received. */
@@ -33,6 +39,8 @@ export interface Learned {
   readonly calls: Array<Call>
 }
 
+const break_ms = 1_000 // ASSUMED: the requests between two calls of a pass take less.
+
 const noLists: Lists = { routes: [], groups: [], instances: [], deleted: new Set() }
 
 const listsAfter = (lists: Lists, call: CloudCall, response: Response): Lists => {
@@ -46,14 +54,22 @@ const listsAfter = (lists: Lists, call: CloudCall, response: Response): Lists =>
 }
 
 export class CloudCalls implements Part {
-  readonly hears = ["cloudCall.sent", "cloudCall.ended", "request.sent", "cloudManager.started"] as const
+  readonly hears = [
+    "cloudCall.sent",
+    "cloudCall.ended",
+    "request.sent",
+    "cloudManager.started",
+    "operator.started"
+  ] as const
   /** False for a trace of an earlier release, which has no calls. */
   areRecorded = false
+  /** The calls of the current external process, which names no syncs. The newest is last. */
+  readonly external: Array<EndedCall> = []
   readonly #requests: Requests
   readonly #lists = new Map<string, Lists>()
   readonly #learned = new WeakMap<Sync<Request>, Learned>()
   /** By "<actor> <entity>". */
-  readonly #inFlight = new Map<string, Call>()
+  readonly #inFlight = new Map<string, Call & { readonly sent_ms: number }>()
 
   constructor(_: Moment, history: History) {
     this.#requests = history.requests
@@ -62,12 +78,16 @@ export class CloudCalls implements Part {
   onEvent(line: Line): void {
     const { actor, entity, event } = line
     if (event.type === "cloudManager.started") this.#lists.set(actor, noLists)
+    if (event.type === "operator.started") {
+      this.external.length = 0
+      this.#lists.set(externalActor, noLists)
+    }
     if (!this.#lists.has(actor)) return
     const sync = this.#requests.syncAt(line)
     if (sync !== undefined && !this.#learned.has(sync))
       this.#learned.set(sync, { lists: this.listsOf(actor), calls: [] })
     if (event.type === "cloudCall.sent") {
-      const call: Call = { call: event.call }
+      const call = { call: event.call, sent_ms: line.at_ms }
       this.areRecorded = true
       this.#inFlight.set(`${actor} ${entity}`, call)
       if (sync !== undefined) this.of(sync).calls.push(call)
@@ -75,8 +95,19 @@ export class CloudCalls implements Part {
       const call = this.#inFlight.get(`${actor} ${entity}`)!
       this.#inFlight.delete(`${actor} ${entity}`)
       call.response = event.response
+      if (actor === externalActor) this.external.push({ ...call, response: event.response, at_ms: line.at_ms })
       this.#lists.set(actor, listsAfter(this.listsOf(actor), call.call, event.response))
     }
+  }
+
+  /** Since when the external process has waited for the cloud without a break, as during a pass over the Nodes. */
+  busySince_ms(now_ms: number): number {
+    let since_ms = now_ms
+    for (const { at_ms, sent_ms } of this.external.toReversed()) {
+      if (at_ms < since_ms - break_ms) break
+      since_ms = Math.min(since_ms, sent_ms)
+    }
+    return since_ms
   }
 
   listsOf(actor: string): Lists {

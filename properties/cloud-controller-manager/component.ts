@@ -1,11 +1,14 @@
 /** What the specifications of all cloud controllers have in common, as components. */
 import type { Line } from "#model/events.ts"
+import { externalWriter } from "#model/events/api-server.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { retry_ms_max } from "#model/limits/controllers/service.ts"
 import type { AnyWrite } from "#model/specification.ts"
 import { CloudCalls } from "#properties/cloud-controller-manager/calls.ts"
 import type { History } from "#properties/history.ts"
 import { caughtUp_ms, slow } from "#properties/history/bounds.ts"
+import { externalActor, writerOf } from "#properties/history/clients.ts"
+import type { PossibleViews } from "#properties/history/possible-views.ts"
 import type { Request } from "#properties/history/requests.ts"
 import type { Sync } from "#properties/history/syncs.ts"
 import type { Component, Decision, Observer } from "#properties/specification/component.ts"
@@ -36,6 +39,24 @@ export const decided = <View, Write extends AnyWrite>(
   isExact: true,
   someView: (allows) => view !== undefined && allows(view)
 })
+
+/** Undefined unless the event is a call or a commit of an external process that replaces the cloud controllers. */
+export const externalViewsAt = ({ views }: History, line: Line, since_ms = line.at_ms): PossibleViews | undefined => {
+  if (!views.isExternal(cloudManager)) return undefined
+  if (line.actor === externalActor && line.event.type === "cloudCall.sent") {
+    return views.between("external", since_ms, line.at_ms)
+  }
+  const writer = writerOf(line) ?? ""
+  const isOwn = writer.startsWith(externalWriter) && !writer.startsWith(`${externalWriter}kubectl`)
+  return isOwn ? views.of(line, { decidedSince_ms: since_ms, isUntilCommit: true }) : undefined
+}
+
+/** A write of an external process, which may have had any of these views. */
+export const decidedInSome = <View, Write extends AnyWrite>(
+  write: Write,
+  subject: ApiObject,
+  views: ReadonlyArray<View>
+): Decision<View, Write> => ({ write, subject, isExact: false, someView: (allows) => views.some(allows) })
 
 export const cloudComponent = <View, Write extends AnyWrite>(
   controller: CloudController<View, Write>

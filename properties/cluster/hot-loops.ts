@@ -100,7 +100,8 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       if (object === undefined) return undefined
       if (event.revision !== undefined) countWrite(actor, object)
       else if (event.code === 409 && [...contended.values()].includes(actor)) buckets.get(actor, object)!.tokens++
-      else if (event.code === 409 && object.startsWith("nodes/") && componentOf(actor) === "cloud-controller-manager") {
+      else if (event.code === 409 && object.startsWith("nodes/")
+        && actor.split("/").includes("cloud-controller-manager")) {
         buckets.get(actor, object)!.tokens += 1 - conflictOverNode
       } else if (event.code >= 500 && actor === relayOf("scheduler") && isUnboundPod(history, object)) {
         buckets.get(actor, object)!.tokens += 1 - 1 / patchAttempts

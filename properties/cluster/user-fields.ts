@@ -72,7 +72,9 @@ const removalRequested = ({ now, requests }: History) => (line: Line): MonitorRe
   // A deletion with another propagation policy removes the garbage collector's finalizers.
   const held = finalizers.filter((one) => !isCollectors(one))
   if (held.length === 0) return undefined
-  const updates = requests.of(line).filter(({ event: sent }) => isUpdate(sent) && sent.subresource !== "status")
+  // Kubernetes' service controller patches its finalizer through the status (servicehelper.PatchService).
+  const updates = requests.of(line)
+    .filter(({ event: sent }) => isUpdate(sent) && (sent.subresource !== "status" || sent.resource === "services"))
   const kept = updates.length === 0 ? held[0] : updates.every(isByComponent) ? held.find(isUsers) : undefined
   return kept === undefined ? satisfied
     : `${nameOf(event.object)} was removed with the finalizer ${kept}, whose owner had sent no update`

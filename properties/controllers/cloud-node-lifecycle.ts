@@ -1,16 +1,26 @@
 /** Properties of the cloud node lifecycle controller: it deletes a Node exactly when its machine no longer exists. */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { specification, type View, type Write } from "#model/controllers/cloud-node-lifecycle/decision.ts"
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
+import type { Line } from "#model/events.ts"
 import * as limits from "#model/limits/cloud-provider.ts"
-import { period_ms } from "#model/limits/controllers/cloud-node-lifecycle.ts"
+import { period_ms, shutdownTaint } from "#model/limits/controllers/cloud-node-lifecycle.ts"
 import type { Node } from "#model/objects/node.ts"
-import type { Response } from "#properties/cloud-controller-manager/calls.ts"
-import { cloudComponent, cloudManager, decided, syncIn } from "#properties/cloud-controller-manager/component.ts"
+import type { CloudCalls, Response } from "#properties/cloud-controller-manager/calls.ts"
+import {
+  cloudComponent,
+  cloudManager,
+  decided,
+  decidedInSome,
+  externalViewsAt,
+  syncIn
+} from "#properties/cloud-controller-manager/component.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, elected_ms } from "#properties/history/bounds.ts"
 import { always, leadsTo, needing, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 import { allowed, prompt, settled } from "#properties/specification/checks.ts"
+import type { Decision } from "#properties/specification/component.ts"
 
 const queue = "cloud-node-lifecycle"
 const prefix = "/registry/nodes/"
@@ -23,8 +33,38 @@ const instanceIn = (response: Response | undefined): View["instance"] => {
   return state === "stopped" ? "stopped" : "present"
 }
 
+const hasShutdownTaint = ({ spec: { taints = [] } }: Node): boolean => taints.some(({ key }) => key === shutdownTaint)
+
+/** A pass lists the Nodes once, and reads a Node again before it changes the taints. */
+const externalDecisionAt = (history: History, calls: CloudCalls, line: Line): Decision<View, Write> | undefined => {
+  const change = committed(line, "nodes")
+  if (change === undefined || change.type === "object.created") return undefined
+  const {
+    metadata: { name },
+    spec: { taints = [] }
+  } = change.object
+  const before = change.type === "object.updated" ? change.previous : change.object
+  const isDeletion =
+    change.type === "object.deleted" || hasDeletionTimestamp(before) !== hasDeletionTimestamp(change.object)
+  if (!isDeletion && hasShutdownTaint(before) === hasShutdownTaint(change.object)) return undefined
+  const views = externalViewsAt(history, line, calls.busySince_ms(line.at_ms))
+  if (views === undefined) return undefined
+  const answers = calls.external.filter(({ call }) => call.verb === "getInstance" && call.name === name)
+  const instance = instanceIn(answers.at(-1)?.response)
+  const nodes = views
+    .versions("nodes", name)
+    .flatMap((node) => (node === undefined ? [] : { ...node, spec: before.spec }))
+  const write: Write = isDeletion ? { type: "node.deleted" } : { type: "taints.written", taints }
+  return decidedInSome(
+    write,
+    change.object,
+    nodes.map((node) => ({ node, instance }))
+  )
+}
+
 const lifecycleController = cloudComponent<View, Write>({
   name: "the cloud node lifecycle controller",
+  part: "cloud-controller-manager",
   queues: [queue],
   of: "nodes",
   reads: ["nodes"],
@@ -44,7 +84,8 @@ const lifecycleController = cloudComponent<View, Write>({
       decisionAt: (line) => {
         const sync = syncIn(history, line, queue)
         const change = committed(line, "nodes")
-        if (sync === undefined || change === undefined) return undefined
+        if (sync === undefined) return externalDecisionAt(history, calls, line)
+        if (change === undefined) return undefined
         const isDeletion = history.requests.at(line)!.event.verb === "delete"
         const { taints = [] } = change.object.spec
         const node = history.views.cachesOf(sync).nodes.named(sync.key)

@@ -32,6 +32,7 @@ const isInitialization = (node: Node, { previous }: { readonly previous: Node })
 
 const cloudNodeController = cloudComponent<View, Write>({
   name: "the cloud node controller",
+  part: "cloud-controller-manager",
   queues: [queue],
   of: "nodes",
   reads: ["nodes"],

@@ -3,14 +3,24 @@ import { specification, type View, type Write } from "#model/controllers/route/d
 import type { Line } from "#model/events.ts"
 import { condition, period_ms } from "#model/limits/controllers/route.ts"
 import type { Route } from "#model/objects/cloud.ts"
-import type { Node } from "#model/objects/node.ts"
-import { cloudComponent, decided, syncIn } from "#properties/cloud-controller-manager/component.ts"
+import { equal } from "#model/objects/equality.ts"
+import type { Node, NodeCondition } from "#model/objects/node.ts"
+import type { CloudCalls } from "#properties/cloud-controller-manager/calls.ts"
+import {
+  cloudComponent,
+  decided,
+  decidedInSome,
+  externalViewsAt,
+  syncIn
+} from "#properties/cloud-controller-manager/component.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
-import { committed } from "#properties/history.ts"
+import { committed, type History } from "#properties/history.ts"
+import { externalActor } from "#properties/history/clients.ts"
 import { latestOf } from "#properties/history/versioned.ts"
 import { machineGone } from "#properties/obstacles/pods.ts"
 import { type Property, sometimes } from "#properties/property.ts"
 import { allowed, prompt, settled } from "#properties/specification/checks.ts"
+import type { Decision } from "#properties/specification/component.ts"
 
 const queue = "route"
 
@@ -24,9 +34,44 @@ const writeAt = (line: Line): Write | undefined => {
   return written && { type: "condition.written", condition: written }
 }
 
+const conditionOf = ({ status }: Node): NodeCondition | undefined =>
+  status.conditions?.find(({ type }) => type === condition)
+
+/** The name of the Node that the write is for. Undefined for a commit that leaves the condition as it was. */
+const nodeNameAt = (line: Line, write: Write, routes: ReadonlyArray<Route>): string | undefined => {
+  if (write.type === "route.created") return write.route.node
+  if (write.type === "route.deleted") return routes.find(({ name }) => name === write.name)?.node ?? write.name
+  const change = committed(line, "nodes")
+  const isChanged = change?.type === "object.updated" && !equal(conditionOf(change.previous), write.condition)
+  return isChanged ? change.object.metadata.name : undefined
+}
+
+/** A pass begins with a list of the routes. */
+const externalDecisionAt = (history: History, calls: CloudCalls, line: Line): Decision<View, Write> | undefined => {
+  const write = writeAt(line)
+  if (write === undefined) return undefined
+  const pass = calls.external.slice(calls.external.findLastIndex(({ response }) => response.type === "routes"))
+  const { routes } = calls.listsOf(externalActor)
+  const name = nodeNameAt(line, write, routes)
+  const views = name === undefined ? undefined : externalViewsAt(history, line, pass[0]?.at_ms)
+  if (name === undefined || views === undefined) return undefined
+  const response = pass.findLast(({ call }) => call.verb === "createRoute" && call.route.node === name)?.response
+  const known: View = {
+    routes: routes.filter(({ node }) => node === name),
+    creation: response && (response.type === "done" ? "succeeded" : "failed")
+  }
+  const subject = latestOf(history.now.nodes.history(name)) ?? ({ kind: "Node", metadata: { name, uid: name } } as Node)
+  return decidedInSome(
+    write,
+    subject,
+    views.versions("nodes", name).map((node) => ({ ...known, node }))
+  )
+}
+
 /** Its subjects are names, each with the last Node that has had it. */
 const routeController = cloudComponent<View, Write>({
   name: "the route controller",
+  part: "cloud-controller-manager",
   queues: [queue],
   of: "nodes",
   reads: ["nodes"],
@@ -41,8 +86,9 @@ const routeController = cloudComponent<View, Write>({
     return {
       decisionAt: (line) => {
         const sync = syncIn(history, line, queue)
-        const write = sync && writeAt(line)
-        if (sync === undefined || write === undefined) return undefined
+        if (sync === undefined) return externalDecisionAt(history, calls, line)
+        const write = writeAt(line)
+        if (write === undefined) return undefined
         const response = calls.responseTo(sync, "createRoute")
         const view: View = {
           node: history.views.cachesOf(sync).nodes.named(sync.key),

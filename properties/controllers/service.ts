@@ -17,14 +17,22 @@ import {
   type Write
 } from "#model/controllers/service.ts"
 import type { Line } from "#model/events.ts"
-import { cleanupFinalizer, retry_ms, retry_ms_max } from "#model/limits/controllers/service.ts"
+import { cleanupFinalizer, excludeLabel, retry_ms, retry_ms_max } from "#model/limits/controllers/service.ts"
 import type { Balancer } from "#model/objects/cloud.ts"
+import type { Node } from "#model/objects/node.ts"
 import type { Service } from "#model/objects/service.ts"
 import type { CloudCalls } from "#properties/cloud-controller-manager/calls.ts"
-import { cloudComponent, type CloudObserver, decided, syncIn } from "#properties/cloud-controller-manager/component.ts"
+import {
+  cloudComponent,
+  cloudManager,
+  type CloudObserver,
+  decided,
+  syncIn
+} from "#properties/cloud-controller-manager/component.ts"
 import { deposedLeader, staleCallEvents, StaleCalls } from "#properties/cloud-provider/stale-calls.ts"
+import { ExternalServiceController } from "#properties/controllers/service/external.ts"
 import { committed, type History } from "#properties/history.ts"
-import { type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
+import { type Exemption, type Property, sharing, sometimes, type Traits } from "#properties/property.ts"
 import { allowed, prompt, settled } from "#properties/specification/checks.ts"
 
 const queue = "service_lb"
@@ -50,25 +58,39 @@ const writeAt = (line: Line, cached: Service): Write | undefined => {
   return hasFinalizer(object) ? undefined : { type: "finalizer.removed" }
 }
 
+const hostsUnannounced: Exemption = {
+  name: "hosts-unannounced",
+  reason: "Kubernetes applies a change of a Node's taints or deletionTimestamp only with the next change of the hosts."
+}
+
+/** Source: shouldSyncUpdatedNode in cloud-provider controllers/service/controller.go, v0.36. */
+const triggersSync = (before: Node, after: Node): boolean =>
+  before.spec.providerID !== after.spec.providerID ||
+  before.metadata.labels?.[excludeLabel] !== after.metadata.labels?.[excludeLabel]
+
 const observer = (history: History, calls: CloudCalls): CloudObserver<View, Write> => {
   const { now } = history
   const balancers = new Map<string, Balancer>()
   /** By the name of a load balancer: the uid of its Service, which it may outlive. */
   const owners = new Map<string, string>()
   const staleCalls = new StaleCalls(history)
+  const external = new ExternalServiceController(history, calls)
+  /** True if the last change of the hosts was one that makes Kubernetes update no load balancer. */
+  let areHostsUnannounced = false
   return {
     decisionAt: (line) => {
       const sync = syncIn(history, line, queue)
-      const caches = sync && history.views.cachesOf(sync)
-      const cached = caches?.services.named(sync!.key)
+      if (sync === undefined) return external.decisionAt(line, balancers, owners)
+      const caches = history.views.cachesOf(sync)
+      const cached = caches.services.named(sync.key)
       const write = cached && writeAt(line, cached)
-      if (sync === undefined || cached === undefined || write === undefined) return undefined
+      if (cached === undefined || write === undefined) return undefined
       const patch = write.type === "balancer.ensured" ? sync.requests[0]?.response?.revision : undefined
       const service = (patch !== undefined && now.services.written(cached.metadata.uid, patch)?.object) || cached
       const response = calls.of(sync).calls.at(-1)?.response
       const ensured = response?.type === "balancer" ? response.balancer : undefined
       const balancer = response?.type === "done" ? "deleted" : ensured
-      return decided<View, Write>(write, cached, { service, isRemoved: false, nodes: caches!.nodes.all(), balancer })
+      return decided<View, Write>(write, cached, { service, isRemoved: false, nodes: caches.nodes.all(), balancer })
     },
     subjectsAt: (line) => {
       const { entity, event } = line
@@ -78,6 +100,8 @@ const observer = (history: History, calls: CloudCalls): CloudObserver<View, Writ
       const node = committed(line, "nodes")
       if (node !== undefined) {
         const isSame = node.type === "object.updated" && isHost(node.object) === isHost(node.previous)
+        const isAnnounced = node.type !== "object.updated" || triggersSync(node.previous, node.object)
+        if (isAnnounced || !isSame) areHostsUnannounced = !isAnnounced
         return isSame ? [] : owners.values()
       }
       staleCalls.onEvent(line)
@@ -93,13 +117,29 @@ const observer = (history: History, calls: CloudCalls): CloudObserver<View, Writ
       nodes: nodes.all(),
       balancer: balancers.get(balancerOf(subject as Service))
     }),
-    waits: (service) =>
-      staleCalls.has(balancerOf(service as Service)) ? [{ exemption: deposedLeader, until_ms: Infinity }] : []
+    waits: (subject, { name }) => {
+      const balancer = balancers.get(balancerOf(subject as Service))
+      if (staleCalls.has(balancerOf(subject as Service))) return [{ exemption: deposedLeader, until_ms: Infinity }]
+      if (name !== "provision" || !areHostsUnannounced || !history.views.isExternal(cloudManager)) return []
+      const hosts = now.nodes
+        .all()
+        .filter(isHost)
+        .map(({ metadata }) => metadata.name)
+      const view = {
+        service: subject as Service,
+        isRemoved: false,
+        nodes: now.nodes.all(),
+        balancer: balancer && { ...balancer, hosts }
+      }
+      const lacksOnlyHosts = [...specification.due(view)].every((work) => work.name !== name)
+      return lacksOnlyHosts ? [{ exemption: hostsUnannounced, until_ms: Infinity }] : []
+    }
   }
 }
 
 const serviceController = cloudComponent<View, Write>({
   name: "the service controller",
+  part: "cloud-controller-manager",
   queues: [queue],
   of: "services",
   reads: ["services", "nodes"],

@@ -12,7 +12,14 @@
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import { bothReplaced, componentsIn, partsOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
+import {
+  bothReplaced,
+  componentsIn,
+  partsOf,
+  relayOf,
+  type Replaceable,
+  type Replaced
+} from "#model/events/replaceable.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { Able } from "#properties/history/able.ts"
 import { sync_ms, viewLag_ms } from "#properties/history/bounds.ts"
@@ -179,7 +186,7 @@ export class ClientViews {
     if (kind !== "external") return kind === component
     if (this.#replaced === undefined || writer.startsWith(`${externalWriter}kubectl`)) return false
     if (this.#replaced === bothReplaced) return writer === `${externalWriter}kube-${component}`
-    return (this.#replaced === "scheduler") === (component === "scheduler")
+    return relayOf(this.#replaced) === `external/${component}`
   }
 
   /**

@@ -23,10 +23,11 @@ export interface Leader {
 
 /** The processes that run without leader election, each with the name of the Lease that it would use otherwise. */
 export const unelectedOf = (
-  { controllerManagers, leaderElect, schedulers }: Extract<EventOf<"run">, { readonly type: "run.started" }>
+  { controllerManagers, leaderElect, replaced, schedulers }: Extract<EventOf<"run">, { readonly type: "run.started" }>
 ): ReadonlyMap<string, string> => new Map(leaderElect !== false ? [] : [
   ...schedulers === 1 ? [["scheduler/0", "kube-scheduler"] as const] : [],
-  ...controllerManagers === 1 ? [["controller-manager/0", "kube-controller-manager"] as const] : []
+  ...controllerManagers === 1 ? [["controller-manager/0", "kube-controller-manager"] as const] : [],
+  ...replaced === "cloud-controller-manager" ? [["cloud-controller-manager/0", replaced] as const] : []
 ])
 
 export class Processes {

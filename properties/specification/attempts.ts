@@ -131,7 +131,9 @@ export class Attempts {
     const request = this.#history.requests.at(line)
     const isNameTaken = code === 409 && request?.event.verb === "create" && request.event.subresource === undefined
     const isRefusal = (isNameTaken || (code >= 400 && code < 500 && !transientCodes.includes(code))) && !isDelayed
-    for (const key of this.#failedKeys(sync, request)) {
+    // A call to the cloud may be about a subject that no longer exists.
+    const isOfAnySubject = event.type === "cloudCall.ended" && sync === undefined
+    for (const key of isOfAnySubject ? [""] : this.#failedKeys(sync, request)) {
       this.#fail(key, sync, isRefusal)
       if (event.type === "cloudCall.ended") this.#streakOf(key).keptUntil_ms = this.failuresOf(key).at(-1)!.retry_ms
     }

@@ -1,5 +1,6 @@
 /** The adapters: our own Go programs in go/, each of which runs a real component as a library. */
 import type { Replaceable } from "#model/events/replaceable.ts"
+import { clusterCidr } from "#model/limits/controllers/node-ipam.ts"
 
 export interface Project {
   readonly name: string
@@ -42,5 +43,11 @@ export const adapters: Partial<Record<Replaceable, Adapter>> = {
     // The volume controllers create the directory of FlexVolume plugins, by default under /usr.
     arguments: [...asClient, "--flex-volume-plugin-dir={kubeconfig}.plugins"],
     coverPackages: ["k8s.io/kubernetes/pkg/controller/..."]
+  },
+  "cloud-controller-manager": {
+    directory: "cloud-controller-manager",
+    project: kubernetes,
+    arguments: [...asClient, "--cloud-provider=plimsoll", "--allocate-node-cidrs", `--cluster-cidr=${clusterCidr}`],
+    coverPackages: ["k8s.io/cloud-provider/controllers/..."]
   }
 }

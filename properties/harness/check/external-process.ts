@@ -9,7 +9,7 @@
 import type { Line } from "#model/events.ts"
 import { type Fault, lasting } from "#model/events/faults.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import { bothReplaced, type Relay, relayOf, type Replaceable } from "#model/events/replaceable.ts"
+import { bothReplaced, electionOf, type Relay, relayOf, type Replaceable } from "#model/events/replaceable.ts"
 import { concernsControl } from "#properties/faults.ts"
 import { relist_ms, request_ms, sync_ms } from "#properties/history/bounds.ts"
 import { externalActor, externalProcessOf, noWatch } from "#properties/history/clients.ts"
@@ -21,7 +21,7 @@ const boot_ms = 10_000
 /** The tight deadlines allow for an interruption of this length. */
 const tolerated_ms = sync_ms / 2
 
-const isSimulated = (name: string): boolean => /^(scheduler|controller-manager|external)\//.test(name)
+const isSimulated = (name: string): boolean => /^(scheduler|(cloud-)?controller-manager|external)\//.test(name)
 
 export class ExternalProcess {
   /** Since when it has run without a pause; undefined if it does not run now. */
@@ -47,10 +47,9 @@ export class ExternalProcess {
   #isHealed = true
 
   constructor(component: Replaceable) {
-    const kind = component === "scheduler" ? component : "controller-manager"
-    this.#name = externalProcessOf(kind)
-    this.#election = `kube-${kind}`
     this.#relay = relayOf(component)
+    this.#name = externalProcessOf(this.#relay.replace("external/", ""))
+    this.#election = electionOf(this.#relay)
     this.#component = component
   }
 
@@ -67,7 +66,7 @@ export class ExternalProcess {
       return [{ ...line, event: started }, ...own(this.#start())]
     }
     // The properties know an external process's requests by this actor, with or without a relay.
-    if (actor === this.#relay && event.type.startsWith("request.")) return [{ ...line, actor: externalActor }]
+    if (actor === this.#relay && /^(request|cloudCall)\./.test(event.type)) return [{ ...line, actor: externalActor }]
     if (isSimulated(actor) || ("process" in event && isSimulated(event.process))) return []
     if ("relay" in event && event.relay !== this.#relay) return []
     this.#note(line)

@@ -9,8 +9,11 @@
 import { Effect } from "effect"
 import { isJournalled, kindOf, type Mutation, recorderOf } from "#impl/client/recorder.ts"
 import { type CallResult, Transport, type WatchMail } from "#impl/client/transport.ts"
+import { makeCloudCall } from "#impl/cloud-controller-manager/client.ts"
 import type { Cluster } from "#impl/cluster.ts"
+import { cloudAddress } from "#impl/cluster/cloud.ts"
 import { Journal } from "#impl/journal.ts"
+import { type CloudCall, cloudCallResource } from "#impl/ports/cloud.ts"
 import { podMetricsResource } from "#impl/ports/metrics.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { WebhookAnswer, WebhookCall, WebhookPort } from "#impl/ports/webhooks.ts"
@@ -27,6 +30,7 @@ interface Ports {
   readonly process: Process["Service"]
   readonly network: Network["Service"]
   readonly journal: Journal["Service"]
+  readonly callCloud: Effect.Success<ReturnType<typeof makeCloudCall>>
   /** By user agent. */
   readonly transports: Map<string, Transport>
 }
@@ -80,8 +84,8 @@ export class ExternalClients {
 
   #addProcess(name: string, machine: string): void {
     this.#world.addProcess({ name, machine, program: Effect.gen({ self: this }, function*() {
-      this.#ports.set(name,
-        { process: yield* Process, network: yield* Network, journal: yield* Journal, transports: new Map() })
+      this.#ports.set(name, { process: yield* Process, network: yield* Network, journal: yield* Journal,
+        callCloud: yield* makeCloudCall(cloudAddress), transports: new Map() })
       return yield* Effect.never
     }) })
   }
@@ -124,6 +128,7 @@ export class ExternalClients {
       else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
       else if (input.type === "cancel") ports.process.after(0, () => this.#watches.get(id)?.())
       else if (input.request.resource as string === podMetricsResource) this.#listMetrics(input)
+      else if (input.request.resource as string === cloudCallResource) ports.process.fork(this.#callCloud(ports, input))
       else ports.process.fork(input.request.verb === "watch" ? this.#watch(ports, input) : this.#call(ports, input))
     }
   }
@@ -132,6 +137,13 @@ export class ExternalClients {
     const { labelSelector, namespace } = request as { readonly labelSelector: string; readonly namespace: string }
     const items = (this.#world.metrics?.list(namespace, labelSelector) ?? []) as ReadonlyArray<ApiObject>
     this.listener?.answered(id, { type: "list", id, resourceVersion: "", items })
+  }
+
+  #callCloud({ callCloud }: Ports, { id, request }: Requested): Effect.Effect<void> {
+    return Effect.match(callCloud((request as unknown as { readonly object: CloudCall }).object), {
+      onSuccess: (answer) => this.listener?.answered(id, { type: "object", id, code: 200, object: answer as never }),
+      onFailure: () => this.listener?.answered(id, { type: "unknown", reason: "timeout" })
+    })
   }
 
   #transportOf({ network, process, transports }: Ports, userAgent: string): Transport {

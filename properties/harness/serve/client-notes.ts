@@ -1,6 +1,7 @@
 /** Collects what a report says about the requests of clients: their warnings, and the input that is not simulated. */
 import type { CallResult } from "#impl/client/transport.ts"
 import type { Request } from "#impl/ports/api.ts"
+import { cloudCallResource } from "#impl/ports/cloud.ts"
 import type { Warning } from "#model/events/steps.ts"
 import { type Manifest, notSimulated } from "#model/objects/not-simulated.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
@@ -21,6 +22,7 @@ export class ClientNotes {
   }
 
   add(request: Request, result: CallResult): void {
+    if ((request.resource as string) === cloudCallResource) return
     const subject = result.type === "object" ? subjectOf(result.object) : `${request.verb} ${request.resource}`
     for (const message of ("warnings" in result && result.warnings) || []) {
       if (this.#warnings.has(message) || this.#warnings.size === warnings_max) continue

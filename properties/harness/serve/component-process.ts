@@ -6,7 +6,7 @@
 import { basename } from "node:path"
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import type { Relay } from "#model/events/replaceable.ts"
+import { electionOf, type Relay } from "#model/events/replaceable.ts"
 import { noWatch } from "#properties/harness/check/external-process.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { BlockReader } from "#properties/harness/serve/block-reader.ts"
@@ -40,7 +40,7 @@ export class RelayState {
     } else if (event.type === "operator.interrupted") {
       this.mayExit ||= event.cause !== noWatch && (event.relay ?? this.relay) === this.relay
     } else if (event.type === "object.updated" || event.type === "object.deleted") {
-      const lease = `/registry/leases/kube-system/${this.relay.replace("external/", "kube-")}`
+      const lease = `/registry/leases/kube-system/${electionOf(this.relay)}`
       this.mayExit ||= event.key === lease && event.writer?.replace(externalWriter, "") === "kubectl"
     } else if (event.type.startsWith("process.") && "process" in event && event.process === this.relay) {
       this.isPaused = event.type === "process.paused"

@@ -7,6 +7,7 @@ import {
   replaceableControllers,
   type Replaced
 } from "#model/events/replaceable.ts"
+import { groupBy } from "#properties/group-by.ts"
 import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 
@@ -25,6 +26,21 @@ export const componentNamed = (name: string): Replaced => {
 /** The scheduler and the controllers that are left out. */
 export const replacedPartsOf = (replaced: Replaced): ReadonlyArray<string> => componentsIn(replaced).flatMap(partsOf)
 
+/** One group for each zone, which keeps its size. */
+const cloudFor = ({ workers }: Topology): NonNullable<Topology["cloud"]> => ({
+  groups: Array.from(
+    groupBy(workers, ({ zone }) => zone),
+    ([zone, members]) => ({
+      name: zone === "" ? "pool" : zone,
+      zone,
+      capacity: members[0]!.capacity,
+      size_min: members.length,
+      size_max: members.length
+    })
+  ),
+  quota: workers.length
+})
+
 /** The remaining controllers run without leader election, which leaves the Lease to the external process. */
 export const withoutComponent = (input: RunInput, replaced: Replaced): RunInput => {
   const parts = replacedPartsOf(replaced)
@@ -34,5 +50,6 @@ export const withoutComponent = (input: RunInput, replaced: Replaced): RunInput 
     const controllers = replaceableControllers.filter((name) => !parts.includes(name))
     topology = { ...topology, controllerManagers: 1, leaderElect: false, controllers }
   }
+  if (replaced === "cloud-controller-manager") topology = { ...topology, cloud: topology.cloud ?? cloudFor(topology) }
   return { ...input, topology }
 }

@@ -48,7 +48,7 @@ export const generatedRun = (generation: Generation): PlannedRun => {
   const random = new Random(seed, `run ${index}`)
   const source = sourceFor(random, generation)
   if (source === undefined) {
-    const weights = new Map([...onlyAbout(about), ["run:cloud", 0]])
+    const weights = new Map([...onlyAbout(about), ["run:cloud", Number(replaced === "cloud-controller-manager")]])
     return { input: adapted(generateRun(seed, index, { weights })) }
   }
   const { director, input } = source.generate(random, new Tried())
