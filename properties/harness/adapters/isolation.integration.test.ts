@@ -52,7 +52,7 @@ describe("an isolated process", () => {
 
   it("is checked before the package os is initialized", () => {
     const { stderr } = run(isolated([probe], { root: newRoot() }), { GODEBUG: "inittrace=1" })
-    expect(stderr).toMatch(/^init plimsoll\.dev\/adapters\/isolation [^]*^init os /m)
+    expect(stderr).toMatch(/^init \S+\/isolation [^]*^init os /m)
   })
 })
 

@@ -6,7 +6,7 @@ import (
 	"net"
 	"os"
 
-	_ "plimsoll.dev/adapters/isolation"
+	_ "plimsoll.invalid/adapters/isolation"
 )
 
 func main() {
