@@ -68,6 +68,10 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "scheduler.leads-after-lease-acquired",
     "scheduler.pops-only-while-leading"
   ],
+  "the cloud controller manager's process": [
+    "cloud-controller-manager.leader-holds-lease",
+    "cloud-controller-manager.leads-on-lease-acquired"
+  ],
   "a controller's work queue and expectations": [
     "replica-set.no-spurious-sync",
     "replica-set.expectations-kept-until-deletion",
