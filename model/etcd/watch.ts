@@ -13,7 +13,7 @@ import { typed } from "#model/typed.ts"
 
 export interface Context {
   readonly prefix: string
-  /** The first revision that may still be sent. */
+  /** The start revision, or the one after the last that was sent. A progress notification does not move it. */
   readonly next: number
   /** The highest revision that the watcher has received. */
   readonly told: number
@@ -32,10 +32,10 @@ const machine = setup({
     ),
     /** Ordered, Unique, Atomic, Filter: the revision is later than all earlier ones, and has only watched keys. */
     isNextRevision: described(
-      `event.revision ≥ context.next. event.keys is not empty, has no duplicates, and each key begins with
+      `event.revision > context.told. event.keys is not empty, has no duplicates, and each key begins with
         context.prefix.`,
       when("etcdWatch.sent", (context, { keys, revision }) =>
-        revision >= context.next && keys.length > 0 && new Set(keys).size === keys.length &&
+        revision > context.told && keys.length > 0 && new Set(keys).size === keys.length &&
         keys.every((key) => key.startsWith(context.prefix)))
     ),
     /** Bookmarkable: progress is never behind a revision already sent or notified, or the one before the start. */
@@ -47,7 +47,10 @@ const machine = setup({
       `event.reason is "noLeader".`,
       when("etcdWatch.canceled", (_context, { reason }) => reason === "noLeader")
     ),
-    /** A slow watcher can fall behind a compaction at any time (watcherGroup.chooseAll). */
+    /**
+     * A slow watcher can fall behind a compaction at any time (watcherGroup.chooseAll). So can one that has been
+     * notified of a later revision, if its member then installs a snapshot (watchableStore.Restore).
+     */
     isCompacted: described(
       `event.reason is "compacted", and event.compactRevision exceeds context.next.`,
       when("etcdWatch.canceled", (context, { compactRevision, reason }) =>
@@ -69,9 +72,8 @@ const machine = setup({
         ({ next: revision + 1, told: Math.max(context.told, revision) }))
     ),
     tell: assigning(
-      "Raises context.next to event.revision + 1, and sets context.told to event.revision.",
-      take("etcdWatch.progressed", (context, { revision }) =>
-        ({ next: Math.max(context.next, revision + 1), told: revision }))
+      "Sets context.told to event.revision.",
+      take("etcdWatch.progressed", (_context, { revision }) => ({ told: revision }))
     )
   }
 })

@@ -13,6 +13,16 @@ it("a watch that has sent events can be canceled as compacted, but only if it is
   expect([canceledAt(7), canceledAt(6)]).toEqual([-1, 2])
 })
 
+it("a watch that has only been notified of a revision can still be canceled for a compaction before it", () => {
+  const after = (event: object) => firstRejected("etcd.watch", [
+    [0, { type: "etcdWatch.opened", prefix: "/", revision: 4, startRevision: 0 }],
+    [1, { type: "etcdWatch.progressed", revision: 9 }],
+    [2, event]
+  ])
+  expect(after({ type: "etcdWatch.canceled", reason: "compacted", compactRevision: 7 })).toBe(-1)
+  expect(after({ type: "etcdWatch.sent", revision: 9, keys: ["/a"] })).toBe(2)
+})
+
 it("a revision is neither sent twice, sent after its progress notification, nor notified twice", () => {
   const violation = (...types: ReadonlyArray<"sent" | "progressed">) =>
     broken(named(notifications, "etcd.watch-no-duplicates"),
