@@ -68,7 +68,7 @@ const run = ({ a, b, delays, faults = [], seed = 1, until_ms = 200_000 }: Settin
         command: [probe, "machine", ...words.split(" ")],
         onStart: (started) => delays && setDelays(started, delays),
         onLine: (text) => void output.push(text.replace(/\s+/g, " ").trim()),
-        onExit: (how) => {
+        onExit: ({ how }) => {
           output.push(`exited ${how} in second ${Math.floor(clock.now_ms() / 1_000)}`)
           act(() => standIn.exit())
         }

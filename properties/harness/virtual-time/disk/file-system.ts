@@ -12,6 +12,8 @@ export class Inode {
   readonly mode: number
   /** Of a symbolic link. */
   readonly target: string
+  /** The name that it was last given. */
+  name = "."
   readonly content = new FileContent()
   /** The entries of a directory: those on the disk, and those that processes see. */
   readonly durable = new Map<string, Inode>()
@@ -51,6 +53,10 @@ export class FileSystem {
   /** Tells which file of the host stands for the inode. */
   identify(file: FileId, inode: Inode): void {
     this.#inodes.set(file, inode)
+  }
+
+  nameOf(file: FileId): string | undefined {
+    return this.#inodes.get(file)?.name
   }
 
   apply(change: Change): void {
@@ -116,6 +122,7 @@ export class FileSystem {
     for (const assignment of assignments) {
       assign(assignment.directory.cached, assignment)
       assignment.directory.journalled = count
+      if (assignment.inode !== undefined) assignment.inode.name = assignment.name
     }
     return count
   }

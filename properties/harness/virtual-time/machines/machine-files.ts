@@ -36,6 +36,10 @@ export class MachineFiles {
     return this.#lost !== undefined
   }
 
+  nameOf(file: FileId): string | undefined {
+    return this.#files.nameOf(file)
+  }
+
   apply(change: Change): void {
     this.#files.apply(change)
   }

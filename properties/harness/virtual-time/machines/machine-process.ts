@@ -17,6 +17,15 @@ export interface Delays {
   readonly longest_ms: number
 }
 
+export interface Exited {
+  /** "with code 1" or "by SIGTERM". */
+  readonly how: string
+  /** It had received SIGTERM. */
+  readonly wasAsked: boolean
+  /** Its disk has returned errors at some time since its start. */
+  readonly hadDiskFailure: boolean
+}
+
 export interface Placement {
   readonly standIn: StandIn
   /** It runs in the machine's directory, and only the files there are on the simulated disk. */
@@ -24,10 +33,10 @@ export interface Placement {
   readonly variables?: Readonly<Record<string, string>>
   readonly onLine: (text: string) => void
   /** The process has ended by itself. The owner tells the stand-in, so that a replay can do the same. */
-  readonly onExit: (how: string) => void
+  readonly onExit: (exited: Exited) => void
   readonly onStart?: (started: VirtualProcess) => void
-  /** The process has begun to sync a file. */
-  readonly onSync?: () => void
+  /** The process has begun to sync the file with this name. */
+  readonly onSync?: (name: string) => void
   /** Is awaited before the process is paused or killed, and may give it a turn. */
   readonly beforeHalt?: (running: VirtualProcess) => Promise<void>
 }
@@ -52,6 +61,7 @@ interface Running {
   hasExited: boolean
   isTerminating: boolean
   diskFailure: number
+  hadDiskFailure: boolean
 }
 
 export class MachineProcess {
@@ -98,6 +108,7 @@ export class MachineProcess {
     running.process.isPaused = simulated.state === "paused"
     if (running.diskFailure !== files.failure) running.process.send(kinds.diskFailure, files.failure)
     running.diskFailure = files.failure
+    running.hadDiskFailure ||= files.failure !== 0
     if (simulated.state === "terminating" && !running.isTerminating) {
       running.isTerminating = true
       running.process.send(kinds.signal, constants.signals.SIGTERM)
@@ -134,11 +145,20 @@ export class MachineProcess {
       onLine,
       onExit: (how) => {
         running.hasExited = true
-        if (this.#isAlive(incarnation)) onExit(how)
+        if (this.#isAlive(incarnation))
+          onExit({ how, wasAsked: running.isTerminating, hadDiskFailure: running.hadDiskFailure })
       }
     })
     const process = await Effect.runPromise(Scope.provide(start, scope))
-    const running: Running = { incarnation, scope, process, hasExited: false, isTerminating: false, diskFailure: 0 }
+    const running: Running = {
+      incarnation,
+      scope,
+      process,
+      hasExited: false,
+      isTerminating: false,
+      diskFailure: 0,
+      hadDiskFailure: false
+    }
     this.#running = running
     // The first turn has already begun, and takes no frames.
     await process.turn()
@@ -147,13 +167,16 @@ export class MachineProcess {
   }
 
   #onDisk(frame: Frame, { incarnation, process }: Running): void {
-    const { act, files } = this.surroundings
+    const { act, files, simulation } = this.surroundings
     if (frame.kind === kinds.change) return files.apply(decodeChange(frame))
     const respond = (error: number): void =>
       process.send(kinds.sync, frame.id, error === 0 ? noBytes : Buffer.of(error))
-    const sync = Effect.map(files.beginSync(decodeFileId(frame.bytes), incarnation), respond)
+    const file = decodeFileId(frame.bytes)
+    const sync = Effect.map(files.beginSync(file, incarnation), respond)
     act(() => incarnation.process.fork(sync))
-    this.#placement.onSync?.()
+    const name = files.nameOf(file)
+    // The turn may still be open.
+    simulation.clock.after(0, () => name !== undefined && this.current === process && this.#placement.onSync?.(name))
   }
 }
 
