@@ -174,7 +174,7 @@ const addControlPlane = (
   for (const i of times(machines)) {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: controlPlaneCapacity, labels: {} })
   }
-  addStore(world, members, topology, parts)
+  if (topology.replaced !== "etcd") addStore(world, members, topology, parts)
   for (const i of times(topology.apiServers)) {
     world.addProcess({
       name: `api-server/${i}`, machine: `cp-${i}`,

@@ -13,6 +13,7 @@ import { ControllerManagerEvent } from "#model/events/controller-manager.ts"
 import { SyncEvent } from "#model/events/controller.ts"
 import { ControllerEvent } from "#model/events/controllers.ts"
 import { EtcdEvent } from "#model/events/etcd.ts"
+import { ObservedEtcdEvent } from "#model/events/etcd-observed.ts"
 import { EtcdSnapshotEvent } from "#model/events/etcd-snapshot.ts"
 import { HardwareEvent } from "#model/events/hardware.ts"
 import { KubeProxyEvent } from "#model/events/kube-proxy.ts"
@@ -30,7 +31,7 @@ export const Event = Schema.Union([
   ...ControllerManagerEvent, ...SyncEvent, ...ControllerEvent, ...KubeletEvent, ...NodeNetworkEvent,
   ...KubeProxyEvent, ...CloudProviderEvent, ...CloudControllerManagerEvent, ...StorageEvent, ...StepEvent,
   ...OperatorEvent,
-  ...EtcdSnapshotEvent
+  ...EtcdSnapshotEvent, ...ObservedEtcdEvent
 ])
 export type Event = typeof Event.Type
 

@@ -1,5 +1,5 @@
 /**
- * The properties of the scheduler and the controllers that are internal: they describe how Plimsoll's own component
+ * The properties of the replaceable components that are internal: they describe how Plimsoll's own component
  * works, and read its journal. Every other property of those components applies to an external process too.
  */
 
@@ -105,6 +105,40 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "node-ipam.converges",
     "node-ipam.pod-cidrs-disjoint",
     "node-ipam.pod-cidr-in-cluster-cidr"
+  ],
+  "an etcd member's terms and votes": [
+    "etcd.one-leader-per-term",
+    "etcd.one-vote-per-term",
+    "etcd.leader-has-majority",
+    "etcd.healthy-leader-stable",
+    "etcd.vote-was-requested",
+    "etcd.leader-lease-blocks-votes",
+    "etcd.term-begun-by-candidate",
+    "etcd.leaderless-watch-cancelled"
+  ],
+  "an etcd member's log and snapshots": [
+    "etcd.state-machine-safety",
+    "etcd.leader-completeness",
+    "etcd.applied-entry-on-majority",
+    "etcd.committed-entry-stays-on-majority",
+    "etcd.applied-entry-matches-wal",
+    "etcd.commit-needs-current-term",
+    "etcd.data-loss-needs-fault",
+    "etcd.leader-commits-own-term",
+    "etcd.members-caught-up",
+    "etcd.wal-recovered-at-start",
+    "etcd.reported-revision-applied",
+    "etcd.snapshot-matches-committed-state",
+    "etcd.compaction-covered-by-snapshot",
+    "etcd.snapshot-survives-restart",
+    "etcd.applied-index-monotonic",
+    "etcd.lagging-member-caught-up"
+  ],
+  "the timing and notifications of the simulated etcd": [
+    "etcd.healthy-response-prompt",
+    "etcd.consistent-read-prompt",
+    "etcd.apply-prompt",
+    "etcd.watch-no-duplicates"
   ]
 }
 

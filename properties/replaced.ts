@@ -4,6 +4,7 @@
  */
 import { partsOf, type Replaceable } from "#model/events/replaceable.ts"
 import { byComponent, properties } from "#properties/all.ts"
+import { externalEtcd, isObservable } from "#properties/etcd/external.ts"
 import { operatorProperties } from "#properties/operator.ts"
 import type { Property } from "#properties/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
@@ -19,13 +20,19 @@ export const unmetNeeds = (property: Property): ReadonlyArray<Need> =>
   needsOf(property).filter((need) => isSource(need) && internal.has(need))
 
 export const isCheckable = (property: Property): boolean =>
-  property.isOurs !== true && unmetNeeds(property).length === 0
+  property.isOurs !== true && unmetNeeds(property).length === 0 && isObservable(property)
 
 /** The properties that a run checks only for an external process. */
-export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operatorProperties, bestNodeIsChosen]
+export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operatorProperties, bestNodeIsChosen,
+  ...externalEtcd]
+
+/** etcd runs without the rest of the cluster. */
+const ofEtcd = [...byComponent["etcd"]!, ...byComponent["linearizability"]!, ...externalEtcd,
+  ...operatorProperties.filter(({ alsoAbout }) => alsoAbout?.includes("etcd"))]
 
 /** The properties that are about the component, whether or not they can be checked. */
 export const propertiesOf = (component: Replaceable): ReadonlyArray<Property> => {
+  if (component === "etcd") return ofEtcd.filter(({ kind }) => kind !== "sometimes")
   const parts = partsOf(component)
   // The cluster autoscaler is a program of its own in Kubernetes, so it stays simulated.
   const own = parts.flatMap((name) => byComponent[name] ?? []).filter((property) => prefixOf(property) !== "node-group")

@@ -104,7 +104,8 @@ describe("the harness", () => {
   /** The stages of the harness. A stage imports only those in its own row and in later rows. */
   const layers =
     [["docs"], ["cli"], ["library", "commands", "bench"], ["modes"], ["report"],
-    ["strength", "fidelity"], ["operator"], ["adapters", "go", "virtual-time", "serve"], ["spec"], ["pages"],
+    ["strength", "fidelity"], ["operator"], ["adapters", "go", "virtual-time", "serve", "real-etcd"],
+    ["spec"], ["pages"],
     ["scenario"], ["application", "campaign", "search"],
     ["shrink"], ["run"], ["check", "generators"], ["processes"], ["read"],
     ["package-files", "counts", "secrets", "shell-word"]]

@@ -79,6 +79,7 @@ class Endpoint {
             return Watch.close(hub, client, frame.id, true)
           case "progress":
             return Watch.progress(hub, client, frame.id)
+          case "defragment":
         }
       },
       closed: () => Watch.closeAll(hub, client)

@@ -71,6 +71,8 @@ export const accept = (server: Server, connection: Connection): void => {
           return
         case "progress":
           Watch.progress(hub, client, frame.id)
+          return
+        case "defragment":
       }
     },
     closed: () => Watch.closeAll(hub, client)

@@ -60,6 +60,8 @@ export type ClientFrame =
   | { readonly type: "watchCancel"; readonly id: number }
   /** Requests a progress notification with the member's current revision. */
   | { readonly type: "progress"; readonly id: number }
+  /** Makes the member rewrite its database file. There is no response, and a simulated member has no such file. */
+  | { readonly type: "defragment"; readonly id: number }
 
 export type ServerFrame =
   | { readonly type: "response"; readonly id: number; readonly response: Response }

@@ -5,7 +5,7 @@ import { type ControllerName, controllerNames } from "#model/controllers/names.t
 export const replaceableControllers: ReadonlyArray<ControllerName> = controllerNames
 
 export const replaceable = [
-  "scheduler", "controller-manager", "cloud-controller-manager", ...replaceableControllers
+  "scheduler", "controller-manager", "cloud-controller-manager", "etcd", ...replaceableControllers
 ] as const
 export type Replaceable = typeof replaceable[number]
 

@@ -50,6 +50,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   manifests: async () => (await import("#properties/harness/bench/manifests.ts")).manifestsBench(manifests, base),
   controller: async () => (await import("#properties/harness/bench/controller.ts")).controllerBench(base!),
   polling: async () => (await import("#properties/harness/bench/controller.ts")).pollingBench(),
+  etcd: async () => (await import("#properties/harness/bench/etcd.ts")).etcdBench(),
   traffic: async () => (await import("#properties/harness/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(500),
   "size-limit": async () => (await import("#properties/harness/bench/size.ts")).sizeBench(5_000),
@@ -83,7 +84,7 @@ if (typeof unmet === "string") {
 }
 /** These take up to half an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
-  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling"].includes(group)
+  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling", "etcd"].includes(group)
     && (group !== "openb" || openb !== undefined)
 
 const results: Array<Measured & { readonly group: string }> = []

@@ -46,13 +46,12 @@ const controllersOf = ({ topology }: RunInput, { controllers = [] }: Options): N
   })
 
 const checksOf = ({ external, topology }: RunInput, options: Options): Options => {
+  const checks = external === undefined ? options : { ...options, collect: true }
   const ofRig = checkedInRig(topology)
-  if (ofRig !== undefined) {
-    const isChecked = ({ id }: { readonly id: string }): boolean => ofRig.has(id)
-    const { properties, waitsFor = [] } = options
-    return { ...options, properties: properties.filter(isChecked), waitsFor: waitsFor.filter(isChecked) }
-  }
-  return external === undefined ? options : { ...options, collect: true }
+  if (ofRig === undefined) return checks
+  const isChecked = ({ id }: { readonly id: string }): boolean => ofRig.has(id)
+  const { properties, waitsFor = [] } = options
+  return { ...checks, properties: properties.filter(isChecked), waitsFor: waitsFor.filter(isChecked) }
 }
 
 export class Run {
@@ -216,6 +215,10 @@ export class Run {
 
   get external(): ExternalClients | undefined {
     return this.#workload.external
+  }
+
+  get world(): Cluster["world"] {
+    return this.#cluster.world
   }
 
   /** When the cluster next has work to do. */

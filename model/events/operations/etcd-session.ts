@@ -2,7 +2,20 @@
 import { Schema } from "effect"
 import { base } from "#model/events/operations/fields.ts"
 
-export const etcdActions = ["put", "delete", "get", "watch", "progress", "cancel", "compact"] as const
+/** "put" and "delete" are conditional, and "overwrite" is not. "putPair" and "deletePair" change two keys at once. */
+export const etcdActions = [
+  "put",
+  "delete",
+  "get",
+  "watch",
+  "progress",
+  "cancel",
+  "compact",
+  "overwrite",
+  "putPair",
+  "deletePair",
+  "defragment"
+] as const
 
 export const EtcdStep = Schema.Struct({
   /** The time since the previous step. The client does not wait for responses. */

@@ -69,9 +69,9 @@ const released = (project: Project, given: string, pinned: string): Effect.Effec
     const file = yield* go(ownModule, "list", "-m", "-f", "{{.GoMod}}", `${project.module}@${version}`).pipe(
       Effect.mapError(({ message }) => new BadInput({ message: `--release ${given}: ${message}` }))
     )
-    const nested = [...replacementsIn(yield* readGoMod(file))].filter(([, { Version }]) => Version === undefined)
-    const Version = project.nestedVersion(version)
-    return { version, replacements: new Map(nested.map(([Path]) => [Path, { Path, Version }])) }
+    const nested = ((yield* readGoMod(file)).Require ?? []).filter(({ Version }) => Version === "v0.0.0")
+    const Version = project.nestedVersion?.(version) ?? version
+    return { version, replacements: new Map(nested.map(({ Path }) => [Path, { Path, Version }])) }
   })
 
 /** A nested module that the checkout lacks stays at its `pinned` version. */

@@ -6,8 +6,8 @@ export interface Project {
   readonly name: string
   /** The published Go module that has the component. */
   readonly module: string
-  /** The version at which a release publishes the nested modules that its go.mod replaces with directories. */
-  readonly nestedVersion: (release: string) => string
+  /** The version at which a release publishes the nested modules that its go.mod requires at v0.0.0. */
+  readonly nestedVersion?: (release: string) => string
 }
 
 export interface Adapter {
@@ -26,7 +26,7 @@ export const kubernetes: Project = {
   nestedVersion: (release) => release.replace(/^v1\./, "v0.")
 }
 
-export const etcd: Project = { name: "etcd", module: "go.etcd.io/etcd/server/v3", nestedVersion: (release) => release }
+export const etcd: Project = { name: "etcd", module: "go.etcd.io/etcd/server/v3" }
 
 const asClient = ["--kubeconfig={kubeconfig}", "--secure-port=0"]
 
@@ -49,5 +49,6 @@ export const adapters: Partial<Record<Replaceable, Adapter>> = {
     project: kubernetes,
     arguments: [...asClient, "--cloud-provider=plimsoll", "--allocate-node-cidrs", `--cluster-cidr=${clusterCidr}`],
     coverPackages: ["k8s.io/cloud-provider/controllers/..."]
-  }
+  },
+  etcd: { directory: "etcd", project: etcd, arguments: [], coverPackages: ["go.etcd.io/etcd/server/v3/..."] }
 }

@@ -7,6 +7,7 @@ import type { Replaceable } from "#model/events/replaceable.ts"
 import { ExternalProcess } from "#properties/harness/check/external-process.ts"
 import { endsQuiescence } from "#properties/harness/check/ends-quiescence.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
+import { ExternalEtcd } from "#properties/harness/check/external-etcd.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import type { Broken, BrokenAt } from "#properties/harness/check/violation.ts"
 import { sync_ms } from "#properties/history/bounds.ts"
@@ -20,7 +21,7 @@ const rest_ms = sync_ms
 export class Replacement {
   readonly monitors: Monitors
   readonly #properties: ReadonlyArray<Property>
-  readonly #process: ExternalProcess
+  readonly #process: ExternalProcess | ExternalEtcd
   #changed_ms = 0
   /** True once the `eventually` properties have been evaluated on a quiescent cluster. */
   wasQuiescent = false
@@ -34,7 +35,7 @@ export class Replacement {
       .filter(({ profile }) => profile === undefined || profiles.includes(profile))
       .filter((property) => isCheckable(property) && (selected.includes(property) || externalOnly.includes(property)))
     this.monitors = new Monitors(this.#properties, undefined, { isReplacement: true })
-    this.#process = new ExternalProcess(component)
+    this.#process = component === "etcd" ? new ExternalEtcd() : new ExternalProcess(component)
   }
 
   get hasStarted(): boolean {

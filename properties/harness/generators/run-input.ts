@@ -18,6 +18,7 @@ import { optionalComponents, rigs } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 import { NodeLimits } from "#model/events/node-limits.ts"
+import type { MemberOutput } from "#properties/harness/generators/member-output.ts"
 
 const Strings = Schema.Record(Schema.String, Schema.String)
 
@@ -62,6 +63,11 @@ export const Topology = Schema.Struct({
   etcdSnapshotCatchUpEntries: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
   /** The revisions that etcd sends an unsynced watch in one round. Without it a watch catches up when it is opened. */
   etcdWatchBatch: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
+  /** --compaction-batch-limit of real etcd members, if it is not the default. */
+  etcdCompactionBatch: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
+  /** In the safety phase, one goroutine of a real etcd member in `odds` waits before a lock or a change of a file. */
+  goroutineDelays: Schema.optionalKey(Schema.Struct({ odds: Schema.Int.check(Schema.isGreaterThanOrEqualTo(1)),
+    longest_ms: Schema.Int.check(Schema.isGreaterThanOrEqualTo(0)) })),
   /** --max-endpoints-per-slice of the controller-managers, if it is not the default. */
   endpointsPerSlice_max: Schema.optionalKey(Schema.Number),
   nodeLimits: Schema.optionalKey(NodeLimits),
@@ -129,6 +135,8 @@ export const ExternalInput = Schema.Union([
   Schema.Struct({ type: Schema.tag("step"), at_ms: Schema.Number, id: Schema.Int }),
   /** A fault of the cluster begins. */
   Schema.Struct({ type: Schema.tag("fault"), at_ms: Schema.Number, fault: Fault }),
+  /** The real etcd member with this index did something. */
+  Schema.Struct({ type: Schema.tag("member"), at_ms: Schema.Number, member: Schema.Int, output: json<MemberOutput>() }),
   /** An event about a real process, for the trace. */
   Schema.Struct({ type: Schema.tag("event"), at_ms: Schema.Number, event: Schema.Union(OperatorEvent) })
 ])
@@ -186,7 +194,7 @@ export const controlPlane = (topology: Topology): ReadonlyArray<string> =>
   )
 
 export const relaysOf = ({ externalClock, replaced }: Topology): ReadonlyArray<Relay> =>
-  externalClock === undefined ? [] : componentsIn(replaced).map(relayOf)
+  externalClock === undefined || replaced === "etcd" ? [] : componentsIn(replaced).map(relayOf)
 
 const onWorkers = ["kubelet", "container-runtime", "kube-proxy"] as const
 /** The cluster's processes, by machine. */
@@ -202,7 +210,7 @@ export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArr
     for (let i = 0; i < count; i++) on.get(`cp-${i}`)!.push(`${component}/${i}`)
   }
   for (const name of topology.customControllers ?? []) on.get("cp-0")?.push(`${name}-controller/0`)
-  if (topology.externalClock !== undefined) on.set(relayMachine, [...relaysOf(topology)])
+  if (relaysOf(topology).length > 0) on.set(relayMachine, [...relaysOf(topology)])
   const started = topology.rig === "scheduler" ? ["kubelet"]
     : onWorkers.filter((one) => one !== "kube-proxy" || topology.disabled?.includes(one) !== true)
   for (const { name } of topology.workers) on.set(name, started.map((one) => `${one}/${name}`))

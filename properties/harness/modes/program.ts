@@ -8,7 +8,7 @@ import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import type { ProgramFlags } from "#properties/harness/modes/program-flags.ts"
 import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
-import { marker } from "#properties/harness/virtual-time/protocol.ts"
+import { machineMarker, marker } from "#properties/harness/virtual-time/protocol.ts"
 import { Stalled } from "#properties/harness/virtual-time/stall.ts"
 
 export interface Program {
@@ -42,6 +42,8 @@ const hasBinaryWith = (command: ReadonlyArray<string>, text: string): boolean =>
   })
 
 export const hasVirtualBinary = (command: ReadonlyArray<string>): boolean => hasBinaryWith(command, marker)
+
+export const hasMachineBinary = (command: ReadonlyArray<string>): boolean => hasBinaryWith(command, machineMarker)
 
 /** True of a binary for virtual time that was built with coverage. */
 export const hasCounters = (command: ReadonlyArray<string>): boolean => hasBinaryWith(command, listingVariable)

@@ -23,6 +23,7 @@ import { type Relay, relayMachine } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ExternalInput } from "#properties/harness/generators/run-input.ts"
+import { EtcdRelay, type Store } from "#properties/harness/run/etcd-relay.ts"
 import type { Report } from "#properties/harness/run/users.ts"
 
 type Requested = Extract<ExternalInput, { readonly type: "request" }>
@@ -55,6 +56,8 @@ export class ExternalClients {
   listener: Listener | undefined
   /** Lets the next step of a live script begin. */
   onStep: (() => void) | undefined
+  /** Of the etcd members that are real processes. */
+  readonly etcdRelays: Array<EtcdRelay> = []
   readonly #world: Cluster["world"]
   readonly #inputs: Array<ExternalInput>
   readonly #report: Omit<Report, "ready">
@@ -80,6 +83,16 @@ export class ExternalClients {
   addRelays(relays: ReadonlyArray<Relay>): void {
     if (relays.length > 0) this.#world.addMachine({ name: relayMachine, role: "outside", capacity: {}, labels: {} })
     for (const relay of relays) this.#addProcess(relay, relayMachine)
+  }
+
+  /** Must be called before the cluster starts. */
+  addEtcdRelays(machines: ReadonlyArray<string>): void {
+    const store: Store = new Map()
+    for (const [index, machine] of machines.entries()) {
+      const relay = new EtcdRelay(`etcd/${index}`, store)
+      this.etcdRelays.push(relay)
+      this.#world.addProcess({ name: relay.standIn.name, machine, program: relay.standIn.program })
+    }
   }
 
   #addProcess(name: string, machine: string): void {
@@ -120,6 +133,7 @@ export class ExternalClients {
       this.#world.run(input.at_ms)
       if (input.type === "event") this.#world.wrote("run.operator", "operator", input.event, "observed")
       if (input.type === "fault") this.#world.inject(input.fault)
+      if (input.type === "member") this.etcdRelays[input.member]?.deliver(input.output)
       if (!("id" in input)) continue
       const { id } = input
       const ports = this.#ports.get((input.type === "request" && input.relay) || usersProcess)

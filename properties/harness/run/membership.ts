@@ -20,6 +20,7 @@ export class Membership {
         if (event.fault.type === "disk.lose") this.#lost.add(event.fault.machine)
         break
       case "member.bootstrapped":
+      case "member.reported":
         this.#begun.add(machineOf(actor))
         break
       // The member stopped before its first record was durable, or its log is damaged.

@@ -7,7 +7,7 @@ import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { endsMajority, frozenAfter, validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { Shell } from "#properties/harness/generators/operations/shell.ts"
-import { relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
+import { controlPlane, relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { EventTriggers, triggeredBy } from "#properties/harness/run/event-triggers.ts"
 import { ExternalClients } from "#properties/harness/run/external-clients.ts"
 import { Membership } from "#properties/harness/run/membership.ts"
@@ -151,6 +151,7 @@ export class Workload {
     if (this.#input.external !== undefined) {
       this.external = new ExternalClients(world, usersMachine, this.#input.external, this.#report)
       this.external.addRelays(relaysOf(this.#input.topology))
+      if (topology.replaced === "etcd") this.external.addEtcdRelays(controlPlane(this.#input.topology))
       this.external.onStep = () => this.player?.allowStep()
     }
     const faults = validFaults(this.#input.faults, this.#input.topology)

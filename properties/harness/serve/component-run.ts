@@ -42,7 +42,7 @@ export interface Played extends Finished {
 /** ASSUMED: a variation acts within this time after a block first ran. Only the safety phase is varied so. */
 const readEvery_ms = { safety: 500, later: 20_000 }
 
-const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
+export const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
 /** Virtual time has one simulation for all processes. In real time each has a port, by which its requests are known. */
 const endpointsFor = (

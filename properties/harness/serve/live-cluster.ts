@@ -23,6 +23,8 @@ import { asDefinition } from "#model/objects/custom-resource-definition.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { noWatch } from "#properties/harness/check/external-process.ts"
 import { decodeRunInput, type ExternalInput, type RunInput } from "#properties/harness/generators/run-input.ts"
+import type { MemberOutput } from "#properties/harness/generators/member-output.ts"
+import type { EtcdRelay } from "#properties/harness/run/etcd-relay.ts"
 import { type Broken, type Options, Run, type RunResult } from "#properties/harness/run.ts"
 import type { FaultBody } from "#properties/harness/run/script/faults.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
@@ -31,13 +33,16 @@ import { isChange } from "#properties/history.ts"
 import { type Clock, realClock } from "#properties/harness/serve/clock.ts"
 import type { Simulation } from "#properties/harness/virtual-time/simulation.ts"
 import { ClientNotes } from "#properties/harness/serve/client-notes.ts"
+import type { Stage } from "#properties/harness/virtual-time/machines.ts"
 
 /**
  * ASSUMED: by then the nodes have registered and are Ready, or without nodes the API server is. A component on virtual
  * time starts as early as it can, because a generated run's first operation follows.
  */
-const bootOf = ({ topology }: RunInput): number =>
-  topology.workers.length > 0 && topology.externalClock !== "virtual" ? 10_000 : 2_000
+const bootOf = ({ topology }: RunInput): number => {
+  if (topology.replaced === "etcd") return 0
+  return topology.workers.length > 0 && topology.externalClock !== "virtual" ? 10_000 : 2_000
+}
 const catchUp_max_ms = 1_000
 /** With a replaced component. A longer gap means that the host was suspended. */
 const replacedCatchUp_max_ms = 60_000
@@ -164,6 +169,20 @@ export class LiveCluster implements Backend {
     return this.#now_ms
   }
 
+  /** For real processes on the cluster's machines. Only on virtual time. */
+  get stage(): Stage {
+    const { world } = this.#run
+    const act = (task: () => void): void => {
+      world.at(this.#readClock(), task)
+      this.#tick()
+    }
+    return { world, simulation: this.host!, zero_ms: this.#zero_ms, act }
+  }
+
+  get etcdRelays(): ReadonlyArray<EtcdRelay> {
+    return this.#run.external!.etcdRelays
+  }
+
   get #isReplaced(): boolean {
     return this.#options.input.topology.replaced !== undefined
   }
@@ -215,6 +234,11 @@ export class LiveCluster implements Backend {
   /** Adds an event about a real process to the trace. */
   note(event: OperatorEvent): void {
     this.#tick({ type: "event", at_ms: this.#readClock(), event })
+  }
+
+  /** Hands over what a real etcd member did. */
+  addOutput(member: number, output: MemberOutput): void {
+    this.#tick({ type: "member", at_ms: this.#readClock(), member, output })
   }
 
   /** Lets simulated time pass without waiting. */

@@ -10,6 +10,7 @@ import { builtInResources } from "#model/kinds/catalogue.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
 import { validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
+import { whyNotOfEtcd, withRealEtcd } from "#properties/harness/real-etcd/input.ts"
 import { atFixedTime, directedOption } from "#properties/harness/run/directed-steps.ts"
 import { replacedPartsOf, withoutComponent } from "#properties/harness/serve/without.ts"
 
@@ -74,7 +75,9 @@ const adaptedTopology = (given: Topology, replaced: Replaced, externalClock: Ext
 }
 
 /** Undefined if the input can be played against an external process. */
-export const whyUnplayable = ({ external, healed_ms, operations, topology }: RunInput): string | undefined => {
+export const whyUnplayable = (input: RunInput, replaced?: Replaced): string | undefined => {
+  const { external, healed_ms, operations, topology } = input
+  if (replaced === "etcd") return whyNotOfEtcd(input)
   if (topology.apiServers === 0) return "its cluster has no API server"
   if (topology.customControllers !== undefined) return "it needs the code of a custom controller"
   if (external !== undefined && (topology.replaced === undefined || healed_ms + operations.length === 0)) {
@@ -85,6 +88,7 @@ export const whyUnplayable = ({ external, healed_ms, operations, topology }: Run
 
 /** Adapting the input of a finished run gives the input with which that run began. */
 export const withExternalProcesses = (given: RunInput, replaced: Replaced, clock: ExternalClock): RunInput => {
+  if (replaced === "etcd") return withRealEtcd(given)
   const input = Struct.omit(given, ["stop_ms", "until_ms"])
   const { topology } = withoutComponent(
     { ...input, topology: adaptedTopology(input.topology, replaced, clock) },

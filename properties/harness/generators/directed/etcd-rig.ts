@@ -3,14 +3,16 @@
  * members' own events, and aim at the member that recorded the event or at the leader. All numbers are ASSUMED.
  */
 import * as fc from "fast-check"
+import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { DirectedRun, Director, Reaction } from "#properties/harness/generators/directed/director.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import type { FaultBody } from "#properties/harness/generators/faults/kind.ts"
 import { defined } from "#properties/harness/generators/numbers.ts"
-import { etcdSession, etcdStep } from "#properties/harness/generators/operations/etcd-session.ts"
+import { etcdSession, etcdStep, realEtcdStep } from "#properties/harness/generators/operations/etcd-session.ts"
 import { controlPlane, type Topology } from "#properties/harness/generators/run-input.ts"
 import type { Fault } from "#model/events/faults.ts"
+import type { EtcdStep } from "#model/events/operations/etcd-session.ts"
 
 /** Clients and new faults stop after this time. */
 const active_ms = 25_000
@@ -34,11 +36,58 @@ const faultKinds = [
   "disk",
   "power"
 ] as const
+/** These strike every member at the same moment, so that only the disks can keep what was acknowledged. */
+const totalFaultKinds = ["crashAll", "powerAll"] as const
+type FaultKind = (typeof faultKinds)[number] | (typeof totalFaultKinds)[number]
+
+/** What differs between simulated and real members. */
+interface Members {
+  readonly topology: (random: Random) => Pick<Topology, "etcds"> & Partial<Topology>
+  readonly faultKinds: ReadonlyArray<FaultKind>
+  readonly step: (gap_ms: number) => fc.Arbitrary<EtcdStep>
+  /** The steps of all sessions together. */
+  readonly lengths: ReadonlyArray<number>
+}
+
+const simulatedMembers: Members = {
+  topology: (random) =>
+    defined({
+      etcds: random.pick([1, 3, 3, 3, 3, 3, 3, 5, 5]),
+      etcdSnapshotCount: random.pick([undefined, 5, 20]),
+      etcdSnapshotCatchUpEntries: 5,
+      etcdWatchBatch: random.pick([undefined, 1, 2, 5])
+    }),
+  faultKinds,
+  step: etcdStep,
+  lengths: [20, 50, 100]
+}
+
+/** An idle member costs as much as a busy one, so the clients do more. */
+export const realMembers: Members = {
+  topology: (random) =>
+    defined({
+      etcds: random.pick([1, 3, 3, 3, 3, 3, 3, 3]),
+      etcdSnapshotCount: random.pick([undefined, 5, 20]),
+      etcdSnapshotCatchUpEntries: 5,
+      etcdCompactionBatch: random.pick([undefined, 2, 10]),
+      goroutineDelays: random.pick([undefined, { odds: 100, longest_ms: 4 }, { odds: 1_000, longest_ms: 64 }])
+    }),
+  faultKinds: [...faultKinds, ...totalFaultKinds],
+  step: realEtcdStep,
+  lengths: [50, 150, 300]
+}
+
+const isElection = ({ event }: Line): boolean =>
+  event.type === "raft.elected" || (event.type === "member.reported" && event.role === "leader")
+
+/** The rarer its kind, the likelier an event gets a fault. The syncs of each kind of file count apart. */
+const kindOf = ({ event }: Line): string =>
+  event.type === "member.syncing" ? `sync of ${event.file.replace(/^[\da-f-]{16,}|\d+/g, "")}` : event.type
 
 const faultsOf = (
   random: Random,
   topology: Topology,
-  kind: (typeof faultKinds)[number],
+  kind: FaultKind,
   member: number,
   duration_ms: number
 ): ReadonlyArray<FaultBody> => {
@@ -85,11 +134,21 @@ const faultsOf = (
       return [{ type: "disk.fail", machine, state: random.pick(["io", "full"]), duration_ms }]
     case "power":
       return [{ type: "machine.powerLoss", machine, duration_ms }]
+    case "crashAll":
+    case "powerAll":
+      return controlPlane(topology).flatMap((_, each) =>
+        faultsOf(random, topology, kind === "crashAll" ? "crash" : "power", each, duration_ms)
+      )
   }
 }
 
-const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean): Director["onEvent"] => {
-  const possible = topology.etcds > 1 ? faultKinds : (["crash", "pause", "slowDisk", "power"] as const)
+const directorOf = (
+  random: Random,
+  topology: Topology,
+  members: Members,
+  hasLastingFault: boolean
+): Director["onEvent"] => {
+  const possible = topology.etcds > 1 ? members.faultKinds : (["crash", "pause", "slowDisk", "power"] as const)
   const kinds = random.several(possible, 1 + random.below(4))
   const burst = etcdSession["etcd.session"].generate({ on: new Set(), topology })
   const rate = random.pick([0.03, 0.1, 0.2])
@@ -100,7 +159,8 @@ const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean
   let leader = 0
   let faults = 0
   const lastingFault = hasLastingFault ? 1 + random.below(3) : Infinity
-  return ({ actor, at_ms, event: { type } }) => {
+  return (line) => {
+    const { actor, at_ms } = line
     if (
       !actor.startsWith("etcd/") ||
       faults >= Math.min(faults_max, lastingFault + 1) ||
@@ -110,9 +170,9 @@ const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean
       return undefined
     const member = Number(actor.slice("etcd/".length))
     const formerLeader = leader
-    if (type === "raft.elected") leader = member
-    const count = (counts.get(type) ?? 0) + 1
-    counts.set(type, count)
+    if (isElection(line)) leader = member
+    const count = (counts.get(kindOf(line)) ?? 0) + 1
+    counts.set(kindOf(line), count)
     // Clients of the old and the new leader act at the moment of the change.
     if (leader !== formerLeader && random.chance(0.4)) {
       return [leader, formerLeader].map((served, index) => ({
@@ -121,7 +181,7 @@ const directorOf = (random: Random, topology: Topology, hasLastingFault: boolean
       }))
     }
     const isDue = at_ms >= next_ms
-    if (!isDue && !random.chance(type === "raft.elected" ? electionRate : rate / (count + 2))) return undefined
+    if (!isDue && !random.chance(isElection(line) ? electionRate : rate / (count + 2))) return undefined
     if (isDue) next_ms = at_ms + random.below(gap_ms)
     faults++
     const target = random.pick([leader, member, isDue ? random.below(topology.etcds) : member])
@@ -154,19 +214,18 @@ const slowNetwork = (random: Random, topology: Topology): ReadonlyArray<Fault> =
     }))
   )
 
-export const etcdRig = (random: Random): DirectedRun => {
-  const topology: Topology = defined({
-    etcds: random.pick([1, 3, 3, 3, 3, 3, 3, 5, 5]),
+export const etcdRigOf = (members: Members, random: Random): DirectedRun => {
+  const { etcds, ...settings } = members.topology(random)
+  const topology: Topology = {
+    etcds,
     apiServers: 0,
     schedulers: 0,
     controllerManagers: 0,
     workers: [],
-    etcdSnapshotCount: random.pick([undefined, 5, 20]),
-    etcdSnapshotCatchUpEntries: 5,
-    etcdWatchBatch: random.pick([undefined, 1, 2, 5])
-  })
-  const length = Math.ceil(random.pick([20, 50, 100]) / topology.etcds)
-  const steps = fc.array(etcdStep(Math.round((4 * active_ms) / length)), { minLength: length, maxLength: length })
+    ...settings
+  }
+  const length = Math.ceil(random.pick(members.lengths) / topology.etcds)
+  const steps = fc.array(members.step(Math.round((4 * active_ms) / length)), { minLength: length, maxLength: length })
   const operations = controlPlane(topology).map((_, member): Operation => ({
     type: "etcd.session",
     id: random.id(),
@@ -189,6 +248,8 @@ export const etcdRig = (random: Random): DirectedRun => {
       healed_ms: 400_000,
       endsEarly: true
     },
-    director: { onEvent: directorOf(random, topology, hasLastingFault) }
+    director: { onEvent: directorOf(random, topology, members, hasLastingFault) }
   }
 }
+
+export const etcdRig = (random: Random): DirectedRun => etcdRigOf(simulatedMembers, random)

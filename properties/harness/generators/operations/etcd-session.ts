@@ -7,18 +7,20 @@ import type { ClientFrame, KeyValue, Request, Response, ServerFrame } from "#imp
 import type { OperationOf } from "#model/events/operations.ts"
 import type { EtcdStep } from "#model/events/operations/etcd-session.ts"
 import { defined, logUniform } from "#properties/harness/generators/numbers.ts"
+import { configMap, prefix } from "#properties/harness/generators/operations/etcd-values.ts"
 import { type Act, fields, type OperationKinds } from "#properties/harness/generators/operations/operation-kind.ts"
 
 type Session = OperationOf<"etcd.session">
 
 interface Call {
-  readonly kind: "put" | "delete" | "get"
+  readonly kind: "put" | "delete" | "get" | "overwrite"
   readonly name: string
   readonly value?: object
   readonly isRetry: boolean
 }
 
-const prefix = "/registry/configmaps/default/"
+/** Linearizability is checked for single keys, so no call is journalled for these. */
+const pair = ["p", "q"].map((name) => prefix + name)
 const lastResponse_ms = 8_000 // ASSUMED: longer than etcd's request timeout.
 
 class EtcdUser {
@@ -54,6 +56,11 @@ class EtcdUser {
         return this.#send({ type: "watchCancel", id: this.#watches.shift() ?? 0 })
       case "compact":
         return this.#request({ type: "compact", revision })
+      case "defragment":
+        return this.#send({ type: "defragment", id: ++this.#lastId })
+      case "putPair":
+      case "deletePair":
+        return this.#changePair(action)
       default:
         return this.#invoke({ kind: action, name: name ?? "a", isRetry: false })
     }
@@ -72,17 +79,30 @@ class EtcdUser {
     this.#send({ type: "request", id: ++this.#lastId, request })
   }
 
-  /** Writes are conditional, so that an object keeps its uid. A key that is absent is created instead of deleted. */
+  #changePair(action: "putPair" | "deletePair"): void {
+    const id = `${this.#session}.${this.#lastId + 1}`
+    const success = pair.map((key) =>
+      action === "putPair"
+        ? ({ type: "put", key, value: configMap(key, id) } as const)
+        : ({ type: "delete", key } as const)
+    )
+    this.#request({ type: "txn", compare: [], success, failure: [] })
+  }
+
+  /**
+   * Writes are conditional, so that an object keeps its uid. A key that is overwritten always has the same one. A key
+   * that is absent is created instead of deleted.
+   */
   #invoke(call: Call): void {
     const { name } = call
     const key = prefix + name
     const known = this.#known.get(name)
-    const kind = call.kind === "delete" && known === undefined ? "put" : call.kind
+    const isOverwrite = call.kind === "overwrite"
+    const kind = isOverwrite || (call.kind === "delete" && known === undefined) ? "put" : call.kind
     const id = `${this.#session}.${this.#lastId + 1}`
     const expected = known?.modRevision ?? 0
-    const metadata = { name, namespace: "default", uid: `${name}-${id}`, creationTimestamp: "2026-01-01T00:00:00Z" }
-    const value = { apiVersion: "v1", kind: "ConfigMap", metadata, ...known?.value, data: { id } }
-    const condition = kind === "get" ? {} : { expected }
+    const value = { ...configMap(key, id, isOverwrite ? name : `${name}-${id}`), ...known?.value, data: { id } }
+    const condition = kind === "get" || isOverwrite ? {} : { expected }
     this.#calls.set(this.#lastId + 1, { ...call, kind, value })
     this.#journal.wrote(
       "etcd.request",
@@ -93,7 +113,7 @@ class EtcdUser {
     if (kind === "get") return this.#request({ type: "range", key })
     this.#request({
       type: "txn",
-      compare: [{ key, target: "mod", equals: expected }],
+      compare: isOverwrite ? [] : [{ key, target: "mod", equals: expected }],
       success: [kind === "put" ? { type: kind, key, value } : { type: kind, key }],
       failure: [{ type: "range", key }]
     })
@@ -150,8 +170,10 @@ const name = fc.constantFrom("a", "a", "b")
 const behind = fc.constantFrom(-3, -1, 0, 0, 0, 1, 1, 2, 4, 12)
 
 /** Steps come in bursts, and up to `gap_ms` apart. */
+const pause = (gap_ms: number): fc.Arbitrary<number> => fc.oneof(fc.nat(3), logUniform(1, gap_ms), fc.nat(gap_ms))
+
 export const etcdStep = (gap_ms: number): fc.Arbitrary<EtcdStep> => {
-  const after_ms = fc.oneof(fc.nat(3), logUniform(1, gap_ms), fc.nat(gap_ms))
+  const after_ms = pause(gap_ms)
   return fc
     .oneof(
       {
@@ -171,6 +193,20 @@ export const etcdStep = (gap_ms: number): fc.Arbitrary<EtcdStep> => {
       { weight: 1, arbitrary: fc.record({ after_ms, action: fc.constant("compact"), behind }) }
     )
     .map(defined)
+}
+
+/** Adds the steps that matter to a member with a database file, and watches from far in the future. */
+export const realEtcdStep = (gap_ms: number): fc.Arbitrary<EtcdStep> => {
+  const after_ms = pause(gap_ms)
+  const overwritten = { after_ms, action: fc.constantFrom("overwrite", "overwrite", "get"), name: fc.constant("x") }
+  const future = { after_ms, action: fc.constant("watch"), behind: logUniform(4, 100).map((ahead) => -ahead) }
+  return fc.oneof(
+    { weight: 24, arbitrary: etcdStep(gap_ms) },
+    { weight: 6, arbitrary: fc.record(overwritten) },
+    { weight: 3, arbitrary: fc.record({ after_ms, action: fc.constantFrom("putPair", "deletePair") }) },
+    { weight: 1, arbitrary: fc.record(future) },
+    { weight: 1, arbitrary: fc.record({ after_ms, action: fc.constant("defragment") }) }
+  )
 }
 
 /** The later steps keep their times. */

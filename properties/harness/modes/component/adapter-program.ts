@@ -45,7 +45,7 @@ export const buildAdapter = (
   Effect.gen(function* () {
     progress(0, `preparing the adapter for ${adapter.directory}`)
     const { label, path } = yield* adapterPackage(adapter, version)
-    const name = `${adapter.directory} of ${label}`
+    const name = adapter.directory === adapter.project.name ? label : `${adapter.directory} of ${label}`
     const built = yield* buildGo(path, progress, {
       ...options,
       name,

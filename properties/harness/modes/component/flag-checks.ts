@@ -4,7 +4,7 @@ import { adapterFor, usesAdapter } from "#properties/harness/modes/component/ada
 import { hasSource } from "#properties/harness/go/changed-lines.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
 import { type Cast, profileNames } from "#properties/harness/modes/component/player.ts"
-import { hasVirtualBinary } from "#properties/harness/modes/program.ts"
+import { hasMachineBinary, hasVirtualBinary, type Program } from "#properties/harness/modes/program.ts"
 import { flagName } from "#properties/harness/report/command-text.ts"
 import { BadInput } from "#properties/harness/report/outcome.ts"
 
@@ -27,6 +27,19 @@ export const refuseRealTime = (flags: ComponentFlags, whyReal: string): void => 
   const key = (["from", "corpus", "coverPackages"] as const).find((name) => (flags[name]?.length ?? 0) > 0)
   if (key === undefined) return
   throw new BadInput({ message: `${flagName(key)} needs virtual time, and the clock is real because ${whyReal}` })
+}
+
+/** Throws BadInput unless the program, and its older version, can run on simulated machines. */
+export const requireMachines = ({ command, whyReal }: Program, older: ReadonlyArray<string> | undefined): void => {
+  if (whyReal !== undefined) refuse(`--without etcd needs virtual time, and the clock is real because ${whyReal}`)
+  const outdated = [command, older ?? command].find((words) => !hasMachineBinary(words))
+  if (outdated !== undefined) refuse(`--without etcd needs ${outdated[0]} built with this version's \`plimsoll build\``)
+}
+
+const checkEtcdFlags = (flags: ComponentFlags): void => {
+  if (process.platform !== "linux") refuse("--without etcd needs Linux")
+  const key = (["about", "corpus"] as const).find((name) => flags[name] !== undefined)
+  if (key !== undefined) refuse(`${flagName(key)} does not apply to etcd, whose runs all come from one generator`)
 }
 
 const checkAdapterFlags = (flags: ComponentFlags, replaced: Replaced): void => {
@@ -69,6 +82,7 @@ export const checkFlags = (flags: ComponentFlags, replaced: Replaced): void => {
   if (replaced === bothReplaced && flags.from.length > 0) {
     refuse("--from names the older version of one program, so leave out one component")
   }
+  if (replaced === "etcd") checkEtcdFlags(flags)
   if (usesAdapter(flags)) checkAdapterFlags(flags, replaced)
   else checkCommandFlags(flags, replaced)
 }

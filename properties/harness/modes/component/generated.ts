@@ -4,6 +4,7 @@ import { type RunSource, sourcesAbout } from "#properties/harness/campaign/run-s
 import { generateRun } from "#properties/harness/generators.ts"
 import { generateRealTimeRun } from "#properties/harness/generators/component-runs.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
+import { etcdRigOf, realMembers } from "#properties/harness/generators/directed/etcd-rig.ts"
 import { Random } from "#properties/harness/generators/directed/random.ts"
 import { Tried } from "#properties/harness/generators/directed/tried.ts"
 import { type FocusArea, onlyAbout } from "#properties/harness/generators/focus-areas.ts"
@@ -46,6 +47,10 @@ export const generatedRun = (generation: Generation): PlannedRun => {
   const adapted = (input: RunInput): RunInput => withExternalProcesses(input, replaced, clock)
   if (clock === "real") return { input: adapted(generateRealTimeRun(seed, index, replaced, generation)) }
   const random = new Random(seed, `run ${index}`)
+  if (replaced === "etcd") {
+    const { director, input } = etcdRigOf(realMembers, random)
+    return { input: adapted(input), director }
+  }
   const source = sourceFor(random, generation)
   if (source === undefined) {
     const weights = new Map([...onlyAbout(about), ["run:cloud", Number(replaced === "cloud-controller-manager")]])

@@ -1,4 +1,5 @@
 /** The file of `check --without -f`: a scenario, a trace or a saved input. */
+import type { Replaced } from "#model/events/replaceable.ts"
 import { runInputFor } from "#properties/harness/application/run-input.ts"
 import { withStandIns } from "#properties/harness/application/secrets.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -20,10 +21,10 @@ export interface GivenRun {
 
 const storedKinds: ReadonlyArray<FileKind> = ["trace", "saved input", "request log"]
 
-const storedRun = (file: string): GivenRun => {
+const storedRun = (file: string, replaced: Replaced): GivenRun => {
   const stored = readStored(file)
   const input = runInputOf(("header" in stored ? stored.header : stored).input, file)
-  const why = whyUnplayable(input)
+  const why = whyUnplayable(input, replaced)
   if (why !== undefined) throw new BadInput({ message: `${file} cannot be played against another process: ${why}` })
   return { file, input, mayShrink: input.topology.externalClock === undefined && input.script === undefined }
 }
@@ -39,7 +40,7 @@ const scenarioRun = (file: string, { properties }: ComponentFlags): GivenRun => 
 }
 
 /** Undefined without -f. Throws BadInput. */
-export const readGivenRun = (flags: ComponentFlags): GivenRun | undefined => {
+export const readGivenRun = (flags: ComponentFlags, replaced: Replaced): GivenRun | undefined => {
   const [file, ...others] = flags.filename
   if (file === undefined) return undefined
   if (others.length > 0 || file === "-")
@@ -47,7 +48,8 @@ export const readGivenRun = (flags: ComponentFlags): GivenRun | undefined => {
   if (flags.about !== undefined) throw new BadInput({ message: "--about cannot be combined with -f" })
   if (flags.corpus !== undefined) throw new BadInput({ message: "--corpus cannot be combined with -f" })
   const kind = fileKindOf(readText(file))
-  if (storedKinds.includes(kind)) return storedRun(file)
+  if (storedKinds.includes(kind)) return storedRun(file, replaced)
+  if (replaced === "etcd") throw new BadInput({ message: "with --without etcd, -f takes a trace or a saved input" })
   if (kind !== "manifest" || /^(?:steps|manifests):/m.test(readText(file))) return scenarioRun(file, flags)
   throw new BadInput({ message: `${file} has manifests; with --without, -f takes a scenario that names them` })
 }

@@ -18,7 +18,7 @@ export const openInputs = ({ cast, code, flags, given, seed, shard }: Plan): Ope
   const areas = flags.about === undefined ? areasOf(cast.replaced) : [flags.about]
   const options = { seed, shard, areas, code }
   const hasCorpus = cast.clock === "virtual" && given === undefined && (flags.examples || flags.corpus !== undefined)
-  if (!hasCorpus) return { inputs: new Inputs(options) }
+  if (!hasCorpus || cast.replaced === "etcd") return { inputs: new Inputs(options) }
   const shipped = flags.examples ? wholeCorpus() : []
   if (flags.corpus === undefined) return { inputs: new Inputs({ ...options, corpus: { shipped } }) }
 

@@ -17,6 +17,7 @@ import type { Code } from "#properties/harness/modes/component/code.ts"
 import { generatedRun, type Generation, type PlannedRun } from "#properties/harness/modes/component/generated.ts"
 import { ProcessLog } from "#properties/harness/modes/component/process-log.ts"
 import { loadChoice } from "#properties/harness/modes/user-properties.ts"
+import { etcdRun } from "#properties/harness/real-etcd/run.ts"
 import { withReached } from "#properties/harness/report/claims.ts"
 import { warn } from "#properties/harness/report/output-directory.ts"
 import type { Report } from "#properties/harness/report/report.ts"
@@ -100,7 +101,8 @@ export const loadProperties = async (modules: ReadonlyArray<string>): Promise<Ch
 /** Every run checks them. Whether a violation counts is decided afterwards. */
 export const profileNames = Object.keys(profiles) as ReadonlyArray<Profile>
 
-const isOfRelay = (fault: Fault): boolean => "process" in fault && relays.some((relay) => relay === fault.process)
+const isOfProcess = (fault: Fault, replaced: Replaced): boolean =>
+  "process" in fault && (replaced === "etcd" || relays.some((relay) => relay === fault.process))
 
 const shownEvent_max = 400
 
@@ -158,7 +160,7 @@ export class Player {
     const log = trace && new ProcessLog(trace.log)
     const prefixes = componentsIn(replaced).map((name) => (commands.length === 1 ? "" : `${name}: `))
     let processFaults = 0
-    const run = componentRun(input, {
+    const run = (replaced === "etcd" ? etcdRun : componentRun)(input, {
       commands,
       turn_max_ms,
       // A turn changes the later order of goroutines, so the older version gets those of the readings too.
@@ -171,7 +173,7 @@ export class Player {
       onEvent: (line) => {
         const { chart, event } = line
         if (chart === "run.step" || event.type === "phase.began") milestones.push(line)
-        if (event.type === "fault.injected" && isOfRelay(event.fault)) processFaults++
+        if (event.type === "fault.injected" && isOfProcess(event.fault, replaced)) processFaults++
         pairs.onEvent(line)
         onEvent?.(line)
       }

@@ -1,5 +1,6 @@
 /** Says which properties of a replaced component were checked, and why the others were not. */
 import { componentsIn, type Replaced } from "#model/events/replaceable.ts"
+import { isObservable } from "#properties/etcd/external.ts"
 import { type CaseCount, type CaseCounts, checkedOf, unexercisedReason } from "#properties/harness/check/cases.ts"
 import { simulatorOnly } from "#properties/harness/check/external/needs.ts"
 import { plural, sumOf } from "#properties/harness/counts.ts"
@@ -15,6 +16,7 @@ type Result = ReplacedReport["properties"][number]
 const isOwn = (need: string): boolean => need === "scheduler" || need === "controllers"
 
 const whyUncheckable = (property: Property): string => {
+  if (!isObservable(property)) return "needs events that etcd's API does not show"
   const [need] = unmetNeeds(property).toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)))
   return need === undefined ? simulatorOnly.reason : `needs ${sources[need as Source]}`
 }

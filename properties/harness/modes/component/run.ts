@@ -18,7 +18,12 @@ import { codeOf } from "#properties/harness/modes/component/code.ts"
 import { coverageOf } from "#properties/harness/modes/component/code-report.ts"
 import { withConformancePage } from "#properties/harness/modes/component/conformance.ts"
 import { findingsOf } from "#properties/harness/modes/component/counterexample.ts"
-import { checkFlags, commandsIn, refuseRealTime } from "#properties/harness/modes/component/flag-checks.ts"
+import {
+  checkFlags,
+  commandsIn,
+  refuseRealTime,
+  requireMachines
+} from "#properties/harness/modes/component/flag-checks.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
 import { type GivenRun, readGivenRun } from "#properties/harness/modes/component/given.ts"
 import { openInputs } from "#properties/harness/modes/component/open-inputs.ts"
@@ -89,6 +94,7 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
     if (program.whyReal !== undefined) refuseRealTime(flags, program.whyReal)
     const commands = commandsIn(program.command, replaced)
     const older = yield* olderCommand(flags, program, context, adapterSource(setup))
+    if (replaced === "etcd") requireMachines(program, older)
     const code = clock === "real" ? undefined : yield* codeOf(commands, program.built?.changes)
     const turn_max_ms = flags.turnSeconds * 1_000
     const cast: Cast = { replaced, clock, commands, modules, turn_max_ms, offsets: code?.offsets, olderCommand: older }
@@ -124,7 +130,7 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
   const replaced = componentNamed(flags.without!)
   checkFlags(flags, replaced)
   const shard = shardOf(flags.shard)
-  const given = readGivenRun(flags)
+  const given = readGivenRun(flags, replaced)
   const seed = flags.seed ?? given?.input.seed ?? randomSeed()
   const modules = given?.scenario?.modules ?? (flags.properties === undefined ? [] : [flags.properties])
   const own = await loadProperties(modules)

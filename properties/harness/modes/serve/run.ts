@@ -43,10 +43,11 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
   const prepared = prepare(filename.length === 0 ? [] : readManifestsSync(filename, (note) => notes.push(note)),
     { hasControllers: true,
       cluster: given.cluster === undefined ? defaultCluster : readClusterDescription(given.cluster) })
+  const replaced = given.without === undefined ? undefined : componentNamed(given.without)
+  if (replaced === "etcd") throw new BadInput({ message: "serve cannot leave out etcd; use check --without etcd" })
   const whole = sessionInput(given.seed, { profile, topology: prepared.application.topology })
   // The external process does not take part in the time that is simulated after a session.
-  const input = given.without === undefined ? whole
-    : { ...withoutComponent(whole, componentNamed(given.without)), healed_ms: 0 }
+  const input = replaced === undefined ? whole : { ...withoutComponent(whole, replaced), healed_ms: 0 }
   if (existsSync(kubeconfig) && statSync(kubeconfig).isFile() && !isOwnKubeconfig(readText(kubeconfig))) {
     throw new BadInput({ message: `${kubeconfig} exists, and plimsoll serve did not write it; ` +
       "name a new file with --kubeconfig" })

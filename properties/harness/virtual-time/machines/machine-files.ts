@@ -6,7 +6,7 @@ import type { SimMachine } from "#impl/sim/machine.ts"
 import { type Change, type FileId } from "#properties/harness/virtual-time/disk/changes.ts"
 import { FileSystem } from "#properties/harness/virtual-time/disk/file-system.ts"
 import { writeToHost } from "#properties/harness/virtual-time/disk/host-files.ts"
-import type { Incarnation } from "#properties/harness/virtual-time/machines/stand-in.ts"
+import type { Incarnation } from "#properties/harness/run/stand-in.ts"
 
 const { EIO, ENOSPC, EROFS } = constants.errno
 const errorNumbers: Readonly<Record<DiskState, number>> = { ok: 0, slow: 0, full: ENOSPC, readonly: EROFS, io: EIO }

@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import type { Connection } from "#impl/ports.ts"
-import type { Incarnation } from "#properties/harness/virtual-time/machines/stand-in.ts"
+import type { Incarnation } from "#properties/harness/run/stand-in.ts"
 import { encodeEnds, type Ends, kinds, noBytes } from "#properties/harness/virtual-time/protocol.ts"
 import type { Carrier, Send, Sockets } from "#properties/harness/virtual-time/sockets.ts"
 

@@ -1,0 +1,51 @@
+/** The real etcd beside the simulated one, each in runs of the etcd rig with all checks. It needs Linux and Go. */
+import { Effect } from "effect"
+import { adapters } from "#properties/harness/adapters/table.ts"
+import { launcherOf } from "#properties/harness/bench/campaign.ts"
+import { cost_ms, type Measured } from "#properties/harness/bench/measured.ts"
+import { largeBudget_s, measureProcess } from "#properties/harness/bench/process.ts"
+import { sumOf } from "#properties/harness/counts.ts"
+import { etcdRig } from "#properties/harness/generators/directed/etcd-rig.ts"
+import { Random } from "#properties/harness/generators/directed/random.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
+import { buildAdapter } from "#properties/harness/modes/component/adapter-program.ts"
+import { packageFile } from "#properties/harness/package-files.ts"
+import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
+import { run } from "#properties/harness/run.ts"
+
+const runs = { real: 40, simulated: 400 }
+const unit = "times real time"
+
+const simulatedSpeed = (): number => {
+  const { options } = judging()
+  let simulated_ms = 0
+  const cpu_ms = cost_ms(() => {
+    for (let index = 0; index < runs.simulated; index++) {
+      const { director, input } = etcdRig(new Random(1, `run ${index}`))
+      simulated_ms += run(input, { ...options, director }).counts.virtual_ms
+    }
+  })
+  return simulated_ms / cpu_ms
+}
+
+/** Counts the CPU time of Plimsoll, with its start, and of the members. */
+const realSpeed = (binary: string, out: string): number => {
+  const flags = ["--seed=1", "--jobs=1", `--runs=${runs.real}`, "--shrink-seconds=0", "--json", "--out", out]
+  const args = [launcherOf(packageFile(".")), "check", "--without=etcd", ...flags, "--", binary]
+  const { cpu_s, stdout } = measureProcess(args, largeBudget_s)
+  const report = JSON.parse(stdout) as { readonly runs: ReadonlyArray<{ readonly simulated_ms: number }> }
+  return sumOf(report.runs, ({ simulated_ms }) => simulated_ms) / 1_000 / cpu_s
+}
+
+export const etcdBench = (): Promise<ReadonlyArray<Measured>> =>
+  Effect.gen(function* () {
+    const adapter = adapters.etcd!
+    const { binary, label } = yield* buildAdapter(adapter, {}, () => {}, { coverPackages: adapter.coverPackages })
+    const real = realSpeed(binary, yield* temporaryDirectory("bench"))
+    const simulated = simulatedSpeed()
+    return [
+      { name: `${label}: simulated time / CPU time`, value: real, unit, least: 45 },
+      { name: "the simulated etcd: simulated time / CPU time", value: simulated, unit },
+      { name: "speed of the simulated etcd / that of the real one", value: simulated / real, unit: "times" }
+    ]
+  }).pipe(Effect.scoped, Effect.runPromise)

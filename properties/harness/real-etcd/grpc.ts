@@ -1,0 +1,105 @@
+/**
+ * A gRPC client on a connection to a process on virtual time. The usual library has timers and random back-offs on the
+ * host's clock, and cannot take a given stream.
+ */
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2"
+import type { Duplex } from "node:stream"
+import type { Type } from "protobufjs"
+
+export interface Method {
+  /** "/etcdserverpb.KV/Range". */
+  readonly path: string
+  readonly request: Type
+  readonly response: Type
+}
+
+export interface GrpcStream<Request> {
+  send(request: Request): void
+  /** No callback is called after this. */
+  cancel(): void
+}
+
+/** A message follows a flag for compression (u8) and its length (u32). */
+const prefix_bytes = 5
+
+const encode = ({ request }: Method, message: object): Buffer => {
+  const bytes = request.encode(request.fromObject(message)).finish()
+  const prefix = Buffer.alloc(prefix_bytes)
+  prefix.writeUInt32BE(bytes.length, 1)
+  return Buffer.concat([prefix, bytes])
+}
+
+export class GrpcClient {
+  readonly #session: ClientHttp2Session
+  #isClosed = false
+
+  /** `onClose` is called once, unless the caller has closed the client. */
+  constructor(connection: Duplex, onClose: () => void) {
+    this.#session = connect("http://localhost", { createConnection: () => connection })
+    const end = (): void => {
+      if (this.#isClosed) return
+      this.close()
+      onClose()
+    }
+    this.#session.on("error", end).on("goaway", end).on("close", end)
+  }
+
+  /** No callback is called after this. */
+  close(): void {
+    this.#isClosed = true
+    this.#session.destroy()
+  }
+
+  /** The response is undefined if the call has failed. */
+  call<Response>(method: Method, request: object, onEnd: (response: Response | undefined) => void): void {
+    let response: Response | undefined
+    const onMessage = (message: Response): void => void (response = message)
+    this.#open(method, onMessage, () => onEnd(response))?.end(encode(method, request))
+  }
+
+  stream<Request extends object, Response>(
+    method: Method,
+    onMessage: (response: Response) => void,
+    onEnd: () => void
+  ): GrpcStream<Request> {
+    let isCancelled = false
+    const stream = this.#open<Response>(
+      method,
+      (message) => isCancelled || onMessage(message),
+      () => isCancelled || onEnd()
+    )
+    return {
+      send: (request) => void stream?.write(encode(method, request)),
+      cancel: () => {
+        isCancelled = true
+        stream?.close(constants.NGHTTP2_CANCEL)
+      }
+    }
+  }
+
+  /** Returns undefined if the session is ending, which `onClose` reports. */
+  #open<Response>(
+    method: Method,
+    onMessage: (message: Response) => void,
+    onEnd: () => void
+  ): ClientHttp2Stream | undefined {
+    if (this.#session.destroyed || this.#session.closed) return undefined
+    const headers = { ":method": "POST", ":path": method.path, "content-type": "application/grpc", te: "trailers" }
+    const stream = this.#session.request(headers)
+    let unread: Buffer = Buffer.alloc(0)
+    stream.on("data", (chunk: Buffer) => {
+      unread = Buffer.concat([unread, chunk])
+      while (!this.#isClosed && unread.length >= prefix_bytes) {
+        const end = prefix_bytes + unread.readUInt32BE(1)
+        if (unread.length < end) return
+        const message = method.response.decode(unread.subarray(prefix_bytes, end))
+        unread = unread.subarray(end)
+        onMessage(method.response.toObject(message, { longs: Number, defaults: true }) as Response)
+      }
+    })
+    // An error is followed by "close". A server that has ended its side takes no more requests.
+    stream.on("error", () => {}).on("end", () => stream.close())
+    stream.on("close", () => this.#isClosed || onEnd())
+    return stream
+  }
+}
