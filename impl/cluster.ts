@@ -4,6 +4,7 @@
  * Layout: etcd/i, api-server/i, scheduler/i and controller-manager/i on the control-plane machine cp-i; a kubelet, a
  * container runtime and a kube-proxy on each worker; a load balancer "api-server" in front of the API servers.
  */
+import { Effect } from "effect"
 import { standInKubelet } from "#impl/cluster/stand-in-kubelet.ts"
 import { componentsIn, partsOf, type Replaced } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
@@ -25,7 +26,7 @@ import * as kubelet from "#impl/kubelet.ts"
 import type { ServiceWebhooks, WebhookPort } from "#impl/ports/webhooks.ts"
 import * as storage from "#impl/storage.ts"
 import * as scheduler from "#impl/scheduler.ts"
-import { World } from "#impl/sim/world.ts"
+import { type Program, World } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import { servedResources } from "#model/kinds/catalogue.ts"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
@@ -134,6 +135,8 @@ export interface Options {
   readonly serviceWebhooks?: ServiceWebhooks | undefined
   /** Users' controllers. Each runs in a process of its own on cp-0. */
   readonly controllers?: ReadonlyArray<customController.Hosted>
+  /** Runs on every worker instead of the node agent that the topology replaces. */
+  readonly agentRelay?: Program | undefined
 }
 
 export interface Cluster {
@@ -215,8 +218,12 @@ const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd
 
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, nodeLimits, programs, replaced, rig }: Topology
+  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, nodeLimits, programs, replaced, rig }: Topology,
+  agentRelay: Program = Effect.never
 ): void => {
+  const addAgent = (agent: string, program: Program): void => {
+    world.addProcess({ name: `${agent}/${name}`, machine: name, program: agent === replaced ? agentRelay : program })
+  }
   const isOfCloud = cloud !== undefined
   world.addMachine({
     name, role: "worker", hasStorage, isVirtual: isOfCloud, capacity: { pods: "110", ...capacity },
@@ -230,7 +237,8 @@ const addWorker = (
     world.addProcess({ name: `kubelet/${name}`, machine: name, program: standInKubelet })
     return
   }
-  const runtime = containerRuntime.program({}, parts.containerRuntime)
+  const runtime = containerRuntime.program(replaced === "kubelet" ? { idPrefix: "containerd://" } : {},
+    parts.containerRuntime)
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
   const hasExternalAttacher =
     componentsIn(replaced).flatMap(partsOf).includes("persistentvolume-attach-detach-controller")
@@ -238,15 +246,13 @@ const addWorker = (
   const evictionSoft_bytes = nodeLimits?.evictionSoft_bytes
   const agent =
     kubelet.program({ node: name, programs, heartbeats, hasExternalAttacher, evictionSoft_bytes }, parts.kubelet)
-  world.addProcess({ name: `kubelet/${name}`, machine: name,
-    program: events === true ? withEvents("kubelet", agent) : agent })
-  if (disabled.includes("kube-proxy")) return
-  world.addProcess({ name: `kube-proxy/${name}`, machine: name, program: kubeProxy.program(parts.kubeProxy) })
+  addAgent("kubelet", events === true ? withEvents("kubelet", agent) : agent)
+  if (!disabled.includes("kube-proxy")) addAgent("kube-proxy", kubeProxy.program(parts.kubeProxy))
 }
 
 /** Builds the simulation. `cluster.world.start()` starts it. */
 export const build = (
-  { topology, parts = {}, serviceWebhooks, webhookPort, controllers = [], ...options }: Options
+  { topology, parts = {}, serviceWebhooks, webhookPort, controllers = [], agentRelay, ...options }: Options
 ): Cluster => {
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
   const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined,
@@ -258,10 +264,10 @@ export const build = (
       program: customController.program(hosted) })
   }
   const { cloud, workers } = topology
-  for (const worker of workers) addWorker(world, worker, parts, topology)
+  for (const worker of workers) addWorker(world, worker, parts, topology, agentRelay)
   if (cloud !== undefined) {
     addCloud(world, topology.controllerManagers, cloud, workers, (name, template) =>
-      addWorker(world, { ...template, name }, parts, topology), parts.cloud, topology.addonsElect,
+      addWorker(world, { ...template, name }, parts, topology, agentRelay), parts.cloud, topology.addonsElect,
       topology.replaced === "cloud-controller-manager")
   }
   return { world }

@@ -110,7 +110,7 @@ class Server {
 }
 
 export const program = (
-  _config: object = {}, replaced: Partial<Parts> = {}
+  { idPrefix = "" }: { readonly idPrefix?: string } = {}, replaced: Partial<Parts> = {}
 ): Effect.Effect<
   never, never, Process | Network | NodeNetwork | NodeVolumes | Disk | Machine | ImageRegistry | Draws | Journal
 > =>
@@ -131,7 +131,7 @@ export const program = (
     const exits = new Exits(process, containers, nodeNetwork, state, (container) =>
       process.fork(Effect.ignore(Effect.andThen(store.append({ kind: "container", container }), store.sync))))
     const context = {
-      process, draws: yield* Draws, registry: yield* ImageRegistry, records: store, state, containers, exits,
+      process, idPrefix, draws: yield* Draws, registry: yield* ImageRegistry, records: store, state, containers, exits,
       network: nodeNetwork, volumes: yield* NodeVolumes, pulls: new Map(), creations: new Map(),
       sandboxCreations: new Map()
     }

@@ -2,6 +2,7 @@
  * The properties of the replaceable components that are internal: they describe how Plimsoll's own component
  * works, and read its journal. Every other property of those components applies to an external process too.
  */
+import { internalToKubelet } from "#properties/kubelet/external.ts"
 
 /** By what the properties describe. */
 const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
@@ -139,7 +140,8 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "etcd.consistent-read-prompt",
     "etcd.apply-prompt",
     "etcd.watch-no-duplicates"
-  ]
+  ],
+  ...internalToKubelet
 }
 
 /** By the id of each internal property: the mechanism that it describes. */

@@ -113,13 +113,25 @@ const readyNeedsGates = always({
   }
 })
 
+const orphanedMirror = {
+  name: "orphaned-mirror",
+  reason: "Kubernetes' kubelet deletes the mirror pod of a removed manifest by its name (HandlePodCleanups)."
+}
+
 /** The chart kubelet.podWorker checks that the precondition is the pod's own UID. */
 const kubeletDeletesByUid = always({
   id: "pod.kubelet-deletes-by-uid", aliases: ["kubelet.deletes-by-uid"], invariants: [41],
   says: "the kubelet's pod deletions carry a UID precondition",
   each: "write.requested",
   while: ({ agent, resource, verb }) => verb === "delete" && resource === "pods" && agent === "kubelet",
-  check: ({ key, uid }) => uid !== "" || `received a kubelet's deletion of ${key} without a UID precondition`
+  check: ({ key, uid }, { history }) => {
+    if (uid !== "") return true
+    const [, , , namespace, name] = key.split("/")
+    const versions = [...history.now.pods.history(`${namespace}/${name}`)]
+    const wasMirror = versions.some(({ object }) => object && isMirror(object))
+    return wasMirror && history.views.isExternal("kubelet") ? orphanedMirror
+      : `received a kubelet's deletion of ${key} without a UID precondition`
+  }
 })
 
 /** A terminationGracePeriodSeconds of 0 counts as a force deletion. Unbound pods have no kubelet. */

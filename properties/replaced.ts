@@ -5,6 +5,7 @@
 import { partsOf, type Replaceable } from "#model/events/replaceable.ts"
 import { byComponent, properties } from "#properties/all.ts"
 import { externalEtcd, isObservable } from "#properties/etcd/external.ts"
+import { internalProperties } from "#properties/internal.ts"
 import { operatorProperties } from "#properties/operator.ts"
 import type { Property } from "#properties/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
@@ -19,8 +20,10 @@ const prefixOf = ({ id }: Property): string => id.slice(0, id.indexOf("."))
 export const unmetNeeds = (property: Property): ReadonlyArray<Need> =>
   needsOf(property).filter((need) => isSource(need) && internal.has(need))
 
-export const isCheckable = (property: Property): boolean =>
-  property.isOurs !== true && unmetNeeds(property).length === 0 && isObservable(property)
+/** A kubelet's relay records its clients and informers, and its code takes no time, as that of the simulated one. */
+export const isCheckable = (property: Property): boolean => prefixOf(property) === "kubelet"
+  ? !internalProperties.has(property.id)
+  : property.isOurs !== true && unmetNeeds(property).length === 0 && isObservable(property)
 
 /** The properties that a run checks only for an external process. */
 export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operatorProperties, bestNodeIsChosen,

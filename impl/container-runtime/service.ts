@@ -30,6 +30,8 @@ export const done: Answer = { type: "done" }
 
 export interface Context {
   readonly process: Process["Service"]
+  /** Begins the id of each container. A real kubelet puts the name of its runtime before the ids that it reports. */
+  readonly idPrefix: string
   readonly draws: Draws["Service"]
   readonly registry: ImageRegistry["Service"]
   readonly records: Records
@@ -69,7 +71,8 @@ const runSandbox = (context: Context, call: Extract<Call, { verb: "runSandbox" }
   const id = context.draws.uuid("container-runtime/sandbox", `${call.pod.uid}/${call.attempt}`)
   const ip = freeIp(context, podCIDR)
   if (ip === undefined) return yield* refused
-  const sandbox: SandboxStatus = { id, pod: call.pod, attempt: call.attempt, ip, state: "ready" }
+  const sandbox: SandboxStatus = { id, pod: call.pod, attempt: call.attempt, ip, state: "ready",
+      ...call.stored && { stored: call.stored } }
   yield* records.append({ kind: "sandbox", sandbox })
   context.network.addNamespace(id, ip, sandbox.pod.uid)
   state.wroteSandbox(sandbox, { type: "sandbox.created", ...labelsOf(sandbox), attempt: sandbox.attempt, ip }, "ready")
@@ -128,7 +131,8 @@ const createContainer = (context: Context, call: Extract<Call, { verb: "createCo
     const isTaken = [...state.content.containers.values(), ...creations.values()].some((one) =>
       one.pod.uid === pod.uid && one.name === call.name && one.attempt === call.attempt)
     if (isTaken) return yield* refused
-    const id = context.draws.uuid("container-runtime/container", `${pod.uid}/${call.name}/${call.attempt}`)
+    const id = context.idPrefix +
+      context.draws.uuid("container-runtime/container", `${pod.uid}/${call.name}/${call.attempt}`)
     const program = inRun(call.program ?? programOf(call)!, call.attempt)
     const container: ContainerState = { ...config, id, sandbox: sandboxId, pod, program, state: "created" }
     yield* records.append({ kind: "container", container })

@@ -11,7 +11,11 @@ export interface PodLabels {
   readonly namespace: string
   readonly name: string
 }
-export interface SandboxStatus {
+/** What a real kubelet gives the runtime to keep with a sandbox or a container, such as labels and annotations. */
+interface Keeps {
+  readonly stored?: object
+}
+export interface SandboxStatus extends Keeps {
   readonly id: string
   readonly pod: PodLabels
   readonly attempt: number
@@ -19,7 +23,7 @@ export interface SandboxStatus {
   readonly state: "ready" | "notReady"
 }
 /** Times: `_ms` on the machine's monotonic clock, `_wall` on its wall clock. */
-export interface ContainerState {
+export interface ContainerState extends Keeps {
   readonly id: string
   readonly sandbox: string
   readonly pod: PodLabels
@@ -46,7 +50,7 @@ export interface ContainerState {
 
 export type Call =
   /** Rejected while a sandbox with the same pod and attempt exists, because together they form its name. */
-  | { readonly verb: "runSandbox"; readonly pod: PodLabels; readonly attempt: number }
+  | { readonly verb: "runSandbox"; readonly pod: PodLabels; readonly attempt: number } & Keeps
   /** Kills the containers still running in the sandbox. Idempotent. */
   | { readonly verb: "stopSandbox"; readonly id: string }
   /** Removes its containers too. Idempotent. */
@@ -55,7 +59,7 @@ export type Call =
       readonly image: string; readonly args: ReadonlyArray<string>; readonly mounts?: ReadonlyArray<string>
       readonly memoryLimit?: number; readonly oomScoreAdj?: number
       /** Replaces the program that the image and the arguments select. */
-      readonly program?: Program }
+      readonly program?: Program } & Keeps
   | { readonly verb: "startContainer"; readonly id: string }
   /** SIGTERM, then SIGKILL after the grace period; responds once it has exited. A cancelled call sends no SIGKILL. */
   | { readonly verb: "stopContainer"; readonly id: string; readonly grace_ms: number }

@@ -4,8 +4,13 @@ import { type ControllerName, controllerNames } from "#model/controllers/names.t
 /** By the names under which the simulated controller manager starts them. */
 export const replaceableControllers: ReadonlyArray<ControllerName> = controllerNames
 
+/** These run on every worker, each under the name COMPONENT/MACHINE. */
+export const nodeAgents = ["kubelet"] as const
+export type NodeAgent = typeof nodeAgents[number]
+export const isNodeAgent = (name: string | undefined): name is NodeAgent => nodeAgents.some((agent) => agent === name)
+
 export const replaceable = [
-  "scheduler", "controller-manager", "cloud-controller-manager", "etcd", ...replaceableControllers
+  "scheduler", "controller-manager", "cloud-controller-manager", "etcd", ...nodeAgents, ...replaceableControllers
 ] as const
 export type Replaceable = typeof replaceable[number]
 

@@ -209,6 +209,8 @@ const isConditional = (history: History): (line: Line) => MonitorResult => {
     if (request !== undefined) writers.answered(request, entity, { actor, since_ms: at_ms }, event.revision)
     if (request === undefined || event.revision === undefined) return undefined
     if (!hasServerEvents || own[componentOf(actor)] === undefined) return undefined
+    // Kubernetes' kubelet makes its patch depend only on the pod's uid (PatchPodStatus, pkg/util/pod/pod.go, v1.36).
+    if (componentOf(actor) === "kubelet" && history.views.isExternal("kubelet")) return unconditional
     // Another client's write counts too, because a no-op write returns the current revision.
     const uid = event.uid ?? ""
     if (conditional.has(`${uid} ${event.revision}`)) return satisfied

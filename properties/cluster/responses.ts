@@ -256,7 +256,7 @@ const reasonFor = (sent: Sent, actor: string): string | undefined => {
 }
 
 const requestsHaveReasons = always("cluster.requests-match-plan",
-  "a component sends only the requests that it planned, and no more often than planned", [], ({ now }) => {
+  "a component sends only the requests that it planned, and no more often than planned", [], ({ now, views }) => {
     const reasons = new Map<string, Map<string, number>>()
     const waiting = new ByActor<true>()
     /** A static pod's mirror has another uid, and a restarted kubelet may terminate one that it never started. */
@@ -275,7 +275,7 @@ const requestsHaveReasons = always("cluster.requests-match-plan",
         statics.set(entity, `${event.namespace}/${event.pod}`)
       }
       const rules = reasonsOf[component(actor)]
-      if (rules === undefined) return undefined
+      if (rules === undefined || (component(actor) === "kubelet" && views.isExternal("kubelet"))) return undefined
       let allowances = reasons.get(actor)
       if (allowances === undefined) reasons.set(actor, allowances = new Map())
       if (event.type === "request.postponed") waiting.set(actor, entity, true)

@@ -4,8 +4,10 @@
  *
  * Events are dropped after they have been checked. To get them, run the same input again with `record`.
  */
+import { Effect } from "effect"
 import { build, type Cluster } from "#impl/cluster.ts"
 import { Livelock } from "#impl/sim/world.ts"
+import { isNodeAgent } from "#model/events/replaceable.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { HiddenJournal } from "#properties/harness/check/hidden-journal.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
@@ -17,6 +19,7 @@ import { type Broken, textOf } from "#properties/harness/check/violation.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Sliced } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { relayMakers } from "#properties/harness/run/agent-relays.ts"
 import { Checker } from "#properties/harness/run/checker.ts"
 import type { ExternalClients } from "#properties/harness/run/external-clients.ts"
 import type { Options, RunResult } from "#properties/harness/run/options.ts"
@@ -81,11 +84,16 @@ export class Run {
       options.hides ?? input.topology.replaced
     )
     const hidden = options.hides && new HiddenJournal(options.hides)
+    const { replaced } = input.topology
     this.#cluster = build({
       seed: input.seed,
       topology: input.topology,
       choices: input.choices,
       controllers: controllersOf(input, options),
+      agentRelay:
+        isNodeAgent(replaced) && input.external !== undefined
+          ? Effect.suspend(() => this.external!.agentProgram(relayMakers[replaced], input.topology))
+          : undefined,
       webhookPort:
         input.external !== undefined &&
         input.topology.resources?.includes("mutatingwebhookconfigurations") &&

@@ -165,6 +165,8 @@ const observer = (history: History): NodeObserver<View, Write> => {
       }
       const views = rejections.get(worker.rejected ?? line) ?? []
       const posted = views.length === 0 ? undefined : postedPod(history, line)?.status
+      // Once its activeDeadlineSeconds has passed, a rejected pod gets that reason instead (getPodsToSync, kubelet.go).
+      if (posted?.reason === "DeadlineExceeded" && pod.spec.activeDeadlineSeconds !== undefined) return undefined
       return posted && inAny({ type: "pod.rejected", reason: posted.reason, message: posted.message ?? "" }, views)
     },
     subjectsAt: ({ actor, entity, event }) => {

@@ -37,9 +37,14 @@ const timestampTolerance_ms = 1_000
 const period_ms_min = nodeStatusReportFrequency_ms * (1 - nodeStatusReportJitter)
 const period_ms_max = nodeStatusReportFrequency_ms * (1 + nodeStatusReportJitter)
 
+/** Several problems are listed in brackets. That of the pod lifecycle event generator (PLEG) includes a duration. */
+const isExplainedBy = (message: string, known: string): boolean => message === known
+  || message.replace(/^\[(.*)\]$/, "$1").split(", ")
+    .some((one) => one === known || one.startsWith("PLEG is not healthy"))
+
 const hasKnownReason = ({ message = "", reason = "", status, type }: NodeCondition): boolean =>
   explanations[`${type} ${status}`]?.some(([knownReason, knownMessage]) =>
-    knownReason === reason && knownMessage === message) !== false
+    knownReason === reason && isExplainedBy(message, knownMessage)) !== false
 
 /** Checks a condition's timestamps. Valid only before any fault. */
 const hasValidTimes = (one: NodeCondition, before: NodeCondition | undefined, wall_ms: number): boolean => {
@@ -56,11 +61,12 @@ const hasValidTimes = (one: NodeCondition, before: NodeCondition | undefined, wa
 }
 
 /** Checks the fields that follow one rule on all nodes. hardware/survival.ts checks bootID and machineID. */
-const isDescribed = ({ metadata: { name }, status }: Node): boolean => {
+const isDescribed = ({ metadata: { name }, status }: Node, isAnyVersion: boolean): boolean => {
   const { addresses = [], allocatable, capacity, nodeInfo: info } = status
   if (info === undefined || info.bootID === "") return true
   const { bootID: _boot, machineID: _machine, systemUUID, ...rest } = info
-  return equal(rest, nodeInfo) && systemUUID === name && equal(status.daemonEndpoints, daemonEndpoints)
+  return equal(rest, isAnyVersion ? { ...nodeInfo, kubeletVersion: rest.kubeletVersion } : nodeInfo)
+    && systemUUID === name && equal(status.daemonEndpoints, daemonEndpoints)
     && capacity !== undefined && equal(allocatable, capacity) && Object.keys(capacity).length > 0
     && addresses.some(({ address, type }) => type === "Hostname" && address === name)
     && addresses.some(({ address, type }) => type === "InternalIP" && /^\d+(\.\d+){3}$/.test(address))
@@ -86,8 +92,10 @@ const reportsItsNode = always({
   says: "a Node's status has valid system info, addresses and timestamps, and Kubernetes' reasons and messages",
   releasedBy: ["nodes/status"],
   each: "nodes",
-  check: (node, { at_ms, entity, history: { epoch_ms, faultFree }, now, previous }) => {
-    if (!isDescribed(node)) return `has wrong system info, resources or addresses: ${JSON.stringify(node.status)}`
+  check: (node, { at_ms, entity, history: { epoch_ms, faultFree, views }, now, previous }) => {
+    if (!isDescribed(node, views.isExternal("kubelet"))) {
+      return `has wrong system info, resources or addresses: ${JSON.stringify(node.status)}`
+    }
     if (previous !== undefined && faultFree.isSinceStart
       && isTooOften(previous, node, now.nodes.first(entity)?.object)) {
       return `reported an unchanged status again within ${period_ms_min} ms`

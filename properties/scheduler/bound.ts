@@ -1,7 +1,7 @@
 /** The scheduler's properties that are checked on recordings and on an external process, and not in campaigns. */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import { replaceable } from "#model/events/replaceable.ts"
+import { isNodeAgent, replaceable } from "#model/events/replaceable.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
@@ -89,6 +89,6 @@ export const boundProperties: ReadonlyArray<Property> = [
     "the scheduler and the controller manager stop writing soon after their Lease expires",
     [], actsWhileItLeads, ["pods.", "replicasets.updated", "leases."], {
       releasedBy: ["leases/spec"],
-      alsoAbout: replaceable
+      alsoAbout: replaceable.filter((component) => !isNodeAgent(component))
     }))
 ]

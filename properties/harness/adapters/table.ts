@@ -44,6 +44,12 @@ export const adapters: Partial<Record<Replaceable, Adapter>> = {
     arguments: [...asClient, "--flex-volume-plugin-dir={kubeconfig}.plugins"],
     coverPackages: ["k8s.io/kubernetes/pkg/controller/..."]
   },
+  kubelet: {
+    directory: "kubelet",
+    project: kubernetes,
+    arguments: [],
+    coverPackages: ["k8s.io/kubernetes/pkg/kubelet/..."]
+  },
   "cloud-controller-manager": {
     directory: "cloud-controller-manager",
     project: kubernetes,

@@ -3,7 +3,8 @@
  * gone when the run ends, so only what is due by then can be required.
  */
 import type { Line } from "#model/events.ts"
-import type { Replaceable } from "#model/events/replaceable.ts"
+import { isNodeAgent, type Replaceable } from "#model/events/replaceable.ts"
+import { ExternalAgents } from "#properties/harness/check/external-agents.ts"
 import { ExternalProcess } from "#properties/harness/check/external-process.ts"
 import { endsQuiescence } from "#properties/harness/check/ends-quiescence.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
@@ -21,7 +22,7 @@ const rest_ms = sync_ms
 export class Replacement {
   readonly monitors: Monitors
   readonly #properties: ReadonlyArray<Property>
-  readonly #process: ExternalProcess | ExternalEtcd
+  readonly #process: ExternalProcess | ExternalEtcd | ExternalAgents
   #changed_ms = 0
   /** True once the `eventually` properties have been evaluated on a quiescent cluster. */
   wasQuiescent = false
@@ -35,7 +36,8 @@ export class Replacement {
       .filter(({ profile }) => profile === undefined || profiles.includes(profile))
       .filter((property) => isCheckable(property) && (selected.includes(property) || externalOnly.includes(property)))
     this.monitors = new Monitors(this.#properties, undefined, { isReplacement: true })
-    this.#process = component === "etcd" ? new ExternalEtcd() : new ExternalProcess(component)
+    if (isNodeAgent(component)) this.#process = new ExternalAgents()
+    else this.#process = component === "etcd" ? new ExternalEtcd() : new ExternalProcess(component)
   }
 
   get hasStarted(): boolean {

@@ -29,6 +29,7 @@ const areasByComponent: Readonly<Partial<Record<Replaceable, ReadonlyArray<Focus
   scheduler: ["preemption", "nodes", "volumes", "preemption", "evictions", "statefulsets", "daemonsets"],
   "controller-manager": ["deployments", "jobs", "services", "statefulsets", "daemonsets", "owners", "budgets",
     "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes", "autoscalers"],
+  kubelet: ["termination", "probes", "programs", "static-pods", "evictions", "volumes", "termination", "preemption"],
   "cloud-controller-manager": ["balancers", "nodes", "balancers", "outages"],
   ...Object.fromEntries(Object.entries(checkedControllers).map(([name, { areas }]) => [name, areas]))
 }

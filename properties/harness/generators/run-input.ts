@@ -13,7 +13,9 @@ import { Fault } from "#model/events/faults.ts"
 import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 import { OperatorEvent } from "#model/events/operator.ts"
-import { componentsIn, type Relay, relayMachine, relayOf, relays, replacedValues } from "#model/events/replaceable.ts"
+import {
+  componentsIn, isNodeAgent, type Relay, relayMachine, relayOf, relays, replacedValues
+} from "#model/events/replaceable.ts"
 import { optionalComponents, rigs } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
@@ -125,8 +127,12 @@ export const ExternalInput = Schema.Union([
   /** `request` is as in impl/ports/api.ts. Without `relay`, the process user/external sends it. */
   Schema.Struct({
     type: Schema.tag("request"), at_ms: Schema.Number, id: Schema.Int, userAgent: Schema.String,
-    request: json<Request>(), relay: Schema.optionalKey(Schema.Literals(relays))
+    request: json<Request>(), relay: Schema.optionalKey(Schema.Literals(relays)),
+    /** Instead of `relay`: the process of a replaced node agent, such as "kubelet/worker-1". */
+    agent: Schema.optionalKey(Schema.String)
   }),
+  /** The adapter of a node agent sent this to its relay, the process `agent`. */
+  Schema.Struct({ type: Schema.tag("message"), at_ms: Schema.Number, agent: Schema.String, message: json<object>() }),
   /** The client closed the watch with this id. */
   Schema.Struct({ type: Schema.tag("cancel"), at_ms: Schema.Number, id: Schema.Int }),
   /** A webhook answered. `id` counts the calls of the API servers. */
@@ -194,7 +200,7 @@ export const controlPlane = (topology: Topology): ReadonlyArray<string> =>
   )
 
 export const relaysOf = ({ externalClock, replaced }: Topology): ReadonlyArray<Relay> =>
-  externalClock === undefined || replaced === "etcd" ? [] : componentsIn(replaced).map(relayOf)
+  externalClock === undefined || replaced === "etcd" || isNodeAgent(replaced) ? [] : componentsIn(replaced).map(relayOf)
 
 const onWorkers = ["kubelet", "container-runtime", "kube-proxy"] as const
 /** The cluster's processes, by machine. */

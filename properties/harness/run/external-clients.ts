@@ -18,11 +18,14 @@ import { podMetricsResource } from "#impl/ports/metrics.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { WebhookAnswer, WebhookCall, WebhookPort } from "#impl/ports/webhooks.ts"
 import { Network, Process } from "#impl/ports.ts"
+import type { Program } from "#impl/sim/world.ts"
+import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { type Relay, relayMachine } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import type { ExternalInput } from "#properties/harness/generators/run-input.ts"
+import type { ExternalInput, Topology } from "#properties/harness/generators/run-input.ts"
+import type { AgentRelay, MakeRelay } from "#properties/harness/run/agent-relay.ts"
 import { EtcdRelay, type Store } from "#properties/harness/run/etcd-relay.ts"
 import type { Report } from "#properties/harness/run/users.ts"
 
@@ -34,7 +37,14 @@ interface Ports {
   readonly callCloud: Effect.Success<ReturnType<typeof makeCloudCall>>
   /** By user agent. */
   readonly transports: Map<string, Transport>
+  readonly agentRelay?: AgentRelay
 }
+
+const openPorts = Effect.gen(function*() {
+  const ports: Ports = { process: yield* Process, network: yield* Network, journal: yield* Journal,
+    callCloud: yield* makeCloudCall(cloudAddress), transports: new Map() }
+  return ports
+})
 
 const usersProcess = "user/external"
 
@@ -43,6 +53,8 @@ export interface Listener {
   readonly answered: (id: number, result: CallResult) => void
   readonly watched: (id: number, mail: WatchMail) => void
   readonly called: (id: number, call: WebhookCall) => void
+  /** The relay of a node agent has a message for its adapter. */
+  readonly relayed: (agent: string, relay: AgentRelay, message: object) => void
 }
 
 const isMutation = (request: Request): request is Mutation =>
@@ -58,6 +70,8 @@ export class ExternalClients {
   onStep: (() => void) | undefined
   /** Of the etcd members that are real processes. */
   readonly etcdRelays: Array<EtcdRelay> = []
+  /** By process: the relays of a node agent that are not down. */
+  readonly agentRelays = new Map<string, AgentRelay>()
   readonly #world: Cluster["world"]
   readonly #inputs: Array<ExternalInput>
   readonly #report: Omit<Report, "ready">
@@ -96,11 +110,29 @@ export class ExternalClients {
   }
 
   #addProcess(name: string, machine: string): void {
-    this.#world.addProcess({ name, machine, program: Effect.gen({ self: this }, function*() {
-      this.#ports.set(name, { process: yield* Process, network: yield* Network, journal: yield* Journal,
-        callCloud: yield* makeCloudCall(cloudAddress), transports: new Map() })
+    const program = Effect.andThen(Effect.map(openPorts, (ports) => this.#ports.set(name, ports)), Effect.never)
+    this.#world.addProcess({ name, machine, program })
+  }
+
+  /** The program that takes a node agent's place on every worker. */
+  agentProgram(makeRelay: MakeRelay, topology: Topology): Program {
+    return Effect.gen({ self: this }, function*() {
+      const ports = yield* openPorts
+      const { name } = ports.process
+      const send = (message: object): void => this.listener?.relayed(name, agentRelay, message)
+      const agentRelay: AgentRelay = yield* makeRelay({ topology, world: this.#world, send })
+      this.#ports.set(name, { ...ports, agentRelay })
+      this.agentRelays.set(name, agentRelay)
       return yield* Effect.never
-    }) })
+    })
+  }
+
+  /** Receives each event as it is written. */
+  onEvent(line: Line): void {
+    if (this.agentRelays.size === 0) return
+    const { event } = line
+    if (event.type === "process.crashed" || event.type === "process.stopped") this.agentRelays.delete(event.process)
+    for (const relay of this.agentRelays.values()) relay.onEvent(line)
   }
 
   get inputs(): ReadonlyArray<ExternalInput> {
@@ -134,9 +166,10 @@ export class ExternalClients {
       if (input.type === "event") this.#world.wrote("run.operator", "operator", input.event, "observed")
       if (input.type === "fault") this.#world.inject(input.fault)
       if (input.type === "member") this.etcdRelays[input.member]?.deliver(input.output)
+      if (input.type === "message") this.#tell(input.agent, input.message)
       if (!("id" in input)) continue
       const { id } = input
-      const ports = this.#ports.get((input.type === "request" && input.relay) || usersProcess)
+      const ports = this.#ports.get((input.type === "request" && (input.relay ?? input.agent)) || usersProcess)
       if (input.type === "step") this.onStep?.()
       else if (input.type === "webhook") this.#calls.get(id)?.(input.answer)
       else if (ports === undefined) this.listener?.answered(id, { type: "unsent" })
@@ -145,6 +178,11 @@ export class ExternalClients {
       else if (input.request.resource as string === cloudCallResource) ports.process.fork(this.#callCloud(ports, input))
       else ports.process.fork(input.request.verb === "watch" ? this.#watch(ports, input) : this.#call(ports, input))
     }
+  }
+
+  #tell(agent: string, message: object): void {
+    const { agentRelay, process } = this.#ports.get(agent) ?? {}
+    process?.fork(Effect.suspend(() => agentRelay?.onMessage(message as never) ?? Effect.void))
   }
 
   #listMetrics({ id, request }: Requested): void {
@@ -174,11 +212,13 @@ export class ExternalClients {
         ? recorderOf(ports.journal, `${ports.process.incarnation}.${id}`, request, requestTimeout_ms) : undefined
       const operation: Operation =
         { id, at_ms, type: "api.session", topic: `external.${userAgent}`, steps: [{ request }] }
-      const isOperation = recorder !== undefined && relay === undefined
+      const isOperation = recorder !== undefined && relay === undefined && ports.agentRelay === undefined
+      ports.agentRelay?.onRequest(request)
       if (isOperation) this.#report.invoked(operation)
       const result = yield* this.#transportOf(ports, userAgent)
         .call(id, request, kindOf(request), { timeout_ms: requestTimeout_ms, onSent: recorder?.sent })
       recorder?.ended(result)
+      ports.agentRelay?.onResult(request, result)
       if (isOperation) this.#report.completed(operation, outcomeOf(result))
       this.listener?.answered(id, result)
     })
@@ -189,10 +229,13 @@ export class ExternalClients {
       const transport = this.#transportOf(ports, userAgent)
       const mailbox = transport.openWatch(id)
       this.#watches.set(id, () => mailbox.send("closed"))
+      ports.agentRelay?.onRequest(request)
       const result = yield* transport.call(id, request, kindOf(request), { timeout_ms: requestTimeout_ms })
+      ports.agentRelay?.onResult(request, result)
       this.listener?.answered(id, result)
       for (let isOpen = result.type === "watching"; isOpen;) {
         const mail = yield* mailbox.take
+        ports.agentRelay?.onMail(request, mail)
         this.listener?.watched(id, mail)
         isOpen = mail !== "closed"
       }

@@ -85,6 +85,7 @@ export class Workload {
     if (this.#hasTraffic) this.#shells.onEvent(line)
     if (this.isActive) this.#trigger(line)
     this.membership.onEvent(line)
+    this.external?.onEvent(line)
     this.player?.onEvent(line)
     const deletions = this.runaways?.onEvent(line)
     if (deletions !== undefined) this.#performInAnyPhase(deletions)

@@ -80,12 +80,7 @@ export class ComponentProcess {
     this.#state = state
     this.#options = options
     this.backend = {
-      host: cluster.host,
-      programs: cluster.programs,
-      resources: () => cluster.resources(),
-      committed: (resource) => cluster.committed(resource),
-      now_ms: () => cluster.now_ms(),
-      advance: (by_ms) => cluster.advance(by_ms),
+      ...cluster.readingBackend,
       send: (userAgent, request, onMail) => {
         this.requests++
         return cluster.send(options.userAgent ?? userAgent, request, onMail, relay)

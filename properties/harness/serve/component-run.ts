@@ -4,13 +4,17 @@
  */
 import { Effect, Exit, type Scope } from "effect"
 import type { Line } from "#model/events.ts"
+import { isNodeAgent, type NodeAgent } from "#model/events/replaceable.ts"
 import { relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { abortable } from "#properties/harness/processes/pool.ts"
+import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Broken, Options } from "#properties/harness/run.ts"
+import { type AgentOptions, AgentProcesses } from "#properties/harness/serve/agent-processes.ts"
 import type { Reading } from "#properties/harness/serve/block-reader.ts"
 import { ComponentProcess, RelayState } from "#properties/harness/serve/component-process.ts"
 import { type Finished, LiveCluster, type LiveOptions, startingNow } from "#properties/harness/serve/live-cluster.ts"
+import { PodConnections } from "#properties/harness/serve/pod-connections.ts"
 import { type Endpoint, endpoint } from "#properties/harness/serve/private-server.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
 
@@ -42,6 +46,10 @@ export interface Played extends Finished {
 /** ASSUMED: a variation acts within this time after a block first ran. Only the safety phase is varied so. */
 const readEvery_ms = { safety: 500, later: 20_000 }
 
+const peersOf: Readonly<Record<NodeAgent, AgentOptions["peers"]>> = {
+  kubelet: (toRelay) => new PodConnections(toRelay)
+}
+
 export const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
 /** Virtual time has one simulation for all processes. In real time each has a port, by which its requests are known. */
@@ -53,6 +61,17 @@ const endpointsFor = (
   const rbac = topology.rbac === true
   if (topology.externalClock === "real") return Effect.forEach(commands, () => endpoint(rbac, undefined))
   return Effect.map(endpoint(rbac, { seed, signal, turn_max_ms, onFailure }), (shared) => commands.map(() => shared))
+}
+
+/** None unless the input replaces a node agent. */
+const agentsFor = (
+  { topology: { replaced } }: RunInput,
+  options: Omit<AgentOptions, "directory" | "peers">
+): Effect.Effect<ReadonlyArray<AgentProcesses>, BadInput, Scope.Scope> => {
+  if (!isNodeAgent(replaced)) return Effect.succeed([])
+  return Effect.map(temporaryDirectory(replaced), (directory) => [
+    new AgentProcesses({ ...options, directory, peers: peersOf[replaced] })
+  ])
 }
 
 /** `given` comes from `withExternalProcesses`. Fails if a command does not reach the cluster. */
@@ -88,7 +107,9 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
     })
     yield* Effect.addFinalizer(() => Effect.sync(() => cluster.close()))
     const scope = yield* Effect.scope
-    const processes = relays.map((relay, index) => {
+    const outputOf = (index: number): AgentOptions["onOutput"] =>
+      onOutput && ((text) => onOutput(index, cluster.elapsed_ms, text))
+    const relayed = relays.map((relay, index) => {
       const { kubeconfig, server } = endpoints[index]!
       // A commit names only its user agent, by which the properties must tell two processes apart.
       const userAgent = relays.length === 1 ? undefined : relay.relay.replace("external/", "kube-")
@@ -98,11 +119,13 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
         command: commands[index]!,
         kubeconfig,
         userAgent,
-        onOutput: onOutput && ((text) => onOutput(index, cluster.elapsed_ms, text))
+        onOutput: outputOf(index)
       })
       server?.serve(started.backend)
       return started
     })
+    const first = { scope, cluster, command: commands[0]!, kubeconfig: endpoints[0]!.kubeconfig, onOutput: outputOf(0) }
+    const processes = [...relayed, ...(yield* agentsFor(input, first))]
 
     const counting = processes.filter((_, index) => readsBlocks[index] === true)
     const nextReading_ms = (): number => {
@@ -121,7 +144,7 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       if (signal.aborted || interrupted.aborted) return
       if (failure !== undefined) throw failure
       // A run on virtual time may be a shrunk one, which ends before any process has started.
-      const silent = processes.find(({ requests }) => requests === 0)
+      const silent = relayed.find(({ requests }) => requests === 0)
       if (silent !== undefined && simulation === undefined) throw silent.silence()
     }
     yield* abortable((interrupted) => follow(interrupted).finally(() => simulation?.clock.stop()))

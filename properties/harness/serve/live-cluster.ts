@@ -26,6 +26,8 @@ import { decodeRunInput, type ExternalInput, type RunInput } from "#properties/h
 import type { MemberOutput } from "#properties/harness/generators/member-output.ts"
 import type { EtcdRelay } from "#properties/harness/run/etcd-relay.ts"
 import { type Broken, type Options, Run, type RunResult } from "#properties/harness/run.ts"
+import type { AgentRelay } from "#properties/harness/run/agent-relay.ts"
+import type { Listener } from "#properties/harness/run/external-clients.ts"
 import type { FaultBody } from "#properties/harness/run/script/faults.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
 import { knownSecrets } from "#properties/harness/secrets/known-secrets.ts"
@@ -56,6 +58,8 @@ const virtualCheckEvery_ms = 5_000
 /** Sets the cluster's clock, so that after the boot it shows the time of day. */
 export const startingNow = (input: RunInput, clock: Clock = realClock): RunInput => ({ ...input,
   topology: { ...input.topology, epoch_ms: Math.floor(clock.unix_ms() / 1_000) * 1_000 - bootOf(input) } })
+
+type Sender = Pick<Extract<ExternalInput, { readonly type: "request" }>, "agent" | "relay" | "userAgent">
 
 interface Waiting {
   readonly request: Request
@@ -89,6 +93,8 @@ export class LiveCluster implements Backend {
   readonly notes: ClientNotes
   readonly clock: Clock
   readonly host: Simulation | undefined
+  /** Receives what the relay of a node agent sends to its adapter. */
+  onRelayMessage: Listener["relayed"] | undefined
   readonly #options: LiveOptions
   readonly #run: Run
   readonly #builtIn: ReadonlyArray<ApiResource>
@@ -133,6 +139,7 @@ export class LiveCluster implements Backend {
         this.#waiting.delete(id)
         this.#noteWatch(id, false)
       }),
+      relayed: (...message) => this.#outgoing.push(() => this.onRelayMessage?.(...message)),
       called: (id, call) => this.#outgoing.push(() => void callWebhook(call, this).then((answer) =>
         this.#tick({ type: "webhook", at_ms: this.#readClock(), id, answer })))
     }
@@ -149,6 +156,18 @@ export class LiveCluster implements Backend {
 
   get webhookPorts(): Backend["webhookPorts"] {
     return this.#options.webhookPorts
+  }
+
+  /** For a backend that sends the requests of one process in its own way. */
+  get readingBackend(): Omit<Backend, "send"> {
+    return {
+      host: this.host,
+      programs: this.programs,
+      resources: () => this.resources(),
+      committed: (resource) => this.committed(resource),
+      now_ms: () => this.now_ms(),
+      advance: (by_ms) => this.advance(by_ms)
+    }
   }
 
   get isOpen(): boolean {
@@ -183,6 +202,11 @@ export class LiveCluster implements Backend {
     return this.#run.external!.etcdRelays
   }
 
+  /** By process: the relays of a node agent that are not down. */
+  get agentRelays(): ReadonlyMap<string, AgentRelay> {
+    return this.#run.external!.agentRelays
+  }
+
   get #isReplaced(): boolean {
     return this.#options.input.topology.replaced !== undefined
   }
@@ -205,14 +229,29 @@ export class LiveCluster implements Backend {
   }
 
   send(userAgent: string, request: Request, onMail?: Waiting["onMail"], relay?: Relay): ReturnType<Backend["send"]> {
+    return this.#send({ userAgent, ...relay && { relay } }, request, onMail)
+  }
+
+  /** Sends the request of a node agent from its relay, the process `agent`. */
+  sendAs(agent: string, request: Request, onMail?: Waiting["onMail"]): ReturnType<Backend["send"]> {
+    return this.#send({ userAgent: agent.split("/")[0]!, agent }, request, onMail)
+  }
+
+  /** Hands over what the adapter of a node agent has sent to its relay. */
+  tellRelay(agent: string, message: object): void {
+    this.#tick({ type: "message", at_ms: this.#readClock(), agent, message })
+  }
+
+  #send(sender: Sender, request: Request, onMail: Waiting["onMail"]): ReturnType<Backend["send"]> {
+    const { agent, relay, userAgent } = sender
     if (!this.#isOpen) return { result: Promise.resolve({ type: "unsent" }), cancel: () => {} }
     const id = ++this.#requests
-    const isOfReplacement = this.#isReplaced && !userAgent.startsWith("kubectl")
+    const isOfReplacement = this.#isReplaced && agent === undefined && !userAgent.startsWith("kubectl")
     const result = new Promise<CallResult>((resolve) =>
       this.#waiting.set(id, { request, resolve, onMail, isOfReplacement, relay }))
     // The cluster must get exactly what a replay will read.
     const stored = JSON.parse(JSON.stringify(request)) as Request
-    this.#tick({ type: "request", at_ms: this.#readClock(), id, userAgent, request: stored, ...relay && { relay } })
+    this.#tick({ type: "request", at_ms: this.#readClock(), id, request: stored, ...sender })
     return { result, cancel: () => {
       if (this.#waiting.delete(id)) this.#tick({ type: "cancel", at_ms: this.#readClock(), id })
       this.#noteWatch(id, false)

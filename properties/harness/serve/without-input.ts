@@ -4,7 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { componentsIn, type Relay, relayOf, relays, type Replaced } from "#model/events/replaceable.ts"
+import { componentsIn, isNodeAgent, type Relay, relayOf, relays, type Replaced } from "#model/events/replaceable.ts"
 import type { Step } from "#model/events/steps.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
@@ -13,6 +13,7 @@ import type { RunInput, Topology } from "#properties/harness/generators/run-inpu
 import { whyNotOfEtcd, withRealEtcd } from "#properties/harness/real-etcd/input.ts"
 import { atFixedTime, directedOption } from "#properties/harness/run/directed-steps.ts"
 import { replacedPartsOf, withoutComponent } from "#properties/harness/serve/without.ts"
+import { isRecordedByRelay } from "#properties/kubelet/external.ts"
 
 export type ExternalClock = NonNullable<Topology["externalClock"]>
 
@@ -22,6 +23,7 @@ const componentOf = (process: string): string => process.replace(/^external\//, 
 /** The relay that stands for a process, or for a component's processes. */
 const relayFor = (process: string, replaced: Replaced): Relay | undefined =>
   componentsIn(replaced)
+    .filter((component) => !isNodeAgent(component))
     .map(relayOf)
     .find((relay) => componentOf(relay) === componentOf(process))
 
@@ -31,22 +33,28 @@ const withTarget = <Body extends object>(fault: Body, replaced: Replaced): Body 
 }
 
 /** A relay records only its own life and its requests. A request takes the place of any other event. */
-const relayTrigger = (upon: Moment, relay: Relay): Moment => {
+const relayTrigger = (upon: Moment, relay: string): Moment => {
   if (/^(process|request)\./.test(upon.event)) return { ...upon, actor: relay }
   return { actor: relay, event: "request.sent", nth: upon.nth, delay_ms: upon.delay_ms }
 }
 
+/** The relay that must stand in for the trigger's actor. That of a node agent has the agent's own name. */
+const triggerRelay = ({ actor, event }: Moment, replaced: Replaced): string | undefined => {
+  if (!isNodeAgent(replaced)) return relayFor(actor, replaced)
+  return componentOf(actor) === replaced && !isRecordedByRelay(event) ? actor : undefined
+}
+
 const adaptedFault = (fault: Fault, replaced: Replaced): Fault => {
   const aimed = withTarget(fault, replaced)
-  const relay = fault.upon && relayFor(fault.upon.actor, replaced)
+  const relay = fault.upon && triggerRelay(fault.upon, replaced)
   return relay === undefined ? aimed : { ...aimed, upon: relayTrigger(fault.upon!, relay) }
 }
 
 /** Later operations need this one, so it must not wait for an event that may never come. */
 const adaptedOperation = (operation: Operation, replaced: Replaced, isDirected: boolean): Operation => {
   const { upon } = operation
-  const relay = upon && relayFor(upon.actor, replaced)
-  if (relay === undefined || upon!.actor === relay) return operation
+  const relay = upon && triggerRelay(upon, replaced)
+  if (relay === undefined || relays.some((name) => name === upon!.actor)) return operation
   return isDirected ? atFixedTime(operation) : (Struct.omit(operation, ["upon"]) as Operation)
 }
 
@@ -61,7 +69,7 @@ const adaptedTopology = (given: Topology, replaced: Replaced, externalClock: Ext
   if (parts.includes("node-lifecycle")) omitted.push("nodeHeartbeat_s")
   if (parts.includes("endpointslice-controller")) omitted.push("endpointsPerSlice_max")
   if (parts.includes("pod-garbage-collector-controller")) omitted.push("terminatedPods_max")
-  if (replaced !== "scheduler") omitted.push("controllerRequests_per_s")
+  if (replaced !== "scheduler" && !isNodeAgent(replaced)) omitted.push("controllerRequests_per_s")
   const topology = Struct.omit(given, omitted) as Topology
   return {
     ...topology,

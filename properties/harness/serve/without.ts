@@ -2,6 +2,7 @@
 import {
   bothReplaced,
   componentsIn,
+  isNodeAgent,
   partsOf,
   replaceable,
   replaceableControllers,
@@ -46,7 +47,7 @@ export const withoutComponent = (input: RunInput, replaced: Replaced): RunInput 
   const parts = replacedPartsOf(replaced)
   let topology: Topology = { ...input.topology, replaced }
   if (parts.includes("scheduler")) topology = { ...topology, schedulers: 0 }
-  if (replaced !== "scheduler") {
+  if (replaced !== "scheduler" && !isNodeAgent(replaced)) {
     const controllers = replaceableControllers.filter((name) => !parts.includes(name))
     topology = { ...topology, controllerManagers: 1, leaderElect: false, controllers }
   }

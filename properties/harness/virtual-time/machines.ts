@@ -27,6 +27,20 @@ export interface Stage {
   act(task: () => void): void
 }
 
+/** The monotonic clock and the wall clock of a process on this machine. */
+export const clocksOf = (stage: Stage, machine: string): { timebase: Timebase; unix_ms: () => number } => {
+  const { simulation, world, zero_ms } = stage
+  const host = world.machines.get(machine)!
+  const now_us = (): number => (simulation.clock.now_ms() - zero_ms) * 1_000
+  return {
+    timebase: {
+      now_ms: () => host.clock.monotonic_ms(now_us()),
+      instantOf: (at_ms) => zero_ms + Math.ceil(host.clock.instantOf(at_ms * 1_000) / 1_000)
+    },
+    unix_ms: () => host.clock.wall_ms(now_us())
+  }
+}
+
 const loopback = /^(?:127(?:\.\d+){3}|0\.0\.0\.0|)$/
 
 export class Machines implements Member {
@@ -56,14 +70,9 @@ export class Machines implements Member {
   /** The stand-in must be a process of the simulator. */
   place(placement: Placement): MachineProcess {
     const { standIn } = placement
-    const { simulation, world, zero_ms } = this.#stage
+    const { simulation, world } = this.#stage
     const simulated = world.processes.get(standIn.name)!
     const machine = world.machines.get(simulated.machine.name)!
-    const now_us = (): number => (simulation.clock.now_ms() - zero_ms) * 1_000
-    const timebase: Timebase = {
-      now_ms: () => machine.clock.monotonic_ms(now_us()),
-      instantOf: (at_ms) => zero_ms + Math.ceil(machine.clock.instantOf(at_ms * 1_000) / 1_000)
-    }
     const address = this.addressOf(machine.name)
     const placed = new MachineProcess(placement, {
       scope: this.#scope,
@@ -71,8 +80,7 @@ export class Machines implements Member {
       simulated,
       address,
       files: this.#filesOf(machine),
-      timebase,
-      unix_ms: () => machine.clock.wall_ms(now_us()),
+      ...clocksOf(this.#stage, machine.name),
       networkOf: (incarnation) => this.#networkOf(incarnation, address),
       act: this.#act
     })

@@ -1,6 +1,7 @@
 /** Builds the adapters that take the places of components when the user gives no command. */
 import { Effect, type Scope } from "effect"
-import { partsOf, componentsIn, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
+import { componentsIn, isNodeAgent, partsOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
+import { requireIsolation } from "#properties/harness/adapters/isolation.ts"
 import { adapterPackage, moduleVariables, type Version } from "#properties/harness/adapters/module.ts"
 import { type Adapter, adapters } from "#properties/harness/adapters/table.ts"
 import { buildGo, type BuildOptions, type Built } from "#properties/harness/go/build.ts"
@@ -63,6 +64,7 @@ export const adapterProgram = (
   { progress }: ModeContext
 ): Effect.Effect<Program, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
+    if (isNodeAgent(replaced)) yield* requireIsolation(replaced)
     const { coverChangesSince, coverPackages = [] } = flags
     const version = { source: flags.source[0], release: flags.release }
     const isChosen = coverChangesSince !== undefined || coverPackages.length > 0

@@ -1,5 +1,5 @@
 /** Refuses the combinations of flags that `check --without` cannot run. */
-import { bothReplaced, componentsIn, type Replaced } from "#model/events/replaceable.ts"
+import { bothReplaced, componentsIn, isNodeAgent, type Replaced } from "#model/events/replaceable.ts"
 import { adapterFor, usesAdapter } from "#properties/harness/modes/component/adapter-program.ts"
 import { hasSource } from "#properties/harness/go/changed-lines.ts"
 import type { ComponentFlags } from "#properties/harness/modes/component/flags.ts"
@@ -50,12 +50,16 @@ const checkAdapterFlags = (flags: ComponentFlags, replaced: Replaced): void => {
   if (flags.source.length > 0 && flags.release !== undefined) refuse("give either --source or --release")
   if (flags.clock === "real") refuse("--clock real needs a command after --: an adapter runs only on virtual time")
   if (flags.source.length === 0 && flags.from.some(hasSource)) refuse("--from needs --source, or names a program")
+  if (isNodeAgent(replaced) && !flags.from.every(hasSource)) refuse(`with --without ${replaced}, --from names a source`)
   if (replaced !== bothReplaced) return
   if (flags.command.length > 0) refuse("the arguments after -- are for one adapter, so leave out one component")
   if (flags.coverPackages.length > 0) refuse("--cover-packages is for one program, so leave out one component")
 }
 
 const checkCommandFlags = (flags: ComponentFlags, replaced: Replaced): void => {
+  if (isNodeAgent(replaced)) {
+    refuse(`--without ${replaced} runs only Plimsoll's adapter, so give no command and no --go; see --source`)
+  }
   const key = (["source", "release"] as const).find((name) => (flags[name]?.length ?? 0) > 0)
   if (key !== undefined) refuse(`${flagName(key)} chooses the version of an adapter, so give no command and no --go`)
   if (flags.coverPackages.length > 0 && flags.go === undefined) {

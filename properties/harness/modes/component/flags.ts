@@ -15,7 +15,7 @@ import {
 export const componentFlags = {
   command: command("the process that takes the component's place (default: the real one); a second -- separates two"),
   ...programFlags,
-  without: text("The component to leave out: scheduler, controller-manager, both with a comma, a controller, or etcd"),
+  without: text("What to leave out: scheduler, controller-manager, both with a comma, a controller, etcd or kubelet"),
   source: list("Build the real component from this checkout of its repository"),
   release: text("Build this published version of the real component, such as v1.35.4"),
   filename: {

@@ -102,7 +102,7 @@ export const loadProperties = async (modules: ReadonlyArray<string>): Promise<Ch
 export const profileNames = Object.keys(profiles) as ReadonlyArray<Profile>
 
 const isOfProcess = (fault: Fault, replaced: Replaced): boolean =>
-  "process" in fault && (replaced === "etcd" || relays.some((relay) => relay === fault.process))
+  "process" in fault && (fault.process.startsWith(`${replaced}/`) || relays.some((relay) => relay === fault.process))
 
 const shownEvent_max = 400
 

@@ -6,6 +6,7 @@ import { simulatorOnly } from "#properties/harness/check/external/needs.ts"
 import { plural, sumOf } from "#properties/harness/counts.ts"
 import type { Claim, Report } from "#properties/harness/report/report.ts"
 import type { ReplacedReport } from "#properties/harness/serve/verdict.ts"
+import { internalProperties } from "#properties/internal.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/property.ts"
 import { isCheckable, propertiesOf, unmetNeeds } from "#properties/replaced.ts"
@@ -17,6 +18,7 @@ const isOwn = (need: string): boolean => need === "scheduler" || need === "contr
 
 const whyUncheckable = (property: Property): string => {
   if (!isObservable(property)) return "needs events that etcd's API does not show"
+  if (property.id.startsWith("kubelet.")) return `describes ${internalProperties.get(property.id)}`
   const [need] = unmetNeeds(property).toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)))
   return need === undefined ? simulatorOnly.reason : `needs ${sources[need as Source]}`
 }

@@ -1,7 +1,7 @@
 /** plimsoll check --without: drives real components with generated workloads and faults, and checks them. */
 import { availableParallelism } from "node:os"
 import { Effect, type Scope } from "effect"
-import { componentsIn } from "#model/events/replaceable.ts"
+import { componentsIn, isNodeAgent, type Replaced } from "#model/events/replaceable.ts"
 import { properties as builtIn } from "#properties/all.ts"
 import {
   adapterFor,
@@ -9,6 +9,7 @@ import {
   buildAdapter,
   usesAdapter
 } from "#properties/harness/modes/component/adapter-program.ts"
+import { isolated } from "#properties/harness/adapters/isolation.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { type Choice, select } from "#properties/harness/check/selection.ts"
 import type { BuildOptions } from "#properties/harness/go/build.ts"
@@ -36,6 +37,7 @@ import { clockOf, type Program, withProgram } from "#properties/harness/modes/pr
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
+import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
 import { shardOf } from "#properties/harness/read/shard.ts"
 import { BadInput, probeDirectory } from "#properties/harness/report/outcome.ts"
@@ -85,6 +87,15 @@ const adapterSource = ({ flags, replaced }: Setup): Source | undefined => {
   }
 }
 
+/** The commands that list their blocks. The adapter of a node agent refuses to start without its isolation. */
+const listing = (
+  commands: Cast["commands"],
+  replaced: Replaced
+): Effect.Effect<Cast["commands"], BadInput, Scope.Scope> =>
+  isNodeAgent(replaced)
+    ? Effect.map(temporaryDirectory("listing"), (root) => commands.map((command) => isolated(command, { root })))
+    : Effect.succeed(commands)
+
 /** Builds the older version, and lists the blocks of the newer one. */
 const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.Effect<Plan, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
@@ -95,7 +106,8 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
     const commands = commandsIn(program.command, replaced)
     const older = yield* olderCommand(flags, program, context, adapterSource(setup))
     if (replaced === "etcd") requireMachines(program, older)
-    const code = clock === "real" ? undefined : yield* codeOf(commands, program.built?.changes)
+    const { changes } = program.built ?? {}
+    const code = clock === "real" ? undefined : yield* codeOf(yield* listing(commands, replaced), changes)
     const turn_max_ms = flags.turnSeconds * 1_000
     const cast: Cast = { replaced, clock, commands, modules, turn_max_ms, offsets: code?.offsets, olderCommand: older }
     // --minutes does not count a build.

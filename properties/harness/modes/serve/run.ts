@@ -1,6 +1,7 @@
 /** plimsoll serve: starts the cluster and its server, reports violations, and gives the verdict when it is stopped. */
 import { existsSync, statSync } from "node:fs"
 import { join, resolve } from "node:path"
+import { isNodeAgent } from "#model/events/replaceable.ts"
 import { prepare } from "#properties/harness/application/prepare.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
 import { BadInput, readText, writeText } from "#properties/harness/report/outcome.ts"
@@ -44,7 +45,9 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
     { hasControllers: true,
       cluster: given.cluster === undefined ? defaultCluster : readClusterDescription(given.cluster) })
   const replaced = given.without === undefined ? undefined : componentNamed(given.without)
-  if (replaced === "etcd") throw new BadInput({ message: "serve cannot leave out etcd; use check --without etcd" })
+  if (replaced === "etcd" || isNodeAgent(replaced)) {
+    throw new BadInput({ message: `serve cannot leave out ${replaced}; use check --without ${replaced}` })
+  }
   const whole = sessionInput(given.seed, { profile, topology: prepared.application.topology })
   // The external process does not take part in the time that is simulated after a session.
   const input = replaced === undefined ? whole : { ...withoutComponent(whole, replaced), healed_ms: 0 }

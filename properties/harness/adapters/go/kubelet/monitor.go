@@ -1,0 +1,126 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	infov1 "github.com/google/cadvisor/info/v1"
+	infov2 "github.com/google/cadvisor/info/v2"
+)
+
+// usage is Usage in impl/ports/kubelet-adapter.ts.
+type usage struct {
+	Memory, Disk, PID struct{ Capacity, Available float64 }
+	MemoryByPod       map[string]float64
+}
+
+// A monitor takes the place of cAdvisor, and of the files in /proc that count processes.
+type monitor struct {
+	relay   *relay
+	machine *machine
+	records *records
+	latest  atomic.Pointer[sample]
+}
+
+type sample struct {
+	usage
+	taken time.Time
+}
+
+const podsCgroup = "/kubepods"
+
+func newMonitor(relay *relay, machine *machine, containers *runtimeService) *monitor {
+	m := &monitor{relay: relay, machine: machine, records: containers.records}
+	handle(relay, "usage", func(message struct{ Usage usage }) { m.store(message.Usage) })
+	containers.memoryByPod = func() map[string]float64 { return m.latest.Load().MemoryByPod }
+	return m
+}
+
+func (m *monitor) store(measured usage) {
+	if before := m.latest.Swap(&sample{measured, time.Now()}); before != nil && before.PID == measured.PID {
+		return
+	}
+	writeFile("/proc/sys/kernel/pid_max", fmt.Appendf(nil, "%.0f\n", measured.PID.Capacity))
+	writeFile("/proc/loadavg", fmt.Appendf(nil, "0 0 0 1/%.0f 1\n", measured.PID.Capacity-measured.PID.Available))
+}
+
+func (m *monitor) Start() error { return nil }
+
+func (m *monitor) MachineInfo() (*infov1.MachineInfo, error) {
+	return &infov1.MachineInfo{
+		NumCores:       int(m.machine.Capacity.Cpu().Value()),
+		MemoryCapacity: uint64(m.machine.Capacity.Memory().Value()),
+		MachineID:      m.machine.MachineID,
+		SystemUUID:     m.machine.Name,
+		BootID:         m.machine.BootID,
+	}, nil
+}
+
+func (m *monitor) VersionInfo() (*infov1.VersionInfo, error) {
+	return &infov1.VersionInfo{KernelVersion: m.machine.KernelVersion, ContainerOsVersion: m.machine.OSImage}, nil
+}
+
+// The eviction manager asks for new statistics of the root cgroup at the start of each pass.
+func (m *monitor) ContainerInfoV2(name string, options infov2.RequestOptions) (map[string]infov2.ContainerInfo, error) {
+	if options.Recursive {
+		return m.containers(), nil
+	}
+	if name == "/" && options.MaxAge != nil {
+		if err := m.relay.request(context.Background(), fields{"type": "measure"}, nil); err != nil {
+			return nil, err
+		}
+	}
+	latest := m.latest.Load()
+	memory := &infov1.MemoryStats{WorkingSet: uint64(latest.Memory.Capacity - latest.Memory.Available)}
+	return map[string]infov2.ContainerInfo{name: {
+		Spec:  infov2.ContainerSpec{HasMemory: true, Memory: infov2.MemorySpec{Limit: uint64(latest.Memory.Capacity)}},
+		Stats: []*infov2.ContainerStats{{Timestamp: latest.taken, Memory: memory}},
+	}}, nil
+}
+
+// A running container is one process.
+func (m *monitor) containers() map[string]infov2.ContainerInfo {
+	all := map[string]infov2.ContainerInfo{"/": {}}
+	for _, each := range m.records.allContainers() {
+		if each.State == "running" {
+			all["/containers/"+each.item().Id] = infov2.ContainerInfo{
+				Spec: infov2.ContainerSpec{Labels: each.Stored.Labels},
+				Stats: []*infov2.ContainerStats{{
+					Timestamp: time.Now(),
+					Processes: &infov1.ProcessStats{ProcessCount: 1},
+					CpuInst:   &infov2.CpuInstStats{Usage: infov2.CpuInstUsage{Total: 1}},
+					Memory:    &infov1.MemoryStats{RSS: 1},
+				}},
+			}
+		}
+	}
+	return all
+}
+
+func (m *monitor) GetRequestedContainersInfo(string, infov2.RequestOptions) (map[string]*infov1.ContainerInfo, error) {
+	return nil, nil
+}
+
+func (m *monitor) RootFsInfo() (infov2.FsInfo, error) {
+	latest := m.latest.Load()
+	// Inodes never run out.
+	inodes := uint64(1 << 24)
+	return infov2.FsInfo{
+		Inodes:     &inodes,
+		InodesFree: &inodes,
+		Timestamp:  latest.taken,
+		Device:     "disk",
+		Mountpoint: "/",
+		Capacity:   uint64(latest.Disk.Capacity),
+		Available:  uint64(latest.Disk.Available),
+		Usage:      uint64(latest.Disk.Capacity - latest.Disk.Available),
+	}, nil
+}
+
+func (m *monitor) ImagesFsInfo(context.Context) (infov2.FsInfo, error)    { return m.RootFsInfo() }
+func (m *monitor) ContainerFsInfo(context.Context) (infov2.FsInfo, error) { return m.RootFsInfo() }
+func (m *monitor) GetDirFsInfo(string) (infov2.FsInfo, error)             { return m.RootFsInfo() }

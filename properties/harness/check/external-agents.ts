@@ -1,0 +1,14 @@
+/**
+ * Presents the real processes of a node agent to its properties. Their relays record under the simulated agent's names,
+ * and have its faults, so no event needs a translation.
+ */
+import type { Line } from "#model/events.ts"
+
+export class ExternalAgents {
+  readonly runsSince_ms = 0
+  readonly hasStarted = true
+
+  translate(line: Line): ReadonlyArray<Line> {
+    return [line]
+  }
+}

@@ -1,0 +1,6 @@
+/** The relay of each node agent that can be replaced. */
+import type { NodeAgent } from "#model/events/replaceable.ts"
+import type { MakeRelay } from "#properties/harness/run/agent-relay.ts"
+import { makeKubeletRelay } from "#properties/harness/run/kubelet-relay.ts"
+
+export const relayMakers: Readonly<Record<NodeAgent, MakeRelay>> = { kubelet: makeKubeletRelay }
