@@ -81,6 +81,12 @@ describe("the views of a write", () => {
     expect(trace.write(30_000, "p").labels()).toEqual(["b", "a"])
   })
 
+  it("date from a slow request that an external process has just waited for", () => {
+    const waited = () => relabelled("user/external", "external/mine").send(19_000, "other").answer(30_000)
+    expect(waited().write(30_001, "p").labels()).toEqual(["b", "a"])
+    expect(waited().write(31_000, "p").labels()).toEqual(["b"])
+  })
+
   it.each([
     [{ type: "watch.hold", process: "scheduler/0" }, true],
     [{ type: "watch.hold", process: "scheduler/0", resource: "pods" }, false],

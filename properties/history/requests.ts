@@ -85,6 +85,7 @@ export class Requests {
       const { open } = this.#clients.get(actor) ?? {}
       const request = open?.get(entity)
       if (request !== undefined) this.#requestAt.set(seq, request)
+      if (request !== undefined && actor === externalActor) this.#waitedFor(request, at_ms)
       if (event.type === "request.outcomeUnknown") return
       const code = event.type === "request.answered" ? event.code : 0
       if (request === undefined || code >= 500) return
@@ -104,6 +105,15 @@ export class Requests {
     const request = this.#clients.get(name.slice(0, space))?.open.get(name.slice(space + 1))
     this.namesSyncs = true
     if (request !== undefined) this.#requestAt.set(seq, request)
+  }
+
+  /** The wait for a slow request is no break: the sync that sent it goes on with what it had read before. */
+  #waitedFor({ actor, at_ms: sent_ms, busySince_ms }: Request, at_ms: number): void {
+    if (at_ms - sent_ms <= this.#break_ms) return
+    const client = this.#clients.get(actor)!
+    const isBusy = at_ms - client.last_ms <= this.#break_ms
+    client.busySince_ms = Math.min(busySince_ms, isBusy ? client.busySince_ms : Infinity)
+    client.last_ms = at_ms
   }
 
   #sent({ actor, at_ms, entity, seq }: Line, event: Sent, sync: Sync<Request> | undefined): void {
