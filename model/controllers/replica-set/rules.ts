@@ -44,7 +44,7 @@ export const words: Words<View, Write> = {
   writes: ownerWrites,
   work: {
     ...claimWork,
-    creation: "The owner has no deletionTimestamp, and fewer active pods than spec.replicas.",
+    creation: "The owner has no deletionTimestamp, a template with labels, and fewer active pods than spec.replicas.",
     deletion: "The owner has no deletionTimestamp, and more active pods than spec.replicas.",
     status: `The owner has no deletionTimestamp, and observedGeneration or a count of its status is wrong, or it reports
       ReplicaFailure although it has its pods.`,
@@ -204,7 +204,9 @@ export function* due(view: View): Generator<Work<Write>> {
   yield* dueClaims(view.cached, claiming)
   const { active, availableFrom_ms } = censusOf(view)
   const pods = `it has ${active.length} active pods, expected ${owner.spec.replicas}`
-  if (missingPods(view) > 0) yield { name: "creation", write: "pod.created", detail: pods }
+  // The controller sends no pod without labels. Source: pkg/controller/controller_utils.go createPods, v1.36.
+  const hasLabels = Object.keys(owner.spec.template.metadata.labels ?? {}).length > 0
+  if (missingPods(view) > 0 && hasLabels) yield { name: "creation", write: "pod.created", detail: pods }
   if (missingPods(view) < 0) yield { name: "deletion", write: "pod.deleted", detail: pods }
   const status = wrongStatus(view)
   if (status !== undefined) yield { name: "status", write: "status.written", field: "status", detail: status }
