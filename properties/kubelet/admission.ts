@@ -13,7 +13,17 @@ import { allowed, prompt } from "#properties/specification/checks.ts"
 const unknownCapacity: Exemption = { name: "capacity-not-reported",
   reason: "Until its Node reports resources a kubelet uses its own values (getNodeAnyWay), which no event shows." }
 
-const checkFit = (history: History, node: string, uids: Iterable<string>): Checked => {
+/** By node and extended resource, the largest amount at an admission. A user may lower it below what pods hold. */
+type Offered = Map<string, number>
+
+const noteOffer = (history: History, node: string, offered: Offered): void => {
+  for (const [resource, amount] of Object.entries(amountsOf(reportedAllocatable(history, node) ?? {}))) {
+    const key = `${node} ${resource}`
+    if (isExtended(resource)) offered.set(key, Math.max(amount, offered.get(key) ?? 0))
+  }
+}
+
+const checkFit = (history: History, node: string, uids: Iterable<string>, offered: Offered): Checked => {
   const { now } = history
   const reported = reportedAllocatable(history, node)
   if (reported === undefined) return unknownCapacity
@@ -25,7 +35,8 @@ const checkFit = (history: History, node: string, uids: Iterable<string>): Check
   }
   for (const [resource, used] of sums) {
     // The kubelet ignores an extended resource that its node lacks (removeMissingExtendedResources).
-    const allocatable = amountsOf(reported)[resource] ?? (isExtended(resource) ? Infinity : 0)
+    const current = amountsOf(reported)[resource] ?? (isExtended(resource) ? Infinity : 0)
+    const allocatable = Math.max(current, offered.get(`${node} ${resource}`) ?? 0)
     if (used > allocatable) return `has pods that request ${used} of ${resource}; expected at most ${allocatable}`
   }
   return true
@@ -35,13 +46,17 @@ const checkFit = (history: History, node: string, uids: Iterable<string>): Check
 const runningPodsFit = always("kubelet.running-pods-fit",
   "the pods that run on a node request no more than its allocatable resources", [53], (history) => {
     const rejected = new Set<string>()
+    const offered: Offered = new Map()
     return ({ actor, entity, event }) => {
       if (event.type === "podWorker.rejected") return void rejected.add(entity)
-      // A restarted kubelet may admit the pod if the rejection never reached the API.
-      if (event.type === "podWorker.started") return void rejected.delete(entity)
       const node = machineOf(actor)
+      if (event.type === "podWorker.started") {
+        noteOffer(history, node, offered)
+        // A restarted kubelet may admit the pod if the rejection never reached the API.
+        return void rejected.delete(entity)
+      }
       const running = history.containers.onNode(node).map(({ uid }) => uid).filter((uid) => !rejected.has(uid))
-      const checked = checkFit(history, node, new Set(running))
+      const checked = checkFit(history, node, new Set(running), offered)
       return typeof checked === "string" ? `${node} ${checked}` : typeof checked === "object" ? checked : satisfied
     }
   }, ["container.started", "podWorker.rejected", "podWorker.started"], {

@@ -59,6 +59,18 @@ describe("a rejection", () => {
   })
 })
 
+it("an admitted pod keeps an extended resource that a user takes from its node", () => {
+  const commits = new Commits()
+  const offers = (slots: string): Given =>
+    commits.put(0, "nodes", nodeOf("n", "True", {}, { allocatable: { "example.com/slot": slots, pods: "9" } }))
+  const containers = [{ name: "c", resources: { requests: { "example.com/slot": "2" } } }]
+  const [pod, enough, lowered] = [commits.put(0, "pods", podOf("p", "u", { containers })), offers("2"), offers("1")]
+  const admitted = ofKubelet("podWorker.started", "u")
+  const property = named(properties, "kubelet.running-pods-fit")
+  expect(broken(property, [pod, enough, admitted, lowered, starts("a", "u")])).toBeUndefined()
+  expect(broken(property, [pod, enough, lowered, admitted, starts("a", "u")])).toContain("at most 1")
+})
+
 describe("a pod's initialization", () => {
   it("survives a kubelet restart, but not a reboot", () => {
     const property = named(properties, "kubelet.initialized-before-main-containers")
