@@ -1,5 +1,6 @@
 /** Connects the scheduler's specification to the facts of a run. */
 import { podInitialBackoff_ms, podMaxBackoff_ms, backoffOrderingWindow_ms } from "#model/limits/scheduler.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { specification } from "#model/scheduler/decision.ts"
 import { nodeFor } from "#model/scheduler/due.ts"
@@ -10,7 +11,7 @@ import { omittedWakeUps } from "#model/scheduler/wake-ups.ts"
 import { committed, type History } from "#properties/history.ts"
 import { caughtUp_ms, slow, viewLag_ms } from "#properties/history/bounds.ts"
 import type { Exemption } from "#properties/property.ts"
-import { CommittedCluster } from "#properties/scheduler/committed-cluster.ts"
+import { CommittedCluster, type LoggedChange } from "#properties/scheduler/committed-cluster.ts"
 import { Constraints, dependsOnNamespaces, namespaceSelector } from "#properties/scheduler/constraints.ts"
 import { Decisions } from "#properties/scheduler/decisions.ts"
 import { schedulingQueue } from "#properties/scheduler/placements.ts"
@@ -29,6 +30,17 @@ const flushedBy_ms = ({ able, views }: History, changed_ms: number): number => {
   return (wasDelayed ? able.lastFault_ms(client) + caughtUp_ms : changed_ms) + slow(flush_ms)
 }
 
+const removal_ms = 1_000 // ASSUMED: a deletion without a grace period marks and removes the pod within this time.
+
+/** The pod's removal follows its mark at once, so the removal decides whether the scheduler is woken. */
+const isForcedDeletion = ({ at_ms, change }: LoggedChange, log: ReadonlyArray<LoggedChange>): boolean => {
+  if (change.kind !== "Pod" || change.after?.metadata.deletionGracePeriodSeconds !== 0) return false
+  const { labels, uid } = change.after.metadata
+  if (!equal(change.before?.metadata.labels, labels)) return false
+  const removal = log.findLast((later) => later.change.after === undefined && later.change.before?.metadata.uid === uid)
+  return removal !== undefined && removal.at_ms - at_ms <= removal_ms
+}
+
 /**
  * The omitted wake-ups up to that revision. One need not be the change that made the pod fit: the pod still waits for
  * an event of the plugin that rejected it last.
@@ -39,7 +51,7 @@ const waitsForFlush = (history: History, pod: Pod, revision: number): ReadonlyAr
   const created = history.now.pods.first(pod.metadata.uid)!
   for (const logged of clusters.log.toReversed()) {
     if (logged.at_ms < history.able.observedUntil_ms("scheduler", "nodes", created.at_ms)) break
-    if (logged.revision > revision) continue
+    if (logged.revision > revision || isForcedDeletion(logged, clusters.log)) continue
     const store = history.at(logged.revision - 1)
     const cluster = clusters.clusterOf(store)
     const version = store.pods.get(pod.metadata.uid) ?? created.object!
