@@ -13,15 +13,19 @@ const worth: Readonly<Record<Distance, number>> = { line: 1, function: 0.2, pack
 const inTurnShare: Readonly<Record<Distance, number>> = { line: 0.15, function: 0.25, package: 0.5 }
 const name_min = 3
 
-/** Puts first the areas of the controllers whose names begin with that of a changed package. */
+/** The areas of the controllers whose names begin with that of a changed package. */
+const likelyAreas = (changes: ReadonlyArray<ChangedFile>): ReadonlyArray<string> => {
+  const names = changes.map(({ importPath }) => basename(importPath)).filter(({ length }) => length >= name_min)
+  return Object.entries(checkedControllers)
+    .filter(([controller]) => names.some((name) => controller.replaceAll("-", "").startsWith(name)))
+    .flatMap(([, controller]) => controller.areas ?? [])
+}
+
 export const likeliestFirst = (
   areas: ReadonlyArray<FocusArea>,
   changes: ReadonlyArray<ChangedFile>
 ): ReadonlyArray<FocusArea> => {
-  const names = changes.map(({ importPath }) => basename(importPath)).filter(({ length }) => length >= name_min)
-  const likely = Object.entries(checkedControllers)
-    .filter(([controller]) => names.some((name) => controller.replaceAll("-", "").startsWith(name)))
-    .flatMap(([, controller]) => controller.areas ?? [])
+  const likely = likelyAreas(changes)
   return areas.toSorted((a, b) => Number(likely.includes(b)) - Number(likely.includes(a)))
 }
 
@@ -41,6 +45,8 @@ class Reach {
 }
 
 export class AreaChoice {
+  /** Undefined unless the name of a changed package suggests an area. */
+  readonly likeliest: FocusArea | undefined
   readonly #areas: ReadonlyArray<FocusArea>
   /** Empty unless there are changes. */
   readonly #targets: Code["targets"]
@@ -51,6 +57,7 @@ export class AreaChoice {
   constructor(areas: ReadonlyArray<FocusArea>, code: Code | undefined) {
     const changes = code?.changes ?? []
     this.#areas = likeliestFirst(areas, changes)
+    this.likeliest = this.#areas.find((area) => likelyAreas(changes).includes(area))
     this.#targets = changes.length === 0 ? new Map() : code!.targets
     for (const { distance } of this.#targets.values()) this.#blocksAt[distance]++
   }

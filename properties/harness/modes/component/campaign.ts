@@ -114,7 +114,7 @@ export class ComponentCampaign {
     }
     const chosen = await this.#inputs.at(position)
     const { origin } = chosen
-    if (chosen.origin !== "generated") return { index, origin, about: chosen.entry.name, source: chosen.entry.input }
+    if (chosen.entry !== undefined) return { index, origin, about: chosen.entry.name, source: chosen.entry.input }
     const limit = cast.clock === "real" && { limit_ms: this.#left_ms - margin_ms }
     return { index, origin, about: chosen.area, source: { seed, index, about: chosen.area, ...limit } }
   }

@@ -5,6 +5,7 @@ import type { Example } from "#properties/harness/generators/corpus.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import { about, type FocusArea, isOwn } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { isOwnTopic } from "#properties/harness/generators/session-tour.ts"
 import { type Code, functionInKey } from "#properties/harness/modes/component/code.ts"
 import { whyUnplayable } from "#properties/harness/serve/without-input.ts"
 
@@ -13,11 +14,8 @@ export type Entry = Pick<Example, "input" | "name">
 /** ASSUMED: an entry belongs to an area that has this share of its operations. */
 const ownShare_min = 0.25
 
-/** A session creates the objects of its topic. */
 const isOfArea = (operation: Operation, area: FocusArea): boolean =>
-  operation.type === "api.session"
-    ? isOwn(area, operation.topic) || isOwn(area, operation.topic.replace(/\..*/, ".create"))
-    : isOwn(area, operation.type)
+  operation.type === "api.session" ? isOwnTopic(area, operation.topic) : isOwn(area, operation.type)
 
 const belongsTo = ({ operations, swarm }: RunInput, area: FocusArea): boolean => {
   const own = operations.filter((operation) => isOfArea(operation, area)).length

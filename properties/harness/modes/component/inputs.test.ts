@@ -57,6 +57,13 @@ it("chooses the same inputs whichever runs end first", async () => {
   expect(await Promise.all(parallel)).toEqual(await inOrder(inputsWith(options), 40))
 })
 
+it("gives every fifth run to a tour, if the component has sessions", async () => {
+  const toursWith = async (topics: ReadonlyArray<string>): Promise<number> =>
+    (await inOrder(inputsWith({ topics }), 20)).filter(({ entry }) => entry?.name === "sessions").length
+  expect(await toursWith(["job.workQueue"])).toBe(4)
+  expect(await toursWith([])).toBe(0)
+})
+
 it("keeps and varies the inputs that reach new blocks, but none with a violation", async () => {
   const campaign = async (hasViolation: boolean, loaded = []) => {
     const saved = []

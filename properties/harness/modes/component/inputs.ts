@@ -1,5 +1,6 @@
 /**
- * Chooses the input of each run: a generated one, an entry of the corpus, or a variation of a kept input.
+ * Chooses the input of each run: a generated one, a tour of sessions, an entry of the corpus, or a variation of a kept
+ * input.
  *
  * A choice depends on the outcomes of a fixed number of the shard's first runs, and waits for them. So one seed is one
  * campaign, whatever --jobs is and whichever run ends first.
@@ -8,18 +9,20 @@ import { type KeptInput, keyOf } from "#properties/harness/campaign/kept-inputs.
 import { Random } from "#properties/harness/generators/directed/random.ts"
 import type { FocusArea } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { sessionTour } from "#properties/harness/generators/session-tour.ts"
 import { AreaChoice } from "#properties/harness/modes/component/area-choice.ts"
 import type { Code } from "#properties/harness/modes/component/code.ts"
 import { CorpusEntries, type Entry } from "#properties/harness/modes/component/corpus-entries.ts"
 import { KeptRuns } from "#properties/harness/modes/component/kept-runs.ts"
 import type { Reached } from "#properties/harness/modes/component/player.ts"
+import { Tours } from "#properties/harness/modes/component/tours.ts"
 import { indexAt, type Shard } from "#properties/harness/read/shard.ts"
 
 export type Origin = "generated" | "corpus" | "variation"
 
 export type Chosen =
-  | { readonly origin: "generated"; readonly area: FocusArea }
-  | { readonly origin: "corpus" | "variation"; readonly entry: Entry; readonly area?: FocusArea }
+  | { readonly origin: "generated"; readonly area: FocusArea; readonly entry?: undefined }
+  | { readonly origin: Origin; readonly entry: Entry; readonly area?: FocusArea }
 
 export interface Finished {
   readonly input: RunInput
@@ -33,6 +36,8 @@ export interface InputOptions {
   readonly shard: Shard
   readonly areas: ReadonlyArray<FocusArea>
   readonly code: Code | undefined
+  /** The sessions that tours play. */
+  readonly topics?: ReadonlyArray<string>
   /** Without it, all runs are generated. */
   readonly corpus?: {
     readonly shipped: ReadonlyArray<Entry>
@@ -42,8 +47,8 @@ export interface InputOptions {
   }
 }
 
-/** ASSUMED: only generated runs bring new objects, so they get half of the runs. */
-const cycle: ReadonlyArray<Origin> = ["generated", "corpus", "generated", "variation"]
+/** ASSUMED: only generated runs and tours bring new objects, so they get most of the runs. */
+const cycle = ["generated", "tour", "corpus", "generated", "variation"] as const
 const lag_min = 4
 
 /** The number of runs whose outcomes the run at this position knows. The others may run beside it. */
@@ -60,6 +65,7 @@ export class Inputs {
   readonly #areas: AreaChoice
   readonly #entries: CorpusEntries
   readonly #kept: KeptRuns
+  readonly #tours: Tours
   /** The keys of what the loaded entries reached when they were saved. */
   readonly #saved: ReadonlySet<string>
   /** By position, which counts the runs of this shard. */
@@ -76,6 +82,7 @@ export class Inputs {
     this.#areas = new AreaChoice(areas, code)
     this.#entries = new CorpusEntries(ofShard(corpus?.shipped), ofShard(corpus?.loaded), code)
     this.#kept = new KeptRuns(seed, code)
+    this.#tours = new Tours(options.topics ?? [])
     this.#saved = new Set(corpus?.loaded?.flatMap(({ pairs }) => pairs.map(keyOf)))
   }
 
@@ -124,10 +131,14 @@ export class Inputs {
   }
 
   #learn(position: number, { hasViolation, input, reached }: Finished): void {
-    const { corpus, seed, shard } = this.#options
+    const { code, corpus, seed, shard } = this.#options
     const chosen = this.#chosen[position]!
     const blocks = reached.readings.flatMap((reading) => reading.blocks)
     if (chosen.area !== undefined) this.#areas.add(chosen.area, blocks)
+    const changed_ms = reached.readings.flatMap(({ at_ms, blocks: first }) =>
+      first.filter((block) => code?.targets.get(block)?.distance === "line").map(() => at_ms)
+    )
+    this.#tours.learn(input, reached.began.operations, changed_ms)
     if (corpus === undefined || hasViolation) return
     const name = chosen.origin === "corpus" ? chosen.entry.name : `run ${indexAt(shard, position)} of seed ${seed}`
     const entry = this.#kept.add(name, input, reached)
@@ -139,7 +150,10 @@ export class Inputs {
     const { corpus, seed, shard } = this.#options
     const index = indexAt(shard, position)
     const random = new Random(seed, `input ${index}`)
-    const origin = corpus === undefined ? "generated" : cycle[position % cycle.length]!
+    const turn = cycle[position % cycle.length]!
+    const tour = turn === "tour" ? this.#tour(random) : undefined
+    if (tour !== undefined) return tour
+    const origin = corpus === undefined || turn === "tour" ? "generated" : turn
     const variation = (): Chosen | undefined => {
       const entry = this.#kept.variation(index, random)
       return entry && { origin: "variation", entry }
@@ -156,6 +170,12 @@ export class Inputs {
     const entry = this.#entries.take(area, random)
     if (entry !== undefined) return { origin: "corpus", entry, area }
     return variation() ?? { origin: "generated", area }
+  }
+
+  #tour(random: Random): Chosen | undefined {
+    const topics = this.#tours.take(random, this.#areas.promising(random) ?? this.#areas.likeliest)
+    if (topics.length === 0) return undefined
+    return { origin: "generated", entry: { name: "sessions", input: sessionTour(topics, random) } }
   }
 
   #nextInTurn(): FocusArea {

@@ -2,9 +2,11 @@
 import type { KeptInput } from "#properties/harness/campaign/kept-inputs.ts"
 import { areasOf } from "#properties/harness/generators/component-runs.ts"
 import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
+import { isOwnTopic } from "#properties/harness/generators/session-tour.ts"
 import { corpusNote, loadCorpus, openCorpus, saveEntry } from "#properties/harness/modes/campaign/corpus-directory.ts"
 import type { Plan } from "#properties/harness/modes/component/campaign.ts"
 import { Inputs } from "#properties/harness/modes/component/inputs.ts"
+import { topicsOf } from "#properties/harness/modes/component/tours.ts"
 import { warn, writtenIfPossible } from "#properties/harness/report/output-directory.ts"
 
 export interface OpenInputs {
@@ -13,10 +15,13 @@ export interface OpenInputs {
   readonly describeCorpus?: () => string
 }
 
-/** The corpus has runs of many minutes, so real time has none of it. Throws BadInput. */
+/** Tours and the corpus have runs of many minutes, so real time has none of them. Throws BadInput. */
 export const openInputs = ({ cast, code, flags, given, seed, shard }: Plan): OpenInputs => {
   const areas = flags.about === undefined ? areasOf(cast.replaced) : [flags.about]
-  const options = { seed, shard, areas, code }
+  const ofComponent = cast.clock === "virtual" ? topicsOf(cast.replaced, areas) : []
+  const { about } = flags
+  const topics = about === undefined ? ofComponent : ofComponent.filter((topic) => isOwnTopic(about, topic))
+  const options = { seed, shard, areas, code, topics }
   const hasCorpus = cast.clock === "virtual" && given === undefined && (flags.examples || flags.corpus !== undefined)
   if (!hasCorpus || cast.replaced === "etcd") return { inputs: new Inputs(options) }
   const shipped = flags.examples ? wholeCorpus() : []

@@ -1,0 +1,44 @@
+import { expect, it } from "vitest"
+import { defaultParts } from "#impl/scheduler.ts"
+import { areasOf } from "#properties/harness/generators/component-runs.ts"
+import { Random } from "#properties/harness/generators/directed/random.ts"
+import { sessionTour } from "#properties/harness/generators/session-tour.ts"
+import { wakeUpSessions } from "#properties/harness/generators/sessions/wake-ups.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
+import { topicsOf, Tours } from "#properties/harness/modes/component/tours.ts"
+import { run } from "#properties/harness/run.ts"
+import { properties } from "#properties/all.ts"
+
+const wakeUps = Object.keys(wakeUpSessions)
+/** kube-scheduler misses these too: see model/scheduler/wake-ups.ts. */
+const omitted = [
+  "affinity.labelRemoved",
+  "affinity.nodeDeleted",
+  "affinity.podDeleted",
+  "antiAffinity.nodeDeleted",
+  "avoided.labelChanged",
+  "avoided.labelRemoved",
+  "avoided.nodeCreated",
+  "avoided.nodeDeleted"
+].map((name) => `wakeUp.${name}`)
+
+it.each(["scheduler", "controller-manager"] as const)("the simulated %s holds on tours of all its sessions", (one) => {
+  const topics = topicsOf(one, areasOf(one))
+  const [tours, left, random] = [new Tours(topics), new Set(topics), new Random(1, "test")]
+  while (left.size > 0) {
+    const taken = tours.take(random, undefined)
+    const { broken, verdict } = run(sessionTour(taken, random), judging().options)
+    expect(broken?.message ?? verdict).toBe("held")
+    for (const topic of taken) left.delete(topic)
+  }
+})
+
+it("each wake-up shows a scheduler that misses the change", () => {
+  const options = {
+    properties: properties.filter(({ id }) => id === "scheduler.binds-promptly"),
+    parts: { scheduler: { queue: { ...defaultParts.queue, isWakeUp: () => false } } }
+  }
+  const isShown = (topic: string): boolean =>
+    [1, 2, 3, 4].some((seed) => run(sessionTour([topic], new Random(seed, "test")), options).broken !== undefined)
+  expect(wakeUps.filter((topic) => !omitted.includes(topic) && !isShown(topic))).toEqual([])
+})
