@@ -2,7 +2,7 @@
  * Chooses the sessions of each tour. Every session about the component is played once before any is repeated. With
  * --from, most tours repeat those that were in progress when a changed line first ran.
  */
-import { componentsIn, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
+import { componentsIn, type Replaceable, replaceableControllers, type Replaced } from "#model/events/replaceable.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import type { FocusArea } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -34,10 +34,11 @@ const ofControllers = (areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> =
     (topic) => topic in legacySessions || (kindOf(topic) !== "pod" && areas.some((area) => isOwnTopic(area, topic)))
   )
 
-/** A tour's cluster has no cloud. */
+/** No other component has tours. */
 const ofComponent = (component: Replaceable, areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> => {
-  if (component === "cloud-controller-manager") return []
-  return component === "scheduler" ? ofScheduler : ofControllers(areas)
+  if (component === "scheduler") return ofScheduler
+  const isController = component === "controller-manager" || replaceableControllers.some((name) => name === component)
+  return isController ? ofControllers(areas) : []
 }
 
 /** The sessions that concern a component whose runs have these focus areas. */
