@@ -160,7 +160,8 @@ export class StaticPods {
       name, namespace, annotations: { ...annotations, [mirrorKey]: uid },
       ownerReferences: [{ apiVersion: "v1", kind: "Node", name: machine, uid: owner.metadata.uid, controller: true }]
     } }), owner), (created) => {
-      this.seen(created)
+      // The watch may have delivered the mirror before this response, and in a later version.
+      if (this.#mirrors.get(name)?.metadata.uid !== created.metadata.uid) this.seen(created)
       this.#untilCached(created)
     })
   }
