@@ -2,10 +2,11 @@
  * Keeps the inputs that reach new blocks of the program, and varies them as a campaign of the simulated cluster does.
  * A block takes the place of a chart's state. For a program without counters the (fault, state) pairs decide.
  */
+import { isNodeAgent } from "#model/events/replaceable.ts"
 import { type KeptInput, KeptInputs, keyOf } from "#properties/harness/campaign/kept-inputs.ts"
 import type { Sighting } from "#properties/harness/campaign/pairs.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
-import { relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
+import { relaysOf, type RunInput, type Topology } from "#properties/harness/generators/run-input.ts"
 import { type Code, type Distance, distances } from "#properties/harness/modes/component/code.ts"
 import type { Entry } from "#properties/harness/modes/component/corpus-entries.ts"
 import type { Reached } from "#properties/harness/modes/component/player.ts"
@@ -24,6 +25,12 @@ const lastStepAt = ({ faults, operations }: RunInput, began: Reached["began"], a
   const earlier = steps.filter(({ began_ms }) => began_ms <= at_ms).sort((a, b) => a.began_ms - b.began_ms)
   return earlier.at(-1)?.type ?? anyStep
 }
+
+/** For each command, the simulated process that a variation interrupts. A node agent's counters are of all workers. */
+const actorsOf = (topology: Topology): ReadonlyArray<string> =>
+  isNodeAgent(topology.replaced)
+    ? [`${topology.replaced}/${topology.workers[0]?.name}`]
+    : relaysOf(topology).map(simulatedProcess)
 
 export class KeptRuns {
   readonly #code: Code | undefined
@@ -56,7 +63,7 @@ export class KeptRuns {
   #sightingsOf(input: RunInput, { began, pairs, readings }: Reached): Record<Distance, ReadonlyArray<Sighting>> {
     if (this.#code === undefined) return { line: [], function: [], package: pairs }
     const sightings: Record<Distance, Array<Sighting>> = { line: [], function: [], package: [] }
-    const actors = relaysOf(input.topology).map(simulatedProcess)
+    const actors = actorsOf(input.topology)
     for (const { at_ms, blocks, process } of readings) {
       for (const block of blocks) {
         const target = this.#code.targets.get(block)
