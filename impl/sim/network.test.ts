@@ -1,6 +1,7 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { type Connection, Network, Process, type Socket } from "#impl/ports.ts"
+import { segmentKind } from "#impl/sim/network/connection.ts"
 import { World } from "#impl/sim/world.ts"
 import type { Fault } from "#model/events/faults.ts"
 
@@ -80,6 +81,18 @@ describe("connection", () => {
       ]
     })
     expect(numbers(log, "server/s")).toEqual(Array.from({ length: 300 }, (_, i) => i))
+  })
+
+  it("delivers a real process's segments soon after a loss has ended, and in order", () => {
+    const segments = (connection: Connection): void => {
+      for (let n = 0; n < 50; n++) connection.send({ n }, segmentKind)
+    }
+    const received = (duration_ms: number) => numbers(play({
+      client: [[200, segments]], until_ms: 6_200,
+      faults: [{ type: "network.loss", at_ms: 150, duration_ms, from: "c", to: "s", probability: 0.9 }]
+    }).log, "server/s")
+    expect(received(1_000)).toEqual(Array.from({ length: 50 }, (_, i) => i))
+    expect(received(60_000).length).toBeLessThan(50)
   })
 
   it("stalls while its link is blocked and resumes after it heals", () => {

@@ -36,6 +36,9 @@ export interface Wire {
   readonly forget: (end: End) => void
 }
 
+/** The kind of the frames that carry the TCP of real processes. */
+export const segmentKind = "tcp"
+
 const readIdle_us = http2ReadIdle_ms * 1_000
 const pingTimeout_us = http2PingTimeout_ms * 1_000
 
@@ -151,6 +154,24 @@ export class End implements Connection, LinkListener {
     }
     if (this.#lastArrive_us < resume_us) this.#lastArrive_us = resume_us
     this.#outTimer?.cancel()
+    this.#outTimer = kernel.at(first.arrive_us, this.#arrive)
+  }
+
+  /**
+   * The next retransmission of a real process's segment gets through.
+   * Deviates: A simulated component's frame keeps the delay that it got when it was sent, up to 51 s.
+   */
+  lossEnded(): void {
+    const { first } = this.#outbox
+    if (first?.kind !== segmentKind) return
+    const { kernel } = this.owner
+    const latest_us = kernel.now_us + limits.retransmission_ms_max * 1_000
+    for (let parcel: Parcel | undefined = first; parcel !== undefined; parcel = parcel.next) {
+      parcel.arrive_us = Math.min(parcel.arrive_us, latest_us)
+    }
+    this.#lastArrive_us = Math.min(this.#lastArrive_us, latest_us)
+    if (this.#outTimer === undefined) return
+    this.#outTimer.cancel()
     this.#outTimer = kernel.at(first.arrive_us, this.#arrive)
   }
 

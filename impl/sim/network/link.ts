@@ -6,6 +6,7 @@ import * as limits from "#model/limits/hardware.ts"
 export interface LinkListener {
   readonly linkBlocked: () => void
   readonly linkFreed: (blocked_us: number) => void
+  readonly lossEnded: () => void
 }
 
 export class Link {
@@ -40,6 +41,7 @@ export class Link {
 
   change(blocked: boolean, extra_us: number, loss: number, now_us: number): void {
     this.extra_us = extra_us
+    if (this.loss > 0 && loss === 0) for (const listener of this.listeners) listener.lossEnded()
     this.loss = loss
     if (blocked === this.blocked) return
     this.blocked = blocked

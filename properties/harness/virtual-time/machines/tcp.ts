@@ -4,6 +4,7 @@
  */
 import { Effect } from "effect"
 import type { Connection } from "#impl/ports.ts"
+import { segmentKind } from "#impl/sim/network/connection.ts"
 import type { Incarnation } from "#properties/harness/run/stand-in.ts"
 import { encodeEnds, type Ends, kinds, noBytes } from "#properties/harness/virtual-time/protocol.ts"
 import type { Carrier, Send, Sockets } from "#properties/harness/virtual-time/sockets.ts"
@@ -31,7 +32,7 @@ export interface Destination {
 
 const sendOn = (connection: Connection, kind: number, bytes: Buffer): void => {
   if (kind === kinds.close) connection.close()
-  else connection.send({ kind, bytes } satisfies Segment, "tcp")
+  else connection.send({ kind, bytes } satisfies Segment, segmentKind)
 }
 
 /** The client's side. A dial that is refused or times out is closed. */
@@ -46,7 +47,7 @@ export const carrierTo = ({ ends, port, process }: Destination, from: Incarnatio
         frame: ({ bytes, kind }: Segment) => toProcess(kind, kind === kinds.accept ? encodeEnds(ends) : bytes),
         closed: () => toProcess(kinds.close, noBytes)
       })
-      opened.send({ port, ends: { local: ends.remote, remote: ends.local } } satisfies Opening, "tcp")
+      opened.send({ port, ends: { local: ends.remote, remote: ends.local } } satisfies Opening, segmentKind)
     }
     const onFailure = (): void => toProcess(kinds.close, noBytes)
     act(() => from.process.fork(Effect.match(from.network.dial(process), { onSuccess: onConnected, onFailure })))
