@@ -28,13 +28,18 @@ const simulatedSpeed = (): number => {
   return simulated_ms / cpu_ms
 }
 
-/** Counts the CPU time of Plimsoll, with its start, and of the members. */
+/** Counts the CPU time of Plimsoll and of the members. A campaign of one run is subtracted, and with it the start. */
 const realSpeed = (binary: string, out: string): number => {
-  const flags = ["--seed=1", "--jobs=1", `--runs=${runs.real}`, "--shrink-seconds=0", "--json", "--out", out]
-  const args = [launcherOf(packageFile(".")), "check", "--without=etcd", ...flags, "--", binary]
-  const { cpu_s, stdout } = measureProcess(args, largeBudget_s)
-  const report = JSON.parse(stdout) as { readonly runs: ReadonlyArray<{ readonly simulated_ms: number }> }
-  return sumOf(report.runs, ({ simulated_ms }) => simulated_ms) / 1_000 / cpu_s
+  const campaign = (count: number): { readonly simulated_s: number; readonly cpu_s: number } => {
+    const flags = ["--seed=1", "--jobs=1", `--runs=${count}`, "--shrink-seconds=0", "--json", "--out", out]
+    const args = [launcherOf(packageFile(".")), "check", "--without=etcd", ...flags, "--", binary]
+    const { cpu_s, stdout } = measureProcess(args, largeBudget_s)
+    const report = JSON.parse(stdout) as { readonly runs: ReadonlyArray<{ readonly simulated_ms: number }> }
+    return { simulated_s: sumOf(report.runs, ({ simulated_ms }) => simulated_ms) / 1_000, cpu_s }
+  }
+  const start = campaign(1)
+  const whole = campaign(1 + runs.real)
+  return (whole.simulated_s - start.simulated_s) / (whole.cpu_s - start.cpu_s)
 }
 
 export const etcdBench = (): Promise<ReadonlyArray<Measured>> =>
