@@ -33,7 +33,8 @@ it.each(knownDefects.filter(({ isSimulated }) => isSimulated))(
   }
 )
 
-it.each(knownDefects.filter(({ isSimulated }) => !isSimulated))(
+// real-etcd/run.integration.test.ts plays the saved inputs.
+it.each(knownDefects.filter(({ isSimulated, scenario }) => !isSimulated && scenario.endsWith(".yaml")))(
   "the simulator performs the steps of $name, but lacks the symptom",
   async ({ scenario }) => {
     const { broken, lastAssertion } = await played(scenario)

@@ -38,10 +38,14 @@ const machine = setup({
         revision > context.told && keys.length > 0 && new Set(keys).size === keys.length &&
         keys.every((key) => key.startsWith(context.prefix)))
     ),
-    /** Bookmarkable: progress is never behind a revision already sent or notified, or the one before the start. */
+    /**
+     * Bookmarkable: progress is never behind a revision already sent or notified, or the one before the start. A
+     * notification that was queued before the watch existed says nothing about it (v3rpc/watch.go, sendLoop).
+     */
     isNotBehind: described(
-      "event.revision ≥ context.told.",
-      when("etcdWatch.progressed", (context, { revision }) => revision >= context.told)
+      "event.mayPredateWatch is true, or event.revision ≥ context.told.",
+      when("etcdWatch.progressed", (context, { mayPredateWatch, revision }) =>
+        mayPredateWatch === true || revision >= context.told)
     ),
     hasNoLeader: described(
       `event.reason is "noLeader".`,
@@ -72,8 +76,9 @@ const machine = setup({
         ({ next: revision + 1, told: Math.max(context.told, revision) }))
     ),
     tell: assigning(
-      "Sets context.told to event.revision.",
-      take("etcdWatch.progressed", (_context, { revision }) => ({ told: revision }))
+      "Sets context.told to event.revision, unless event.mayPredateWatch is true.",
+      take("etcdWatch.progressed", (context, { mayPredateWatch, revision }) =>
+        ({ told: mayPredateWatch === true ? context.told : revision }))
     )
   }
 })

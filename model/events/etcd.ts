@@ -62,7 +62,9 @@ export const EtcdEvent = [
   /** All events of one revision for this watch, in one response. */
   Schema.Struct({ type: Schema.tag("etcdWatch.sent"), revision: number, keys: Schema.Array(text) }),
   /** A progress notification: everything up to `revision` has been sent. */
-  Schema.Struct({ type: Schema.tag("etcdWatch.progressed"), revision: number }),
+  Schema.Struct({ type: Schema.tag("etcdWatch.progressed"), revision: number,
+    /** The notification is for all watches of a stream, and may answer a request that preceded this watch's. */
+    mayPredateWatch: Schema.optionalKey(Schema.Literal(true)) }),
   /** The member ended the watch, because its next revision is compacted or the member has no leader. */
   Schema.Struct({ type: Schema.tag("etcdWatch.canceled"), reason: Schema.Literals(["compacted", "noLeader"]),
     compactRevision: number }),

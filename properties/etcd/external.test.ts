@@ -7,8 +7,8 @@ import { broken, type Given, lined, named } from "#properties/testing/history.ts
 const withId = <P>(id: string): P => externalEtcd.find((property) => property.id === id) as P
 
 const started: Given = [0, "world", { type: "run.started", etcds: 2 }]
-const changed = (type: string, revision: number): Given => {
-  const object = { metadata: { name: "a", uid: "a" }, data: { id: revision } }
+const changed = (type: string, revision: number, id = revision): Given => {
+  const object = { metadata: { name: "a", uid: "a" }, data: { id } }
   return [0, "etcd", { type: `object.${type}`, resource: "configmaps", key: "a", revision, object }]
 }
 const listed = (member: number, revision: number, modRevision?: number): Given => {
@@ -23,6 +23,13 @@ it("a member may be behind, but must have the keys of the revision that it names
   expect(violation(listed(0, 3, 2))).toContain('expected {"id":3} of revision 3')
   expect(violation(listed(0, 3))).toContain("has nothing in a")
   expect(violation(listed(0, 4, 3))).toContain("expected nothing")
+})
+
+it("the same data is not committed twice, even if the key was deleted in between", () => {
+  const violation = (...commits: ReadonlyArray<Given>) =>
+    broken(named(externalEtcd, "etcd.write-committed-once"), commits)
+  expect(violation(changed("created", 2), changed("deleted", 3, 2), changed("created", 4))).toBeUndefined()
+  expect(violation(changed("created", 2), changed("deleted", 3, 2), changed("created", 4, 2))).toContain("2 and 4")
 })
 
 it("a progress notification is not before the watch's start or its last event", () => {

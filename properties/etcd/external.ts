@@ -35,6 +35,8 @@ interface Version {
   readonly data: string | undefined
 }
 
+const dataOf = (object: unknown): string => JSON.stringify((object as { readonly data?: object }).data)
+
 const describe = (version: Version | undefined): string =>
   version?.data === undefined ? "nothing" : `${version.data} of revision ${version.revision}`
 
@@ -44,7 +46,7 @@ class Versions {
 
   onEvent({ event }: Line): void {
     if (event.type !== "object.created" && event.type !== "object.updated" && event.type !== "object.deleted") return
-    const data = event.type === "object.deleted" ? undefined : JSON.stringify((event.object as { data?: object }).data)
+    const data = event.type === "object.deleted" ? undefined : dataOf(event.object)
     const versions = this.#byKey.get(event.key) ?? []
     this.#byKey.set(event.key, versions)
     versions.push({ revision: event.revision, data })
@@ -82,6 +84,24 @@ export const externalEtcd: ReadonlyArray<Property> = [
       }
     },
     ["object.", "member.listed"]
+  ),
+
+  // Each write of the rig has other data.
+  always(
+    "etcd.write-committed-once",
+    "etcd commits a client's write at most once, also across restarts",
+    [11],
+    () => {
+      const revisions = new Map<string, number>()
+      return ({ event }) => {
+        if (event.type !== "object.created" && event.type !== "object.updated") return undefined
+        const write = `${dataOf(event.object)} in ${event.key}`
+        const earlier = revisions.get(write)
+        revisions.set(write, event.revision)
+        return earlier === undefined ? satisfied : `revisions ${earlier} and ${event.revision} both wrote ${write}`
+      }
+    },
+    ["object.created", "object.updated"]
   ),
 
   // A client resumes after the revision of a notification (client/v3/watch.go, serveSubstream).

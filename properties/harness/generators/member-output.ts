@@ -8,9 +8,12 @@ export interface KeyChange {
   readonly value?: object
 }
 
+/** The flag is that of the event `etcdWatch.progressed`. */
+export type MemberFrame = ServerFrame & { readonly mayPredateWatch?: true }
+
 /** `connection` counts the clients' connections to the member. */
 export type MemberOutput =
-  | { readonly type: "frame"; readonly connection: number; readonly frame: ServerFrame }
+  | { readonly type: "frame"; readonly connection: number; readonly frame: MemberFrame }
   | { readonly type: "closed"; readonly connection: number }
   | { readonly type: "observed"; readonly event: ObservedEtcdEvent }
   /** The member is the first to show this revision. */

@@ -1,16 +1,10 @@
 /** Speaks the simulator's protocol of etcd to a real member, by translating it to gRPC. */
-import type {
-  ClientFrame,
-  KeyValue,
-  Operation,
-  OperationResult,
-  Request,
-  Response,
-  ServerFrame
-} from "#impl/ports/etcd.ts"
+import type { ClientFrame, KeyValue, Operation, OperationResult, Request, Response } from "#impl/ports/etcd.ts"
+import type { MemberFrame } from "#properties/harness/generators/member-output.ts"
 import { configMap } from "#properties/harness/generators/operations/etcd-values.ts"
 import * as api from "#properties/harness/real-etcd/api.ts"
 import type { GrpcClient, GrpcStream } from "#properties/harness/real-etcd/grpc.ts"
+import { StreamNotifications } from "#properties/harness/real-etcd/stream-notifications.ts"
 
 const allWatches = -1
 
@@ -78,14 +72,13 @@ export const request = (grpc: GrpcClient, given: Request, onResponse: (response:
 /** One client. Its watches share a stream, as those of etcd's own client do. */
 export class EtcdClient {
   readonly #grpc: GrpcClient
-  readonly #onFrame: (frame: ServerFrame) => void
+  readonly #onFrame: (frame: MemberFrame) => void
   readonly #onEnd: () => void
-  /** The watches that the member has confirmed. */
-  readonly #watches = new Set<number>()
+  readonly #notifications = new StreamNotifications()
   #stream: GrpcStream<api.WatchRequest> | undefined
 
   /** `onEnd` is called if the member ends the stream of watches. */
-  constructor(grpc: GrpcClient, onFrame: (frame: ServerFrame) => void, onEnd: () => void) {
+  constructor(grpc: GrpcClient, onFrame: (frame: MemberFrame) => void, onEnd: () => void) {
     this.#grpc = grpc
     this.#onFrame = onFrame
     this.#onEnd = onEnd
@@ -100,12 +93,14 @@ export class EtcdClient {
         return this.#grpc.call(api.methodOf("defragment"), {}, () => {})
       case "watch": {
         const { prefix, startRevision } = frame
+        this.#notifications.watchRequested(id)
         this.#stream ??= this.#grpc.stream(api.methodOf("watch"), this.#onWatch, this.#onEnd)
         return this.#stream.send({ create: { id, key: prefix, rangeEnd: endOf(prefix), startRevision } })
       }
       case "watchCancel":
         return this.#stream?.send({ cancel: { id } })
       case "progress":
+        if (this.#stream !== undefined) this.#notifications.progressRequested()
         return this.#stream?.send({ progress: {} })
     }
   }
@@ -117,7 +112,7 @@ export class EtcdClient {
   readonly #onWatch = ({ canceled, compactRevision, created, events, header, id }: api.WatchResponse): void => {
     const { revision } = header
     if (canceled) {
-      this.#watches.delete(id)
+      this.#notifications.ended(id)
       return this.#onFrame({
         type: "watchCanceled",
         id,
@@ -126,14 +121,19 @@ export class EtcdClient {
       })
     }
     if (created) {
-      this.#watches.add(id)
+      this.#notifications.confirmed(id, revision)
       return this.#onFrame({ type: "watchCreated", id, revision })
     }
+    if (id === allWatches) {
+      for (const receiver of this.#notifications.receiversOf(revision)) {
+        this.#onFrame({ type: "watchEvents", ...receiver, revision, events: [] })
+      }
+      return
+    }
+    this.#notifications.responded(id)
     const decoded = events.map(
       ({ isDeletion, kv }) => ({ type: isDeletion ? "delete" : "put", kv: decodeKeyValue(kv) }) as const
     )
-    for (const each of id === allWatches ? this.#watches : [id]) {
-      this.#onFrame({ type: "watchEvents", id: each, revision, events: decoded })
-    }
+    this.#onFrame({ type: "watchEvents", id, revision, events: decoded })
   }
 }

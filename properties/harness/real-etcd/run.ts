@@ -5,7 +5,8 @@ import { abortable } from "#properties/harness/processes/pool.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { memberCommand, settingFlagsOf } from "#properties/harness/real-etcd/command.ts"
 import { CommittedHistory } from "#properties/harness/real-etcd/history.ts"
-import { type Ensemble, RealMember } from "#properties/harness/real-etcd/member.ts"
+import { RealMember } from "#properties/harness/real-etcd/member.ts"
+import type { Ensemble } from "#properties/harness/real-etcd/member-process.ts"
 import { BlockReader } from "#properties/harness/serve/block-reader.ts"
 import { type ComponentOptions, noFiles, type Played } from "#properties/harness/serve/component-run.ts"
 import { LiveCluster, startingNow } from "#properties/harness/serve/live-cluster.ts"
@@ -44,24 +45,25 @@ export const etcdRun = (given: RunInput, options: ComponentOptions): Effect.Effe
       }
     })
     yield* Effect.addFinalizer(() => Effect.sync(() => cluster.close()))
+    const { stage } = cluster
     const ensemble: Ensemble = {
       cluster,
-      machines: yield* openMachines(cluster.stage),
-      history: new CommittedHistory(),
+      machines: yield* openMachines(stage),
       blocks: readsBlocks?.[0] === true ? new BlockReader() : undefined,
-      onLine: (member, text) => onOutput?.(0, cluster.elapsed_ms, `${member}: ${text}`),
+      onLine: (member, text) => onOutput?.(0, clock.now_ms() - stage.zero_ms, `${member}: ${text}`),
       onFailure
     }
     const { topology } = input
     const addresses = controlPlane(topology).map((machine) => ensemble.machines.addressOf(machine))
+    const history = new CommittedHistory()
     const members = cluster.etcdRelays.map((relay, index) => {
       const own = memberCommand(command, flags, topology, addresses, index)
-      return new RealMember(index, relay, own, topology.goroutineDelays, ensemble)
+      return new RealMember({ index, relay, history, command: own, delays: topology.goroutineDelays }, ensemble)
     })
 
     const poll = (): void => {
       for (const member of members) {
-        if (phase !== "safety") member.endDelays()
+        if (phase !== "safety") member.process.endDelays()
         member.poll(phase === "safety" ? undefined : phase)
       }
       simulation.after(poll_ms, poll)
@@ -72,7 +74,7 @@ export const etcdRun = (given: RunInput, options: ComponentOptions): Effect.Effe
       while (!isEnded()) {
         await clock.until(isEnded, readEvery_ms)
         if (ensemble.blocks === undefined) continue
-        for (const member of members) await clock.onHost(() => member.readBlocks())
+        for (const member of members) await clock.onHost(() => member.process.readBlocks())
       }
       if (failure !== undefined && !signal.aborted && !interrupted.aborted) throw failure
     }

@@ -3,12 +3,12 @@
  * process, and journals the watches as the process answers. A replay gives it the recorded answers.
  */
 import type { Connection } from "#impl/ports.ts"
-import type { ClientFrame, ServerFrame } from "#impl/ports/etcd.ts"
+import type { ClientFrame } from "#impl/ports/etcd.ts"
 import type { Event, EventOf, StoreChange } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { configMap } from "#properties/harness/generators/operations/etcd-values.ts"
 import { byRevision } from "#properties/harness/run/etcd-relay/by-revision.ts"
-import type { KeyChange, MemberOutput } from "#properties/harness/generators/member-output.ts"
+import type { KeyChange, MemberFrame, MemberOutput } from "#properties/harness/generators/member-output.ts"
 import { type Incarnation, StandIn } from "#properties/harness/run/stand-in.ts"
 
 /** Is called inside the simulation, so it must not act on the cluster. Without a frame, the client has gone. */
@@ -42,7 +42,7 @@ class Client {
     else if (frame.type === "watchCancel") this.#closeWatch(frame.id)
   }
 
-  respond(frame: ServerFrame): void {
+  respond(frame: MemberFrame): void {
     if (frame.type !== "response") {
       const watch = this.#watches.get(frame.id)
       if (watch === undefined) return
@@ -66,7 +66,7 @@ class Client {
     this.#incarnation.journal.wrote("etcd.watch", `${this.#number}/${id}`, event, state)
   }
 
-  #journalWatch(watch: Watch, frame: Exclude<ServerFrame, { readonly type: "response" }>): void {
+  #journalWatch(watch: Watch, frame: Exclude<MemberFrame, { readonly type: "response" }>): void {
     const { id, prefix, startRevision } = watch.request
     if (frame.type === "watchCreated") {
       const { revision } = frame
@@ -86,7 +86,10 @@ class Client {
       )
     } else {
       watch.state = "live"
-      if (frame.events.length === 0) this.#wrote(id, { type: "etcdWatch.progressed", revision: frame.revision }, "live")
+      if (frame.events.length === 0) {
+        const { mayPredateWatch, revision } = frame
+        this.#wrote(id, { type: "etcdWatch.progressed", revision, ...(mayPredateWatch && { mayPredateWatch }) }, "live")
+      }
       for (const { events, revision } of byRevision(frame.events)) {
         this.#wrote(id, { type: "etcdWatch.sent", revision, keys: events.map(({ kv }) => kv.key) }, "live")
       }
