@@ -5,7 +5,7 @@
  * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set.go, v1.36.
  * Deviates: A StatefulSet syncs when one of its claims is removed or a revision changes; Kubernetes waits for another
  * event. A failed status write is retried once, on the live object. The volumes of an adopted pod are not compared with
- * the claim templates.
+ * the claim templates. A terminating StatefulSet keeps the orphaned revisions that it selects; Kubernetes' sync fails.
  */
 import { Effect, Result } from "effect"
 import { controller as make, type Seen, type Services } from "#impl/controller.ts"
@@ -13,6 +13,7 @@ import type * as framework from "#impl/controller.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import { availableIn_ms, nextAvailableIn_ms } from "#impl/controller/pod-progress.ts"
 import { ownersOfRevision, revisionLabel, Revisions, templateIn } from "#impl/controller/revisions.ts"
+import { controllerOf } from "#impl/controller/references.ts"
 import type { MayNotAdopt, NotYet, Sync } from "#impl/controller/sync.ts"
 import { templateHash } from "#impl/controller/template-hash.ts"
 import { Claims } from "#impl/controllers/stateful-set/claims.ts"
@@ -215,7 +216,7 @@ export const act: OwnParts["act"] = Effect.fnUntraced(function*(sync, input, { c
   const status = { ...statusOf(input, current.name, update.name, replicas.replaced), collisionCount }
   if (compared.some((field) => (status[field] ?? 0) !== (set.status[field] ?? 0))) yield* sync.reportActing(status)
   const live = new Set([current.name, update.name, ...owned.map(revisionOf)])
-  const history = revisions.all.filter(({ metadata }) => !live.has(metadata.name))
+  const history = revisions.all.filter((one) => controllerOf(one) !== undefined && !live.has(one.metadata.name))
   if (revisionHistoryLimit >= 0) {
     yield* revisions.delete(history.slice(0, Math.max(0, history.length - revisionHistoryLimit)))
   }
