@@ -2,7 +2,7 @@
  * Which properties are checked when an external process replaces a component. The trace has that process's requests and
  * commits, and everything about the rest of the cluster, but none of the process's internal events.
  */
-import { partsOf, type Replaceable } from "#model/events/replaceable.ts"
+import { isNodeAgent, partsOf, type Replaceable } from "#model/events/replaceable.ts"
 import { byComponent, properties } from "#properties/all.ts"
 import { externalEtcd, isObservable } from "#properties/etcd/external.ts"
 import { internalProperties } from "#properties/internal.ts"
@@ -20,8 +20,8 @@ const prefixOf = ({ id }: Property): string => id.slice(0, id.indexOf("."))
 export const unmetNeeds = (property: Property): ReadonlyArray<Need> =>
   needsOf(property).filter((need) => isSource(need) && internal.has(need))
 
-/** A kubelet's relay records its clients and informers, and its code takes no time, as that of the simulated one. */
-export const isCheckable = (property: Property): boolean => prefixOf(property) === "kubelet"
+/** A node agent's relay records what it has observed, and its code takes no time, as that of the simulated one. */
+export const isCheckable = (property: Property): boolean => isNodeAgent(prefixOf(property))
   ? !internalProperties.has(property.id)
   : property.isOurs !== true && unmetNeeds(property).length === 0 && isObservable(property)
 

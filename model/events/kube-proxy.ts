@@ -3,6 +3,13 @@ import { Schema } from "effect"
 import { json } from "#model/events/json.ts"
 import type { HealthCheck, ServiceRule } from "#model/objects/service-rule.ts"
 
+/** What the informers of a real kube-proxy have handed to its proxier. Each record has resourceVersions by uid. */
+export interface HandledObjects {
+  readonly hasListed: boolean
+  readonly services: Readonly<Record<string, string>>
+  readonly endpointslices: Readonly<Record<string, string>>
+}
+
 export const KubeProxyEvent = [
   /** The Service and EndpointSlice informers have synced, so rules may be written. */
   Schema.Struct({ type: Schema.tag("proxier.initialized") }),
@@ -11,9 +18,11 @@ export const KubeProxyEvent = [
   /**
    * The informer caches are being written. `full`: all Services, not only those that changed. `forced`: the node's
    * topology labels changed or its rules were flushed. `largeCluster`: there are more than 1,000 endpoints.
+   * `handled` is present for a real kube-proxy, whose informers record no events.
    */
   Schema.Struct({ type: Schema.tag("proxier.syncBegan"), full: Schema.Boolean,
-    forced: Schema.optionalKey(Schema.Boolean), largeCluster: Schema.optionalKey(Schema.Boolean) }),
+    forced: Schema.optionalKey(Schema.Boolean), largeCluster: Schema.optionalKey(Schema.Boolean),
+    handled: Schema.optionalKey(json<HandledObjects>()) }),
   /** The kernel accepted the whole table. `checks`: the responses to load balancers' health checks from now on. */
   Schema.Struct({ type: Schema.tag("proxier.synced"), rules: json<ReadonlyArray<ServiceRule>>(),
     checks: Schema.optionalKey(json<ReadonlyArray<HealthCheck>>()) }),

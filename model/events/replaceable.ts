@@ -5,7 +5,7 @@ import { type ControllerName, controllerNames } from "#model/controllers/names.t
 export const replaceableControllers: ReadonlyArray<ControllerName> = controllerNames
 
 /** These run on every worker, each under the name COMPONENT/MACHINE. */
-export const nodeAgents = ["kubelet"] as const
+export const nodeAgents = ["kubelet", "kube-proxy"] as const
 export type NodeAgent = typeof nodeAgents[number]
 export const isNodeAgent = (name: string | undefined): name is NodeAgent => nodeAgents.some((agent) => agent === name)
 

@@ -48,8 +48,8 @@ const followsEndpoints: Rule<View, Write> = {
   hasNoOtherRule: without("extra", "event.rules has no other rule"),
   matchesFrontend: without(
     "frontend",
-    `each rule has its Service's clusterIP, its port's port and nodePort, and as affinity_s the timeoutSeconds of the
-      session affinity ClientIP, if the Service has that`
+    `each rule has its Service's clusterIP, and its port's port and nodePort; one with backends has as affinity_s the
+      timeoutSeconds of the session affinity ClientIP, if the Service has that`
   ),
   routesInternalTraffic: without(
     "internal",
@@ -57,12 +57,12 @@ const followsEndpoints: Rule<View, Write> = {
   ),
   routesExternalTraffic: without(
     "external",
-    `for a Service of type NodePort or LoadBalancer, each rule's external is the verdict for the local endpoints if
-      externalTrafficPolicy is Local, and otherwise for all`
+    `for a port with a nodePort, each rule's external is the verdict for the local endpoints if externalTrafficPolicy is
+      Local, and otherwise for all`
   ),
   routesOwnTraffic: without(
     "externalFromHere",
-    "for a Service of type NodePort or LoadBalancer, each rule's externalFromHere is the verdict for all endpoints"
+    "for a port with a nodePort, each rule's externalFromHere is the verdict for all endpoints"
   ),
   reportsLocalEndpoints: {
     requires: `event.checks has exactly one entry for each proxied Service of type LoadBalancer whose

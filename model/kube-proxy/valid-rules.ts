@@ -102,10 +102,14 @@ function* flawsOfRule(rule: ServiceRule, { spec }: Service, port: Port, addresse
   if (rule.clusterIP !== spec.clusterIP || rule.port !== port.port || (rule.nodePort ?? 0) !== (port.nodePort ?? 0)) {
     yield ofRule("frontend", `is at ${rule.clusterIP}:${rule.port} and node port ${rule.nodePort}`)
   }
-  if (rule.affinity_s !== affinity_s) yield ofRule("frontend", `has a session affinity of ${rule.affinity_s} s`)
+  const isExternal = (spec.type === "NodePort" || spec.type === "LoadBalancer") && (port.nodePort ?? 0) !== 0
+  const verdicts = isExternal ? [rule.internal, rule.external, rule.externalFromHere] : [rule.internal]
+  if (rule.affinity_s !== affinity_s && verdicts.some(({ type }) => type === "backends")) {
+    yield ofRule("frontend", `has a session affinity of ${rule.affinity_s} s`)
+  }
   const internal = checkVerdict(rule.internal, addresses, spec.internalTrafficPolicy === "Local")
   if (internal !== undefined) yield ofRule("internal", `${internal}, from within`)
-  if (spec.type !== "NodePort" && spec.type !== "LoadBalancer") return
+  if (!isExternal) return
   const external = checkVerdict(rule.external, addresses, spec.externalTrafficPolicy === "Local")
   if (external !== undefined) yield ofRule("external", `${external}, from outside`)
   const fromHere = checkVerdict(rule.externalFromHere, addresses, false)

@@ -2,6 +2,7 @@
  * Connects the specification of kube-proxy to the facts of a run. Its subjects are machines, with or without a Node.
  */
 import type { Line } from "#model/events.ts"
+import type { HandledObjects } from "#model/events/kube-proxy.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { specification, type View, type Write } from "#model/kube-proxy/decision.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -10,7 +11,7 @@ import type { ServiceRule } from "#model/objects/service-rule.ts"
 import { machineOf } from "#properties/faults.ts"
 import type { History } from "#properties/history.ts"
 import { slow } from "#properties/history/bounds.ts"
-import { latestOf } from "#properties/history/versioned.ts"
+import { latestOf, type View as Versions } from "#properties/history/versioned.ts"
 import type { Decision } from "#properties/specification/component.ts"
 import { nodeComponent, type NodeObserver } from "#properties/specification/node-component.ts"
 import { retryBackoff } from "#properties/specification/watch.ts"
@@ -28,6 +29,31 @@ interface Proxy {
   failed_ms: number
 }
 
+const writtenVersions = <T>(objects: Pick<Versions<T>, "written">, handled: HandledObjects["services"]): Array<T> =>
+  Object.entries(handled).flatMap(([uid, version]) => objects.written(uid, Number(version))?.object ?? [])
+
+/** What the process had observed when its sync began. */
+const observedAt = (
+  history: History,
+  actor: string,
+  began: Line | undefined
+): Pick<View, "hasListed" | "services" | "slices"> => {
+  const handled = began?.event.type === "proxier.syncBegan" ? began.event.handled : undefined
+  if (handled !== undefined) {
+    return {
+      hasListed: handled.hasListed,
+      services: writtenVersions(history.now.services, handled.services),
+      slices: writtenVersions(history.now.endpointslices, handled.endpointslices)
+    }
+  }
+  const moment = began ?? { seq: -1 }
+  return {
+    hasListed: reads.every((resource) => history.informers.last(actor, resource, moment.seq) !== undefined),
+    services: history.view(actor, "services", moment).all(),
+    slices: history.view(actor, "endpointslices", moment).all()
+  }
+}
+
 const observer = (history: History): NodeObserver<View, Write> => {
   /** By machine. */
   const proxies = new Map<string, Proxy>()
@@ -38,12 +64,10 @@ const observer = (history: History): NodeObserver<View, Write> => {
 
   const decisionAt = ({ actor, clock_ms, entity: node, event }: Line): Decision<View, Write> | undefined => {
     if (event.type !== "proxier.synced") return undefined
-    const { began = { seq: -1 }, isUnlimited = true, limitedClock_ms } = proxies.get(node) ?? {}
+    const { began, isUnlimited = true, limitedClock_ms } = proxies.get(node) ?? {}
     const view: View = {
       node,
-      hasListed: reads.every((resource) => history.informers.last(actor, resource, began.seq) !== undefined),
-      services: history.view(actor, "services", began).all(),
-      slices: history.view(actor, "endpointslices", began).all(),
+      ...observedAt(history, actor, began),
       rules: tables.get(node) ?? [],
       sinceLastSync_ms:
         isUnlimited || limitedClock_ms === undefined ? undefined : clock_ms - limitedClock_ms + clockGrain_ms

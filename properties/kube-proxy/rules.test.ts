@@ -105,6 +105,16 @@ describe("kube-proxy and the model", () => {
     expect(mutations.filter((mutation) => wrongRules(node, [of], all, [{ ...rule, ...mutation }]) === undefined))
       .toEqual([])
   })
+  it("agree that session affinity matters only with backends, and external verdicts only with a node port", () => {
+    const affine = service({ sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: 60 } } })
+    const some = [slice("x", [endpoint("a", node)])]
+    const flawWith = (of: Service, all: ReadonlyArray<Slice>, change: Partial<ServiceRule>) =>
+      wrongRules(node, [of], all, [{ ...written(of, all)[0]!, ...change }])
+    expect(flawWith(affine, [], { affinity_s: undefined })).toBeUndefined()
+    expect(flawWith(affine, some, { affinity_s: undefined })).toContain("session affinity")
+    const withoutNodePort = service({ type: "LoadBalancer", ports: [{ name: "http", port: 80, protocol: "TCP" }] })
+    expect(flawWith(withoutNodePort, some, { external: { type: "reject" } })).toBeUndefined()
+  })
 })
 
 describe("a node's health check for load balancers", () => {

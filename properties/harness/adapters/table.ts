@@ -50,6 +50,12 @@ export const adapters: Partial<Record<Replaceable, Adapter>> = {
     arguments: [],
     coverPackages: ["k8s.io/kubernetes/pkg/kubelet/..."]
   },
+  "kube-proxy": {
+    directory: "kube-proxy",
+    project: kubernetes,
+    arguments: [],
+    coverPackages: ["k8s.io/kubernetes/pkg/proxy", "k8s.io/kubernetes/pkg/proxy/iptables"]
+  },
   "cloud-controller-manager": {
     directory: "cloud-controller-manager",
     project: kubernetes,

@@ -30,6 +30,7 @@ const areasByComponent: Readonly<Partial<Record<Replaceable, ReadonlyArray<Focus
   "controller-manager": ["deployments", "jobs", "services", "statefulsets", "daemonsets", "owners", "budgets",
     "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes", "autoscalers"],
   kubelet: ["termination", "probes", "programs", "static-pods", "evictions", "volumes", "termination", "preemption"],
+  "kube-proxy": ["services", "services", "balancers"],
   "cloud-controller-manager": ["balancers", "nodes", "balancers", "outages"],
   ...Object.fromEntries(Object.entries(checkedControllers).map(([name, { areas }]) => [name, areas]))
 }
@@ -37,6 +38,10 @@ const areasByComponent: Readonly<Partial<Record<Replaceable, ReadonlyArray<Focus
 /** The runs take these in turn. */
 export const areasOf = (replaced: Replaced): ReadonlyArray<FocusArea> =>
   componentsIn(replaced).flatMap((component) => areasByComponent[component] ?? focusAreaNames)
+
+/** Only these components work for the cloud, so only their runs of the whole cluster have one. */
+export const usesCloud = (replaced: Replaced): boolean =>
+  replaced === "cloud-controller-manager" || replaced === "kube-proxy"
 
 /** A control-plane machine takes minutes to boot, and the process's clock cannot follow that of the API server. */
 const isAffordable = (fault: Fault): boolean => /^(process|network|balancer|watch|request)\./.test(fault.type)

@@ -2,5 +2,9 @@
 import type { NodeAgent } from "#model/events/replaceable.ts"
 import type { MakeRelay } from "#properties/harness/run/agent-relay.ts"
 import { makeKubeletRelay } from "#properties/harness/run/kubelet-relay.ts"
+import { makeProxyRelay } from "#properties/harness/run/proxy-relay.ts"
 
-export const relayMakers: Readonly<Record<NodeAgent, MakeRelay>> = { kubelet: makeKubeletRelay }
+export const relayMakers: Readonly<Record<NodeAgent, MakeRelay>> = {
+  kubelet: makeKubeletRelay,
+  "kube-proxy": makeProxyRelay
+}

@@ -47,7 +47,8 @@ export interface Played extends Finished {
 const readEvery_ms = { safety: 500, later: 20_000 }
 
 const peersOf: Readonly<Record<NodeAgent, AgentOptions["peers"]>> = {
-  kubelet: (toRelay) => new PodConnections(toRelay)
+  kubelet: (toRelay) => new PodConnections(toRelay),
+  "kube-proxy": undefined
 }
 
 export const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }

@@ -34,6 +34,8 @@ const withTarget = <Body extends object>(fault: Body, replaced: Replaced): Body 
 
 /** A relay records only its own life and its requests. A request takes the place of any other event. */
 const relayTrigger = (upon: Moment, relay: string): Moment => {
+  // kube-proxy writes nothing to the API, and a relay records no reads.
+  if (componentOf(relay) === "kube-proxy") return { ...upon, event: "proxier.syncBegan" }
   if (/^(process|request)\./.test(upon.event)) return { ...upon, actor: relay }
   return { actor: relay, event: "request.sent", nth: upon.nth, delay_ms: upon.delay_ms }
 }
@@ -41,7 +43,8 @@ const relayTrigger = (upon: Moment, relay: string): Moment => {
 /** The relay that must stand in for the trigger's actor. That of a node agent has the agent's own name. */
 const triggerRelay = ({ actor, event }: Moment, replaced: Replaced): string | undefined => {
   if (!isNodeAgent(replaced)) return relayFor(actor, replaced)
-  return componentOf(actor) === replaced && !isRecordedByRelay(event) ? actor : undefined
+  const isRecorded = replaced === "kubelet" ? isRecordedByRelay(event) : /^(process\.|proxier\.sync)/.test(event)
+  return componentOf(actor) === replaced && !isRecorded ? actor : undefined
 }
 
 const adaptedFault = (fault: Fault, replaced: Replaced): Fault => {

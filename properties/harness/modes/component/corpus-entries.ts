@@ -22,10 +22,11 @@ const belongsTo = ({ operations, swarm }: RunInput, area: FocusArea): boolean =>
   return own > 0 && (swarm.includes(about(area)) || own >= ownShare_min * operations.length)
 }
 
-/** The generated runs have no cloud either. A rig has too few components, except for the scheduler's. */
-const fits = ({ input }: Entry): boolean => {
+/** A rig has too few components, except for the scheduler's. */
+const fits = ({ input }: Entry, allowsCloud: boolean): boolean => {
   const { cloud, rig = "scheduler" } = input.topology
-  return cloud === undefined && rig === "scheduler" && input.script === undefined && whyUnplayable(input) === undefined
+  if (cloud !== undefined && !allowsCloud) return false
+  return rig === "scheduler" && input.script === undefined && whyUnplayable(input) === undefined
 }
 
 const takeFrom = (entries: Set<Entry>, random: Random, isWanted: (entry: Entry) => boolean): Entry | undefined => {
@@ -42,9 +43,14 @@ export class CorpusEntries {
   /** The loaded entries that once reached a function which has changed since. */
   readonly #nearChange: ReadonlySet<Entry>
 
-  constructor(shipped: ReadonlyArray<Entry>, loaded: ReadonlyArray<KeptInput>, code: Code | undefined) {
-    this.#shipped = new Set(shipped.filter(fits))
-    this.#loaded = new Set(loaded.filter(fits))
+  constructor(
+    shipped: ReadonlyArray<Entry>,
+    loaded: ReadonlyArray<KeptInput>,
+    code: Code | undefined,
+    allowsCloud: boolean
+  ) {
+    this.#shipped = new Set(shipped.filter((entry) => fits(entry, allowsCloud)))
+    this.#loaded = new Set(loaded.filter((entry) => fits(entry, allowsCloud)))
     const near = [...(code?.targets.values() ?? [])].filter(({ distance }) => distance !== "package")
     const functions = new Set(near.map(({ key }) => functionInKey(key)))
     const isNear = ({ pairs }: KeptInput): boolean => pairs.some(({ state }) => functions.has(functionInKey(state)))

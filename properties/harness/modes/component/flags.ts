@@ -15,7 +15,7 @@ import {
 export const componentFlags = {
   command: command("the process that takes the component's place (default: the real one); a second -- separates two"),
   ...programFlags,
-  without: text("What to leave out: scheduler, controller-manager, both with a comma, a controller, etcd or kubelet"),
+  without: text("The component to leave out, such as scheduler, controller-manager, job, etcd, kubelet or kube-proxy"),
   source: list("Build the real component from this checkout of its repository"),
   release: text("Build this published version of the real component, such as v1.35.4"),
   filename: {

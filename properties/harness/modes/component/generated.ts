@@ -2,7 +2,7 @@
 import type { Replaced } from "#model/events/replaceable.ts"
 import { type RunSource, sourcesAbout } from "#properties/harness/campaign/run-sources.ts"
 import { generateRun } from "#properties/harness/generators.ts"
-import { generateRealTimeRun } from "#properties/harness/generators/component-runs.ts"
+import { generateRealTimeRun, usesCloud } from "#properties/harness/generators/component-runs.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
 import { etcdRigOf, realMembers } from "#properties/harness/generators/directed/etcd-rig.ts"
 import { Random } from "#properties/harness/generators/directed/random.ts"
@@ -53,7 +53,7 @@ export const generatedRun = (generation: Generation): PlannedRun => {
   }
   const source = sourceFor(random, generation)
   if (source === undefined) {
-    const weights = new Map([...onlyAbout(about), ["run:cloud", Number(replaced === "cloud-controller-manager")]])
+    const weights = new Map([...onlyAbout(about), ["run:cloud", Number(usesCloud(replaced))]])
     return { input: adapted(generateRun(seed, index, { weights })) }
   }
   const { director, input } = source.generate(random, new Tried())

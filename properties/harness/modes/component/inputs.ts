@@ -38,6 +38,8 @@ export interface InputOptions {
   readonly code: Code | undefined
   /** The sessions that tours play. */
   readonly topics?: ReadonlyArray<string>
+  /** Whether an entry of the corpus may have a cloud. */
+  readonly allowsCloud?: boolean
   /** Without it, all runs are generated. */
   readonly corpus?: {
     readonly shipped: ReadonlyArray<Entry>
@@ -75,12 +77,12 @@ export class Inputs {
   #turns = 0
 
   constructor(options: InputOptions) {
-    const { areas, code, corpus, seed, shard } = options
+    const { allowsCloud = false, areas, code, corpus, seed, shard } = options
     const ofShard = <T>(all: ReadonlyArray<T> = []): ReadonlyArray<T> =>
       all.filter((_, index) => index % shard.count === shard.index - 1)
     this.#options = options
     this.#areas = new AreaChoice(areas, code)
-    this.#entries = new CorpusEntries(ofShard(corpus?.shipped), ofShard(corpus?.loaded), code)
+    this.#entries = new CorpusEntries(ofShard(corpus?.shipped), ofShard(corpus?.loaded), code, allowsCloud)
     this.#kept = new KeptRuns(seed, code)
     this.#tours = new Tours(options.topics ?? [])
     this.#saved = new Set(corpus?.loaded?.flatMap(({ pairs }) => pairs.map(keyOf)))

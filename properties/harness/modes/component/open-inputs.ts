@@ -1,6 +1,6 @@
 /** Gives a campaign its sources of inputs: the generators, the corpus, and the directory of --corpus. */
 import type { KeptInput } from "#properties/harness/campaign/kept-inputs.ts"
-import { areasOf } from "#properties/harness/generators/component-runs.ts"
+import { areasOf, usesCloud } from "#properties/harness/generators/component-runs.ts"
 import { wholeCorpus } from "#properties/harness/generators/corpus.ts"
 import { isOwnTopic } from "#properties/harness/generators/session-tour.ts"
 import { corpusNote, loadCorpus, openCorpus, saveEntry } from "#properties/harness/modes/campaign/corpus-directory.ts"
@@ -21,7 +21,7 @@ export const openInputs = ({ cast, code, flags, given, seed, shard }: Plan): Ope
   const ofComponent = cast.clock === "virtual" ? topicsOf(cast.replaced, areas) : []
   const { about } = flags
   const topics = about === undefined ? ofComponent : ofComponent.filter((topic) => isOwnTopic(about, topic))
-  const options = { seed, shard, areas, code, topics }
+  const options = { seed, shard, areas, code, topics, allowsCloud: usesCloud(cast.replaced) }
   const hasCorpus = cast.clock === "virtual" && given === undefined && (flags.examples || flags.corpus !== undefined)
   if (!hasCorpus || cast.replaced === "etcd") return { inputs: new Inputs(options) }
   const shipped = flags.examples ? wholeCorpus() : []

@@ -2,7 +2,13 @@
  * Chooses the sessions of each tour. Every session about the component is played once before any is repeated. With
  * --from, most tours repeat those that were in progress when a changed line first ran.
  */
-import { componentsIn, type Replaceable, replaceableControllers, type Replaced } from "#model/events/replaceable.ts"
+import {
+  componentsIn,
+  isNodeAgent,
+  type Replaceable,
+  replaceableControllers,
+  type Replaced
+} from "#model/events/replaceable.ts"
 import type { Random } from "#properties/harness/generators/directed/random.ts"
 import type { FocusArea } from "#properties/harness/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -28,15 +34,17 @@ const ofScheduler = Object.keys({
   ...wakeUpSessions
 })
 
+const isOfAny = (areas: ReadonlyArray<FocusArea>, topic: string): boolean =>
+  areas.some((area) => isOwnTopic(area, topic))
+
 /** The sessions about bare pods concern the kubelet and the scheduler, and no area has the legacy kinds. */
 const ofControllers = (areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> =>
-  Object.keys(sessions).filter(
-    (topic) => topic in legacySessions || (kindOf(topic) !== "pod" && areas.some((area) => isOwnTopic(area, topic)))
-  )
+  Object.keys(sessions).filter((topic) => topic in legacySessions || (kindOf(topic) !== "pod" && isOfAny(areas, topic)))
 
-/** No other component has tours. */
+/** A tour's cluster has no cloud, and etcd runs without a cluster. */
 const ofComponent = (component: Replaceable, areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> => {
   if (component === "scheduler") return ofScheduler
+  if (isNodeAgent(component)) return Object.keys(sessions).filter((topic) => isOfAny(areas, topic))
   const isController = component === "controller-manager" || replaceableControllers.some((name) => name === component)
   return isController ? ofControllers(areas) : []
 }
