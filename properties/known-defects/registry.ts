@@ -16,6 +16,7 @@ export { generationInherited } from "#properties/known-defects/generation-inheri
 export { guessedShare } from "#properties/known-defects/guessed-share.ts"
 export { hostPortForgotten } from "#properties/known-defects/host-port-forgotten.ts"
 export { missedTimeOverlooked } from "#properties/known-defects/missed-time-overlooked.ts"
+export { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 export { noActivePodsInBackOff } from "#properties/known-defects/no-active-pods-in-backoff.ts"
 export { nodeHealthInherited } from "#properties/known-defects/node-health-inherited.ts"
 export { orphanedWhileTerminating } from "#properties/known-defects/orphaned-while-terminating.ts"
