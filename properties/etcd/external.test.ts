@@ -45,7 +45,7 @@ it("a progress notification is not before the watch's start or its last event", 
   expect(violation(sent, progress(6))).toContain("expected at least 7")
 })
 
-it("each member without a fault owes a write in every phase after the first", () => {
+it("some member owes a write while a fault lasts, and each one afterwards", () => {
   const owing = (...given: ReadonlyArray<Given>) => {
     const monitor = withId<LeadsTo>("etcd.majority-commits-writes").make(new History())
     for (const line of lined([started, ...given])) monitor.line!(line)
@@ -58,7 +58,7 @@ it("each member without a fault owes a write in every phase after the first", ()
   ]
   const probed: Given = [0, "etcd/0", { type: "member.probed", revision: 2 }]
   expect(owing(phase("safety"))).toEqual([])
-  expect(owing(phase("core", "cp-1"))).toEqual(["etcd/0"])
+  expect(owing(phase("core", "cp-1"))).toEqual(["etcd"])
   expect(owing(phase("core", "cp-1"), probed)).toEqual([])
   expect(owing(phase("core", "cp-1"), probed, phase("healed"))).toEqual(["etcd/0", "etcd/1"])
 })

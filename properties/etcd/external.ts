@@ -7,7 +7,6 @@ import { restartDelay_ms_max } from "#model/limits/hardware.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import { changeOf, revisionEvents } from "#properties/etcd/history.ts"
 import { elects_ms } from "#properties/etcd/latency.ts"
-import { machineOf } from "#properties/faults.ts"
 import { slack_ms, slow } from "#properties/history/bounds.ts"
 import { about, always, eventually, leadsTo, type Obligation, type Property, satisfied } from "#properties/property.ts"
 
@@ -66,6 +65,8 @@ class Versions {
 
 const membersOf = (count: number): ReadonlyArray<string> => Array.from({ length: count }, (_, index) => `etcd/${index}`)
 
+const anyMember = "etcd"
+
 /** A restart, and an election after several split votes. */
 const commits_ms = restartDelay_ms_max + slow(elects_ms) + slack_ms
 
@@ -123,9 +124,11 @@ export const externalEtcd: ReadonlyArray<Property> = [
     ["etcdWatch."]
   ),
 
+  // While a fault lasts, a sound member may be cut off from a leader that the third member still follows. That member
+  // then grants it no vote (etcd-io/raft raft.go, Step: inLease).
   leadsTo(
     "etcd.majority-commits-writes",
-    "each etcd member of a majority without faults eventually commits a client's write",
+    "etcd eventually commits a client's write while a majority has no fault, and on every member once none has",
     [12],
     () => {
       let members: ReadonlyArray<string> = []
@@ -133,9 +136,9 @@ export const externalEtcd: ReadonlyArray<Property> = [
       return {
         line: ({ actor, at_ms, event, seq }) => {
           if (event.type === "run.started") members = membersOf(event.etcds)
-          if (event.type === "member.probed") owing.delete(actor)
+          if (event.type === "member.probed") for (const entity of [actor, anyMember]) owing.delete(entity)
           if (event.type !== "phase.began" || event.phase === "safety") return 0
-          for (const entity of members.filter((member) => !event.frozen.includes(machineOf(member)))) {
+          for (const entity of event.frozen.length === 0 ? members : [anyMember]) {
             owing.set(entity, { objects: [], entity, since_ms: at_ms, within_ms: commits_ms, seq })
           }
           return owing.size
