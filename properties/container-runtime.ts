@@ -17,7 +17,7 @@ import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { lateRuntimeCall } from "#properties/kubelet/exemptions.ts"
 import {
-  isPlain, isProbed, kubeletOf, machineOf, policyOf, prompt_ms, clockTolerance_ms, using
+  clockTolerance_ms, isPlain, isProbed, isRealKubelet, kubeletOf, machineOf, policyOf, prompt_ms, using
 } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { LateStops } from "#properties/kubelet/late-container-stops.ts"
@@ -41,14 +41,27 @@ const deletionNotObserved = { name: "deletion-not-observed" }
 const cancellationDelay_ms = request_ms
 
 /** The runtime sends no SIGKILL for a call whose kubelet has exited. */
+const failedStop = {
+  name: "failed-stop",
+  reason: "Kubernetes' kubelet stops a sandbox even if the stop of a container has failed (killPodWithSyncResult)."
+}
+/** True if the runtime was down at some time while the kubelet was terminating the container's pod. */
+const hasLostRuntime = (history: History, { created, machine, podUid }: Run): boolean => {
+  const [terminating] = history.part(Kubelets).terminations(machine, podUid)
+  const outages = history.processes.periods(created.actor, "over")
+  return terminating !== undefined && outages.some(({ to_ms }) => to_ms >= terminating.at_ms)
+}
+
 const killsAfterGrace = always("container-runtime.sigkill-after-grace-period",
   "a container receives SIGKILL no earlier than its grace period after SIGTERM", [46], (history) => {
     const runs = history.part(Runs)
     history.part(NodeFaults)
+    history.part(Kubelets)
     const killed = new Set<string>()
     return ({ actor, at_ms, clock_ms, entity, event }) => {
       const run = runs.get(entity)
       if (event.type === "container.exited" && event.reason === "killed" && !killed.delete(entity)) {
+        if (run !== undefined && isRealKubelet(history) && hasLostRuntime(history, run)) return failedStop
         return run !== undefined && isKilledByFault(history, run) ? injectedKill
           : `container ${entity} of pod ${event.pod} was killed without a stop request or a fault`
       }

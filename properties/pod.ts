@@ -49,15 +49,21 @@ const bindsOnlyLivePods = always({
     || `was bound to ${nodeOf(pod)} while it was ${schedulingGates.length > 0 ? "gated" : "terminating"}`
 })
 
+const keptMirror = {
+  name: "kept-mirror",
+  reason: "Kubernetes' kubelet keeps a mirror pod when its static pod starts again, as after a graceful shutdown."
+}
+
 /** After a reboot the init containers run again in a new sandbox (getPhase; kubernetes#126650). */
 const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
-  "a pod's phase never goes backwards, and a terminal phase is final", [42], () => {
+  "a pod's phase never goes backwards, and a terminal phase is final", [42], ({ views }) => {
     const renewed = new Renewed()
     return (line) => {
       renewed.onEvent(line)
       const change = committed(line, "pods")
       if (change?.type !== "object.updated") return undefined
       const [was, is] = [change.previous.status.phase, change.object.status.phase]
+      if (was !== is && isMirror(change.object) && views.isExternal("kubelet")) return keptMirror
       if (was === "Running" && is === "Pending") {
         if (isReinitializing(change.object)) return reinitializingCase
         if (renewed.take(change.object)) return staticPodRenewed

@@ -1,9 +1,15 @@
 /** The order of events on a machine: pod admission, sandbox creation, image pulls and container runs. */
 import type { Line } from "#model/events.ts"
-import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import type { History } from "#properties/history.ts"
+import { isRealKubelet, machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 import { after, keyed } from "#properties/order.ts"
 import { nodeOf } from "#properties/order/keys.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
+
+/** Kubernetes' kubelet removes the init containers before it runs them in a new sandbox (purgeInitContainers). */
+const isPurged = (history: History, id: string, attempts: Attempts | undefined): boolean =>
+  isRealKubelet(history) && history.part(Runs).get(id)?.attempt === attempts?.last
 
 interface Attempts {
   last: number
@@ -18,7 +24,8 @@ interface Attempts {
  * was lost with the machine's memory is reused.
  */
 const attemptsRise = always("container-runtime.attempts-increase",
-  "the attempt numbers of a pod's sandboxes and containers on a machine increase", [], () => {
+  "the attempt numbers of a pod's sandboxes and containers on a machine increase", [], (history) => {
+    history.part(Runs)
     const byKey = new Map<string, Attempts>()
     const ofSandbox = new Map<string, string>()
     const ofContainer = new Map<string, string>()
@@ -78,14 +85,13 @@ const attemptsRise = always("container-runtime.attempts-increase",
         // With no record left, an evicted pod starts over if a restarted kubelet does not know of the eviction.
         case "container.removed": {
           const attempts = byKey.get(ofContainer.get(entity) ?? "")
-          if (attempts !== undefined && shortOfDisk.has(machineOf(actor))) attempts.least = attempts.durable = -1
+          const startsOver = shortOfDisk.has(machineOf(actor)) || isPurged(history, entity, attempts)
+          if (attempts !== undefined && startsOver) attempts.least = attempts.durable = -1
           return undefined
         }
         case "shortage.observed":
-          if (entity.endsWith("/disk")) shortOfDisk.add(machineOf(actor))
-          return undefined
         case "shortage.over":
-          if (entity.endsWith("/disk")) shortOfDisk.delete(machineOf(actor))
+          if (entity.endsWith("/disk")) shortOfDisk[event.type === "shortage.over" ? "delete" : "add"](machineOf(actor))
           return undefined
         default:
           return undefined

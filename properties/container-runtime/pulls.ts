@@ -6,7 +6,7 @@ import { containersOf } from "#model/objects/pod/roles.ts"
 import { ByActor } from "#properties/by-actor.ts"
 import type { History } from "#properties/history.ts"
 import { slow } from "#properties/history/bounds.ts"
-import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import { isRealKubelet, machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { pullRace_ms } from "#properties/kubelet/images.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -96,6 +96,11 @@ const everyContainerOf = (history: History, uid: string): ReadonlyArray<Containe
   [podOrStatic(history, uid), ...history.now.pods.versions(uid).map(({ object }) => object)]
     .flatMap((pod) => pod === undefined ? [] : containersOf(pod.spec))
 
+const unverifiedImage = {
+  name: "unverified-image",
+  reason: "Kubernetes' kubelet repeats a pull whose end it missed by a restart (KubeletEnsureSecretPulledImages)."
+}
+
 export const pullsByPolicy = always("container-runtime.pull-policy-respected",
   "an image is pulled only when a pod's imagePullPolicy requires it", [56], (history) => {
     history.part(Manifests)
@@ -104,6 +109,8 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
     const reasons = new Reasons(history)
     /** By node: when the current sequence of pulls began, when the last pull ended, and the image in progress. */
     const chains = new Map<string, { readonly began_ms: number; readonly ended_ms: number; readonly image?: string }>()
+    /** By key: the start of the kubelet process that asked for the last pull. */
+    const pulledBy = new Map<string, number | undefined>()
     const unreported = new UnreportedRemovals()
     return (line) => {
       unreported.onEvent(line)
@@ -137,6 +144,9 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
           return undefined
         case "image.pullBegan": {
           const since_ms = present.get(key)
+          const kubelet = history.processes.get(`kubelet/${node}`)?.started
+          const isUnverified = isRealKubelet(history) && pulledBy.get(key) !== kubelet
+          pulledBy.set(key, kubelet)
           const chain = chains.get(node)
           const decided_ms = decidedAt_ms(history, node)
           const began_ms = chain !== undefined && decided_ms - chain.ended_ms <= pullRace_ms
@@ -149,6 +159,7 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
               if (imagePullPolicy === "Always" || !isPresent) return satisfied
             }
           }
+          if (isPresent && isUnverified) return unverifiedImage
           if (isPresent && unreported.take(node)) return unreportedRemoval
           return `${node} pulled image ${entity} although ${isPresent ? "it is already present" : "no pod needs it"}`
         }

@@ -8,7 +8,7 @@ import { isOver } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { backTo } from "#properties/history/versioned.ts"
 import { kubeletComponent, uidsOn } from "#properties/kubelet/component.ts"
-import { machineOf, postedPod, pressures } from "#properties/kubelet/facts.ts"
+import { isRealKubelet, machineOf, postedPod, pressures } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -75,7 +75,11 @@ const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArr
   const all = [
     ...heldBeside(history, kubelet, uid),
     ...bound.map(({ metadata }) => metadata),
-    ...history.containers.onNode(machine)
+    ...history.containers.onNode(machine),
+    // Kubernetes' kubelet admits a static pod before its predecessor has ended.
+    ...(isRealKubelet(history) ? [...history.part(Manifests).current.values()] : [])
+      .filter(({ pod }) => pod.spec.nodeName === machine)
+      .map(({ pod }) => pod.metadata)
   ]
   const uids = new Set(all.map((other) => other.uid).filter((other) => other !== uid))
   return [...uids].flatMap((other) => podOrStatic(history, other) ?? [])

@@ -18,9 +18,9 @@ import { request_ms, slow } from "#properties/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import { recentChange, runtimeDisturbed } from "#properties/kubelet/exemptions.ts"
 import {
-  isProbed, isRunning, machineOf, ofPostedPods, stops_ms, using
+  isProbed, isRealKubelet, isRunning, machineOf, ofPostedPods, stops_ms, using
 } from "#properties/kubelet/facts.ts"
-import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
+import { Kubelets, type Resource, resourceOf, type Worker } from "#properties/kubelet/kubelets.ts"
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs, usedBytes } from "#properties/kubelet/runs.ts"
 import {
@@ -38,6 +38,13 @@ const excessOf = (history: History, pod: Pod, resource: Resource, clock_ms: numb
     - (requestsOf(pod.spec)["memory"] ?? 0)
   : history.part(Directories).ofPod(pod) - (requestsOf(pod.spec)["ephemeral-storage"] ?? 0)
 
+const withoutStatistics = {
+  name: "without-statistics",
+  reason: "Kubernetes' kubelet first evicts the pods for which it has no statistics (eviction/helpers.go)."
+}
+const mayLackStatistics = (history: History, uid: string): boolean =>
+  isRealKubelet(history) && history.containers.ofUid(uid).length === 0
+
 /** Builds the property for the first two ranking criteria, which can be checked under any faults. */
 const evictsInOrder = (id: string, says: string, resource: Resource): Property => always({
   id, says, invariants: [57], ...using(Kubelets, Runs, Directories),
@@ -46,6 +53,7 @@ const evictsInOrder = (id: string, says: string, resource: Resource): Property =
   check: ({ pod: name, podUid }, { actor, history, line, now }) => {
     const victim = now.pods.known(podUid)
     if (victim === undefined) return `evicted pod ${name} although it was never committed to the API`
+    if (mayLackStatistics(history, podUid)) return withoutStatistics
     const rank = (pod: Pod, doesExceed = excessOf(history, pod, resource, line.clock_ms) > 0): number =>
       (doesExceed ? 0 : 1e10) + (pod.spec.priority ?? 0)
     const before = evictable(history, actor).filter((other) => rank(other) < rank(victim))
@@ -84,6 +92,7 @@ const checkRank = (history: History, { actor, at_ms, entity, event }: LineOf<"sh
   const isSamePass = history.part(Kubelets).workers(actor).some(({ evictions }) =>
     evictions.some((one) => "volume" in one.event && one.at_ms === at_ms))
   if (isSamePass) return `${actor} evicted pod ${event.pod} for node pressure in the same pass as an emptyDir eviction`
+  if (mayLackStatistics(history, event.podUid)) return withoutStatistics
   const rank = rankOf(history, victim, resourceOf(entity))
   if (rank === undefined) return recentChange
   for (const other of evictable(history, actor)) {
@@ -146,11 +155,16 @@ const oneAtATime = always({
   }
 })
 
+/** Kubernetes' kubelet gives the eviction's reason only to a termination that it has yet to begin. */
+const wasTerminatingAlready = ({ evictions, terminations }: Worker): boolean =>
+  (terminations[0]?.seq ?? Infinity) < evictions[0]!.seq
+
 const evictedPodFails = withTraits(ofPostedPods({
   id: "kubelet.evicted-pod-failed", ...using(Kubelets),
   says: "an evicted pod that ends has a failure reason, unless all of its containers exit with 0",
   while: (pod, { actor, entity, event, history }) => isOver(pod) && event.shown === undefined
-    && history.part(Kubelets).worker(actor, entity)?.evictions[0]?.event.type === "shortage.evicted",
+    && history.part(Kubelets).worker(actor, entity)?.evictions[0]?.event.type === "shortage.evicted"
+    && !(isRealKubelet(history) && wasTerminatingAlready(history.part(Kubelets).worker(actor, entity)!)),
   check: (pod) => (pod.status.phase === "Succeeded" ? haveSucceeded(pod.status) : pod.status.reason !== undefined)
     || `with phase ${pod.status.phase} and no reason after its eviction; expected Failed with a reason`
 }), {

@@ -14,6 +14,16 @@ export const internalToKubelet: Readonly<Record<string, ReadonlyArray<string>>> 
     "kubelet.initialized-before-main-containers",
     "kubelet.running-container-not-reported-dead"
   ],
+  // Kubernetes' kubelet cancels neither (kubernetes/kubernetes#113606).
+  "how the simulated kubelet cancels a stop or a pull": [
+    "kubelet.shortened-grace-period-enforced",
+    "kubelet.image-pulled-promptly"
+  ],
+  "the simulated kubelet's conditional patches": [
+    "kubelet.status-only-for-own-pods",
+    "kubelet.status-patch-targets-same-pod"
+  ],
+  "the simulated kubelet's first sync": ["kubelet.readmission-in-creation-order"],
   "the kubelet's probe workers": [
     "kubelet.probe-failure-matches-program",
     "kubelet.probes-follow-spec",

@@ -3,7 +3,7 @@ import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import { statusesIn } from "#model/kubelet/runs.ts"
 import {
-  runtimeRequestTimeout_ms, statusFullSync_ms, syncErrorBackOff_ms, syncErrorJitter
+  podResync_ms, runtimeRequestTimeout_ms, statusFullSync_ms, syncErrorBackOff_ms, syncErrorJitter
 } from "#model/limits/kubelet.ts"
 import type { Container, ContainerStatus, Pod, PodSpec } from "#model/objects/pod.ts"
 import { referencesOf } from "#model/objects/pod/references.ts"
@@ -33,6 +33,20 @@ export const prompt_ms = sync_ms / 2
 export const syncRetry_ms = syncErrorBackOff_ms * (1 + syncErrorJitter)
 /** A runtime call that a fault left without a response, and a status update that fails twice. */
 export const stops_ms = runtimeRequestTimeout_ms + 2 * statusFullSync_ms + retried_ms
+
+/** True if Kubernetes' kubelet takes the place of the simulated one, which makes some steps sooner than it must. */
+export const isRealKubelet = ({ views }: Pick<History, "views">): boolean => views.isExternal("kubelet")
+
+/**
+ * The longest time from a sync that waits for a back-off to the next one. Kubernetes' kubelet computes a status before
+ * each sync, so only then does it report the wait (completeWork in pod_workers.go, v1.36).
+ */
+export const nextSync_ms = (backOff_ms = Infinity): number =>
+  Math.min(backOff_ms, podResync_ms) * (1 + syncErrorJitter) + prompt_ms
+
+/** Until a status says why a container waits. A failed sync and a failed status update are each retried twice. */
+export const explained_ms = (history: History): number =>
+  2 * (syncRetry_ms + statusFullSync_ms) + (isRealKubelet(history) ? nextSync_ms() : 0)
 
 /** The statuses of the regular containers, then those of the init containers. */
 export const statusesOf = (pod: Pod | undefined): ReadonlyArray<ContainerStatus> => pod ? statusesIn(pod.status) : []

@@ -13,9 +13,11 @@
 import { terminationGracePeriod_s } from "#model/limits.ts"
 import { runtimeRequestTimeout_ms, stopGrace_min_s, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { lastingOf } from "#model/objects/pod/roles.ts"
+import { containersOf, lastingOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
+import { isRealKubelet } from "#properties/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { about, always, needing, type Property, simulatorOnly, type Violation } from "#properties/property.ts"
@@ -38,6 +40,19 @@ const occupied_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms
   ...history.part(Runs).ofPod(uid).flatMap(({ exits, stops }) => stops.filter(({ at_ms }) => at_ms < from_ms)
     .map(({ at_ms, event }) => Math.min(at_ms + event.grace_ms, exits[0]?.at_ms ?? Infinity) - from_ms)))
 
+/** ASSUMED: the longest queue of pulls or postStart hook. */
+const sync_max_ms = 300_000
+
+/** How long after `from_ms` Kubernetes' kubelet was still in a sync that may pull an image or run a postStart hook. */
+const blocked_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => {
+  if (!isRealKubelet(history)) return 0
+  const mayBlock = containersOf(spec).some(({ imagePullPolicy, lifecycle, name }) =>
+    lifecycle?.postStart !== undefined || imagePullPolicy === "Always"
+    || (history.part(Runs).ofPod(uid, name)[0]?.created.at_ms ?? Infinity) > from_ms)
+  const [terminating] = history.part(Kubelets).worker(`kubelet/${spec.nodeName}`, uid)?.terminations ?? []
+  return mayBlock ? Math.max(0, Math.min(sync_max_ms, (terminating?.at_ms ?? Infinity) - from_ms)) : 0
+}
+
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */
 const checkGracePeriods =
   (history: History, uid: string, machine: string, cancelsStops: boolean): Violation | undefined => {
@@ -49,7 +64,8 @@ const checkGracePeriods =
     if (report === undefined || history.at(report.revision).pods.get(uid) === undefined) continue
     const observed_ms = report.at_ms
     const grace_ms = Math.max(stopGrace_min_s, object.metadata.deletionGracePeriodSeconds ?? 0) * 1_000
-    const allowed_ms = grace_ms + sync_ms + (cancelsStops ? 0 : occupied_ms(history, object, observed_ms))
+    const allowed_ms = grace_ms + sync_ms + blocked_ms(history, object, observed_ms)
+      + (cancelsStops ? 0 : occupied_ms(history, object, observed_ms))
     const within_ms = faultFree.doClocksAgree ? allowed_ms : slow(allowed_ms)
     if (at_ms - observed_ms > within_ms
       && at_ms - faultyUntil_ms(history, machine) > within_ms + slow(recoveryTime_ms)) {
@@ -66,6 +82,7 @@ const enforced = (id: string, says: string, cancelsStops: boolean): Property =>
   needing(["pods", "runtimes", "informers", "processes", ...NodeFaults.needs], always(id, says, [46, 47],
     (history) => {
       history.part(NodeFaults)
+      history.part(Kubelets)
       history.part(Runs)
       /** The terminating pods that may be running. */
       const terminating = new Set<string>()

@@ -9,9 +9,11 @@ import {
   nodeStatusUpdateFrequency_ms
 } from "#model/limits/kubelet.ts"
 import { equal } from "#model/objects/equality.ts"
+import type { Lease } from "#model/objects/lease.ts"
 import type { Node, NodeCondition } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
+import type { History } from "#properties/history.ts"
+import { isRealKubelet, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
 import { always, eventually, type Property } from "#properties/property.ts"
 
 type Explanation = readonly [reason: string, message: string]
@@ -118,13 +120,28 @@ const becomesReady = eventually({
     || `has Ready=${readyOf(node)}, although its kubelet and runtime are running`
 })
 
+const isOnTime = ({ heartbeats }: History, { renewTime }: Lease["spec"], previous: Lease): true | string => {
+  const since_ms = millisOf(renewTime!) - millisOf(previous.spec.renewTime!)
+  const shortest_ms = heartbeats.nodeLeaseRenewInterval_ms
+  const longest_ms = shortest_ms * (1 + nodeLeaseJitter) + prompt_ms
+  return (since_ms >= shortest_ms && since_ms <= longest_ms)
+    || `was renewed after ${since_ms} ms; expected ${shortest_ms} to ${longest_ms} ms`
+}
+
+/** True if a real kubelet had recovered from every fault by its previous renewal. Few of its runs have none at all. */
+const wasUndisturbed = (history: History, node: string, previous: Lease | undefined): boolean => {
+  if (!isRealKubelet(history) || !history.faultFree.doClocksAgree || !previous?.spec.renewTime) return false
+  const started_ms = history.processes.get(`kubelet/${node}`)?.since_ms ?? Infinity
+  return Math.max(started_ms, history.able.recovered_ms(node)) < millisOf(previous.spec.renewTime) - history.epoch_ms
+}
+
 const renewsItsLease = always({
   id: "kubelet.lease-renewed", isOurs: true,
   says: "a kubelet holds its node Lease and, before any fault, renews it on time and keeps its status fresh",
   releasedBy: ["leases/spec"],
   each: "leases", while: ({ metadata }) => metadata.namespace === "kube-node-lease",
   check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, now, previous }) => {
-    const { nodeLeaseDuration_s, nodeLeaseRenewInterval_ms } = history.heartbeats
+    const { nodeLeaseDuration_s } = history.heartbeats
     // A Lease has no owner after its Node was deleted with --cascade=orphan.
     const isOwned = (ownerReferences.length === 1 || previous !== undefined) && ownerReferences.every((owner) =>
       owner.kind === "Node" && owner.apiVersion === "v1" && owner.name === name
@@ -132,18 +149,17 @@ const renewsItsLease = always({
     if (!isOwned || spec.holderIdentity !== name || spec.leaseDurationSeconds !== nodeLeaseDuration_s) {
       return `has a wrong holder, duration or owner: ${JSON.stringify({ spec, ownerReferences })}`
     }
-    // The garbage collector may also update the Lease during a deletion. Times are checked only before any fault.
-    if (!history.faultFree.isSinceStart || previous?.spec.renewTime === spec.renewTime) return true
+    // The garbage collector may also update the Lease during a deletion.
+    if (previous?.spec.renewTime === spec.renewTime) return true
+    if (!history.faultFree.isSinceStart) {
+      return !wasUndisturbed(history, name, previous) || isOnTime(history, spec, previous!)
+    }
     const renewed_ms = millisOf(spec.renewTime!)
     if (Math.abs(renewed_ms - history.epoch_ms - at_ms) > prompt_ms) {
       return `has renewTime ${spec.renewTime}, more than ${prompt_ms} ms from the time of the write`
     }
-    const since_ms = previous === undefined ? nodeLeaseRenewInterval_ms
-      : renewed_ms - millisOf(previous.spec.renewTime!)
-    const longest_ms = nodeLeaseRenewInterval_ms * (1 + nodeLeaseJitter) + prompt_ms
-    if (since_ms < nodeLeaseRenewInterval_ms || since_ms > longest_ms) {
-      return `was renewed after ${since_ms} ms; expected ${nodeLeaseRenewInterval_ms} to ${longest_ms} ms`
-    }
+    const onTime = previous === undefined || isOnTime(history, spec, previous)
+    if (onTime !== true) return onTime
     const heartbeat = heartbeatOf(now.nodes.named(name))
     const silent_ms = heartbeat === undefined ? 0 : renewed_ms - millisOf(heartbeat)
     return silent_ms <= period_ms_max + nodeStatusUpdateFrequency_ms + prompt_ms

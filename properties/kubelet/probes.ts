@@ -11,7 +11,7 @@ import { isActive, isReady } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { noticed_ms, request_ms, slow } from "#properties/history/bounds.ts"
 import { processRestart, recentChange, runtimeDisturbed } from "#properties/kubelet/exemptions.ts"
-import { clockTolerance_ms, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
+import { clockTolerance_ms, isRealKubelet, statusesOf, stops_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import {
@@ -88,6 +88,11 @@ const isPodTerminating = (kubelets: Kubelets, { machine, podUid, started }: Star
     || (kubelets.terminations(machine, podUid).length > 0 && started.seq < (admitted?.seq ?? Infinity))
 }
 
+/** Kubernetes' kubelet restarts a running container whose image has been changed (computePodActions). */
+const hasAnotherImage = ({ now }: History, { created, name, podUid }: StartedRun): boolean =>
+  now.pods.versions(podUid).some(({ object }) =>
+    (object && containerOf(object, name)?.image !== created.event.image) === true)
+
 const stopsForProbes = always("kubelet.probe-kill-justified",
   "a non-terminating pod's container is stopped only if its postStart hook or failureThreshold probes failed",
   [51], (history) => {
@@ -105,7 +110,7 @@ const stopsForProbes = always("kubelet.probe-kill-justified",
           : `container ${event.pod}/${run.name} was stopped at an age of ${
             Math.round(stopped_ms - run.started.clock_ms)} ms; no probe had failed failureThreshold times in a row`
       }
-      if (isPodTerminating(kubelets, run)) return undefined
+      if (isPodTerminating(kubelets, run) || (isRealKubelet(history) && hasAnotherImage(history, run))) return undefined
       return mayHaveFailed(history, run, container, clock_ms - run.started.clock_ms) ? satisfied
         : void unexplained.set(entity, clock_ms)
     }
@@ -149,14 +154,24 @@ const newlyReady = (pod: Pod, { history, previous }: EventContext<"pods.updated"
     return (readinessProbe ?? startupProbe) === undefined ? [] : history.part(Runs).executed(containerID) ?? []
   })
 
+const probesEnded = {
+  name: "probes-ended",
+  reason: "Kubernetes' kubelet ends the probes of a pod that it terminates, and a container without any is ready."
+}
+const isEnding = (history: History, pod: Pod): boolean =>
+  !isActive(pod) || pod.status.conditions?.some(({ reason }) => reason === "PodFailed") === true
+  || history.part(Kubelets).terminations(`kubelet/${pod.spec.nodeName}`, pod.metadata.uid).length > 0
+
 const readyAfterSuccess = always({
-  id: "kubelet.ready-needs-probe-success", invariants: [51], uses: [Runs], needs: ["runtimes", "machines", "times"],
+  id: "kubelet.ready-needs-probe-success", invariants: [51], uses: [Runs, Kubelets],
+  needs: ["runtimes", "machines", "times"],
   says: "a container becomes ready only after its probes could have succeeded",
   each: "pods.updated", while: (pod, context) => newlyReady(pod, context).length > 0,
   check: (pod, context) => {
     const { at_ms, history, now } = context
     const rate = history.faultFree.doClocksAgree ? 1 : slowestClock
     const versions = now.pods.versions(pod.metadata.uid).slice(0, -1)
+    if (isRealKubelet(history) && isEnding(history, pod)) return probesEnded
     for (const run of newlyReady(pod, context)) {
       const container = containerOf(pod, run.name)!
       const spec = container.readinessProbe

@@ -11,7 +11,7 @@ import { isActive, isReady } from "#model/pod/phase.ts"
 import { boundSince_ms, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { recentChange } from "#properties/kubelet/exemptions.ts"
 import {
-  failedByPodGc, isNodeReady, isPlainExceptInits, isRunning, statusesOf, syncRetry_ms
+  explained_ms, failedByPodGc, isNodeReady, isPlainExceptInits, isRunning, nextSync_ms, statusesOf, syncRetry_ms
 } from "#properties/kubelet/facts.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
@@ -19,13 +19,10 @@ import { claimUnusable, lacksReference } from "#properties/obstacles/pods.ts"
 import { type Context, eventually, type Property, type Unless } from "#properties/property.ts"
 import { canMountAgain } from "#properties/storage/attachments.ts"
 
-/** A failed sync and a failed status update are each retried twice. */
-const converges_ms = 2 * (syncRetry_ms + statusFullSync_ms)
-
 /** The pod's containers, binding, node or kubelet changed too recently for the status to show it. */
 const notYetReported: Unless<Pod> = {
-  ...recentChange, atMost_ms: converges_ms,
-  when: (pod, { history, now }) => converges_ms + Math.max(
+  ...recentChange, atMost_ms: 2 * (syncRetry_ms + statusFullSync_ms) + nextSync_ms(),
+  when: (pod, { history, now }) => explained_ms(history) + Math.max(
     history.part(Runs).changed_ms(pod.metadata.uid), boundSince_ms(now, pod),
     readySince_ms(now, now.nodes.named(pod.spec.nodeName!)!),
     history.processes.get(`kubelet/${pod.spec.nodeName}`)?.since_ms ?? -Infinity)
@@ -76,7 +73,8 @@ const runsOrWaits = eventually({
     if (history.containers.ofUid(uid).length > 0 || statusesOf(pod).some(({ state }) => state.waiting)) return true
     const runs = history.part(Runs)
     // A machine that lost its memory has reported no exit yet.
-    if (runs.ofPod(uid).every(({ exits }) => exits.length === 0) || at_ms - runs.changed_ms(uid) < converges_ms) {
+    if (runs.ofPod(uid).every(({ exits }) => exits.length === 0)
+      || at_ms - runs.changed_ms(uid) < explained_ms(history)) {
       return notYetReported
     }
     if (missingReference(history.now, pod, volumeReferences(spec)) !== undefined) return lacksReference

@@ -5,8 +5,9 @@
  * nodeshutdown/nodeshutdown_manager.go, v1.36.
  */
 import type { Pod } from "#model/objects/pod.ts"
+import { isTerminal } from "#model/objects/pod/phase.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import { ofPostedPods } from "#properties/kubelet/facts.ts"
+import { isRealKubelet, ofPostedPods } from "#properties/kubelet/facts.ts"
 import { type Property, withTraits } from "#properties/property.ts"
 
 const shutdown = "Pod was terminated in response to imminent node shutdown."
@@ -15,7 +16,7 @@ const rejected = "Pod was rejected: "
 const unrecoverable = "Unexpected error while attempting to recover from admission failure: preemption: "
 const shortfall = /^Node didn't have enough resource: (\S+), requested: (\d+), used: (\d+), capacity: (\d+)$/
 const underPressure = /^The node had condition: \[((Memory|Disk|PID)Pressure ?)+(?<! )\]\. $/
-const lowOnResource = /^The node was low on resource: (memory|ephemeral-storage|pids)\. $/
+const lowOnResource = /^The node was low on resource: (memory|ephemeral-storage|pids)\. (Threshold quantity: .*)?$/
 
 /** True if the message fits the reason. `wasAdmitted`: the pod had been admitted. */
 const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boolean): boolean => {
@@ -28,6 +29,8 @@ const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boo
   switch (reason) {
     case "NodeAffinity":
       return rejectionMessage === "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
+    case "NodePorts":
+    case "TaintToleration": return rejectionMessage.startsWith(`Predicate ${reason} failed: node(s) `)
     case "NodeShutdown": return rejectionMessage === "Pod was rejected as the node is shutting down."
     case "UnexpectedAdmissionError": return rejectionMessage.startsWith(unrecoverable)
     case "DeadlineExceeded":
@@ -49,15 +52,19 @@ const disruptionOf = (reason: string, message: string): string | undefined => re
 const explains = withTraits(ofPostedPods({
   id: "kubelet.failure-reason-correct", invariants: [53, 57],
   says: "a pod that a kubelet rejects, evicts or preempts has Kubernetes' reason and message for that cause",
-  while: ({ status }, { event }) =>
-    event.shown === undefined && (status.reason !== undefined || status.containerStatuses === undefined),
-  check: (pod) => {
+  while: ({ status }, { event, history }) =>
+    event.shown === undefined && (status.reason !== undefined || status.containerStatuses === undefined)
+    // Kubernetes' kubelet withholds the phase and the reason while the pod could have containers (mergePodStatus).
+    && !(isRealKubelet(history) && status.reason === undefined && !isTerminal(status.phase)),
+  check: (pod, { history }) => {
     const { conditions = [], containerStatuses, message = "", phase, reason = "" } = pod.status
     if (phase !== "Failed" || !isExplained(pod, reason, message, containerStatuses !== undefined)) {
       return `with phase ${phase}, reason "${reason}" and message "${message}"; ` +
         "expected phase Failed and Kubernetes' message for that reason"
     }
     const found = conditions.find((one) => one.type === "DisruptionTarget" && one.reason === "TerminationByKubelet")
+    // A pod that is being evicted when its deadline passes has the eviction's condition.
+    if (reason === "DeadlineExceeded" && found !== undefined && isRealKubelet(history)) return true
     const expected = disruptionOf(reason, message)
     return (found?.message === expected && (found === undefined) === (expected === undefined))
       || `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`

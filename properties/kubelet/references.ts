@@ -10,7 +10,7 @@ import {
 } from "#model/objects/pod/references.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
-import { ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
+import { isRealKubelet, ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
 import { always, type Property, sometimes, withTraits } from "#properties/property.ts"
 
 type Now = History["now"]
@@ -52,10 +52,12 @@ const reportsTrueCause = withTraits(ofPostedPods({
   id: "kubelet.config-error-names-reference", needs,
   says: "a CreateContainerConfigError names a required object or key that was missing, or an unsynced cache",
   while: (pod) => misconfigured(pod).length > 0,
-  check: (pod, { now }) => {
+  check: (pod, { history, now }) => {
     const { metadata: { namespace }, spec } = pod
     const wrong = misconfigured(pod).find(({ name, state }) => {
       const { message = "" } = state.waiting!
+      // Kubernetes' kubelet gives this reason to every failure to prepare a container, such as of a call or a file.
+      if (isRealKubelet(history) && !/^(configmap|secret|couldn't find key) /.test(message)) return false
       return !message.startsWith("failed to sync ") && !environmentReferences(containerNamed(spec, name)!).some((one) =>
         [problemWith(one, namespace, undefined), ...outcomesOf(now, namespace, one)].includes(message))
     })

@@ -2,33 +2,46 @@
  * A machine that shuts down waits for its pods, which terminate in order of priority.
  * Source: pkg/kubelet/nodeshutdown/nodeshutdown_manager.go killPods, v1.36.
  */
+import type { Line } from "#model/events.ts"
 import { shutdownPeriods, shutdownPoll_ms } from "#model/limits/kubelet.ts"
 import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
-import { isRunning, machineOf, memoryLost, using, wasPaused } from "#properties/kubelet/facts.ts"
+import { isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
+import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 
 /** The pods that are admitted, not static, and not part of a priority group that has been terminated yet. */
 const remaining = (history: History, kubelet: string): ReadonlyArray<string> => history.part(Kubelets).workers(kubelet)
   .flatMap(({ evictions, state, uid }) => state === "syncing" && !history.part(Kubelets).isStatic(uid)
     && !evictions.some(({ event }) => event.type === "shutdown.advanced") ? uid : [])
-/** The kubelet waits for a pod until it has finished. A pod that it no longer knew is in the state "none". */
-const isAwaited = ({ state }: Worker): boolean => state !== "none" && state !== "finished"
+/** The kubelet waits for a pod until it has terminated. A pod that it no longer knew is in the state "none". */
+const isAwaited = ({ state }: Worker): boolean => state === "syncing" || state === "terminating"
+
+const blockedWorker = {
+  name: "blocked-worker",
+  reason: "Kubernetes' kubelet gives a pod up after the group's period if its sync, such as a pull, has not ended."
+}
+/** True if the shutdown has lasted for the shortest period, so that a pod may have been given up. */
+const mayHaveGivenUp = (history: History, { actor, clock_ms }: Line): boolean => {
+  const began_ms = history.part(Kubelets).get(actor).shutdown?.clock_ms ?? Infinity
+  return isRealKubelet(history) && shutdownPeriods.some(({ grace_s }) => clock_ms - began_ms >= grace_s * 1_000 - 1)
+}
 
 const lowestPriorityFirst = always({
-  id: "kubelet.shutdown-priority-order", ...using(Kubelets),
+  id: "kubelet.shutdown-priority-order", ...using(Kubelets, Manifests),
   says: "graceful node shutdown terminates lower-priority pods before higher-priority pods",
   trust: { taken: "that it is shutting down: it must do so exactly when its machine does; which pods it works on: "
     + "no other pod gets a sandbox, and its reason for terminating one must be true; that a pod is static: only a "
     + "manifest on the machine's disk may be started as a static pod" },
   each: "shutdown.advanced",
-  check: ({ pods, priority }, { actor, history, now }) => {
-    const priorityOf = (uid: string): number => now.pods.known(uid)?.spec.priority ?? 0
+  check: ({ pods, priority }, { actor, history, line }) => {
+    const priorityOf = (uid: string): number => podOrStatic(history, uid)?.spec.priority ?? 0
     const lowest = Math.min(...pods.map(priorityOf))
     const late = pods.find((uid) => priorityOf(uid) < priority && priority > 0)
     if (late !== undefined) return `terminated pod ${late} too late, in priority group ${priority}`
     const skipped = remaining(history, actor).find((uid) => priorityOf(uid) < Math.min(lowest, priority))
+    if (skipped !== undefined && mayHaveGivenUp(history, line)) return blockedWorker
     return skipped === undefined || `terminated pods of priority ${lowest} before lower-priority pod ${skipped}`
   }
 })
@@ -60,6 +73,7 @@ const proceedsPromptly = always({
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.finished"],
   check: ({ type }, { actor, history, last, line }) => {
     const [skipped] = type === "shutdown.allowed" ? remaining(history, actor) : []
+    if (remaining(history, actor).length > 0 && mayHaveGivenUp(history, line)) return blockedWorker
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
     const began = group ?? last("shutdown.began") ?? line

@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { statusesIn } from "#model/kubelet/runs.ts"
 import { specification, type View, type Write } from "#model/kubelet/starts/decision.ts"
-import { runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
+import { crashLoopBackOff_ms, runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
@@ -12,8 +12,10 @@ import { kubeletComponent, runtimeViewOf, uidsOn } from "#properties/kubelet/com
 import {
   isPlainExceptInits,
   isProbed,
+  isRealKubelet,
   kubeletOf,
   machineOf,
+  nextSync_ms,
   podUidOf,
   prompt_ms,
   wasPaused
@@ -24,7 +26,7 @@ import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { type Property, sharing } from "#properties/property.ts"
+import { type Exemption, type Property, sharing } from "#properties/property.ts"
 import { allowed, prompt } from "#properties/specification/checks.ts"
 import type { Decision } from "#properties/specification/component.ts"
 import type { NodeObserver } from "#properties/specification/node-component.ts"
@@ -52,6 +54,11 @@ const observedEnd = (
   const mayBeEarlier =
     report.by !== "initial" || (created.event.type === "sandbox.created" && mayBeSlow(history, created))
   return created.at_ms > report.at_ms + (mayBeEarlier ? runtimeRequestTimeout_ms : 0) ? end : undefined
+}
+
+const crashLoopBackOff: Exemption = {
+  name: "crash-loop-back-off",
+  reason: "Kubernetes' kubelet reports that a container waits for its restart only with the pod's next sync."
 }
 
 class StartObserver {
@@ -167,6 +174,18 @@ class StartObserver {
       statusesIn(pod.status).some(({ state }) => state.waiting?.reason === "ErrImageNeverPull") ||
       !this.#images.areReadyFor(pod, this.#history.at_ms)
     )
+  }
+
+  readonly waits: NonNullable<NodeObserver<View, Write>["waits"]> = ({ metadata }, work) => {
+    if (work.name !== "restart" || !isRealKubelet(this.#history)) return []
+    const latest = new Map(this.#runs.ofPod(metadata.uid).map((run) => [run.name, run]))
+    return [...latest.values()].flatMap(({ attempt, exits: [exit] }) => {
+      if (exit === undefined || attempt === 0) return []
+      return {
+        exemption: crashLoopBackOff,
+        until_ms: exit.at_ms + nextSync_ms(crashLoopBackOff_ms * 2 ** (attempt - 1))
+      }
+    })
   }
 
   readonly viewOf: NodeObserver<View, Write>["viewOf"] = (_, subject) => {

@@ -2,7 +2,6 @@
 import type { Line } from "#model/events.ts"
 import { specification } from "#model/kubelet/status/decision.ts"
 import type { View, Write } from "#model/kubelet/status/view.ts"
-import { statusFullSync_ms } from "#model/limits/kubelet.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
@@ -11,8 +10,17 @@ import { committed, type History } from "#properties/history.ts"
 import { slow } from "#properties/history/bounds.ts"
 import { writerOf } from "#properties/history/clients.ts"
 import { kubeletComponent, runtimeViewOf } from "#properties/kubelet/component.ts"
-import { isPlain, isPlainExceptInits, isProbed, machineOf, stops_ms, syncRetry_ms } from "#properties/kubelet/facts.ts"
+import {
+  explained_ms,
+  isPlain,
+  isPlainExceptInits,
+  isProbed,
+  isRealKubelet,
+  machineOf,
+  stops_ms
+} from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
 import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import type { Exemption, Property } from "#properties/property.ts"
@@ -47,11 +55,18 @@ const viewOf = (history: History, pod: Pod, versions: ReadonlyArray<Pod>): View 
   }
 }
 
+const isOutdatedMirror = (history: History, { metadata: { annotations, name } }: Pod): boolean => {
+  const uid = annotations?.[mirrorKey]
+  return uid !== undefined && history.part(Manifests).current.get(name)?.pod.metadata.uid !== uid
+}
+
 const decisionAt = (history: History, line: Line): Decision<View, Write> | undefined => {
   const change = committed(line, "pods")
   if (change?.type !== "object.updated" || writerOf(line) !== "kubelet") return undefined
   const { object: pod, previous } = change
   if (equal(pod.status, previous.status)) return undefined
+  // Kubernetes' kubelet finds a mirror pod by name, so an outdated one gets the status of its static pod's successor.
+  if (isRealKubelet(history) && isOutdatedMirror(history, pod)) return undefined
   const versions = history.now.pods.versions(line.entity).flatMap(({ object }) => object ?? [])
   const view = viewOf(history, previous, versions)
   // The kubelet may have evaluated the readiness gates on an older version of the pod.
@@ -67,6 +82,7 @@ const decisionAt = (history: History, line: Line): Decision<View, Write> | undef
 
 const observer = (history: History): NodeObserver<View, Write> => {
   const runs = history.part(Runs)
+  history.part(Manifests)
   /** By machine: when its last pull ended; Infinity during one. */
   const pulled_ms = new Map<string, number>()
   const waitsOf = (pod: Pod, work: string): ReadonlyArray<Postponement> => {
@@ -74,8 +90,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
     const { uid } = pod.metadata
     const changed_ms = Math.max(runs.changed_ms(uid), pull.until_ms, history.now.pods.versions(uid).at(-1)!.at_ms)
     if (work === "explanation") {
-      // A failed sync and a failed status update are each retried twice.
-      return [{ exemption: syncInProgress, until_ms: changed_ms + 2 * (syncRetry_ms + statusFullSync_ms) }]
+      return [{ exemption: syncInProgress, until_ms: changed_ms + explained_ms(history) }]
     }
     if (isPlainExceptInits(pod) && !containersOf(pod.spec).some(isProbed)) return [pull]
     const atMost_ms = slow(1_000 * pod.spec.terminationGracePeriodSeconds) + stops_ms

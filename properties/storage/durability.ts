@@ -1,7 +1,9 @@
 /** storage/durability: data that was written for a claim stays available for as long as the claim exists. */
 import { isReleasedBy, isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
+import { isRealKubelet } from "#properties/kubelet/facts.ts"
 import { always, satisfied, type Property } from "#properties/property.ts"
 import { Attachments, volumeAt, isDirectory } from "#properties/storage/attachments.ts"
 import { isClaimed } from "#model/objects/volume-constants.ts"
@@ -79,7 +81,10 @@ const startsMounted = always({
     const mounts = attachments.handles().flatMap((handle) => attachments.of(handle).mounts)
       .filter((mount) => mount.podUid === podUid && actor.endsWith(`/${mount.node}`))
     const pod = now.pods.known(podUid)!
+    // The kubelet need not mount a volume that no container uses (GetPodVolumeNames, pkg/volume/util, v1.36).
+    const used = containersOf(pod.spec).flatMap(({ volumeMounts = [] }) => volumeMounts.map((mount) => mount.name))
     const missing = pod.spec.volumes!.find((one) => isClaimed(one)
+      && (used.includes(one.name) || !isRealKubelet(history))
       && !mounts.some(({ volume }) => volume === one.name) && !isDirectory(history, pod, one))
     return missing === undefined || `started container ${name} of pod ${podUid} before ${missing.name} was mounted`
   }

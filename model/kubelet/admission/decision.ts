@@ -6,20 +6,21 @@
  * Errors: a rejected pod gets the phase Failed, with the reason and the message of the rejection.
  * Source: HandlePodAdditions in pkg/kubelet/kubelet.go; lifecycle/predicate.go; eviction/eviction_manager.go Admit;
  *         preemption/preemption.go; nodeshutdown/nodeshutdown_manager_linux.go; v1.36.
- * Deviates: The rules leave out NoExecute taints, host ports, spec.os, sysctls and AppArmor. Of several reasons that
- * are true, they allow any.
+ * Deviates: The rules leave out spec.os, sysctls and AppArmor. They allow a rejection for a NoExecute taint or a host
+ * port, and do not require it. Of several reasons that are true, they allow any.
  */
 import { decisionChart } from "#model/decision-chart.ts"
 import type { Rule } from "#model/described.ts"
 import { maxPods } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isCritical } from "#model/objects/pod/static.ts"
+import { isCritical, isStatic } from "#model/objects/pod/static.ts"
 import { amountsOf, requestsOf } from "#model/objects/requests.ts"
 import { isExtended } from "#model/objects/resource-names.ts"
 import { memoryPressureKey, toleratesTaint } from "#model/objects/taints.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { selectsNode } from "#model/scheduler/fit.ts"
+import { collide } from "#model/scheduler/inter-pod-constraints.ts"
 import type { Specification, Work } from "#model/specification.ts"
 
 export interface View {
@@ -57,6 +58,12 @@ const isBarredByPressure = ({ pod, pressures }: View): boolean => {
   return !isCritical(pod) && pressures.some((type) => type !== "MemoryPressure" || toleratesMemory !== true)
 }
 
+const isBarredByTaint = ({ node, pod }: View): boolean =>
+  !isStatic(pod) &&
+  (node?.spec.taints ?? []).some(
+    (taint) => taint.effect === "NoExecute" && pod.spec.tolerations?.some((one) => toleratesTaint(one, taint)) !== true
+  )
+
 const selectsNodes = ({ spec }: Pod): boolean =>
   spec.nodeSelector !== undefined || spec.affinity?.nodeAffinity !== undefined
 
@@ -69,6 +76,8 @@ const reasonsFor = (view: View): ReadonlyArray<string> => {
     ...(isCritical(pod) ? [] : shortfalls(view).map((resource) => `OutOf${resource}`)),
     ...(isCritical(pod) && isBeyondPreemption ? ["UnexpectedAdmissionError"] : []),
     ...((node === undefined ? selectsNodes(pod) : !selectsNode(pod, node)) ? ["NodeAffinity"] : []),
+    ...(others.some((other) => collide(pod, other)) ? ["NodePorts"] : []),
+    ...(isBarredByTaint(view) ? ["TaintToleration"] : []),
     ...(isShuttingDown ? ["NodeShutdown"] : [])
   ]
 }
@@ -95,7 +104,9 @@ const rejectsForCause: Rule<View, Rejection> = {
     requires: `event.reason is Evicted and a pressure bars the pod; or OutOfRESOURCE and the pod lacks that resource
       and is not critical; or UnexpectedAdmissionError and the pod is critical and would lack a resource even beside the
       critical ones of others alone; or NodeAffinity and node does not match the pod, or is absent while the pod selects
-      nodes; or NodeShutdown and isShuttingDown is true. Without event.reason, one of these is true`,
+      nodes; or NodeShutdown and isShuttingDown is true; or NodePorts and one of
+      others has one of the pod's host ports; or TaintToleration and the pod is not static and does not tolerate a
+      NoExecute taint of node. Without event.reason, one of these is true`,
     holds: (view, { reason }) => reasonsFor(view).some((valid) => valid === (reason ?? valid))
   },
   givesNumbers: {

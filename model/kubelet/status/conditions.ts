@@ -7,7 +7,7 @@ import { isDone, restarts, statusesIn } from "#model/kubelet/runs.ts"
 import { conditionIn, endOf, type View, type Write } from "#model/kubelet/status/view.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { equal } from "#model/objects/equality.ts"
-import type { Pod, PodCondition, PodSpec } from "#model/objects/pod.ts"
+import type { Container, ContainerStatus, Pod, PodCondition, PodSpec } from "#model/objects/pod.ts"
 import { initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isOver, isTerminal } from "#model/pod/phase.ts"
@@ -33,10 +33,24 @@ export const haveSucceeded = ({ containerStatuses = [] }: Status): boolean =>
 /** True if the kubelet failed the pod for a reason such as eviction. Its containers may still have exited with 0. */
 const wasFailedByKubelet = ({ phase, reason }: Status): boolean => phase === "Failed" && reason !== undefined
 
+/**
+ * The status with the phase that the kubelet withholds while the pod could have running containers, if there is one.
+ */
+const asComputed = (status: Status): Status => {
+  const reason = isTerminal(status.phase) ? undefined : conditionIn(status.conditions, "ContainersReady")?.reason
+  if (reason === "PodCompleted" && haveSucceeded(status)) return { ...status, phase: "Succeeded" }
+  return reason === "PodFailed" ? { ...status, phase: "Failed" } : status
+}
+
+/** True if the kubelet may have set the phase Failed after it had computed the conditions, as TerminatePod does. */
+const mayKeepConditions = (status: Status): boolean =>
+  wasFailedByKubelet(status) || statusesIn(status).some(({ containerID }) => containerID === undefined)
+
 export const containersReady = (spec: PodSpec, status: Status): Verdict => {
   if (status.phase === "Succeeded") return falseWith("PodCompleted")
-  if (status.phase === "Failed") {
-    const isCompleted = conditionIn(status.conditions, "ContainersReady")?.reason === "PodCompleted"
+  const reason = conditionIn(status.conditions, "ContainersReady")?.reason
+  if (status.phase === "Failed" && !(reason === "ContainersNotReady" && mayKeepConditions(status))) {
+    const isCompleted = reason === "PodCompleted"
     return falseWith(isCompleted && wasFailedByKubelet(status) && haveSucceeded(status) ? "PodCompleted" : "PodFailed")
   }
   const unready = lastingOf(spec).filter(
@@ -65,9 +79,14 @@ const initialized = (spec: PodSpec, status: Status): ReadonlyArray<Verdict> => {
     const own = statusesIn(status).find(({ name }) => name === init.name)
     return isSidecar(init) ? own?.started !== true : own?.ready !== true
   })
-  const hasBegun = status.containerStatuses?.some(({ state }) => state.waiting === undefined) === true
-  if (pending.length === 0 || hasBegun) return wasFailedByKubelet(status) ? [isTrue, completed] : [isTrue]
-  return [isTrue, falseWith("ContainersNotInitialized", `containers with incomplete status: ${namesOf(pending)}`)]
+  const valid = wasFailedByKubelet(status) ? [isTrue, completed] : [isTrue]
+  if (status.containerStatuses?.some(({ containerID }) => containerID !== undefined) === true) return valid
+  // A startup probe's success is written by itself, without the conditions.
+  const probed = initsOf(spec).findLast((init) => isSidecar(init) && !pending.includes(init) && init.startupProbe)
+  const lists = [pending, initsOf(spec).filter((init) => init === probed || pending.includes(init))]
+  const incomplete = (inits: ReadonlyArray<Container>): Verdict =>
+    falseWith("ContainersNotInitialized", `containers with incomplete status: ${namesOf(inits)}`)
+  return [...valid, ...lists.filter((inits) => inits.length > 0).map(incomplete)]
 }
 
 /** True if the status describes the pod's newest sandbox and no regular container has been created in it. */
@@ -94,10 +113,17 @@ const isPending = (view: View, status: Status): boolean => {
 
 const hasRightPhase = (view: View, { status }: Write): boolean => {
   const { containerStatuses = [], initContainerStatuses = [], phase } = status
-  if (isOver(view.pod)) return phase === view.pod.status.phase
+  if (isOver(view.pod) && !isMirror(view.pod)) return phase === view.pod.status.phase
+  if (phase === view.pod.status.phase && (isTerminal(phase) || view.isStopping || isTerminal(asComputed(status).phase)))
+    return true
   if (isTerminal(phase)) {
-    const hasEnded = initContainerStatuses.length > 0 || containerStatuses.every(({ state }) => state.terminated)
-    return hasEnded && phase === (wasFailedByKubelet(status) || !haveSucceeded(status) ? "Failed" : "Succeeded")
+    // The status from before the stop may be sent only now, with its phase no longer withheld.
+    if (wasFailedByKubelet(status)) return true
+    const isAtEnd = (regular: ContainerStatus): boolean =>
+      regular.state.terminated !== undefined ||
+      (!view.isUndisturbed && regular.state.waiting !== undefined && endOf(regular) !== undefined)
+    const hasEnded = initContainerStatuses.length > 0 || containerStatuses.every(isAtEnd)
+    return hasEnded && phase === (haveSucceeded(status) ? "Succeeded" : "Failed")
   }
   if (isPending(view, status)) return phase === "Pending"
   const continues = containerStatuses.some(
@@ -123,9 +149,16 @@ const isOwnDisruption = ({ reason, type }: PodCondition): boolean =>
 
 export const keepsOtherConditions: Rule<View, Write>[string] = {
   requires: `its conditions other than PodReadyToStartContainers, Initialized, ContainersReady and Ready are those of
-    pod, except that DisruptionTarget may be one with the reason TerminationByKubelet`,
-  holds: ({ pod }, { status: { conditions = [] } }) => {
-    const replaced = conditions.some(isOwnDisruption) ? [...ownTypes, "DisruptionTarget"] : ownTypes
+    pod, except that DisruptionTarget may be one with the reason TerminationByKubelet, and that PodScheduled may be set
+    to True, or be absent from a status without containerStatuses`,
+  holds: ({ pod }, { status }) => {
+    const { conditions = [], containerStatuses } = status
+    const setsScheduled = hasCondition(status, "PodScheduled") || containerStatuses === undefined
+    const replaced = [
+      ...ownTypes,
+      ...(conditions.some(isOwnDisruption) ? ["DisruptionTarget"] : []),
+      ...(setsScheduled ? ["PodScheduled"] : [])
+    ]
     const isOthers = (condition: PodCondition): boolean =>
       !replaced.includes(condition.type) && !isOwnDisruption(condition)
     return equal((pod.status.conditions ?? []).filter(isOthers), conditions.filter(isOthers))
@@ -134,11 +167,13 @@ export const keepsOtherConditions: Rule<View, Write>[string] = {
 
 export const conditionRules: Rule<View, Write> = {
   setsPhase: {
-    requires: `the phase is that of pod if that is Succeeded or Failed. Otherwise it is one of those two only once every
-      regular container is terminated or the pod has init containers, and then Succeeded exactly if each last exited
-      with 0 and the status has no reason. It is Pending while a regular container has neither started nor ended, an
-      init container other than a sidecar runs, or the newest sandbox is not yet initialized. After that it is Running
-      while a regular container runs or, in a pod without init containers, will restart`,
+    requires: `the phase is that of pod if that is Succeeded or Failed and pod is no mirror pod. It may be that of pod
+      if that is one of those two, isStopping is true or a phase is withheld. It may be Failed if the status has a
+      reason. Otherwise it is one of those two only once every regular container is terminated, or waits after an exit
+      if isUndisturbed is false, or the pod has init containers, and then Succeeded exactly if each last exited with 0.
+      It is Pending while a regular container has neither started nor ended, an init container other than a sidecar
+      runs, or the newest sandbox is not yet initialized. After that it is Running while a regular container runs or, in
+      a pod without init containers, will restart`,
     holds: hasRightPhase
   },
   endsAfterEveryContainer: {
@@ -152,15 +187,16 @@ export const conditionRules: Rule<View, Write> = {
     requires: `ContainersReady is False with the reason PodCompleted in the phase Succeeded, and PodFailed in the phase
       Failed, where PodCompleted is also valid if the status has a reason and every container exited with 0. Otherwise
       it is True if every sidecar and regular container is ready, or else False with the reason ContainersNotReady and
-      the message "containers with unready status: [NAMES]"`,
-    holds: ({ pod }, { status }) => has(status, "ContainersReady", containersReady(pod.spec, status))
+      the message "containers with unready status: [NAMES]". That is valid in the phase Failed too, if the status has a
+      reason or a container has no containerID. A withheld phase counts as the phase, here and for Initialized`,
+    holds: ({ pod }, { status }) => has(status, "ContainersReady", containersReady(pod.spec, asComputed(status)))
   },
   setsReady: {
     requires: `Ready equals ContainersReady if that is False. Otherwise it is True if the condition of each readiness
       gate is True in observedConditions, or else False with the reason ReadinessGatesNotReady and the gates'
       complaints`,
     holds: ({ observedConditions, pod }, { status }) => {
-      const ofContainers = containersReady(pod.spec, status)
+      const ofContainers = containersReady(pod.spec, asComputed(status))
       return has(
         status,
         "Ready",
@@ -170,10 +206,11 @@ export const conditionRules: Rule<View, Write> = {
   },
   setsInitialized: {
     requires: `Initialized is True, with the reason PodCompleted in the phase Succeeded, and optionally for a Failed pod
-      with a reason. Only while an init container is not ready, or a sidecar not started, and every regular container
-      waits, it may be False with the reason ContainersNotInitialized and the message "containers with incomplete
-      status: [NAMES]"`,
-    holds: ({ pod }, { status }) => initialized(pod.spec, status).some((verdict) => has(status, "Initialized", verdict))
+      with a reason. Only while an init container is not ready, or a sidecar not started, and no regular container has a
+      containerID, it may be False with the reason ContainersNotInitialized and the message "containers with incomplete
+      status: [NAMES]". The last started sidecar with a startup probe may count as not started`,
+    holds: ({ pod }, { status }) =>
+      initialized(pod.spec, asComputed(status)).some((verdict) => has(status, "Initialized", verdict))
   },
   awaitsInitContainers: {
     requires: `Initialized becomes True in a pod that is not finished only once each init container has exited with 0,

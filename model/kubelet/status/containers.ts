@@ -22,36 +22,52 @@ export const isForbiddenRoot = ({ securityContext: ofPod }: PodSpec, { securityC
 
 const forEach = (
   requires: string,
-  holds: (view: View, status: ContainerStatus) => boolean
+  holds: (view: View, status: ContainerStatus, write: Write) => boolean
 ): Condition<View, Write> => ({
   requires,
-  holds: (view, write) => allStatusesIn(write.status).every((status) => holds(view, status))
+  holds: (view, write) => allStatusesIn(write.status).every((status) => holds(view, status, write))
 })
 
 const runOf = ({ runs }: View, { name }: ContainerStatus, id: string | undefined): Run | undefined =>
   runs.find((run) => run.id === id && run.name === name)
 
+/** The attempts begin again when the runtime has no record of a container, and the restartCount does not. */
+const countsRestarts = (view: View, status: ContainerStatus): boolean => {
+  const { containerID, restartCount } = status
+  const attempt = runOf(view, status, containerID)?.attempt ?? Infinity
+  return containerID === undefined || attempt === restartCount || (attempt < restartCount && !view.isUndisturbed)
+}
+
 /** The status of a container that never ran, or whose record the runtime has lost. */
 const isUnknown = ({ containerID, exitCode, reason }: Terminated): boolean =>
   containerID === undefined && exitCode === 137 && reason === "ContainerStatusUnknown"
 
-const isTrueEnd = (view: View, status: ContainerStatus, end: Terminated): boolean => {
-  if (isUnknown(end)) return !view.isUndisturbed || (latestRun(view.runs, status.name)?.exits.length ?? 0) === 0
+const isTrueEnd = (view: View, status: ContainerStatus, end: Terminated, write: Write): boolean => {
+  if (isUnknown(end)) {
+    // TerminatePod in status_manager.go ends a container that was waiting for its restart.
+    const wasWaiting = write.status.phase === "Failed" && status.lastState.terminated !== undefined
+    return !view.isUndisturbed || wasWaiting || (latestRun(view.runs, status.name)?.exits.length ?? 0) === 0
+  }
   const run = runOf(view, status, end.containerID)
   const startedAt = end.startedAt ?? undefined
   return (run?.exits ?? []).some(({ exitCode, finishedAt, reason, signal }) => {
-    const hasStart = startedAt === run!.startedAt || (startedAt === undefined && reason === "Unknown")
+    const hasStart = startedAt === run!.startedAt || reason === "Unknown"
     const hasTimes = !view.areTimesKnown || (end.finishedAt === finishedAt && hasStart)
-    return end.exitCode === exitCode && end.signal === signal && end.reason === reason && hasTimes
+    return end.exitCode === exitCode && (end.signal ?? signal) === signal && end.reason === reason && hasTimes
   })
 }
+
+/** True of the status of an instance that has been created, and whose start had not succeeded. */
+const isUnstarted = ({ isUndisturbed }: View, { containerID, state: { waiting } }: ContainerStatus): boolean =>
+  waiting !== undefined && containerID !== undefined && (waiting.reason === undefined || !isUndisturbed)
 
 const ordersRuns = (view: View, status: ContainerStatus): boolean => {
   const { containerID, lastState, restartCount, state } = status
   const before = lastState.terminated?.containerID
   if (containerID === undefined || (state.terminated !== undefined && isUnknown(state.terminated))) return true
-  if (state.waiting !== undefined) return before === containerID
-  if (state.running === undefined && state.terminated?.containerID !== containerID) return false
+  if (state.waiting !== undefined && before === containerID) return true
+  if (state.waiting !== undefined && !isUnstarted(view, status)) return false
+  if (state.terminated !== undefined && state.terminated.containerID !== containerID) return false
   return before === undefined || (runOf(view, status, before)?.attempt ?? Infinity) < restartCount
 }
 
@@ -65,7 +81,8 @@ const hasValidReadiness = (
   if (initsOf(spec).includes(container) && !isSidecar(container)) return ready === (state.terminated?.exitCode === 0)
   if (state.running === undefined) return !ready && !started
   const { readinessProbe, startupProbe } = container
-  return startupProbe !== undefined && !started ? !ready : started && (ready || readinessProbe !== undefined)
+  // A startup probe's success is written by itself (SetContainerStartup), and the next sync makes the container ready.
+  return startupProbe === undefined ? started && (ready || readinessProbe !== undefined) : started || !ready
 }
 
 /** For each waiting reason, the condition under which it is valid. */
@@ -83,6 +100,14 @@ const waitingReasons: Readonly<Record<string, (pod: Pod, container: Container, s
   PostStartHookError: (_, { lifecycle }) => lifecycle?.postStart !== undefined
 }
 
+/** The waiting reasons after a failed call of the runtime, or before the Services have been listed. */
+const runtimeErrors: ReadonlyArray<string | undefined> = [
+  "CreateContainerError",
+  "RunContainerError",
+  "ImageInspectError",
+  "CreateContainerConfigError"
+]
+
 const namesOf = (all: ReadonlyArray<{ readonly name: string }>): string =>
   all
     .map(({ name }) => name)
@@ -97,10 +122,8 @@ export const containerRules: Rule<View, Write> = {
   },
   namesItsRun: forEach(
     `each container status has exactly one state, and a containerID only of an instance of that container, whose attempt
-      number is its restartCount`,
-    (view, status) =>
-      Object.keys(status.state).length === 1 &&
-      (status.containerID === undefined || runOf(view, status, status.containerID)?.attempt === status.restartCount)
+      number is its restartCount, or lower if isUndisturbed is false`,
+    (view, status) => Object.keys(status.state).length === 1 && countsRestarts(view, status)
   ),
   reportsStart: forEach(
     "a running state has a containerID and, if areTimesKnown is true, that instance's startedAt",
@@ -113,16 +136,16 @@ export const containerRules: Rule<View, Write> = {
     }
   ),
   reportsExit: forEach(
-    `each terminated state or lastState names an instance of the container, and has the exit code, signal and reason of
-      one of its exits and, if areTimesKnown is true, its times; the reason Unknown may lack startedAt. Or it has no
-      containerID, the exit code 137 and the reason ContainerStatusUnknown, unless isUndisturbed is true and the latest
-      instance has an exit`,
-    (view, status) =>
-      [status.state.terminated, status.lastState.terminated].every((end) => !end || isTrueEnd(view, status, end))
+    `each terminated state or lastState names an instance of the container, and has the exit code and reason of one of
+      its exits, its signal or none and, if areTimesKnown is true, its times; the reason Unknown may have any startedAt.
+      Or it has no containerID, the exit code 137 and the reason ContainerStatusUnknown; but if isUndisturbed is true
+      and the latest instance has an exit, only in the phase Failed and in a status with a terminated lastState`,
+    (view, status, write) =>
+      [status.state.terminated, status.lastState.terminated].every((end) => !end || isTrueEnd(view, status, end, write))
   ),
   ordersRuns: forEach(
     `the state of a status with a containerID describes that instance, and its lastState an earlier attempt; but if it
-      is waiting, its lastState describes that instance`,
+      is waiting, its lastState describes that instance, unless it has no reason or isUndisturbed is false`,
     ordersRuns
   ),
   reportsImage: forEach(
@@ -132,7 +155,7 @@ export const containerRules: Rule<View, Write> = {
   reportsReadiness: forEach(
     `an ephemeral container is never ready, and an init container other than a sidecar exactly if it has exited with 0.
       Any other container is started or ready only while it runs. It is then started unless it has a startup probe,
-      ready only if it is started, and ready once started unless it has a readiness probe`,
+      ready only if it is started, and ready unless it has a startup probe or a readiness probe`,
     hasValidReadiness
   ),
   explainsWait: forEach(
@@ -140,9 +163,12 @@ export const containerRules: Rule<View, Write> = {
       PodInitializing if the pod has init containers; CrashLoopBackOff after an exit; ErrImagePull or ImagePullBackOff,
       or ErrImageNeverPull under the pull policy Never; CreateContainerConfigError if its environment has a reference or
       it would run as root under runAsNonRoot; InvalidImageName if its image is invalid or may have been;
-      PostStartHookError if it has that hook`,
-    ({ pod }, status) => {
+      PostStartHookError if it has that hook; CreateContainerError, RunContainerError, ImageInspectError or
+      CreateContainerConfigError unless isUndisturbed is true. It has no reason only if it has a containerID`,
+    ({ isUndisturbed, pod }, status) => {
       const { waiting } = status.state
+      if (waiting?.reason === undefined && status.containerID !== undefined) return true
+      if (!isUndisturbed && runtimeErrors.includes(waiting?.reason)) return true
       const container = containerNamed(pod.spec, status.name)
       return (
         !waiting || (container !== undefined && waitingReasons[waiting.reason ?? ""]?.(pod, container, status) === true)

@@ -30,7 +30,12 @@ const reportsRejection: Rule<View, Write> = {
     requires: "event.status has no containerStatuses",
     holds: (_, { status }) => status.containerStatuses === undefined
   },
-  isFailed: { requires: "the phase is Failed", holds: (_, { status }) => status.phase === "Failed" },
+  isFailed: {
+    requires: `the phase is Failed; or the phase and the reason are still those of pod, as while a kubelet that has just
+      started does not know whether the pod has containers`,
+    holds: ({ pod }, { status: { phase, reason } }) =>
+      phase === "Failed" || (phase === pod.status.phase && reason === pod.status.reason)
+  },
   keepsOtherConditions
 }
 
@@ -98,7 +103,7 @@ const chart = decisionChart<View, Write>({
     isWaiting: `True if the pod's containers may wait for something other than an image or a back-off: an init
       container, a volume, a ConfigMap or Secret, a hook, or a correction of an invalid spec.`,
     isStopping: `True while the kubelet stops the pod's containers to end the pod, such as for an eviction or its
-      activeDeadlineSeconds. It computes no status until all of them have stopped.`
+      activeDeadlineSeconds. It need not report a status until all of them have stopped.`
   },
   writes: { "status.written": "Patches the pod's status to event.status, with the pod's uid as a precondition." },
   work: {
@@ -114,6 +119,8 @@ const chart = decisionChart<View, Write>({
     "the gates' complaints": `For each gate whose condition is missing: corresponding condition of pod readiness gate
       "TYPE" does not exist. (with the full stop). For each whose condition is not True: the status of pod readiness
       gate "TYPE" is not "True", but STATUS. They are joined by ", ".`,
+    withheld: `The kubelet reports a terminal phase only once the pod can have no running container. Until then it keeps
+      the old phase, but gives ContainersReady the reason PodFailed, or PodCompleted if every container exited with 0.`,
     NAMES: "The containers' names in the order of the spec, init containers first, separated by spaces.",
     sidecar: "An init container with the restartPolicy Always."
   },

@@ -7,8 +7,11 @@ import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
+import { isOver } from "#model/objects/pod/phase.ts"
 import { addressOf, type Instance, objectWithUid } from "#properties/event-objects.ts"
 import { type OwnedPart, ownedParts, type PartName, partNames } from "#properties/foreign-writes.ts"
+import { committed } from "#properties/history.ts"
+import { writerOf } from "#properties/history/clients.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { type ObjectRef, type Referent, refOf, refOfKey, refsOf, refText } from "#properties/object-ref.ts"
 import type { Exemption, Property } from "#properties/property.ts"
@@ -54,6 +57,13 @@ const record = (index: Map<string, Releases>, key: string, parts: ReadonlyArray<
   index.set(key, releases)
 }
 
+/** The property pod.phase-monotonic decides whether a real kubelet may do this. It knows the defects; no chart does. */
+const leavesFinalPhase = (line: Line): boolean => {
+  const change = committed(line, "pods")
+  if (change?.type !== "object.updated" || writerOf(line) !== "kubelet") return false
+  return isOver(change.previous) && change.object.status.phase !== change.previous.status.phase
+}
+
 export class ReleasedObjects {
   readonly #byUid = new Map<string, Releases>()
   /** By `refText`, for references without a uid. */
@@ -64,6 +74,9 @@ export class ReleasedObjects {
   /** By `refText`. */
   readonly #overruled = new Map<string, Releases>()
   #releasingWriter = externalWriter
+  #hasRealKubelet = false
+  /** The uids of the pods that their chart cannot follow any further. */
+  readonly #beyondChart = new Set<string>()
   /** The number of commits that changed a part which a component owns. */
   writes = 0
 
@@ -83,6 +96,8 @@ export class ReleasedObjects {
       record(this.#overruled, refText(ref), partNames, seq)
     }
     if (event.type === "run.started" && event.replaced !== undefined) this.#releasingWriter = `${externalWriter}kubectl`
+    if (event.type === "run.started") this.#hasRealKubelet = event.replaced === "kubelet"
+    if (this.#hasRealKubelet && leavesFinalPhase(line)) this.#beyondChart.add(line.entity)
     if (!("writer" in event) || !event.writer.startsWith(this.#releasingWriter)) return
     const parts = partNames.filter((name) => overwrites(event, ownedParts[name]))
     if (parts.length === 0) return
@@ -119,6 +134,7 @@ export class ReleasedObjects {
 
   /** Whether the object of this instance is released from its chart. */
   coversInstance(instance: Instance): boolean {
+    if (instance.chart === "pod.pod" && this.#beyondChart.has(instance.entity)) return true
     if (this.size + this.overruled === 0) return false
     const address = addressOf(instance)
     const parts =

@@ -63,6 +63,7 @@ class KubeletRelay implements AgentRelay {
   readonly #workers: Workers
   #isRegistered = false
   #isSynced = false
+  #measurements = 0
   /** Present while the machine's shutdown waits for the kubelet. */
   #releaseShutdown: (() => void) | undefined
 
@@ -194,6 +195,8 @@ class KubeletRelay implements AgentRelay {
   #measure(): void {
     const { process, topology } = this.#on
     const usage = this.#sendUsage()
+    // The first measurement only warms the statistics up (initializeRuntimeDependentModules in kubelet.go).
+    if (this.#measurements++ === 0) return
     for (const resource of resources) {
       this.#shortages.onMeasured(resource, levelOf(usage, resource, topology), process.monotonic_ms())
     }

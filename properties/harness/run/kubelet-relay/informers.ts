@@ -37,7 +37,8 @@ export class Informers {
 
   onRequest(request: Request): void {
     if (!isFollowed(request) || !isList(request)) return
-    const atLeast = Number(request.resourceVersion ?? 0)
+    // "0" asks for any revision, and none for the latest, which the event calls 0.
+    const atLeast = request.resourceVersion === "0" ? 1 : Number(request.resourceVersion ?? 0)
     this.#observe(entityOf(request), { type: "reflector.listStarted", resource: request.resource, atLeast }, "listing")
   }
 

@@ -8,9 +8,9 @@ import type { RecordedEvent, WorkerStep } from "#impl/ports/kubelet-adapter.ts"
 import type { Call, ContainerState } from "#impl/ports/runtime.ts"
 import type { EventOf } from "#model/events.ts"
 import { imagePullBackOff_ms, podGrace_min_s, shutdownPeriods } from "#model/limits/kubelet.ts"
-import type { Pod } from "#model/objects/pod.ts"
+import type { Container, Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
-import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
+import { containerNamed, containersOf, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { isStatic } from "#model/objects/pod/static.ts"
 import type { KnownPods } from "#properties/harness/run/kubelet-relay/known-pods.ts"
 import type { Resource } from "#properties/harness/run/kubelet-relay/machine.ts"
@@ -24,6 +24,8 @@ interface Worker {
   state: "none" | "rejected" | WorkerStep
   /** False for a pod that the kubelet stops without a sync of its own, because it has no spec for it. */
   hasSyncs?: boolean
+  /** A static pod's manifest may return before the kubelet acts on its removal. */
+  wasRemoved?: boolean
   /** Present once the kubelet has announced that it ends the pod. */
   announced?: Termination
 }
@@ -89,8 +91,10 @@ export class Workers {
   }
 
   onPodsChanged(): void {
-    for (const [uid, { state }] of this.#all) {
-      if ((state === "finished" || state === "rejected") && !this.#on.pods.isPresent(uid)) this.#forget(uid)
+    for (const [uid, worker] of this.#all) {
+      if (this.#on.pods.isPresent(uid)) continue
+      worker.wasRemoved = true
+      if (worker.state === "finished" || worker.state === "rejected") this.#forget(uid)
     }
   }
 
@@ -98,7 +102,7 @@ export class Workers {
     const { runtime } = this.#on
     if (call.verb === "stopContainer") this.#onStop(runtime.containers.get(call.id))
     const sandbox = call.verb === "stopSandbox" ? runtime.sandboxes.get(call.id) : undefined
-    if (sandbox?.state === "ready") this.#terminateOrphan(sandbox.pod.uid)
+    if (sandbox?.state === "ready") this.#terminateUnsynced(sandbox.pod.uid)
   }
 
   /** The pods that use the image may now wait for its back-off. */
@@ -165,7 +169,8 @@ export class Workers {
     if (container === undefined) return
     const { id, name, pod: labels } = container
     const { observe, now_ms, pods } = this.#on
-    this.#terminateOrphan(labels.uid)
+    // A probe may fail between an exit and the kubelet's next relist. It then restarts even a container that succeeded.
+    if (container.state === "running") this.#terminateUnsynced(labels.uid)
     if (this.stateOf(labels.uid) !== "syncing") return
     const pod = pods.get(labels.uid)
     const { livenessProbe, startupProbe } = (pod && containerNamed(pod.spec, name)) ?? {}
@@ -191,9 +196,24 @@ export class Workers {
     this.onPodsChanged()
   }
 
-  /** The stop of a pod that the kubelet has no reason to end stays unexplained, and the properties report it. */
-  #terminateOrphan(uid: string): void {
+  /**
+   * The kubelet stops an orphan without a sync, and the sidecars of a finished pod within an ordinary one. A stop
+   * without such a reason stays unexplained, and the properties report it.
+   */
+  #terminateUnsynced(uid: string): void {
+    const pod = this.#on.pods.get(uid)
     if (this.stateOf(uid) === "none") this.#terminate(uid, this.#reasonFor(uid))
+    else if (pod !== undefined && this.#hasFinished(pod)) this.#terminate(uid, this.#finished(uid))
+  }
+
+  /** True if the restart policy lets no container of the pod run again. */
+  #hasFinished({ metadata, spec }: Pod): boolean {
+    const runs = this.#on.runtime.containersOf(metadata.uid)
+    const exitOf = ({ name }: Container): number | undefined => runs.findLast((run) => run.name === name)?.exitCode
+    if (spec.restartPolicy === "OnFailure") return spec.containers.every((container) => exitOf(container) === 0)
+    if (spec.restartPolicy !== "Never") return false
+    const hasFailed = (init: Container): boolean => !isSidecar(init) && (exitOf(init) ?? 0) !== 0
+    return spec.containers.every((container) => exitOf(container) !== undefined) || initsOf(spec).some(hasFailed)
   }
 
   #finished(uid: string): Termination {
@@ -213,7 +233,8 @@ export class Workers {
     if (deletionTimestamp !== undefined) return { reason: "deleted", grace_s }
     if (!pods.isPresent(uid)) return { reason: "removed", grace_s }
     if (isOver(pod)) return { reason: "finished", grace_s }
-    return this.#isShuttingDown && worker.state === "syncing" ? this.#advanceShutdown(pod) : undefined
+    if (this.#isShuttingDown && worker.state === "syncing") return this.#advanceShutdown(pod)
+    return worker.wasRemoved === true ? { reason: "removed", grace_s } : undefined
   }
 
   /** The first pod that is stopped shows that the shutdown has reached its priority group. */

@@ -194,12 +194,17 @@ func (c *container) exitReason() string {
 
 func (c *container) status() *cri.ContainerStatus {
 	item := c.item()
+	startedAt := int64(c.Started) * int64(time.Millisecond)
+	// The simulated runtime does not know when a container started that a reboot has ended.
+	if startedAt == 0 && c.State == "exited" {
+		startedAt = item.CreatedAt
+	}
 	return &cri.ContainerStatus{
 		Id:          item.Id,
 		Metadata:    item.Metadata,
 		State:       item.State,
 		CreatedAt:   item.CreatedAt,
-		StartedAt:   int64(c.Started) * int64(time.Millisecond),
+		StartedAt:   startedAt,
 		FinishedAt:  int64(c.Finished) * int64(time.Millisecond),
 		ExitCode:    c.ExitCode,
 		Reason:      c.exitReason(),
