@@ -51,6 +51,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   controller: async () => (await import("#properties/harness/bench/controller.ts")).controllerBench(base!),
   polling: async () => (await import("#properties/harness/bench/controller.ts")).pollingBench(),
   etcd: async () => (await import("#properties/harness/bench/etcd.ts")).etcdBench(),
+  kubelet: async () => (await import("#properties/harness/bench/kubelet.ts")).kubeletBench(),
   traffic: async () => (await import("#properties/harness/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(500),
   "size-limit": async () => (await import("#properties/harness/bench/size.ts")).sizeBench(5_000),
@@ -84,7 +85,7 @@ if (typeof unmet === "string") {
 }
 /** These take up to half an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
-  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling", "etcd"].includes(group)
+  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling", "etcd", "kubelet"].includes(group)
     && (group !== "openb" || openb !== undefined)
 
 const results: Array<Measured & { readonly group: string }> = []

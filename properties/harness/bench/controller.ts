@@ -1,10 +1,11 @@
 /** The example controller on virtual time, beside a release that runs the same binary in real time. It needs Linux. */
 import { spawnSync } from "node:child_process"
-import { readFileSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { Effect } from "effect"
 import { launcherOf } from "#properties/harness/bench/campaign.ts"
 import type { Measured } from "#properties/harness/bench/measured.ts"
+import { childrenCpu_s } from "#properties/harness/bench/process.ts"
 import { buildGo } from "#properties/harness/go/build.ts"
 import { packageFile } from "#properties/harness/package-files.ts"
 import { childEnvironment } from "#properties/harness/processes/environment.ts"
@@ -18,12 +19,6 @@ const example = (file: string): string => packageFile(`examples/operator/${file}
 interface Cost {
   readonly cpu_s: number
   readonly wall_s: number
-}
-
-/** Of all descendants that have ended. */
-const childrenCpu_s = (): number => {
-  const fields = readFileSync("/proc/self/stat", "utf8").split(") ")[1]!.split(" ")
-  return (Number(fields[13]) + Number(fields[14])) / 100
 }
 
 const measure = (base: string, binary: string, directory: string): ReadonlyArray<Measured> => {

@@ -1,5 +1,6 @@
 /** Measures a Node process of its own: the CPU time of its threads and children, with start-up, and its peak memory. */
 import { spawnSync } from "node:child_process"
+import { readFileSync } from "node:fs"
 
 /** The CPU time after which a large run is stopped. */
 export const largeBudget_s = 30 * 60
@@ -37,4 +38,10 @@ export const measureProcess = (args: ReadonlyArray<string>, budget_s: number): U
     { encoding: "utf8", maxBuffer: Infinity, stdio: ["ignore", "pipe", "inherit", "pipe"] })
   if (!stdout || !usage) throw new Error(`node ${args.join(" ")} ended with ${signal ?? status} and without a result`)
   return { stdout, ...JSON.parse(usage) as Omit<Usage, "stdout"> }
+}
+
+/** The CPU time of all descendants that have ended. It needs Linux. */
+export const childrenCpu_s = (): number => {
+  const fields = readFileSync("/proc/self/stat", "utf8").split(") ")[1]!.split(" ")
+  return (Number(fields[13]) + Number(fields[14])) / 100
 }

@@ -44,3 +44,9 @@ export const sourcesAbout = (topic?: Topic, hasRigs = true): ReadonlyArray<RunSo
   const sources = chosen.flatMap((profile) => sourcesOf(profile, hasRigs))
   return topic === undefined && hasRigs ? [ofEtcd, ...sources] : sources
 }
+
+/** The sources of a component that no focus area selects, such as the kubelet's runs under node pressure. */
+export const sourcesWithoutArea = (component: string): ReadonlyArray<RunSource> =>
+  profiles
+    .filter((profile) => profile.component === component && profile.areas.length === 0)
+    .flatMap((profile) => sourcesOf(profile, false))

@@ -1,6 +1,6 @@
 /** The generated runs of `check --without`. Each depends only on the seed and its index. */
 import type { Replaced } from "#model/events/replaceable.ts"
-import { type RunSource, sourcesAbout } from "#properties/harness/campaign/run-sources.ts"
+import { type RunSource, sourcesAbout, sourcesWithoutArea } from "#properties/harness/campaign/run-sources.ts"
 import { generateRun } from "#properties/harness/generators.ts"
 import { generateRealTimeRun, usesCloud } from "#properties/harness/generators/component-runs.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
@@ -37,7 +37,8 @@ const ownSourceFactor = 4 // ASSUMED
 
 /** The rig of etcd has no API server. */
 const sourceFor = (random: Random, { about, replaced }: Generation): RunSource | undefined => {
-  const sources = sourcesAbout(about, false).filter(({ component }) => component !== "etcd")
+  const underPressure = replaced === "kubelet" && about === "evictions" ? sourcesWithoutArea(replaced) : []
+  const sources = [...sourcesAbout(about, false), ...underPressure].filter(({ component }) => component !== "etcd")
   if (sources.length === 0 || random.chance(wholeClusterShare)) return undefined
   return random.weighted(sources, ({ component, weight }) => weight * (component === replaced ? ownSourceFactor : 1))
 }

@@ -31,6 +31,7 @@ it.each([
   [["--without", "job", "--require", "speed", "--", "true"], "--require speed: expected one of scores"],
   [["--without", "job", "-f", "examples/scenario/app.yaml", "--", "true"], "-f takes a scenario that names them"],
   [["--without", "job", "--bug", "API-01", "--", "true"], "--bug cannot be combined with --without"],
+  [["--without", "kubelet", "--", "./kubelet"], "--without kubelet runs only Plimsoll's adapter"],
   [["--without", "job", "--", "./no-such-program"], "cannot run ./no-such-program"],
   [["--without", "job", "--", "sh", "-c", "echo bad flag; exit 3"], /with code 3 before its first request[^]*bad flag/]
 ])("check %j is bad input, and leaves no files", async (words, message) => {

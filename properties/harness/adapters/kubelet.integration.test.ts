@@ -1,0 +1,37 @@
+/** `check --without kubelet` with the real kubelet. It needs Go, and Linux with unprivileged user namespaces. */
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, beforeAll, expect, it, vi } from "vitest"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { GOFLAGS } from "#properties/testing/go.ts"
+
+const directory = newDirectory()
+/** The first test builds the adapter. */
+const timeout = 1_800_000
+
+beforeAll(() => void vi.stubEnv("GOFLAGS", GOFLAGS))
+afterAll(() => {
+  vi.unstubAllEnvs()
+  rmSync(directory, { recursive: true })
+})
+
+const check = async (name: string, ...words: Array<string>) => {
+  const common = ["--jobs=1", "--shrink-seconds=0", "--spec-url=https://example.com/spec", "--json"]
+  const out = join(directory, name)
+  const { status, stderr, stdout } = await inProcess("check", "--without=kubelet", ...common, "--out", out, ...words)
+  expect(stdout, stderr).not.toBe("")
+  return { status, ...JSON.parse(stdout) }
+}
+
+it("a short campaign holds, repeats exactly, and exercises the kubelet's claims", { timeout }, async () => {
+  const { replaced, runs, status } = await check("campaign", "--seed=1", "--runs=3", "--no-examples", "--self-check")
+  expect([status, runs.length]).toEqual([0, 3])
+  const exercised = replaced.properties.filter(({ verdict }) => verdict === "held")
+  expect(exercised.length).toBeGreaterThan(40)
+})
+
+it("a scenario shows a defect that only the real kubelet has, and replays without it", { timeout }, async () => {
+  const { runs, status } = await check("defect", "-f", "examples/known-defects/startup-probe-skipped.scenario.yaml")
+  expect(status).toBe(0)
+  expect((await inProcess("replay", runs[0].trace)).stdout).toContain("byte for byte")
+})

@@ -1,0 +1,59 @@
+/** The real kubelet beside the simulated one, in runs of the same generators with all checks. It needs Linux and Go. */
+import { Effect } from "effect"
+import { adapters } from "#properties/harness/adapters/table.ts"
+import { cost_ms, type Measured } from "#properties/harness/bench/measured.ts"
+import { childrenCpu_s } from "#properties/harness/bench/process.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
+import { buildAdapter } from "#properties/harness/modes/component/adapter-program.ts"
+import { type Outcome, Player } from "#properties/harness/modes/component/player.ts"
+import { run } from "#properties/harness/run.ts"
+import { areasOf } from "#properties/harness/generators/component-runs.ts"
+import { sumOf } from "#properties/harness/counts.ts"
+import { withSimulatedProcesses } from "#properties/harness/serve/without-input.ts"
+
+const unit = "times real time"
+
+const cpu_s = (): number => {
+  const { system, user } = process.cpuUsage()
+  return (user + system) / 1e6 + childrenCpu_s()
+}
+
+/** One run for each focus area. The speed counts the CPU time of Plimsoll and of the kubelets. */
+const playReal = async (binary: string): Promise<{ outcomes: ReadonlyArray<Outcome>; speed: number }> => {
+  const cast = {
+    replaced: "kubelet",
+    clock: "virtual",
+    commands: [[binary]],
+    modules: [],
+    turn_max_ms: 10_000
+  } as const
+  const player = new Player(cast, {})
+  const outcomes: Array<Outcome> = []
+  const began_s = cpu_s()
+  for (const [index, about] of areasOf("kubelet").entries()) {
+    outcomes.push(await player.play({ source: { seed: 1, index, about } }, new AbortController().signal))
+  }
+  return { outcomes, speed: sumOf(outcomes, ({ simulated_ms }) => simulated_ms) / 1_000 / (cpu_s() - began_s) }
+}
+
+const simulatedSpeed = (outcomes: ReadonlyArray<Outcome>): number => {
+  const { options } = judging()
+  let simulated_ms = 0
+  const cpu_ms = cost_ms(() => {
+    for (const { input } of outcomes) simulated_ms += run(withSimulatedProcesses(input), options).counts.virtual_ms
+  })
+  return simulated_ms / cpu_ms
+}
+
+export const kubeletBench = async (): Promise<ReadonlyArray<Measured>> => {
+  const adapter = adapters.kubelet!
+  const build = buildAdapter(adapter, {}, () => {}, { coverPackages: adapter.coverPackages })
+  const { binary, label } = await Effect.runPromise(build)
+  const { outcomes, speed } = await playReal(binary)
+  const simulated = simulatedSpeed(outcomes)
+  return [
+    { name: `${label}: simulated time / CPU time`, value: speed, unit, least: 90 },
+    { name: "the simulated kubelet: simulated time / CPU time", value: simulated, unit },
+    { name: "speed of the simulated kubelet / that of the real one", value: simulated / speed, unit: "times" }
+  ]
+}
