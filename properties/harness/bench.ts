@@ -51,7 +51,9 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   controller: async () => (await import("#properties/harness/bench/controller.ts")).controllerBench(base!),
   polling: async () => (await import("#properties/harness/bench/controller.ts")).pollingBench(),
   etcd: async () => (await import("#properties/harness/bench/etcd.ts")).etcdBench(),
-  kubelet: async () => (await import("#properties/harness/bench/kubelet.ts")).kubeletBench(),
+  kubelet: async () => (await import("#properties/harness/bench/adapter.ts")).adapterBench("kubelet", 90),
+  "kube-proxy": async () => (await import("#properties/harness/bench/adapter.ts")).adapterBench("kube-proxy"),
+  cloud: async () => (await import("#properties/harness/bench/adapter.ts")).adapterBench("cloud-controller-manager"),
   traffic: async () => (await import("#properties/harness/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(500),
   "size-limit": async () => (await import("#properties/harness/bench/size.ts")).sizeBench(5_000),
@@ -85,7 +87,8 @@ if (typeof unmet === "string") {
 }
 /** These take up to half an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
-  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling", "etcd", "kubelet"].includes(group)
+  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling"].includes(group)
+    && !["etcd", "kubelet", "kube-proxy", "cloud"].includes(group)
     && (group !== "openb" || openb !== undefined)
 
 const results: Array<Measured & { readonly group: string }> = []

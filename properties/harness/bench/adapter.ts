@@ -1,5 +1,6 @@
-/** The real kubelet beside the simulated one, in runs of the same generators with all checks. It needs Linux and Go. */
+/** A real component beside the simulated one, in runs of the same generators with all checks. It needs Linux and Go. */
 import { Effect } from "effect"
+import type { Replaceable } from "#model/events/replaceable.ts"
 import { adapters } from "#properties/harness/adapters/table.ts"
 import { cost_ms, type Measured } from "#properties/harness/bench/measured.ts"
 import { childrenCpu_s } from "#properties/harness/bench/process.ts"
@@ -18,19 +19,22 @@ const cpu_s = (): number => {
   return (user + system) / 1e6 + childrenCpu_s()
 }
 
-/** One run for each focus area. The speed counts the CPU time of Plimsoll and of the kubelets. */
-const playReal = async (binary: string): Promise<{ outcomes: ReadonlyArray<Outcome>; speed: number }> => {
+/** One run for each focus area. The speed counts the CPU time of Plimsoll and of the processes. */
+const playReal = async (
+  replaced: Replaceable,
+  command: ReadonlyArray<string>
+): Promise<{ outcomes: ReadonlyArray<Outcome>; speed: number }> => {
   const cast = {
-    replaced: "kubelet",
+    replaced,
     clock: "virtual",
-    commands: [[binary]],
+    commands: [command],
     modules: [],
     turn_max_ms: 10_000
   } as const
   const player = new Player(cast, {})
   const outcomes: Array<Outcome> = []
   const began_s = cpu_s()
-  for (const [index, about] of areasOf("kubelet").entries()) {
+  for (const [index, about] of areasOf(replaced).entries()) {
     outcomes.push(await player.play({ source: { seed: 1, index, about } }, new AbortController().signal))
   }
   return { outcomes, speed: sumOf(outcomes, ({ simulated_ms }) => simulated_ms) / 1_000 / (cpu_s() - began_s) }
@@ -45,15 +49,16 @@ const simulatedSpeed = (outcomes: ReadonlyArray<Outcome>): number => {
   return simulated_ms / cpu_ms
 }
 
-export const kubeletBench = async (): Promise<ReadonlyArray<Measured>> => {
-  const adapter = adapters.kubelet!
+/** `least` is the speed that the real component should reach. */
+export const adapterBench = async (component: Replaceable, least?: number): Promise<ReadonlyArray<Measured>> => {
+  const adapter = adapters[component]!
   const build = buildAdapter(adapter, {}, () => {}, { coverPackages: adapter.coverPackages })
   const { binary, label } = await Effect.runPromise(build)
-  const { outcomes, speed } = await playReal(binary)
+  const { outcomes, speed } = await playReal(component, [binary, ...adapter.arguments])
   const simulated = simulatedSpeed(outcomes)
   return [
-    { name: `${label}: simulated time / CPU time`, value: speed, unit, least: 90 },
-    { name: "the simulated kubelet: simulated time / CPU time", value: simulated, unit },
-    { name: "speed of the simulated kubelet / that of the real one", value: simulated / speed, unit: "times" }
+    { name: `${label}: simulated time / CPU time`, value: speed, unit, ...(least !== undefined && { least }) },
+    { name: `the simulated ${component}: simulated time / CPU time`, value: simulated, unit },
+    { name: `speed of the simulated ${component} / that of the real one`, value: simulated / speed, unit: "times" }
   ]
 }
