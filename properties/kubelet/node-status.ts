@@ -120,11 +120,14 @@ const becomesReady = eventually({
     || `has Ready=${readyOf(node)}, although its kubelet and runtime are running`
 })
 
-const isOnTime = ({ heartbeats }: History, { renewTime }: Lease["spec"], previous: Lease): true | string => {
+const isOnTime = (history: History, { renewTime }: Lease["spec"], previous: Lease): true | string => {
+  const { heartbeats, now } = history
   const since_ms = millisOf(renewTime!) - millisOf(previous.spec.renewTime!)
   const shortest_ms = heartbeats.nodeLeaseRenewInterval_ms
   const longest_ms = shortest_ms * (1 + nodeLeaseJitter) + prompt_ms
-  return (since_ms >= shortest_ms && since_ms <= longest_ms)
+  // Kubernetes' kubelet creates a deleted Lease again in the middle of a renewal, which it then repeats.
+  const isRepeated = isRealKubelet(history) && now.leases.first(previous.metadata.uid)?.object === previous
+  return ((since_ms >= shortest_ms || isRepeated) && since_ms <= longest_ms)
     || `was renewed after ${since_ms} ms; expected ${shortest_ms} to ${longest_ms} ms`
 }
 

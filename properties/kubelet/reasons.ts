@@ -58,7 +58,9 @@ const explains = withTraits(ofPostedPods({
     && !(isRealKubelet(history) && status.reason === undefined && !isTerminal(status.phase)),
   check: (pod, { history }) => {
     const { conditions = [], containerStatuses, message = "", phase, reason = "" } = pod.status
-    if (phase !== "Failed" || !isExplained(pod, reason, message, containerStatuses !== undefined)) {
+    // A shutdown keeps the phase Succeeded (killPods in nodeshutdown_manager.go).
+    const hasEnded = phase === "Failed" || (phase === "Succeeded" && reason === "Terminated" && isRealKubelet(history))
+    if (!hasEnded || !isExplained(pod, reason, message, containerStatuses !== undefined)) {
       return `with phase ${phase}, reason "${reason}" and message "${message}"; ` +
         "expected phase Failed and Kubernetes' message for that reason"
     }
