@@ -71,7 +71,10 @@ const fewestOthers = (history: History, kubelet: string, uid: string): ReadonlyA
  */
 const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArray<Pod> => {
   const machine = machineOf(kubelet)
-  const bound = history.now.pods.by("node", machine).filter((pod) => !isOver(pod) && !isMirror(pod))
+  // Kubernetes' kubelet also counts a pod that it has rejected, while that is being deleted.
+  const counts = (pod: Pod): boolean =>
+    !isOver(pod) || (isRealKubelet(history) && pod.metadata.deletionTimestamp !== undefined)
+  const bound = history.now.pods.by("node", machine).filter((pod) => counts(pod) && !isMirror(pod))
   const all = [
     ...heldBeside(history, kubelet, uid),
     ...bound.map(({ metadata }) => metadata),

@@ -2,16 +2,17 @@
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import type { Exit, Run as RunView, Sandbox } from "#model/kubelet/runs.ts"
+import { terminationGracePeriod_s } from "#model/limits.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { timeOf } from "#model/objects/time.ts"
 import type { AnyWrite } from "#model/specification.ts"
 import { committed, type History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
-import { isNodeReady, machineOf, syncRetry_ms } from "#properties/kubelet/facts.ts"
+import { isNodeReady, isRealKubelet, machineOf, syncRetry_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { type Exited, type Run, Runs } from "#properties/kubelet/runs.ts"
-import type { Component } from "#properties/specification/component.ts"
+import type { Component, Postponement } from "#properties/specification/component.ts"
 import { nodeComponent, type NodeObserver } from "#properties/specification/node-component.ts"
 import { retryBackoff } from "#properties/specification/watch.ts"
 
@@ -52,6 +53,21 @@ const subjectsAt = (history: History, line: Line): ReadonlyArray<string> | undef
   return isSame ? none : uidsOn(history, node.object.metadata.name)
 }
 
+const preemptionInProgress = {
+  name: "preemption-in-progress",
+  reason: "Kubernetes' kubelet handles no other pod while it waits for a preempted one to stop (HandlePodAdditions)."
+}
+
+const preemptionWaits = (history: History, { spec }: Pod): ReadonlyArray<Postponement> => {
+  if (!isRealKubelet(history)) return none
+  const victims = history.part(Kubelets).workers(`kubelet/${spec.nodeName}`)
+  return victims.flatMap(({ evictions, uid }) => {
+    const preempted = evictions.find(({ event }) => event.type === "podWorker.preempted")
+    const grace_s = history.now.pods.known(uid)?.spec.terminationGracePeriodSeconds ?? terminationGracePeriod_s
+    return preempted ? { exemption: preemptionInProgress, until_ms: preempted.at_ms + grace_s * 1_000 } : []
+  })
+}
+
 type Described<View, Write extends AnyWrite> = Required<
   Pick<Component<View, Write>, "decides" | "events" | "needs" | "outputs" | "specification">
 >
@@ -88,6 +104,7 @@ export const kubeletComponent = <View, Write extends AnyWrite>(
           const failed_ms = kubelets.get(`kubelet/${(pod as Pod).spec.nodeName}`).failed?.at_ms ?? -Infinity
           return [
             { exemption: afterFailedRequest, until_ms: failed_ms + syncRetry_ms },
+            ...preemptionWaits(history, pod as Pod),
             ...(own.waits?.(pod, work, cause) ?? [])
           ]
         }

@@ -86,6 +86,8 @@ const isTooOften = (before: Node, after: Node, first: Node | undefined): boolean
   const since_ms = reportedAt_ms(after) - reportedAt_ms(before)
   return since_ms > timestampTolerance_ms && since_ms < period_ms_min - timestampTolerance_ms
     && equal(contentOf(before), contentOf(after))
+    // The write that restores a label of the kubelet's own is a report too.
+    && equal(before.metadata.labels, after.metadata.labels)
     && first !== undefined && reportedAt_ms(first) !== reportedAt_ms(before)
 }
 

@@ -7,7 +7,7 @@ import { shutdownPeriods, shutdownPoll_ms } from "#model/limits/kubelet.ts"
 import type { History } from "#properties/history.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused } from "#properties/kubelet/facts.ts"
-import { Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
+import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 
@@ -73,7 +73,7 @@ const proceedsPromptly = always({
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.finished"],
   check: ({ type }, { actor, history, last, line }) => {
     const [skipped] = type === "shutdown.allowed" ? remaining(history, actor) : []
-    if (remaining(history, actor).length > 0 && mayHaveGivenUp(history, line)) return blockedWorker
+    if (history.part(Kubelets).workers(actor).some(isHeld) && mayHaveGivenUp(history, line)) return blockedWorker
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
     const began = group ?? last("shutdown.began") ?? line

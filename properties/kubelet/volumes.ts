@@ -5,6 +5,7 @@
  */
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
+import { nodeStatusUpdateFrequency_ms } from "#model/limits/kubelet.ts"
 import { attachWait_ms } from "#model/limits/storage.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -15,7 +16,7 @@ import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/history.ts"
 import { beforeAnyFault, type Deadlines } from "#properties/kubelet/deadlines.ts"
 import { recentChange } from "#properties/kubelet/exemptions.ts"
-import { isNodeReady, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
+import { isNodeReady, isRealKubelet, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
 import { refOfKey } from "#properties/object-ref.ts"
 import {
   about, always, type Context, eventually, type LineOf, type MonitorResult, type Property, satisfied, withTraits
@@ -241,7 +242,9 @@ const mountsAtOnce = (history: History, deadlines: Deadlines) => {
     } else if (event.type === "container.started") deadlines.close(event.podUid, "unmount")
     else if (committed(line, "pods")?.type === "object.deleted") deadlines.close(entity, "mount")
     for (const [pod, isAttached] of waiting.check(at_ms)) {
-      if (isAttached) deadlines.open(pod, "mount", "has not mounted its attached volume")
+      // Kubernetes' kubelet reports a volume as in use only with its next status, and then waits for a back-off.
+      const from_ms = at_ms + (isRealKubelet(history) ? 2 * nodeStatusUpdateFrequency_ms : 0)
+      if (isAttached) deadlines.open(pod, "mount", "has not mounted its attached volume", from_ms)
       else deadlines.close(pod.metadata.uid, "mount")
     }
     return event.type === "volume.mounted" ? satisfied : undefined
