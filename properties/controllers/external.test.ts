@@ -268,7 +268,7 @@ it("a ReplicaSet may lack pods that would have no labels", () => {
         })
       )
       .check("replica-set.converges")
-  expect(withTemplate({ ...template, metadata: {} })).toBe("invalid-template")
+  expect(withTemplate({ ...template, metadata: {} })).toBe("held")
   expect(withTemplate(template)).toContain("expected 1")
 })
 
