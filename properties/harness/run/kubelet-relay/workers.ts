@@ -240,13 +240,16 @@ export class Workers {
   /** The first pod that is stopped shows that the shutdown has reached its priority group. */
   #advanceShutdown(first: Pod): Termination {
     const period = periodOf(first)
-    const announced: Termination = { reason: "evicted", grace_s: period.grace_s }
+    const terminationOf = (uid: string): Termination => ({
+      reason: "evicted",
+      grace_s: Math.min(period.grace_s, this.#finished(uid).grace_s)
+    })
     const pods = this.#on.pods.all
       .filter((pod) => this.stateOf(pod.metadata.uid) === "syncing" && periodOf(pod) === period)
       .map(({ metadata }) => metadata.uid)
-    for (const uid of pods) this.#workerOf(uid).announced ??= announced
+    for (const uid of pods) this.#workerOf(uid).announced ??= terminationOf(uid)
     this.#on.observe(this.#on.machine, { type: "shutdown.advanced", ...period, pods }, "stopping")
-    return announced
+    return terminationOf(first.metadata.uid)
   }
 
   #terminate(uid: string, termination: Termination | undefined): void {
