@@ -44,7 +44,9 @@ const ofControllers = (areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> =
 /** A tour's cluster has no cloud, and etcd runs without a cluster. */
 const ofComponent = (component: Replaceable, areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> => {
   if (component === "scheduler") return ofScheduler
-  if (isNodeAgent(component)) return Object.keys(sessions).filter((topic) => isOfAny(areas, topic))
+  // The sessions about a pod's sources need a cluster that runs any image and admits priorities, and a tour has none.
+  if (isNodeAgent(component))
+    return Object.keys(sessions).filter((one) => kindOf(one) !== "source" && isOfAny(areas, one))
   const isController = component === "controller-manager" || replaceableControllers.some((name) => name === component)
   return isController ? ofControllers(areas) : []
 }
