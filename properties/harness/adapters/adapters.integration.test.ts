@@ -33,7 +33,7 @@ const check = async (component: string, ...words: Array<string>) => {
 
 it.each([
   ["scheduler", "preemption", "scheduler.bound-node-feasible", "pkg/scheduler"],
-  ["controller-manager", "deployments", "deployment.max-unavailable-respected", "pkg/controller/deployment"],
+  ["controller-manager", "deployments", "deployment.writes-match-cache", "pkg/controller/deployment"],
   ["cloud-controller-manager", "balancers", "route.routes-follow-nodes", "controllers/service"],
   ["kube-proxy", "services", "kube-proxy.rules-match-cache", "pkg/proxy/iptables"]
 ])("a short campaign of the real %s holds, and repeats exactly", async (component, area, property, covered) => {
