@@ -54,7 +54,7 @@ export interface Listener {
   readonly watched: (id: number, mail: WatchMail) => void
   readonly called: (id: number, call: WebhookCall) => void
   /** The relay of a node agent has a message for its adapter. */
-  readonly relayed: (agent: string, relay: AgentRelay, message: object) => void
+  readonly relayed?: (agent: string, relay: AgentRelay, message: object) => void
 }
 
 const isMutation = (request: Request): request is Mutation =>
@@ -119,7 +119,7 @@ export class ExternalClients {
     return Effect.gen({ self: this }, function*() {
       const ports = yield* openPorts
       const { name } = ports.process
-      const send = (message: object): void => this.listener?.relayed(name, agentRelay, message)
+      const send = (message: object): void => this.listener?.relayed?.(name, agentRelay, message)
       const agentRelay: AgentRelay = yield* makeRelay({ topology, world: this.#world, send })
       this.#ports.set(name, { ...ports, agentRelay })
       this.agentRelays.set(name, agentRelay)
