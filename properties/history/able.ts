@@ -303,11 +303,21 @@ export class Able {
     }))
     const windows = [boot, ...recovering].filter((window) => window.to_ms > from_ms)
     const ready_ms =
-      term === undefined ? Infinity : Math.max(term.since_ms, informers.listed_ms(this.actor(component)!))
+      term === undefined
+        ? Infinity
+        : Math.max(term.since_ms, informers.listed_ms(this.actor(component)!), this.#acquired_ms(component))
     // A new leader starts its work again.
     const restarts_ms = windows.filter((window) => window.from_ms <= ready_ms).map(({ to_ms: end_ms }) => end_ms)
     const since_ms = Math.max(from_ms, Math.min(ready_ms, Math.max(...restarts_ms)))
     return outside_ms([...within(term?.stops ?? [], windows), ...busy], since_ms, to_ms)
+  }
+
+  /** When the Lease's holder learned that it leads. Under a fault that may be long after the commit. */
+  #acquired_ms(component: string): number {
+    const election = elections.get(component)
+    if (election === undefined) return -Infinity
+    const leader = this.#sources.processes.leaderOf(election)
+    return leader !== undefined && leader.actor === this.actor(component) ? leader.since_ms : Infinity
   }
 
   /** A kubelet also needs its machine and its runtime, so its clock starts again after each fault that reaches them. */
