@@ -28,12 +28,15 @@ const reader = (optional: boolean): Fields => podSpecWith(
 
 const requesting = (requests: Fields): Fields => container({ resources: { requests, limits: requests } })
 
+const [nonRoot, asRoot] = [{ runAsNonRoot: true }, { runAsUser: 0 }]
+const secured = (ofPod: Fields, ofContainer: Fields): Fields =>
+  podSpecWith({ securityContext: ofPod }, container({ securityContext: ofContainer }))
+
 export const podSessions: Sessions = {
   /** The kubelet refuses both containers. The user may correct the image. */
   "pod.refusedContainers": () => fc.boolean().chain((isCorrected) => inStages(
     [createPod("misnamed", podSpecWith({}, container({ image: "registry.example/Team/web:1" }))),
-      createPod("root", podSpecWith({ securityContext: { runAsNonRoot: true } },
-        container({ securityContext: { runAsUser: 0 } })))],
+      createPod("root", isCorrected ? secured(nonRoot, asRoot) : secured(asRoot, nonRoot))],
     isCorrected ? [patch("pods", "misnamed", { spec: { containers: [container()] } }, strategic)] : [])),
   "pod.probeHandlers": () => fc.tuple(fc.shuffledSubarray([...handlers], { minLength: 2, maxLength: 3 }), fc.boolean())
     .chain(([some, hostNetwork]) => inStages(
