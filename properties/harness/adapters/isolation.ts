@@ -22,7 +22,7 @@ export interface Isolation {
   readonly files?: Readonly<Record<string, string>>
 }
 
-/** The user "nobody", which takes root's place. */
+/** The id of the Unix user `nobody`. If Plimsoll runs as root, the process runs as this user. */
 const unprivileged = 65_534
 /** The process's user as it sees it. It differs from `unprivileged`, which is how it sees every other user. */
 const innerUser = 1_000
