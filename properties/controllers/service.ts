@@ -75,8 +75,8 @@ const observer = (history: History, calls: CloudCalls): CloudObserver<View, Writ
   const owners = new Map<string, string>()
   const staleCalls = new StaleCalls(history)
   const external = new ExternalServiceController(history, calls)
-  /** True if the last change of the hosts was one that makes Kubernetes update no load balancer. */
-  let areHostsUnannounced = false
+  /** The Nodes that have joined or left the hosts since the last change that makes Kubernetes update load balancers. */
+  const unannounced = new Set<string>()
   return {
     decisionAt: (line) => {
       const sync = syncIn(history, line, queue)
@@ -101,7 +101,8 @@ const observer = (history: History, calls: CloudCalls): CloudObserver<View, Writ
       if (node !== undefined) {
         const isSame = node.type === "object.updated" && isHost(node.object) === isHost(node.previous)
         const isAnnounced = node.type !== "object.updated" || triggersSync(node.previous, node.object)
-        if (isAnnounced || !isSame) areHostsUnannounced = !isAnnounced
+        if (isAnnounced) unannounced.clear()
+        else if (!isSame) unannounced.add(node.object.metadata.name)
         return isSame ? [] : owners.values()
       }
       staleCalls.onEvent(line)
@@ -120,11 +121,12 @@ const observer = (history: History, calls: CloudCalls): CloudObserver<View, Writ
     waits: (subject, { name }) => {
       const balancer = balancers.get(balancerOf(subject as Service))
       if (staleCalls.has(balancerOf(subject as Service))) return [{ exemption: deposedLeader, until_ms: Infinity }]
-      if (name !== "provision" || !areHostsUnannounced || !history.views.isExternal(cloudManager)) return []
-      const hosts = now.nodes
-        .all()
-        .filter(isHost)
-        .map(({ metadata }) => metadata.name)
+      if (name !== "provision" || unannounced.size === 0 || !history.views.isExternal(cloudManager)) return []
+      const expected = now.nodes.all().flatMap((node) => (isHost(node) ? node.metadata.name : []))
+      const hosts = [
+        ...expected.filter((host) => unannounced.has(host)),
+        ...(balancer?.hosts ?? []).filter((host) => !unannounced.has(host))
+      ]
       const view = {
         service: subject as Service,
         isRemoved: false,

@@ -3,6 +3,7 @@ import { defaultParts } from "#impl/scheduler.ts"
 import { areasOf } from "#properties/harness/generators/component-runs.ts"
 import { Random } from "#properties/harness/generators/directed/random.ts"
 import { sessionTour } from "#properties/harness/generators/session-tour.ts"
+import { loadBalancerSessions } from "#properties/harness/generators/sessions/load-balancers.ts"
 import { wakeUpSessions } from "#properties/harness/generators/sessions/wake-ups.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
 import { topicsOf, Tours } from "#properties/harness/modes/component/tours.ts"
@@ -31,6 +32,21 @@ it.each(["scheduler", "controller-manager"] as const)("the simulated %s holds on
     expect(broken?.message ?? verdict).toBe("held")
     for (const topic of taken) left.delete(topic)
   }
+})
+
+it.each([1, 2, 3, 4])("a tour of the simulated cloud changes hosts and takes a load balancer away (%i)", (seed) => {
+  const tour = sessionTour(Object.keys(loadBalancerSessions), new Random(seed, "test"))
+  const { workers } = tour.topology
+  const groups = ["zone-a", "zone-b"].map((zone) => {
+    const size = workers.filter((worker) => worker.zone === zone).length
+    return { name: zone, zone, capacity: workers[0].capacity, size_min: size, size_max: size }
+  })
+  const input = { ...tour, topology: { ...tour.topology, cloud: { groups, quota: workers.length } } }
+  const events = []
+  const { broken, verdict } = run(input, { ...judging().options, record: ({ event }) => events.push(event) })
+  expect(broken?.message ?? verdict).toBe("held")
+  expect(events.map(({ type }) => type)).toContain("balancer.deleted")
+  expect(events.findLast(({ type }) => type === "balancer.ensured").hosts).toHaveLength(workers.length - 1)
 })
 
 it("each wake-up shows a scheduler that misses the change", () => {

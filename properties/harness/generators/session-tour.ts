@@ -11,10 +11,11 @@ import { type FocusArea, isOwn } from "#properties/harness/generators/focus-area
 import { openResources } from "#properties/harness/generators/operations/open-kinds.ts"
 import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 import { sessions } from "#properties/harness/generators/sessions.ts"
+import { loadBalancerSessions } from "#properties/harness/generators/sessions/load-balancers.ts"
 import type { Sessions, Steps } from "#properties/harness/generators/sessions/steps.ts"
 import { wakeUpSessions } from "#properties/harness/generators/sessions/wake-ups.ts"
 
-export const tourSessions: Sessions = { ...sessions, ...wakeUpSessions }
+export const tourSessions: Sessions = { ...sessions, ...wakeUpSessions, ...loadBalancerSessions }
 
 /** By then the deadlines of an external process run. */
 const start_ms = 14_000

@@ -15,6 +15,7 @@ import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { isOwnTopic, kindOf, lengthOf_ms, tourSessions } from "#properties/harness/generators/session-tour.ts"
 import { sessions } from "#properties/harness/generators/sessions.ts"
 import { legacySessions } from "#properties/harness/generators/sessions/legacy.ts"
+import { loadBalancerSessions } from "#properties/harness/generators/sessions/load-balancers.ts"
 import { provisioningSessions } from "#properties/harness/generators/sessions/provisioning.ts"
 import { schedulingSessions } from "#properties/harness/generators/sessions/scheduling.ts"
 import { storageSessions } from "#properties/harness/generators/sessions/storage.ts"
@@ -41,9 +42,10 @@ const isOfAny = (areas: ReadonlyArray<FocusArea>, topic: string): boolean =>
 const ofControllers = (areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> =>
   Object.keys(sessions).filter((topic) => topic in legacySessions || (kindOf(topic) !== "pod" && isOfAny(areas, topic)))
 
-/** A tour's cluster has no cloud, and etcd runs without a cluster. */
+/** A tour's cluster has a cloud only if the cloud's controllers are replaced. etcd runs without a cluster. */
 const ofComponent = (component: Replaceable, areas: ReadonlyArray<FocusArea>): ReadonlyArray<string> => {
   if (component === "scheduler") return ofScheduler
+  if (component === "cloud-controller-manager") return Object.keys(loadBalancerSessions)
   // The sessions about a pod's sources need a cluster that runs any image and admits priorities, and a tour has none.
   if (isNodeAgent(component))
     return Object.keys(sessions).filter((one) => kindOf(one) !== "source" && isOfAny(areas, one))
