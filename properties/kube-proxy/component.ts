@@ -33,7 +33,7 @@ const writtenVersions = <T>(objects: Pick<Versions<T>, "written">, handled: Hand
   Object.entries(handled).flatMap(([uid, version]) => objects.written(uid, Number(version))?.object ?? [])
 
 /** What the process had observed when its sync began. */
-const observedAt = (
+export const observedAt = (
   history: History,
   actor: string,
   began: Line | undefined
