@@ -33,7 +33,7 @@ it.each(knownDefects.filter(({ isSimulated }) => isSimulated))(
   }
 )
 
-// real-etcd/run.integration.test.ts plays the saved inputs.
+// The integration tests of the real etcd and kubelet play the saved inputs.
 it.each(knownDefects.filter(({ isSimulated, scenario }) => !isSimulated && scenario.endsWith(".yaml")))(
   "the simulator performs the steps of $name, but lacks the symptom",
   async ({ scenario }) => {

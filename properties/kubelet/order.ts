@@ -7,7 +7,7 @@ import { isTerminal } from "#model/pod/phase.ts"
 import type { History } from "#properties/history.ts"
 import { outside_ms } from "#properties/history/periods.ts"
 import { lateRuntimeCall } from "#properties/kubelet/exemptions.ts"
-import { isRealKubelet, podUidOf, using } from "#properties/kubelet/facts.ts"
+import { podUidOf, using } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs, type Sandbox } from "#properties/kubelet/runs.ts"
@@ -63,23 +63,15 @@ const terminatedIsDown = always({
 })
 
 /** A machine that shuts down, or hangs and is reset, loses its mounts. */
-const orphanUnmounted = {
-  name: "orphan-unmounted",
-  reason: "Kubernetes' kubelet may unmount the volumes of a pod that was removed while it was down before it stops it."
-}
-
 const usedStaysMounted = always("kubelet.unmount-after-containers-stop",
   "a pod's volume is unmounted only when none of the pod's containers is running", [60], (history) => {
-    const { containers, now } = history
-    const kubelets = history.part(Kubelets)
+    const { containers } = history
     const down = new Set<string>()
     return ({ entity, event }) => {
       if (event.type === "machine.shutdownBegan" || event.type === "machine.hung") down.add(entity)
       else if (event.type === "machine.unitsStarted") down.delete(entity)
       else if (event.type === "volume.unmounted" && !down.has(event.node)) {
         const used = containers.ofUid(event.podUid).find(({ node }) => node === event.node)
-        const isOrphan = !now.pods.get(event.podUid) && !kubelets.worker(event.node, event.podUid)?.admitted
-        if (used !== undefined && isOrphan && isRealKubelet(history)) return orphanUnmounted
         return used === undefined ? satisfied
           : `${event.node} unmounted volume ${event.volume} of ${used.pod} while container ${used.name} was running`
       }

@@ -10,7 +10,7 @@ import { staticNamespace } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/history.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { rejectedOrPreempted } from "#properties/kubelet/exemptions.ts"
-import { isNodeReady, isProbed, isRealKubelet, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
+import { isNodeReady, isProbed, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -24,11 +24,6 @@ import {
 const wasPreempted = (history: History, node: string, uid: string): boolean =>
   history.part(Kubelets).worker(node, uid)?.evictions.some(({ event }) => event.type === "podWorker.preempted") === true
 
-const orphanedPredecessor = {
-  name: "orphaned-predecessor",
-  reason: "Kubernetes' kubelet waits only for a predecessor that this process has started (allowStaticPodStart)."
-}
-
 const oneByName = always({
   id: "kubelet.static-pod-waits-for-predecessor", uses: [Kubelets],
   says: "a static pod starts only after the previous static pod with its name has terminated",
@@ -38,8 +33,6 @@ const oneByName = always({
   check: ({ namespace, pod, podUid }, { actor, history }) => {
     const other = history.containers.ofPod(podKey(namespace, pod))
       .find(({ node, uid }) => uid !== podUid && node === machineOf(actor))
-    const isOrphan = other !== undefined && history.part(Kubelets).worker(actor, other.uid)?.admitted === undefined
-    if (isOrphan && isRealKubelet(history)) return orphanedPredecessor
     return other === undefined || `started static pod ${pod} (${podUid}) while its predecessor ${other.uid} was running`
   }
 })

@@ -3,15 +3,11 @@ import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { sidecarsOf } from "#model/objects/pod/roles.ts"
-import { isMirror } from "#model/objects/pod/static.ts"
 import { CloudMachines } from "#properties/cloud-provider/machines.ts"
 import type { History } from "#properties/history.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { Manifests } from "#properties/kubelet/manifests.ts"
 import { missingReference } from "#properties/kubelet/references.ts"
 import { hasRefusedContainer } from "#properties/kubelet/refusals.ts"
 import type { Obstacle } from "#properties/obstacles/obstacle.ts"
@@ -133,23 +129,11 @@ export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
   }
 ]
 
-/** True if the kubelet has rejected or ended the static pod that now has the mirror pod's name. */
-const hasIdleNamesake = (history: History, { metadata, spec }: Pod): boolean => {
-  const uid = history.part(Manifests).current.get(metadata.name)?.pod.metadata.uid ?? ""
-  return (history.part(Kubelets).worker(`kubelet/${spec.nodeName}`, uid)?.state ?? "syncing") !== "syncing"
-}
-
 export const toRemoval: ReadonlyArray<Obstacle<Pod>> = [
   {
     name: "finalizer",
     reason: "A pod stays until the owners of its finalizers have removed them.",
     applies: ({ metadata }) => (metadata.finalizers ?? []).length > 0
-  },
-  {
-    name: "mirror-of-rejected-pod",
-    reason: "Kubernetes' kubelet deletes an outdated mirror pod only in a sync, which a rejected static pod never has.",
-    uses: [Kubelets, Manifests],
-    applies: (pod, { history }) => isMirror(pod) && isRealKubelet(history) && hasIdleNamesake(history, pod)
   },
   ...withoutKubelet
 ]

@@ -30,7 +30,7 @@ export interface KnownDefect extends Exemption {
   readonly requires: string
   /** The upstream issue, or else the function that has the defect. */
   readonly source: string
-  /** The path of a scenario whose last assertion is the symptom, or for etcd of a saved input that shows it. */
+  /** The path of a scenario whose last assertion is the symptom, or of a saved input if no scenario can show it. */
   readonly scenario: string
   /** Whether the real binaries show the symptom in that scenario, and which version of a real control plane did. */
   readonly shownBy: { readonly binaries: string; readonly controlPlane?: string }

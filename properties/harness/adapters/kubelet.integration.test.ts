@@ -2,6 +2,10 @@
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
+import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
+import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
+import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
+import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 
@@ -35,3 +39,13 @@ it("a scenario shows a defect that only the real kubelet has, and replays withou
   expect(status).toBe(0)
   expect((await inProcess("replay", runs[0].trace)).stdout).toContain("byte for byte")
 })
+
+it.each([failedThenSucceeded, mirrorOfRejectedPod, orphanUnmounted, orphanedPredecessor])(
+  "the saved input of $name shows that defect, which the simulated kubelet lacks",
+  { timeout },
+  async ({ name, says, scenario }) => {
+    const { report, status } = await check(name, "-f", scenario)
+    expect([status, report.knownDefects]).toMatchObject([0, [{ says }]])
+    expect((await inProcess("replay", scenario)).status).toBe(0)
+  }
+)

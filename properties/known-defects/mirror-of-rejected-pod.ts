@@ -1,0 +1,31 @@
+/**
+ * A kubelet removes a terminating mirror pod in a sync of the static pod with its name, or as an orphan if no manifest
+ * has that name. A static pod that it has rejected or ended has a manifest, but no sync that gets as far.
+ */
+import { isMirror } from "#model/objects/pod/static.ts"
+import type { History } from "#properties/history.ts"
+import { isRealKubelet } from "#properties/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
+import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+const cause = (finding: Finding, history: History): boolean => {
+  const mirror = objectOf(finding, history, "pods")
+  if (mirror === undefined || !isMirror(mirror) || !isRealKubelet(history)) return false
+  const uid = history.part(Manifests).current.get(mirror.metadata.name)?.pod.metadata.uid ?? ""
+  const worker = history.part(Kubelets).worker(`kubelet/${mirror.spec.nodeName}`, uid)
+  return worker !== undefined && worker.state !== "syncing"
+}
+
+export const mirrorOfRejectedPod: KnownDefect = {
+  name: "mirror-of-rejected-pod",
+  says: "a deleted mirror pod stays terminating while the kubelet rejects the static pod that has its name",
+  requires: "The kubelet has rejected or ended the pod of the current manifest with that name",
+  source: "pkg/kubelet SyncPod, tryReconcileMirrorPods",
+  scenario: "examples/known-defects/mirror-of-rejected-pod.input.json",
+  shownBy: { binaries: "Yes" },
+  isSimulated: false,
+  breaks: ["kubelet.terminating-pod-removed", "cluster.workloads-converge"],
+  uses: [Kubelets, Manifests],
+  cause
+}

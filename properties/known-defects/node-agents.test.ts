@@ -1,0 +1,112 @@
+/** The defects of the real kubelet and kube-proxy explain their symptom only together with their cause. */
+import { describe, expect, it } from "vitest"
+import { History } from "#properties/history.ts"
+import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
+import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
+import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
+import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
+import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
+import { Commits, lined, podOf } from "#properties/testing/history.ts"
+import { manifestOf, ofKubelet, ofRuntime } from "#properties/testing/kubelet-history.ts"
+import { objectOf } from "#properties/testing/outcomes.ts"
+
+/** Asks the defect about a finding at the last event. */
+const explains = (defect, replaced, given, finding = {}): boolean => {
+  const history = new History()
+  for (const part of defect.uses) history.part(part)
+  const lines = lined([[0, "world", { type: "run.started", workers: [], replaced }], ...given])
+  for (const line of lines) history.onEvent(line)
+  return defect.cause({ id: defect.breaks[0], objects: [], line: lines.at(-1), ...finding }, history)
+}
+const admitted = (uid) => ofKubelet("podWorker.started", uid, { namespace: "default", pod: "web" })
+
+it("a volume is unmounted early by a known defect only if its pod is gone and was never admitted", () => {
+  const unmounted = ofKubelet("volume.unmounted", "v", { node: "n", podUid: "p", volume: "data" })
+  const after = (...given) => explains(orphanUnmounted, "kubelet", [...given, unmounted])
+  expect(after()).toBe(true)
+  expect(after(admitted("p"))).toBe(false)
+  expect(after(new Commits().put(0, "pods", podOf("web", "p")))).toBe(false)
+})
+
+it("a static pod starts early by a known defect only if its predecessor was never admitted", () => {
+  const started = (podUid) =>
+    ofRuntime("container.started", `c-${podUid}`, { namespace: "kube-system", pod: "agent-n", podUid, name: "main" })
+  const after = (...given) => explains(orphanedPredecessor, "kubelet", [...given, started("old"), started("new")])
+  expect([after(), after(admitted("old"))]).toEqual([true, false])
+})
+
+it("a mirror pod stays by a known defect only if its static pod has no syncs", () => {
+  const { refused, started, uid, written } = manifestOf()
+  const annotations = { "kubernetes.io/config.mirror": uid }
+  const mirror = new Commits().put(0, "pods", podOf("agent-n", "m", { nodeName: "n" }, {}, { annotations }))
+  const after = (...given) =>
+    explains(mirrorOfRejectedPod, "kubelet", [...written, mirror, ...given], { objects: [{ uid: "m" }] })
+  expect([after(refused("OutOfcpu")), after(started), after()]).toEqual([true, false, false])
+})
+
+it("Succeeded follows Failed by a known defect only after an outdated status of a pod that the kubelet ends", () => {
+  const shutdown = ofKubelet("shutdown.advanced", "n", { pods: ["p"] })
+  const after = (state, ...given) => {
+    const commits = new Commits()
+    const put = (phase) =>
+      commits.put(0, "pods", podOf("web", "p", { nodeName: "n" }, { phase, containerStatuses: [{ state }] }))
+    return explains(failedThenSucceeded, "kubelet", [admitted("p"), ...given, put("Failed"), put("Succeeded")])
+  }
+  expect(after({ running: {} }, shutdown)).toBe(true)
+  expect([after({ running: {} }), after({ terminated: {} }, shutdown)]).toEqual([false, false])
+})
+
+describe("a slice that has left the Service web", () => {
+  const service = (name) => objectOf("Service", name, { spec: { clusterIP: name, ports: [{ port: 80 }] } })
+  const slice = (name) =>
+    objectOf(
+      "EndpointSlice",
+      "moved",
+      { addressType: "IPv4", ports: [{ name: "", port: 80 }], endpoints: [{ addresses: ["10.0.0.1"] }] },
+      { labels: { "kubernetes.io/service-name": name } }
+    )
+  const reject = { type: "reject" }
+  const to = (ip) => ({ type: "backends", backends: [{ ip, port: 80 }] })
+  const rule = (name, internal) => {
+    const verdicts = { internal, external: internal, externalFromHere: internal }
+    return { service: `default/${name}:`, clusterIP: name, port: 80, ...verdicts }
+  }
+  const after = (given, finding) => {
+    const commits = new Commits()
+    const objects = [
+      ...["web", "db"].map((name) => commits.put(0, "services", service(name))),
+      ...["web", "none"].map((name) => commits.put(0, "endpointslices", slice(name)))
+    ]
+    return explains(movedSliceProxied, "kube-proxy", [...objects, ...given], finding)
+  }
+  const synced = (web, db) => {
+    const services = Object.fromEntries(
+      ["web", "db"].map((name, index) => [service(name).metadata.uid, `${2 + index}`])
+    )
+    const handled = { hasListed: true, services, endpointslices: {} }
+    return [
+      [0, "kube-proxy/n", { type: "proxier.syncBegan", handled }, "n"],
+      [0, "kube-proxy/n", { type: "proxier.synced", rules: [rule("web", web), rule("db", db)] }, "n"]
+    ]
+  }
+  const objects = [{ kind: "Node", name: "n" }]
+
+  it("explains a wrong table only if web's rule has its address, and the other rules are right", () => {
+    expect(after(synced(to("10.0.0.1"), reject), { objects })).toBe(true)
+    expect(after(synced(to("10.0.0.2"), reject), { objects })).toBe(false)
+    expect(after(synced(to("10.0.0.1"), to("10.0.0.2")), { objects })).toBe(false)
+  })
+
+  it("does not explain that another Service's rule is late", () => {
+    const obligation = { since_ms: 0, within_ms: 5_000, running_ms: (from_ms, to_ms) => to_ms - from_ms }
+    const finding = { id: "kube-proxy.rules-converge", objects, line: undefined, obligation }
+    const at = (at_ms, db) => after([...synced(to("10.0.0.1"), db), [at_ms, "world", { type: "phase.began" }]], finding)
+    expect([at(9_000, reject), at(1_000, to("10.0.0.2")), at(9_000, to("10.0.0.2"))]).toEqual([true, true, false])
+  })
+
+  it("explains only connections from that Service to its address", () => {
+    const routed = (rule, ip) => after([[0, "network/n", { type: "connection.routed", rule, ip }]], {})
+    expect(routed("default/web:", "10.0.0.1")).toBe(true)
+    expect([routed("default/db:", "10.0.0.1"), routed("default/web:", "10.0.0.2")]).toEqual([false, false])
+  })
+})
