@@ -140,6 +140,16 @@ describe("processes and fault-free periods", () => {
     const stopped = line(2, { type: "elector.stopped" }, "p/2", "e")
     expect(heard([acquired, stopped]).processes.leaderOf("e")?.actor).toBe("p/1")
   })
+  it("a deposed leader leads again once it has taken the Lease back, unless it has given up", () => {
+    const elector = (seq: number, type: string, actor: string) => line(seq, { type: `elector.${type}` }, actor, "e")
+    const deposed = [elector(1, "acquired", "p/1"), elector(2, "acquired", "p/2"), elector(3, "stopped", "p/2")]
+    const object = { metadata: { namespace: "kube-system", name: "e", uid: "e" }, spec: { holderIdentity: "p/1_a" } }
+    const key = "/registry/leases/kube-system/e"
+    const written = line(5, { type: "object.created", resource: "leases", key, revision: 1, object }, "etcd", "e")
+    expect(heard(deposed).processes.leaderOf("e")).toBeUndefined()
+    expect(heard([...deposed, written]).processes.leaderOf("e")).toEqual({ actor: "p/1", since_ms: 10 })
+    expect(heard([...deposed, elector(4, "lost", "p/1"), written]).processes.leaderOf("e")).toBeUndefined()
+  })
   it("a process has the state of its latest event", () => {
     const history = heard([process(1, "started"), process(2, "paused"), process(3, "resumed"), process(4, "stopped")])
     const states = [1, 2, 3, 4].map((seq) => {

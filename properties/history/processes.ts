@@ -3,6 +3,7 @@
  * --leader-elect=false leads from each start until it exits.
  */
 import type { EventOf, Line } from "#model/events.ts"
+import type { Lease } from "#model/objects/lease.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
 import { begin, end, type Period } from "#properties/history/periods.ts"
@@ -32,12 +33,15 @@ export const unelectedOf = (
 
 export class Processes {
   readonly hears = ["run.started", "process.started", "process.resumed", "process.paused", "process.crashed",
-    "process.stopped", "elector.acquired", "elector.lost", "elector.stopped"] as const
+    "process.stopped", "elector.acquired", "elector.lost", "elector.stopped", "object.created",
+    "object.updated"] as const
   readonly #moment: Moment
   readonly #processes = new Map<string, ValueHistory<Process | undefined>>()
   /** The names of each component's processes. */
   readonly #names = new Map<string, Array<string>>()
   readonly #leaders = new Map<string, ValueHistory<Leader | undefined>>()
+  /** By election, then by process: those that believe that they lead. One that was paused may have been deposed. */
+  readonly #claimants = new Map<string, Map<string, Leader>>()
   #unelected: ReadonlyMap<string, string> = new Map()
 
   constructor(moment: Moment) {
@@ -63,15 +67,19 @@ export class Processes {
       case "process.crashed":
       case "process.stopped":
         this.#become(event.process, "over", at_ms, seq)
-        for (const election of this.#leaders.values()) this.#endLead(election, event.process, seq)
+        for (const election of this.#leaders.keys()) this.#endLead(election, event.process, seq)
         return
-      case "elector.acquired":
-        return historyOf(this.#leaders, entity).set(seq, { actor, since_ms: at_ms })
-      case "elector.lost":
-      case "elector.stopped": {
-        const election = this.#leaders.get(entity)
-        return election === undefined ? undefined : this.#endLead(election, actor, seq)
+      case "elector.acquired": {
+        const leader = { actor, since_ms: at_ms }
+        this.#claimants.set(entity, new Map(this.#claimants.get(entity)).set(actor, leader))
+        return historyOf(this.#leaders, entity).set(seq, leader)
       }
+      case "elector.lost":
+      case "elector.stopped":
+        return this.#endLead(entity, actor, seq)
+      case "object.created":
+      case "object.updated":
+        return event.resource === "leases" ? this.#noteHolder(event.object as Lease, seq) : undefined
       default:
     }
   }
@@ -88,8 +96,22 @@ export class Processes {
     else end(pauses as Array<Period>, since_ms)
     values.set(seq, { state, since_ms, started, started_ms, pauses })
   }
-  #endLead(election: ValueHistory<Leader | undefined>, actor: string, seq: number): void {
-    if (election.newest?.actor === actor) election.set(seq, undefined)
+  #endLead(election: string, actor: string, seq: number): void {
+    this.#claimants.get(election)?.delete(actor)
+    const leaders = this.#leaders.get(election)
+    if (leaders?.newest?.actor === actor) leaders.set(seq, undefined)
+  }
+  /**
+   * A deposed leader that finds the Lease free takes it back in an ordinary renewal, and reports nothing.
+   * Source: client-go tools/leaderelection/leaderelection.go tryAcquireOrRenew, v1.36.
+   */
+  #noteHolder({ metadata, spec }: Lease, seq: number): void {
+    if (metadata.namespace !== "kube-system") return
+    for (const [actor, claimant] of this.#claimants.get(metadata.name) ?? []) {
+      if (spec.holderIdentity?.startsWith(`${actor}_`) !== true) continue
+      const leaders = historyOf(this.#leaders, metadata.name)
+      if (leaders.newest !== claimant) leaders.set(seq, claimant)
+    }
   }
 
   /** Returns undefined if the process has never run. */
@@ -119,7 +141,10 @@ export class Processes {
   isUnelected(name: string): boolean {
     return this.#unelected.has(name)
   }
-  /** The last process to acquire the Lease, unless it has since lost it, stopped its elector or exited. */
+  /**
+   * The last process to acquire the Lease or to take it back, unless it has since lost it, stopped its elector or
+   * exited. `since_ms` is when it began to act as a leader.
+   */
   leaderOf(election: string): Leader | undefined {
     return this.#leaders.get(election)?.at(this.#moment)
   }
