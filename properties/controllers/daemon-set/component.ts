@@ -1,11 +1,9 @@
 /** The DaemonSet controller as the checks see it. */
-import { exponentialBackoff_ms } from "#model/backoff.ts"
 import { controllerOf } from "#model/controller.ts"
 import { instantsOf, type Objects } from "#model/controllers/daemon-set/due.ts"
 import { targetOf, viewOf } from "#model/controllers/daemon-set/view.ts"
 import { specification, type View, type Write } from "#model/controllers/daemon-set/writes.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
-import { failedPodBackoff_max_ms, failedPodBackoff_ms } from "#model/limits/controllers/daemon-set.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -13,14 +11,13 @@ import { beginsDeletion, isClaimable, keyOfOwner, podSetsOf } from "#properties/
 import { missedPodsWait } from "#properties/controller/missed.ts"
 import { ownCreations, ownDeletions } from "#properties/controller/own-batch.ts"
 import { hashOf, hasTemplate, revisionsWithTemplate } from "#properties/controller/revisions.ts"
+import { FailedPods } from "#properties/controllers/daemon-set/failed-pods.ts"
 import type { DaemonSet } from "#properties/controllers/daemon-set/pods.ts"
 import type { History } from "#properties/history.ts"
-import { slow } from "#properties/history/bounds.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { isNamespaceTerminating, namespaceTerminating } from "#properties/obstacles/creation.ts"
 import { cachedComponent, type Commit, type Origin } from "#properties/specification/cached.ts"
 import type { Component, Postponement } from "#properties/specification/component.ts"
-import { retryBackoff } from "#properties/specification/watch.ts"
 
 const part = "daemonset-controller"
 const hashLabel = "controller-revision-hash"
@@ -85,29 +82,12 @@ const viewsOf = ({ nodes, pods: cached }: Stored, set: DaemonSet, origin: Origin
   )
 }
 
-/** Each deletion of a failed pod doubles its node's back-off, and a sync during that waits for a whole one again. */
-const failedPodsWait = ({ now: { pods } }: History, { metadata }: DaemonSet): Postponement => {
-  const byNode = new Map<string | undefined, { readonly count: number; readonly last_ms: number }>()
-  for (const uid of pods.changedBy("owner", metadata.uid, -Infinity)) {
-    const pod = pods.known(uid)
-    if (pod?.status.phase !== "Failed") continue
-    const { count = 0, last_ms = 0 } = byNode.get(targetOf(pod)) ?? {}
-    byNode.set(targetOf(pod), { count: count + 1, last_ms: Math.max(last_ms, pods.versions(uid).at(-1)!.at_ms) })
-  }
-  const ends = Array.from(
-    byNode.values(),
-    ({ count, last_ms }) =>
-      last_ms + 2 * slow(exponentialBackoff_ms(failedPodBackoff_ms, failedPodBackoff_max_ms, count))
-  )
-  return { exemption: retryBackoff, until_ms: Math.max(...ends) }
-}
-
-const waits = (history: History, set: DaemonSet, work: string): ReadonlyArray<Postponement> => {
+const waits = (history: History, failedPods: FailedPods, set: DaemonSet, work: string): ReadonlyArray<Postponement> => {
   if (isNamespaceTerminating(history, set.metadata.namespace)) {
     return [{ exemption: namespaceTerminating, until_ms: Infinity }]
   }
   if (work === "status" || work === "availability") return []
-  return [missedPodsWait(history, part, set), ...(work === "failure" ? [failedPodsWait(history, set)] : [])]
+  return [missedPodsWait(history, part, set), ...(work === "failure" ? [failedPods.waitOf(set)] : [])]
 }
 
 export const daemonSetController: Component<View, Write> = cachedComponent<View, Write>({
@@ -140,5 +120,8 @@ export const daemonSetController: Component<View, Write> = cachedComponent<View,
     nodes: { differs: changesFit },
     controllerrevisions: { only: () => false }
   }),
-  waits: (history) => (set, work) => waits(history, set as DaemonSet, work.name)
+  waits: (history) => {
+    const failedPods = history.part(FailedPods)
+    return (set, work) => waits(history, failedPods, set as DaemonSet, work.name)
+  }
 })
