@@ -10,6 +10,7 @@ export { evictionsNotResumed } from "#properties/known-defects/evictions-not-res
 export { existingJobNotFound } from "#properties/known-defects/existing-job-not-found.ts"
 export { expectationsInherited } from "#properties/known-defects/expectations-inherited.ts"
 export { expectationsNotRetried } from "#properties/known-defects/expectations-not-retried.ts"
+export { expectationsSetLate } from "#properties/known-defects/expectations-set-late.ts"
 export { failedAttachIgnored } from "#properties/known-defects/failed-attach-ignored.ts"
 export { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
 export { foregroundCycle } from "#properties/known-defects/foreground-cycle.ts"
