@@ -266,6 +266,7 @@ export const ownerComponent = <Owner, View>(
   ...controller,
   process: "controller-manager",
   reads: [controller.of, "pods"],
+  liveReads: [controller.of],
   backoff_ms: (failures) => backoff_ms(controller.queues[0], failures),
   observer: (history) => new OwnerObserver(history, controller)
 })

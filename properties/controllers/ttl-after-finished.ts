@@ -16,6 +16,7 @@ const ttlController = cachedComponent<View, Write>({
   queues: [queue],
   of: "jobs",
   reads: ["jobs"],
+  liveReads: ["jobs"],
   reaction_ms: 0,
   specification,
   viewOf: (caches, job: Job, origin) => ({

@@ -34,6 +34,7 @@ const claimController = cachedComponent<View<PersistentVolumeClaim>, Write>({
   queues: ["pvcprotection"],
   of: "persistentvolumeclaims",
   reads: ["persistentvolumeclaims", "pods"],
+  liveReads: ["pods"],
   reaction_ms: 0,
   specification: claimSpecification,
   viewOf: ({ pods }, object: PersistentVolumeClaim) => {

@@ -34,6 +34,7 @@ import type { Election, Holders } from "#properties/history/holders.ts"
 import type { Informers } from "#properties/history/informers.ts"
 import {
   affects,
+  type Failing,
   failsUpdates,
   type Interruption,
   isServer,
@@ -344,6 +345,14 @@ export class Able {
   /** True if a fault may have delayed the client at some point between the two times. */
   wasDelayed(client: ClientKind, from_ms: number, to_ms: number): boolean {
     return this.#delays(client).some((delay) => delay.to_ms >= from_ms && delay.from_ms < to_ms)
+  }
+
+  /** The faults that have ended and may have failed such requests of the client, in the order in which they began. */
+  failingPeriods(client: ClientKind, matters: (requests: Failing) => boolean): ReadonlyArray<Period> {
+    return this.#delays(client).flatMap(({ ended, fails, from_ms }) => {
+      const hasEnded = ended !== undefined && ended.seq <= this.#moment.seq
+      return hasEnded && fails !== undefined && matters(fails) ? { from_ms, to_ms: ended.at_ms } : []
+    })
   }
 
   /** True if a fault may have failed the client's reading or updating of an object after its commit at that time. */

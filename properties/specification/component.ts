@@ -83,6 +83,11 @@ export interface Component<View, Write extends AnyWrite> {
   readonly reads: ReadonlyArray<Resource>
   /** Those of `reads` that an input may lack. */
   readonly optional?: ReadonlyArray<Resource>
+  /**
+   * The resources that a sync reads from the API server, so that it fails if the read does. No event shows an external
+   * process's reads. With "any" it also writes any resource, and no request tells for which subject.
+   */
+  readonly liveReads?: ReadonlyArray<Resource> | "any"
   /** Without a chart, only the checks "prompt" and "settled" apply. */
   readonly specification: Duties<View, Write> & Partial<Specification<View, Write>>
   /** The time from a change until the component acts on it, if it has nothing else to do. */

@@ -14,6 +14,7 @@ import { attemptEvents, Attempts, type Failure } from "#properties/specification
 import type { AnyComponent, Decision, Observer, Postponement } from "#properties/specification/component.ts"
 import { Deadlines, type Duty, isListedCommit, type Item } from "#properties/specification/deadlines.ts"
 import { ReachedTargets, TargetWatch } from "#properties/specification/targets.ts"
+import { retryAfterUnseenFailures_ms } from "#properties/specification/unseen-failures.ts"
 
 /** The result of checking one write. */
 export interface Verdict {
@@ -266,6 +267,8 @@ export class Watch implements Part {
       exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since) ?? []))
       const retry_ms = failures.findLast(isExempt)?.retry_ms
       if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })
+      const unseen_ms = retryAfterUnseenFailures_ms(this.#history, this.#component, since_ms)
+      if (unseen_ms > since_ms) exempt.push({ exemption: retryBackoff, until_ms: unseen_ms })
     }
     // Only work that has been overdue is verified, and only such work is reported.
     const related = verified === undefined ? [] : (this.observer.relatedTo?.(subject) ?? [])

@@ -82,6 +82,7 @@ export const cronJobController: Component<View, Write> = cachedComponent<View, W
   queues: [queue],
   of: "cronjobs",
   reads: ["cronjobs", "jobs"],
+  liveReads: ["jobs"],
   reaction_ms: scheduleDelay_ms,
   specification,
   viewOf: viewAt,

@@ -176,6 +176,7 @@ export const deploymentController: Component<View, Write> = cachedComponent<View
   queues: ["deployment"],
   of: "deployments",
   reads: ["deployments", "replicasets", "pods"],
+  liveReads: ["deployments"],
   optional: ["pods"],
   reaction_ms: 0,
   specification,

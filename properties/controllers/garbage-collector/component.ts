@@ -195,6 +195,7 @@ export const collector: Component<View, Write> = {
   queues,
   of: "pods",
   reads: ["pods"],
+  liveReads: "any",
   optional: ["pods"],
   needs: ["objects"],
   events: ["leases"],

@@ -144,6 +144,7 @@ export const statefulSetController: Component<View, Write> = cachedComponent<Vie
   queues: ["statefulset"],
   of: "statefulsets",
   reads: ["statefulsets", "pods", "persistentvolumeclaims", "controllerrevisions"],
+  liveReads: ["statefulsets", "controllerrevisions"],
   optional: ["persistentvolumeclaims", "controllerrevisions"],
   reaction_ms: 0,
   specification,
