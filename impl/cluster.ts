@@ -6,7 +6,7 @@
  */
 import { Effect } from "effect"
 import { standInKubelet } from "#impl/cluster/stand-in-kubelet.ts"
-import { componentsIn, partsOf, type Replaced } from "#model/events/replaceable.ts"
+import { componentsIn, type NodeAgent, partsOf, type Replaced, replaces } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import { addCloud, type CloudConfig, type CloudParts } from "#impl/cluster/cloud.ts"
 import { type ControllerParts, controllersOf } from "#impl/cluster/controllers.ts"
@@ -135,7 +135,7 @@ export interface Options {
   readonly serviceWebhooks?: ServiceWebhooks | undefined
   /** Users' controllers. Each runs in a process of its own on cp-0. */
   readonly controllers?: ReadonlyArray<customController.Hosted>
-  /** Runs on every worker instead of the node agent that the topology replaces. */
+  /** Runs on every worker instead of each node agent that the topology replaces. */
   readonly agentRelay?: Program | undefined
 }
 
@@ -153,7 +153,9 @@ const controlPlaneCapacity = { cpu: "8", memory: "32Gi", pods: "0" }
  * Deviates: The Priority admission plugin is disabled unless the topology has `programs`, so a pod may set
  * `spec.priority` directly. Kubernetes accepts only a `priorityClassName`.
  */
-const disabledAdmissionPlugins = ["Priority"] as const
+export const disabledAdmissionPluginsOf = (
+  { disabledAdmissionPlugins, programs }: Pick<Topology, "disabledAdmissionPlugins" | "programs">
+): ReadonlyArray<string> => disabledAdmissionPlugins ?? (programs === undefined ? ["Priority"] : [])
 
 const addStore = (world: World, members: ReadonlyArray<string>, topology: Topology, parts: Parts): void => {
   const { etcdSnapshotCatchUpEntries: catchUpEntries, etcdSnapshotCount: snapshotCount, store } = topology
@@ -177,14 +179,14 @@ const addControlPlane = (
   for (const i of times(machines)) {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: controlPlaneCapacity, labels: {} })
   }
-  if (topology.replaced !== "etcd") addStore(world, members, topology, parts)
-  for (const i of times(topology.apiServers)) {
+  if (!replaces(topology.replaced, "etcd")) addStore(world, members, topology, parts)
+  const isReal = replaces(topology.replaced, "api-server")
+  for (const i of times(isReal ? 0 : topology.apiServers)) {
     world.addProcess({
       name: `api-server/${i}`, machine: `cp-${i}`,
       program: apiServer.program({
         id: i, etcdEndpoints: members, resources: served, ...webhooks, webhookHosts: topology.webhookHosts,
-        disabledAdmissionPlugins: topology.disabledAdmissionPlugins
-          ?? (topology.programs === undefined ? disabledAdmissionPlugins : []),
+        disabledAdmissionPlugins: disabledAdmissionPluginsOf(topology),
         rbac: topology.rbac === true, ...(serviceRange === undefined ? {} : { serviceRange }),
         ...(topology.etcdCompaction_ms === undefined ? {} : { etcdCompaction_ms: topology.etcdCompaction_ms })
       }, parts.apiServer)
@@ -207,6 +209,7 @@ const addControlPlane = (
       const program = storage.program(parts.storage, topology.hasStorageClasses, topology.addonsElect)
       world.addProcess({ name: `csi-driver/${i}`, machine: `cp-${i}`, program })
     }
+    if (isReal) continue
     const program = controllerManager.program({ controllers, leaderElect, ...limitConfig }, parts.controllerManager)
     world.addProcess({ name: `controller-manager/${i}`, machine: `cp-${i}`,
       program: topology.events === true ? withEvents("kube-controller-manager", program) : program })
@@ -221,8 +224,9 @@ const addWorker = (
   { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, nodeLimits, programs, replaced, rig }: Topology,
   agentRelay: Program = Effect.never
 ): void => {
-  const addAgent = (agent: string, program: Program): void => {
-    world.addProcess({ name: `${agent}/${name}`, machine: name, program: agent === replaced ? agentRelay : program })
+  const addAgent = (agent: NodeAgent, simulated: Program): void => {
+    const program = replaces(replaced, agent) ? agentRelay : simulated
+    world.addProcess({ name: `${agent}/${name}`, machine: name, program })
   }
   const isOfCloud = cloud !== undefined
   world.addMachine({
@@ -237,7 +241,7 @@ const addWorker = (
     world.addProcess({ name: `kubelet/${name}`, machine: name, program: standInKubelet })
     return
   }
-  const runtime = containerRuntime.program(replaced === "kubelet" ? { idPrefix: "containerd://" } : {},
+  const runtime = containerRuntime.program(replaces(replaced, "kubelet") ? { idPrefix: "containerd://" } : {},
     parts.containerRuntime)
   world.addProcess({ name: `container-runtime/${name}`, machine: name, program: runtime })
   const hasExternalAttacher =
@@ -268,7 +272,7 @@ export const build = (
   if (cloud !== undefined) {
     addCloud(world, topology.controllerManagers, cloud, workers, (name, template) =>
       addWorker(world, { ...template, name }, parts, topology, agentRelay), parts.cloud, topology.addonsElect,
-      topology.replaced === "cloud-controller-manager")
+      replaces(topology.replaced, "cloud-controller-manager"))
   }
   return { world }
 }

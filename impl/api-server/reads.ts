@@ -60,7 +60,7 @@ export interface Listed {
   readonly source: "cache" | "etcd"
 }
 
-const modeOf = ({ resourceVersion = "", resourceVersionMatch }: List): Mode => {
+export const modeOf = ({ resourceVersion = "", resourceVersionMatch }: List): Mode => {
   if (resourceVersion === "") return "consistent"
   if (resourceVersionMatch === "Exact") return "exact"
   return resourceVersion === "0" ? "any" : "notOlderThan"

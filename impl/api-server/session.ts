@@ -29,7 +29,7 @@ type Mutation = Extract<Request, { readonly verb: "update" | "patch" | "delete" 
 type Mutated = Effect.Effect<Written<ApiObject | Scale>, ApiFailed>
 
 /** Webhooks get these objects with their types, which a client may leave out. */
-const actionTypes = {
+export const actionTypes = {
   binding: { apiVersion: "v1", kind: "Binding" },
   eviction: { apiVersion: "policy/v1", kind: "Eviction" },
   token: { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest" }
@@ -231,7 +231,7 @@ const removalFrame = (id: number, { resource, strategy }: Served, written: Writt
     : { type: "status", id, status: deleted(resource, name, uid) }
 }
 
-const conditionsOf = (request: Mutation): { readonly expected: number; readonly uid: string } => {
+export const conditionsOf = (request: Mutation): { readonly expected: number; readonly uid: string } => {
   const given = request.verb === "update" ? request.object.metadata
     : request.verb === "delete" ? request.preconditions ?? {}
     : (request.patch as { readonly metadata?: Preconditions }).metadata ?? {}

@@ -47,7 +47,9 @@ export const recorderOf = (
     ended: (response) => {
       if (response.type === "object") {
         const { uid, resourceVersion } = response.object.metadata
-        write({ type: "request.answered", code: response.code, uid, revision: Number(resourceVersion) }, "succeeded")
+        // A real API server answers a deletion that another one has overtaken with an object without a version.
+        const version = resourceVersion === undefined ? {} : { uid, revision: Number(resourceVersion) }
+        write({ type: "request.answered", code: response.code, ...version }, "succeeded")
       } else if (response.type === "unsent") write({ type: "request.unreached", ...sync && { sync } }, "unreached")
       else if (response.type === "list") write({ type: "request.answered", code: 200 }, "succeeded")
       else if (response.type === "unknown") write({ type: "request.outcomeUnknown", reason: response.reason },

@@ -20,12 +20,16 @@ export const partsOf = (component: Replaceable): ReadonlyArray<string> => compon
 
 /** Two external processes take the places of these components. */
 export const bothReplaced = "scheduler,controller-manager"
+/** Every component is real, etcd and the API servers too. */
+export const allReplaced = "kubernetes"
 /** What a run can leave out. */
-export const replacedValues = [...replaceable, bothReplaced] as const
+export const replacedValues = [...replaceable, bothReplaced, allReplaced] as const
 export type Replaced = typeof replacedValues[number]
 
+/** Of `allReplaced`, these are the clients of the API servers. A cluster need not have them all. */
 export const componentsIn = (replaced: Replaced | undefined): ReadonlyArray<Replaceable> => {
   if (replaced === undefined) return []
+  if (replaced === allReplaced) return ["scheduler", "controller-manager", "cloud-controller-manager", ...nodeAgents]
   return replaced === bothReplaced ? ["scheduler", "controller-manager"] : [replaced]
 }
 
@@ -42,3 +46,7 @@ export const relayOf = (component: Replaceable): Relay =>
 /** The name of the Lease in kube-system for which the relay's process competes. */
 export const electionOf = (relay: Relay): string =>
   relay.replace("external/", relay === "external/cloud-controller-manager" ? "" : "kube-")
+
+/** True if an external process takes the place of this component, alone or beside others. */
+export const replaces = (replaced: Replaced | undefined, component: Replaceable | "api-server"): boolean =>
+  replaced === allReplaced || componentsIn(replaced).some((name) => name === component)

@@ -7,7 +7,6 @@
 import { Effect } from "effect"
 import { build, type Cluster } from "#impl/cluster.ts"
 import { Livelock } from "#impl/sim/world.ts"
-import { isNodeAgent } from "#model/events/replaceable.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { HiddenJournal } from "#properties/harness/check/hidden-journal.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
@@ -16,7 +15,7 @@ import { healedCheck_ms } from "#properties/harness/check/liveness.ts"
 import type { Monitors } from "#properties/harness/check/monitors.ts"
 import type { ReleasedObjects } from "#properties/harness/check/released-objects.ts"
 import { type Broken, textOf } from "#properties/harness/check/violation.ts"
-import { decodeRunInput, type RunInput } from "#properties/harness/generators/run-input.ts"
+import { decodeRunInput, replacedIn, type RunInput } from "#properties/harness/generators/run-input.ts"
 import type { Sliced } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { relayMakers } from "#properties/harness/run/agent-relays.ts"
@@ -81,19 +80,18 @@ export class Run {
         this.#phases.onEvent(line)
         options.record?.(line)
       },
-      options.hides ?? input.topology.replaced
+      options.hides === undefined ? replacedIn(input.topology) : [options.hides]
     )
     const hidden = options.hides && new HiddenJournal(options.hides)
-    const { replaced } = input.topology
     this.#cluster = build({
       seed: input.seed,
       topology: input.topology,
       choices: input.choices,
       controllers: controllersOf(input, options),
       agentRelay:
-        isNodeAgent(replaced) && input.external !== undefined
-          ? Effect.suspend(() => this.external!.agentProgram(relayMakers[replaced], input.topology))
-          : undefined,
+        input.external === undefined
+          ? undefined
+          : Effect.suspend(() => this.external!.agentProgram(relayMakers, input.topology)),
       webhookPort:
         input.external !== undefined &&
         input.topology.resources?.includes("mutatingwebhookconfigurations") &&

@@ -13,6 +13,7 @@ import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import {
+  allReplaced,
   bothReplaced,
   componentsIn,
   partsOf,
@@ -185,7 +186,8 @@ export class ClientViews {
     const kind = kindOfWriter(writer)
     if (kind !== "external") return kind === component
     if (this.#replaced === undefined || writer.startsWith(`${externalWriter}kubectl`)) return false
-    if (this.#replaced === bothReplaced) return writer === `${externalWriter}kube-${component}`
+    if (this.#replaced === bothReplaced || this.#replaced === allReplaced)
+      return writer === `${externalWriter}kube-${component}`
     return relayOf(this.#replaced) === `external/${component}`
   }
 

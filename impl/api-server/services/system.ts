@@ -29,7 +29,8 @@ export interface Flags {
   readonly securePort?: number
 }
 
-const rangeOf = ({ serviceRange = "10.96.0.0/12" }: Flags) => ({
+export const defaultServiceRange = "10.96.0.0/12"
+const rangeOf = ({ serviceRange = defaultServiceRange }: Flags) => ({
   apiVersion: "networking.k8s.io/v1", kind: "ServiceCIDR", metadata: { name }, spec: { cidrs: [serviceRange] }
 }) as const
 const serviceOf = (flags: Flags) => {

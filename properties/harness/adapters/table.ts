@@ -64,3 +64,11 @@ export const adapters: Partial<Record<Replaceable, Adapter>> = {
   },
   etcd: { directory: "etcd", project: etcd, arguments: [], coverPackages: ["go.etcd.io/etcd/server/v3/..."] }
 }
+
+/** It runs only in a cluster whose other components are real too. */
+export const apiServerAdapter: Adapter = {
+  directory: "api-server",
+  project: kubernetes,
+  arguments: [],
+  coverPackages: []
+}

@@ -9,7 +9,7 @@
 import type { Line } from "#model/events.ts"
 import { type Fault, lasting } from "#model/events/faults.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import { bothReplaced, electionOf, type Relay, relayOf, type Replaceable } from "#model/events/replaceable.ts"
+import { componentsIn, electionOf, type Relay, relayOf, relays, type Replaceable } from "#model/events/replaceable.ts"
 import { concernsControl } from "#properties/faults.ts"
 import { relist_ms, request_ms, sync_ms } from "#properties/history/bounds.ts"
 import { externalActor, externalProcessOf, noWatch } from "#properties/history/clients.ts"
@@ -32,8 +32,8 @@ export class ExternalProcess {
   readonly #election: string
   readonly #relay: Relay
   readonly #component: Replaceable
-  /** The writer of the other external process, if there are two. */
-  #otherWriter: string | undefined
+  /** The writers of the other external processes, if there are several. */
+  #otherWriters: ReadonlyArray<string | undefined> = []
   #hasExited = false
   #incarnation = 0
   /** When each interruption in force began, by its cause. */
@@ -60,8 +60,8 @@ export class ExternalProcess {
       seq, at_ms, clock_ms, actor: this.#name, chart: "hardware.process", event: one,
       entity: one.type === "elector.acquired" ? this.#election : this.#name }))
     if (event.type === "run.started") {
-      const other = this.#component === "scheduler" ? "kube-controller-manager" : "kube-scheduler"
-      if (event.replaced === bothReplaced) this.#otherWriter = externalWriter + other
+      const others = componentsIn(event.replaced).length > 1 ? relays.filter((relay) => relay !== this.#relay) : []
+      this.#otherWriters = others.map((relay) => externalWriter + electionOf(relay))
       const started = { ...event, replaced: this.#component, schedulers: 0, controllerManagers: 0 }
       return [{ ...line, event: started }, ...own(this.#start())]
     }
@@ -69,16 +69,18 @@ export class ExternalProcess {
     if (actor === this.#relay && /^(request|cloudCall)\./.test(event.type)) return [{ ...line, actor: externalActor }]
     if (isSimulated(actor) || ("process" in event && isSimulated(event.process))) return []
     if ("relay" in event && event.relay !== this.#relay) return []
+    // Beside several relays, a process without one is a user's controller.
+    if (this.#otherWriters.length > 0 && !("relay" in event) && /^operator\.(?!violated)/.test(event.type)) return []
     this.#note(line)
     const before = own([...this.#faultEvents(at_ms), ...this.#processEvents(line)])
     // The end of the process's own fault begins the healed phase in that case.
     return event.type === "phase.began" && this.#fault !== undefined ? before : [...before, this.#renamed(line)]
   }
 
-  /** A fault of the relay is one of the process, and the other external process appears as a simulated component. */
+  /** A fault of the relay is one of the process, and the other external processes appear as simulated components. */
   #renamed(line: Line): Line {
     const { event } = line
-    if ("writer" in event && event.writer === this.#otherWriter) {
+    if ("writer" in event && this.#otherWriters.includes(event.writer)) {
       return { ...line, event: { ...event, writer: event.writer.slice(externalWriter.length) } }
     }
     if ("request" in event && "writer" in event && event.request?.startsWith(`${this.#relay} `) === true) {

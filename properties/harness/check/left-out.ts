@@ -1,5 +1,5 @@
 /** The properties that are not checked in a run because it does not start their component. */
-import { componentsIn } from "#model/events/replaceable.ts"
+import { allReplaced, componentsIn } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import type { EventOf } from "#model/events.ts"
 import { byComponent, properties } from "#properties/all.ts"
@@ -32,6 +32,23 @@ const ofRigs: Readonly<Record<Rig | "etcd", ReadonlySet<string>>> = {
   scheduler: new Set([...idsOf("scheduler").filter((id) => id !== podRuns), ...ofClients])
 }
 
+/** Nothing shows a real API server's requests to etcd, its watch caches, or how it ends a deletion or itself. */
+export const unobservedOfServers: ReadonlySet<string> = new Set([
+  ...idsOf("etcd", "linearizability"),
+  ...idsOf("api-server").filter((id) => id.startsWith("api-server.ready-after-")),
+  "api-server.delete-honors-uid-precondition",
+  "api-server.etcd-request-completes",
+  "api-server.etcd-requests-sequential",
+  "api-server.finalizers-block-removal",
+  "api-server.no-requests-after-shutdown",
+  "api-server.watch-cache-filled-after-start",
+  "api-server.watch-reset-needs-compaction",
+  "api-server.write-handled-on-arrival",
+  "api-server.write-response-matches-etcd",
+  "client.response-matches-server",
+  "pod.kubelet-deletes-by-uid"
+])
+
 /** The ids of the properties that a rig checks. Undefined if the cluster is no rig. */
 export const checkedInRig = ({
   apiServers,
@@ -57,5 +74,5 @@ export const leftOutBy = (started: Started): ReadonlySet<string> => {
     ...properties.filter(({ leftOutWith }) => leftOutWith !== undefined && absent.includes(leftOutWith)),
     ...replaced
   ]
-  return new Set(leftOut.map(({ id }) => id))
+  return new Set([...leftOut.map(({ id }) => id), ...(started.replaced === allReplaced ? unobservedOfServers : [])])
 }

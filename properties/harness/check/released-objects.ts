@@ -5,6 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
+import { replaces } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
@@ -96,7 +97,7 @@ export class ReleasedObjects {
       record(this.#overruled, refText(ref), partNames, seq)
     }
     if (event.type === "run.started" && event.replaced !== undefined) this.#releasingWriter = `${externalWriter}kubectl`
-    if (event.type === "run.started") this.#hasRealKubelet = event.replaced === "kubelet"
+    if (event.type === "run.started") this.#hasRealKubelet = replaces(event.replaced, "kubelet")
     if (this.#hasRealKubelet && leavesFinalPhase(line)) this.#beyondChart.add(line.entity)
     if (!("writer" in event) || !event.writer.startsWith(this.#releasingWriter)) return
     const parts = partNames.filter((name) => overwrites(event, ownedParts[name]))

@@ -6,6 +6,9 @@ export interface KeyChange {
   readonly key: string
   /** Absent for a deletion. */
   readonly value?: object
+  /** As in the event of a commit. Only a real API server says them. */
+  readonly writer?: string
+  readonly request?: string
 }
 
 /** The flag is that of the event `etcdWatch.progressed`. */

@@ -14,13 +14,14 @@ import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 import { OperatorEvent } from "#model/events/operator.ts"
 import {
-  componentsIn, isNodeAgent, type Relay, relayMachine, relayOf, relays, replacedValues
+  allReplaced, componentsIn, isNodeAgent, type Relay, relayMachine, relayOf, relays, type Replaceable, replacedValues
 } from "#model/events/replaceable.ts"
 import { optionalComponents, rigs } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 import { NodeLimits } from "#model/events/node-limits.ts"
 import type { MemberOutput } from "#properties/harness/generators/member-output.ts"
+import type { ServerOutput } from "#properties/harness/generators/server-output.ts"
 
 const Strings = Schema.Record(Schema.String, Schema.String)
 
@@ -143,6 +144,8 @@ export const ExternalInput = Schema.Union([
   Schema.Struct({ type: Schema.tag("fault"), at_ms: Schema.Number, fault: Fault }),
   /** The real etcd member with this index did something. */
   Schema.Struct({ type: Schema.tag("member"), at_ms: Schema.Number, member: Schema.Int, output: json<MemberOutput>() }),
+  /** The real API server with this index did something. */
+  Schema.Struct({ type: Schema.tag("server"), at_ms: Schema.Number, server: Schema.Int, output: json<ServerOutput>() }),
   /** An event about a real process, for the trace. */
   Schema.Struct({ type: Schema.tag("event"), at_ms: Schema.Number, event: Schema.Union(OperatorEvent) })
 ])
@@ -199,8 +202,15 @@ export const controlPlane = (topology: Topology): ReadonlyArray<string> =>
     (_, i) => `cp-${i}`
   )
 
-export const relaysOf = ({ externalClock, replaced }: Topology): ReadonlyArray<Relay> =>
-  externalClock === undefined || replaced === "etcd" || isNodeAgent(replaced) ? [] : componentsIn(replaced).map(relayOf)
+/** The components of this cluster whose places external processes take. */
+export const replacedIn = ({ cloud, disabled = [], replaced }: Topology): ReadonlyArray<Replaceable> => {
+  if (replaced !== allReplaced) return componentsIn(replaced)
+  return componentsIn(replaced).filter((name) =>
+    name === "cloud-controller-manager" ? cloud !== undefined : !disabled.some((other) => other === name))
+}
+
+export const relaysOf = (topology: Topology): ReadonlyArray<Relay> => topology.externalClock === undefined ? []
+  : replacedIn(topology).filter((name) => name !== "etcd" && !isNodeAgent(name)).map(relayOf)
 
 const onWorkers = ["kubelet", "container-runtime", "kube-proxy"] as const
 /** The cluster's processes, by machine. */
@@ -208,7 +218,7 @@ export const processesOf = (topology: Topology): ReadonlyMap<string, ReadonlyArr
   const on = new Map<string, string[]>(controlPlane(topology).map((machine) => [machine, []]))
   const groups = [
     ["etcd", topology.etcds], ["api-server", topology.apiServers], ["scheduler", topology.schedulers],
-    ["controller-manager", topology.controllerManagers],
+    ["controller-manager", topology.replaced === allReplaced ? 0 : topology.controllerManagers],
     ["cloud-controller-manager", topology.cloud === undefined ? 0 : topology.controllerManagers],
     ["csi-driver", topology.hasStorage === true ? topology.controllerManagers : 0]
   ] as const

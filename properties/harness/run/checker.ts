@@ -1,6 +1,6 @@
 /** Passes the events of a run to the monitors and the charts in batches, and collects the violations. */
 import type { Line } from "#model/events.ts"
-import { componentsIn, type Replaced } from "#model/events/replaceable.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
 import { internalFailure } from "#properties/harness/check/internal-failures.ts"
 import { Monitors } from "#properties/harness/check/monitors.ts"
 import { Replacement } from "#properties/harness/check/replacement.ts"
@@ -28,8 +28,8 @@ export class Checker {
   readonly #found = new Map<string, Broken>()
 
   /** `onChecked` receives each event up to the violating one. */
-  constructor(options: Options, onChecked: (line: Line) => void, replaced?: Replaced) {
-    this.replacements = componentsIn(replaced)
+  constructor(options: Options, onChecked: (line: Line) => void, replaced: ReadonlyArray<Replaceable> = []) {
+    this.replacements = replaced
       .map((component) => new Replacement(component, options.properties, options.profiles))
     this.monitors = new Monitors([...options.properties, ...options.waitsFor ?? []])
     this.#options = options

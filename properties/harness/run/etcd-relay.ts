@@ -137,15 +137,15 @@ export class EtcdRelay {
     })
   }
 
-  #commit({ key, value }: KeyChange): StoreChange {
+  #commit({ key, value, ...origin }: KeyChange): StoreChange {
     const previous = this.#store.get(key)
     if (value !== undefined) {
       this.#store.set(key, value as ApiObject)
-      return { key, value: value as ApiObject, previous }
+      return { key, value: value as ApiObject, previous, ...origin }
     }
     this.#store.delete(key)
     // A broken member may delete a key that does not exist, which a property must report.
-    return { key, value, previous: previous ?? (configMap(key, "absent") as ApiObject) }
+    return { key, value, previous: previous ?? (configMap(key, "absent") as ApiObject), ...origin }
   }
 
   #accept(connection: Connection, incarnation: Incarnation): void {

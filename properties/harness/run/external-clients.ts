@@ -21,11 +21,12 @@ import { Network, Process } from "#impl/ports.ts"
 import type { Program } from "#impl/sim/world.ts"
 import type { Line } from "#model/events.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { type Relay, relayMachine } from "#model/events/replaceable.ts"
+import { type NodeAgent, type Relay, relayMachine } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import type { ExternalInput, Topology } from "#properties/harness/generators/run-input.ts"
 import type { AgentRelay, MakeRelay } from "#properties/harness/run/agent-relay.ts"
+import { ApiRelay } from "#properties/harness/run/api-relay.ts"
 import { EtcdRelay, type Store } from "#properties/harness/run/etcd-relay.ts"
 import type { Report } from "#properties/harness/run/users.ts"
 
@@ -70,6 +71,8 @@ export class ExternalClients {
   onStep: (() => void) | undefined
   /** Of the etcd members that are real processes. */
   readonly etcdRelays: Array<EtcdRelay> = []
+  /** Of the API servers that are real processes. */
+  readonly apiRelays: Array<ApiRelay> = []
   /** By process: the relays of a node agent that are not down. */
   readonly agentRelays = new Map<string, AgentRelay>()
   readonly #world: Cluster["world"]
@@ -109,16 +112,26 @@ export class ExternalClients {
     }
   }
 
+  /** Must be called before the cluster starts. */
+  addApiRelays(machines: ReadonlyArray<string>): void {
+    for (const [index, machine] of machines.entries()) {
+      const relay = new ApiRelay(`api-server/${index}`)
+      this.apiRelays.push(relay)
+      this.#world.addProcess({ name: relay.standIn.name, machine, program: relay.standIn.program })
+    }
+  }
+
   #addProcess(name: string, machine: string): void {
     const program = Effect.andThen(Effect.map(openPorts, (ports) => this.#ports.set(name, ports)), Effect.never)
     this.#world.addProcess({ name, machine, program })
   }
 
   /** The program that takes a node agent's place on every worker. */
-  agentProgram(makeRelay: MakeRelay, topology: Topology): Program {
+  agentProgram(makers: Readonly<Record<NodeAgent, MakeRelay>>, topology: Topology): Program {
     return Effect.gen({ self: this }, function*() {
       const ports = yield* openPorts
       const { name } = ports.process
+      const makeRelay = makers[name.split("/")[0] as NodeAgent]
       const send = (message: object): void => this.listener?.relayed?.(name, agentRelay, message)
       const agentRelay: AgentRelay = yield* makeRelay({ topology, world: this.#world, send })
       this.#ports.set(name, { ...ports, agentRelay })
@@ -166,6 +179,7 @@ export class ExternalClients {
       if (input.type === "event") this.#world.wrote("run.operator", "operator", input.event, "observed")
       if (input.type === "fault") this.#world.inject(input.fault)
       if (input.type === "member") this.etcdRelays[input.member]?.deliver(input.output)
+      if (input.type === "server") this.apiRelays[input.server]?.deliver(input.output)
       if (input.type === "message") this.#tell(input.agent, input.message)
       if (!("id" in input)) continue
       const { id } = input

@@ -24,19 +24,27 @@ export class StandIn {
   /** Each is offered a new connection, until one returns true. */
   readonly acceptors: Array<(connection: Connection, incarnation: Incarnation) => boolean> = []
 
+  readonly #onStart: (incarnation: Incarnation) => void
+
   readonly program: Program = Effect.gen({ self: this }, function* () {
     const process = yield* Process
     const network = yield* Network
     const incarnation = { process, network, disk: yield* Disk, journal: yield* Journal, exited: process.cell<void>() }
     this.latest = incarnation
-    network.listen((connection) => {
-      if (!this.acceptors.some((accept) => accept(connection, incarnation))) connection.close()
-    })
+    this.#onStart(incarnation)
     yield* Effect.onInterrupt(incarnation.exited.await, () => incarnation.exited.await)
   })
 
-  constructor(name: string) {
+  /** Without `onStart`, each start listens at once. */
+  constructor(name: string, onStart?: (incarnation: Incarnation) => void) {
     this.name = name
+    this.#onStart = onStart ?? ((incarnation) => this.listen(incarnation))
+  }
+
+  listen(incarnation: Incarnation): void {
+    incarnation.network.listen((connection) => {
+      if (!this.acceptors.some((accept) => accept(connection, incarnation))) connection.close()
+    })
   }
 
   /** The real process has ended by itself. Call it inside the simulation. */

@@ -5,6 +5,7 @@ import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
+import { replaces } from "#model/events/replaceable.ts"
 import { endsMajority, frozenAfter, validFaults } from "#properties/harness/generators/fault-constraints.ts"
 import { Shell } from "#properties/harness/generators/operations/shell.ts"
 import { controlPlane, relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
@@ -152,7 +153,9 @@ export class Workload {
     if (this.#input.external !== undefined) {
       this.external = new ExternalClients(world, usersMachine, this.#input.external, this.#report)
       this.external.addRelays(relaysOf(this.#input.topology))
-      if (topology.replaced === "etcd") this.external.addEtcdRelays(controlPlane(this.#input.topology))
+      const machines = controlPlane(this.#input.topology)
+      if (replaces(topology.replaced, "etcd")) this.external.addEtcdRelays(machines.slice(0, topology.etcds))
+      if (replaces(topology.replaced, "api-server")) this.external.addApiRelays(machines.slice(0, topology.apiServers))
       this.external.onStep = () => this.player?.allowStep()
     }
     const faults = validFaults(this.#input.faults, this.#input.topology)

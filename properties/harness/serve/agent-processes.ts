@@ -12,6 +12,7 @@ import { Effect, Exit, Scope, Struct } from "effect"
 import type { Backend } from "#impl/http/backend.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { SimProcess } from "#impl/sim/process.ts"
+import type { NodeAgent } from "#model/events/replaceable.ts"
 import { isolated } from "#properties/harness/adapters/isolation.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { type AgentRelay, exitMessage } from "#properties/harness/run/agent-relay.ts"
@@ -31,6 +32,7 @@ export interface Peers extends Pick<Network, "serverAt"> {
 }
 
 export interface AgentOptions {
+  readonly agent: NodeAgent
   /** Closing it kills the processes. */
   readonly scope: Scope.Scope
   readonly cluster: LiveCluster
@@ -67,10 +69,10 @@ export class AgentProcesses {
 
   constructor(options: AgentOptions) {
     this.#options = options
-    options.cluster.onRelayMessage = (name, relay, message) => {
+    options.cluster.relayListeners.push((name, relay, message) => {
       const running = this.#running.get(name)
       if (running?.relay === relay && running.peers?.takes(message) !== true) running.link.send(message)
-    }
+    })
   }
 
   /** True if `follow` has something to do. */
@@ -116,6 +118,7 @@ export class AgentProcesses {
       if (process !== undefined && process.isPaused !== (this.#simulated(name).state === "paused")) return name
     }
     for (const name of this.#options.cluster.agentRelays.keys()) {
+      if (!name.startsWith(`${this.#options.agent}/`)) continue
       if (!this.#running.has(name) && this.#simulated(name).state === "running") return name
     }
     return undefined

@@ -4,35 +4,30 @@
  */
 import { Effect, Exit, type Scope } from "effect"
 import type { Line } from "#model/events.ts"
-import { isNodeAgent, type NodeAgent } from "#model/events/replaceable.ts"
-import { relaysOf, type RunInput } from "#properties/harness/generators/run-input.ts"
+import { type RunInput } from "#properties/harness/generators/run-input.ts"
 import { abortable } from "#properties/harness/processes/pool.ts"
-import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Broken, Options } from "#properties/harness/run.ts"
-import { type AgentOptions, AgentProcesses } from "#properties/harness/serve/agent-processes.ts"
 import type { Reading } from "#properties/harness/serve/block-reader.ts"
-import { ComponentProcess, RelayState } from "#properties/harness/serve/component-process.ts"
+import { ComponentProcess } from "#properties/harness/serve/component-process.ts"
 import { type Finished, LiveCluster, type LiveOptions, startingNow } from "#properties/harness/serve/live-cluster.ts"
-import { PodConnections } from "#properties/harness/serve/pod-connections.ts"
 import { type Endpoint, endpoint } from "#properties/harness/serve/private-server.ts"
+import { type Commands, RealComponents, type StartOptions } from "#properties/harness/serve/real-components.ts"
 import type { SessionFiles } from "#properties/harness/serve/session-files.ts"
 
-export interface ComponentOptions {
-  /** One for each replaced component, in their order. */
-  readonly commands: ReadonlyArray<ReadonlyArray<string>>
+export interface ComponentOptions extends Commands, Pick<StartOptions, "onOutput"> {
   /** On virtual time, how long a process may compute or block at a stretch. */
   readonly turn_max_ms: number
   /** For each command, whether to read its counters. Only on virtual time. */
   readonly readsBlocks?: ReadonlyArray<boolean> | undefined
   readonly checks: Options
   readonly signal: AbortSignal
+  /** Ends the run between two turns, so always at the same event. */
+  readonly end?: AbortSignal | undefined
   /** Opens the files of the run. Without it the run leaves none. */
   readonly openFiles?: ((input: RunInput) => SessionFiles) | undefined
   readonly onViolation?: ((broken: Broken) => void) | undefined
   readonly onEvent?: ((line: Line) => void) | undefined
-  /** Receives each line that a process writes. `process` is the index of its command. */
-  readonly onOutput?: ((process: number, at_ms: number, text: string) => void) | undefined
 }
 
 export interface Played extends Finished {
@@ -45,11 +40,6 @@ export interface Played extends Finished {
 
 /** ASSUMED: a variation acts within this time after a block first ran. Only the safety phase is varied so. */
 const readEvery_ms = { safety: 500, later: 20_000 }
-
-const peersOf: Readonly<Record<NodeAgent, AgentOptions["peers"]>> = {
-  kubelet: (toRelay) => new PodConnections(toRelay),
-  "kube-proxy": undefined
-}
 
 export const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
@@ -64,21 +54,10 @@ const endpointsFor = (
   return Effect.map(endpoint(rbac, { seed, signal, turn_max_ms, onFailure }), (shared) => commands.map(() => shared))
 }
 
-/** None unless the input replaces a node agent. */
-const agentsFor = (
-  { topology: { replaced } }: RunInput,
-  options: Omit<AgentOptions, "directory" | "peers">
-): Effect.Effect<ReadonlyArray<AgentProcesses>, BadInput, Scope.Scope> => {
-  if (!isNodeAgent(replaced)) return Effect.succeed([])
-  return Effect.map(temporaryDirectory(replaced), (directory) => [
-    new AgentProcesses({ ...options, directory, peers: peersOf[replaced] })
-  ])
-}
-
 /** `given` comes from `withExternalProcesses`. Fails if a command does not reach the cluster. */
 export const componentRun = (given: RunInput, options: ComponentOptions): Effect.Effect<Played, BadInput> =>
   Effect.gen(function* () {
-    const { checks, commands, onEvent, onOutput, onViolation = () => {}, openFiles, readsBlocks = [], signal } = options
+    const { checks, onEvent, onViolation = () => {}, openFiles, readsBlocks = [], signal } = options
     let failure: unknown
     const onFailure = (error: unknown): void => void (failure ??= error)
     const endpoints = yield* endpointsFor(given, options, onFailure)
@@ -87,7 +66,7 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
     const files = openFiles?.(input)
     yield* Effect.addFinalizer((exit) => (Exit.isSuccess(exit) ? Effect.void : Effect.sync(() => files?.discard())))
 
-    const relays = relaysOf(input.topology).map((relay) => new RelayState(relay))
+    const components = new RealComponents(input.topology)
     let isSafetyPhase = true
     const cluster = new LiveCluster({
       input,
@@ -97,7 +76,7 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       onFailure,
       simulation,
       onEvent: (line) => {
-        for (const relay of relays) relay.onEvent(line)
+        components.onEvent(line)
         if (line.event.type === "phase.began") isSafetyPhase = line.event.phase === "safety"
         // The processes have the clock of the first control-plane machine, as the simulated components do.
         if (simulation !== undefined && line.event.type === "machine.clockJumped" && line.actor === "machine/cp-0") {
@@ -107,26 +86,8 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       }
     })
     yield* Effect.addFinalizer(() => Effect.sync(() => cluster.close()))
-    const scope = yield* Effect.scope
-    const outputOf = (index: number): AgentOptions["onOutput"] =>
-      onOutput && ((text) => onOutput(index, cluster.elapsed_ms, text))
-    const relayed = relays.map((relay, index) => {
-      const { kubeconfig, server } = endpoints[index]!
-      // A commit names only its user agent, by which the properties must tell two processes apart.
-      const userAgent = relays.length === 1 ? undefined : relay.relay.replace("external/", "kube-")
-      const started = new ComponentProcess(relay, {
-        scope,
-        cluster,
-        command: commands[index]!,
-        kubeconfig,
-        userAgent,
-        onOutput: outputOf(index)
-      })
-      server?.serve(started.backend)
-      return started
-    })
-    const first = { scope, cluster, command: commands[0]!, kubeconfig: endpoints[0]!.kubeconfig, onOutput: outputOf(0) }
-    const processes = [...relayed, ...(yield* agentsFor(input, first))]
+    yield* components.open({ ...options, cluster, endpoints, onFailure })
+    const { processes } = components
 
     const counting = processes.filter((_, index) => readsBlocks[index] === true)
     const nextReading_ms = (): number => {
@@ -135,17 +96,22 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
     }
 
     const follow = async (interrupted: AbortSignal): Promise<void> => {
-      const isEnded = (): boolean => signal.aborted || interrupted.aborted || failure !== undefined || cluster.isOver
+      const isEnded = (): boolean =>
+        signal.aborted ||
+        interrupted.aborted ||
+        options.end?.aborted === true ||
+        failure !== undefined ||
+        cluster.isOver
       while (!isEnded()) {
-        for (const each of processes) await each.follow()
-        await cluster.clock.until(() => isEnded() || processes.some(({ isBehind }) => isBehind), nextReading_ms())
+        await components.follow()
+        await cluster.clock.until(() => isEnded() || components.isBehind, nextReading_ms())
         // The wait also ends just before a process is killed or paused, and at the end of the run.
         for (const each of counting) await each.readBlocks()
       }
       if (signal.aborted || interrupted.aborted) return
       if (failure !== undefined) throw failure
       // A run on virtual time may be a shrunk one, which ends before any process has started.
-      const silent = relayed.find(({ requests }) => requests === 0)
+      const silent = processes.filter((each) => each instanceof ComponentProcess).find(({ requests }) => requests === 0)
       if (silent !== undefined && simulation === undefined) throw silent.silence()
     }
     yield* abortable((interrupted) => follow(interrupted).finally(() => simulation?.clock.stop()))

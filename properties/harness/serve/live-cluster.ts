@@ -15,7 +15,7 @@ import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
 import { Fault } from "#model/events/faults.ts"
 import type { OperatorEvent } from "#model/events/operator.ts"
-import type { Relay } from "#model/events/replaceable.ts"
+import { type Relay, replaces } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { definitions, servedResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
@@ -24,6 +24,8 @@ import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { noWatch } from "#properties/harness/check/external-process.ts"
 import { decodeRunInput, type ExternalInput, type RunInput } from "#properties/harness/generators/run-input.ts"
 import type { MemberOutput } from "#properties/harness/generators/member-output.ts"
+import type { ServerOutput } from "#properties/harness/generators/server-output.ts"
+import type { ApiRelay } from "#properties/harness/run/api-relay.ts"
 import type { EtcdRelay } from "#properties/harness/run/etcd-relay.ts"
 import { type Broken, type Options, Run, type RunResult } from "#properties/harness/run.ts"
 import type { AgentRelay } from "#properties/harness/run/agent-relay.ts"
@@ -42,7 +44,7 @@ import type { Stage } from "#properties/harness/virtual-time/machines.ts"
  * time starts as early as it can, because a generated run's first operation follows.
  */
 const bootOf = ({ topology }: RunInput): number => {
-  if (topology.replaced === "etcd") return 0
+  if (replaces(topology.replaced, "etcd")) return 0
   return topology.workers.length > 0 && topology.externalClock !== "virtual" ? 10_000 : 2_000
 }
 const catchUp_max_ms = 1_000
@@ -93,8 +95,8 @@ export class LiveCluster implements Backend {
   readonly notes: ClientNotes
   readonly clock: Clock
   readonly host: Simulation | undefined
-  /** Receives what the relay of a node agent sends to its adapter. */
-  onRelayMessage: Listener["relayed"] | undefined
+  /** Each receives what the relay of a node agent sends to its adapter. */
+  readonly relayListeners: Array<NonNullable<Listener["relayed"]>> = []
   readonly #options: LiveOptions
   readonly #run: Run
   readonly #builtIn: ReadonlyArray<ApiResource>
@@ -139,7 +141,7 @@ export class LiveCluster implements Backend {
         this.#waiting.delete(id)
         this.#noteWatch(id, false)
       }),
-      relayed: (...message) => this.#outgoing.push(() => this.onRelayMessage?.(...message)),
+      relayed: (...message) => this.#outgoing.push(() => this.relayListeners.forEach((listen) => listen(...message))),
       called: (id, call) => this.#outgoing.push(() => void callWebhook(call, this).then((answer) =>
         this.#tick({ type: "webhook", at_ms: this.#readClock(), id, answer })))
     }
@@ -202,6 +204,10 @@ export class LiveCluster implements Backend {
     return this.#run.external!.etcdRelays
   }
 
+  get apiRelays(): ReadonlyArray<ApiRelay> {
+    return this.#run.external!.apiRelays
+  }
+
   /** By process: the relays of a node agent that are not down. */
   get agentRelays(): ReadonlyMap<string, AgentRelay> {
     return this.#run.external!.agentRelays
@@ -243,10 +249,12 @@ export class LiveCluster implements Backend {
   }
 
   #send(sender: Sender, request: Request, onMail: Waiting["onMail"]): ReturnType<Backend["send"]> {
-    const { agent, relay, userAgent } = sender
+    const { relay, userAgent } = sender
     if (!this.#isOpen) return { result: Promise.resolve({ type: "unsent" }), cancel: () => {} }
     const id = ++this.#requests
-    const isOfReplacement = this.#isReplaced && agent === undefined && !userAgent.startsWith("kubectl")
+    const { externalClock, replaced } = this.#options.input.topology
+    const mayReplace = replaced !== undefined && externalClock === undefined && !userAgent.startsWith("kubectl")
+    const isOfReplacement = relay !== undefined || mayReplace
     const result = new Promise<CallResult>((resolve) =>
       this.#waiting.set(id, { request, resolve, onMail, isOfReplacement, relay }))
     // The cluster must get exactly what a replay will read.
@@ -278,6 +286,11 @@ export class LiveCluster implements Backend {
   /** Hands over what a real etcd member did. */
   addOutput(member: number, output: MemberOutput): void {
     this.#tick({ type: "member", at_ms: this.#readClock(), member, output })
+  }
+
+  /** Hands over what a real API server did. */
+  addServerOutput(server: number, output: ServerOutput): void {
+    this.#tick({ type: "server", at_ms: this.#readClock(), server, output })
   }
 
   /** Lets simulated time pass without waiting. */

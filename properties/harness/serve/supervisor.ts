@@ -22,6 +22,8 @@ export interface SupervisorOptions {
   readonly cluster: LiveCluster
   /** Gets the requests of a process on virtual time. Default: the cluster. */
   readonly backend?: Backend
+  /** See `Launch`. */
+  readonly isPeer?: boolean | undefined
   /** Names the process in the trace's events. */
   readonly relay?: Relay
   /** "{kubeconfig}" in an argument stands for that path, for a program that ignores KUBECONFIG. */
@@ -111,7 +113,7 @@ export class Supervisor {
   }
 
   #launch(): Effect.Effect<Launched, BadInput, Scope.Scope> {
-    const { cluster, backend = cluster } = this.#options
+    const { cluster, backend = cluster, isPeer = false } = this.#options
     const invocation: Invocation = this.#options.invocation?.() ?? this.#options
     const { kubeconfig, variables = {} } = invocation
     const command = invocation.command.map((word) => word.replaceAll("{kubeconfig}", kubeconfig))
@@ -123,10 +125,13 @@ export class Supervisor {
     }
     const onLine = (text: string): void => this.#onLine(text)
     const onExit = (how: string): void => this.#onExit(how)
-    return Effect.map(cluster.host.launch({ command, kubeconfig, variables, backend, onLine, onExit }), (started) => ({
-      setPaused: (isPaused) => void (started.isPaused = isPaused),
-      coverage: () => started.coverage()
-    }))
+    return Effect.map(
+      cluster.host.launch({ command, kubeconfig, variables, backend, isPeer, onLine, onExit }),
+      (started) => ({
+        setPaused: (isPaused) => void (started.isPaused = isPaused),
+        coverage: () => started.coverage()
+      })
+    )
   }
 
   /** Reports the output and the exit. The last lines, which often give the cause, come before `closed`. */

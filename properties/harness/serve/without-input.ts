@@ -4,7 +4,15 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Moment } from "#model/events/moment.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { componentsIn, isNodeAgent, type Relay, relayOf, relays, type Replaced } from "#model/events/replaceable.ts"
+import {
+  componentsIn,
+  isNodeAgent,
+  type Relay,
+  relayOf,
+  relays,
+  type Replaced,
+  replaces
+} from "#model/events/replaceable.ts"
 import type { Step } from "#model/events/steps.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import type { Director } from "#properties/harness/generators/directed/director.ts"
@@ -42,9 +50,10 @@ const relayTrigger = (upon: Moment, relay: string): Moment => {
 
 /** The relay that must stand in for the trigger's actor. That of a node agent has the agent's own name. */
 const triggerRelay = ({ actor, event }: Moment, replaced: Replaced): string | undefined => {
-  if (!isNodeAgent(replaced)) return relayFor(actor, replaced)
-  const isRecorded = replaced === "kubelet" ? isRecordedByRelay(event) : /^(process\.|proxier\.sync)/.test(event)
-  return componentOf(actor) === replaced && !isRecorded ? actor : undefined
+  const agent = componentOf(actor)
+  if (!isNodeAgent(agent) || !replaces(replaced, agent)) return relayFor(actor, replaced)
+  const isRecorded = agent === "kubelet" ? isRecordedByRelay(event) : /^(process\.|proxier\.sync)/.test(event)
+  return isRecorded ? undefined : actor
 }
 
 const adaptedFault = (fault: Fault, replaced: Replaced): Fault => {
@@ -63,6 +72,21 @@ const adaptedOperation = (operation: Operation, replaced: Replaced, isDirected: 
 
 const adaptedStep = (step: Step, replaced: Replaced): Step =>
   step.type === "inject" ? { ...step, fault: withTarget(step.fault, replaced) } : step
+
+/** The input with this topology, in which the relays get the faults and the triggers of their components. */
+export const aimedAtRelays = (input: RunInput, topology: Topology, replaced: Replaced): RunInput => {
+  const isDirected = input.swarm.includes(directedOption)
+  const faults = input.faults.map((fault) => adaptedFault(fault, replaced))
+  const { script } = input
+  return {
+    ...input,
+    topology,
+    operations: input.operations.map((operation) => adaptedOperation(operation, replaced, isDirected)),
+    faults: validFaults(faults, topology),
+    external: [],
+    ...(script && { script: { ...script, steps: script.steps.map((step) => adaptedStep(step, replaced)) } })
+  }
+}
 
 /** The external process runs with its default settings, and expects every built-in kind. */
 const adaptedTopology = (given: Topology, replaced: Replaced, externalClock: ExternalClock): Topology => {
@@ -109,17 +133,7 @@ export const withExternalProcesses = (given: RunInput, replaced: Replaced, clock
   if (given.topology.replaced === replaced && given.topology.externalClock !== undefined) {
     return { ...input, topology, faults: validFaults(input.faults, topology), external: [] }
   }
-  const isDirected = input.swarm.includes(directedOption)
-  const faults = input.faults.map((fault) => adaptedFault(fault, replaced))
-  const { script } = input
-  return {
-    ...input,
-    topology,
-    operations: input.operations.map((operation) => adaptedOperation(operation, replaced, isDirected)),
-    faults: validFaults(faults, topology),
-    external: [],
-    ...(script && { script: { ...script, steps: script.steps.map((step) => adaptedStep(step, replaced)) } })
-  }
+  return aimedAtRelays(input, topology, replaced)
 }
 
 /** The first process of the component for a relay, and any other process itself. */

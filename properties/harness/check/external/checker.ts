@@ -12,9 +12,8 @@ import {
   awaitsQuiescence, clockOffset_ms, isSession, RunLiveness
 } from "#properties/harness/check/external/simulated-run.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
-import { componentsIn } from "#model/events/replaceable.ts"
 import { Replacement } from "#properties/harness/check/replacement.ts"
-import type { RunInput } from "#properties/harness/generators/run-input.ts"
+import { replacedIn, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { withCompleteObjects } from "#properties/harness/read/zero-values.ts"
 import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
 import { isSource, type Need, needsOf, sourceOf } from "#properties/required-events.ts"
@@ -157,7 +156,7 @@ export class ExternalChecker implements Sink {
     // Any other run ends at its violation.
     if (isSession(input)) this.#leaveOut(externalOnly, notForSessions)
     else if (isViolated) return
-    const replaced = componentsIn(input.topology.replaced)
+    const replaced = replacedIn(input.topology)
     this.#replacements = replaced.map((component) => new Replacement(component, this.#options.properties))
     const more = [...new Set(replaced.flatMap((component) => propertiesOf(component)))]
       .filter((property) => isCheckable(property) && externalOnly.includes(property))

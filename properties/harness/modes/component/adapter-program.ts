@@ -22,7 +22,7 @@ export const usesAdapter = ({ command: [first], go }: AdapterFlags): boolean =>
   go === undefined && (first === undefined || first.startsWith("-"))
 
 /** The controllers that kube-controller-manager knows by other names. */
-const counterparts: Partial<Record<Replaceable, string>> = {
+export const counterparts: Partial<Record<Replaceable, string>> = {
   "node-lifecycle": "node-lifecycle-controller,taint-eviction-controller",
   "persistentvolumeclaim-protection":
     "persistentvolumeclaim-protection-controller,persistentvolume-protection-controller"
@@ -35,7 +35,7 @@ export const adapterFor = (component: Replaceable): Adapter | undefined => {
   return { ...manager, arguments: [...manager.arguments, `--controllers=${counterparts[component] ?? component}`] }
 }
 
-type Progress = (done: number, text: string) => void
+export type Progress = (done: number, text: string) => void
 
 export const buildAdapter = (
   adapter: Adapter,

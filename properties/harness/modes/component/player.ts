@@ -7,7 +7,7 @@ import { componentsIn, relays, type Replaced } from "#model/events/replaceable.t
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { Pairs, type Sighting } from "#properties/harness/campaign/pairs.ts"
 import type { CaseCounts } from "#properties/harness/check/cases.ts"
-import { internalFailure } from "#properties/harness/check/internal-failures.ts"
+import { nondeterminism } from "#properties/harness/check/repetition.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
 import type { Broken } from "#properties/harness/check/violation.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
@@ -104,16 +104,6 @@ export const profileNames = Object.keys(profiles) as ReadonlyArray<Profile>
 const isOfProcess = (fault: Fault, replaced: Replaced): boolean =>
   "process" in fault && (fault.process.startsWith(`${replaced}/`) || relays.some((relay) => relay === fault.process))
 
-const shownEvent_max = 400
-
-const firstDifference = (first: ReadonlyArray<string>, second: ReadonlyArray<string>): string | undefined => {
-  const longer = first.length > second.length ? first : second
-  const index = longer.findIndex((_, position) => first[position] !== second[position])
-  if (index < 0) return undefined
-  const shown = (events: ReadonlyArray<string>): string => events[index]?.trim().slice(0, shownEvent_max) ?? "none"
-  return `two runs of the same input differ at event ${index + 1}: ${shown(first)} and ${shown(second)}`
-}
-
 export class Player {
   readonly #cast: Cast
   readonly #choice: Choice
@@ -130,10 +120,10 @@ export class Player {
     const first = await this.#recorded(task, signal)
     const second = await this.#recorded({ source: first.outcome.input }, signal)
     if (signal.aborted) return { ...first.outcome, isInterrupted: true }
-    const message = firstDifference(first.events, second.events)
-    if (message === undefined) return first.outcome
-    const violations = [...first.outcome.violations, internalFailure("plimsoll.nondeterministic", message, 0)]
-    return { ...first.outcome, violations }
+    const broken = nondeterminism(first.events, second.events)
+    return broken === undefined
+      ? first.outcome
+      : { ...first.outcome, violations: [...first.outcome.violations, broken] }
   }
 
   async #recorded(task: Task, signal: AbortSignal): Promise<{ outcome: Outcome; events: ReadonlyArray<string> }> {

@@ -31,6 +31,8 @@ export interface Placement {
   /** It runs in the machine's directory, and only the files there are on the simulated disk. */
   readonly command: ReadonlyArray<string>
   readonly variables?: Readonly<Record<string, string>>
+  /** Its timers fire only at multiples of this, as with a kernel's timer slack. That saves turns if it has many. */
+  readonly timerSlack_ms?: number
   readonly onLine: (text: string) => void
   /** The process has ended by itself. The owner tells the stand-in, so that a replay can do the same. */
   readonly onExit: (exited: Exited) => void
@@ -128,7 +130,7 @@ export class MachineProcess {
   }
 
   async #start(): Promise<Running> {
-    const { command, onExit, onLine, onStart, standIn, variables } = this.#placement
+    const { command, onExit, onLine, onStart, standIn, timerSlack_ms = 1, variables } = this.#placement
     const { address, files, networkOf, simulation, timebase, unix_ms } = this.surroundings
     const incarnation = (this.#started = standIn.latest!)
     const scope = Scope.forkUnsafe(this.surroundings.scope)
@@ -139,7 +141,10 @@ export class MachineProcess {
       logPath: `${files.directory}.log`,
       variables: { ...variables, PLIMSOLL_HOSTNAME: incarnation.process.machine, PLIMSOLL_ADDRESS: address },
       network: networkOf(incarnation),
-      timebase,
+      timebase: {
+        now_ms: () => timebase.now_ms(),
+        instantOf: (at_ms) => Math.ceil(timebase.instantOf(at_ms) / timerSlack_ms) * timerSlack_ms
+      },
       unix_ms,
       onDisk: (frame) => this.#onDisk(frame, running),
       onLine,

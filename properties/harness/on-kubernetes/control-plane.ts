@@ -1,0 +1,100 @@
+/** Starts the real etcd members and API servers of a run, each beside its stand-in on a control-plane machine. */
+import { Effect, type Scope } from "effect"
+import { readinessPeriod_ms } from "#model/limits/api-server.ts"
+import type { MemberOutput } from "#properties/harness/generators/member-output.ts"
+import { controlPlane, type Topology } from "#properties/harness/generators/run-input.ts"
+import { RealApiServer } from "#properties/harness/on-kubernetes/api-server.ts"
+import { Commits } from "#properties/harness/on-kubernetes/commits.ts"
+import { serverFlags, writeCredentials } from "#properties/harness/on-kubernetes/server-command.ts"
+import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
+import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import { clientPort, memberCommand, settingFlagsOf } from "#properties/harness/real-etcd/command.ts"
+import { GrpcClient } from "#properties/harness/real-etcd/grpc.ts"
+import { type Ensemble, MemberProcess } from "#properties/harness/real-etcd/member-process.ts"
+import { openMachines } from "#properties/harness/virtual-time/machines.ts"
+
+export interface ControlPlaneCommands {
+  readonly etcd: ReadonlyArray<string>
+  readonly apiServer: ReadonlyArray<string>
+}
+
+export interface ControlPlaneOptions extends Pick<Ensemble, "cluster" | "onFailure"> {
+  readonly onOutput: ((text: string) => void) | undefined
+}
+
+export interface ControlPlane {
+  /** True once an API server has become ready. */
+  readonly hasServed: boolean
+}
+
+class WatchedMember {
+  readonly #process: MemberProcess
+  readonly #commits: Commits
+  readonly #emit: (output: MemberOutput) => void
+  #grpc: GrpcClient | undefined
+
+  constructor(index: number, command: ReadonlyArray<string>, commits: Commits, ensemble: Ensemble) {
+    const { standIn } = ensemble.cluster.etcdRelays[index]!
+    const onExit = (): void => this.#emit({ type: "exited" })
+    this.#commits = commits
+    this.#emit = (output) => ensemble.cluster.addOutput(index, output)
+    this.#process = new MemberProcess(
+      { standIn, command, delays: undefined, onStart: () => this.#disconnect(), onSync: () => {}, onExit },
+      ensemble
+    )
+  }
+
+  /** Opens the watch of the commits, if the member listens and has none. */
+  poll(): void {
+    if (this.#grpc !== undefined || !this.#process.isListening) return
+    const { isCurrent, stream } = this.#process.connect()
+    const onEnd = (): void => this.#disconnect()
+    this.#grpc = new GrpcClient(stream, onEnd)
+    this.#commits.watch(this.#grpc, { isCurrent, emit: this.#emit, onEnd })
+  }
+
+  #disconnect(): void {
+    this.#grpc?.close()
+    this.#grpc = undefined
+  }
+}
+
+export const startControlPlane = (
+  commands: ControlPlaneCommands,
+  topology: Topology,
+  { cluster, onFailure, onOutput }: ControlPlaneOptions
+): Effect.Effect<ControlPlane, BadInput, Scope.Scope> =>
+  Effect.gen(function* () {
+    const { stage } = cluster
+    const machines = yield* openMachines(stage)
+    const onLine: Ensemble["onLine"] = (process, text) => onOutput?.(`${process}: ${text}`)
+    const ensemble: Ensemble = { cluster, machines, blocks: undefined, onLine, onFailure }
+    const commits = new Commits()
+    const hosts = controlPlane(topology)
+
+    const settings = yield* settingFlagsOf(commands.etcd)
+    const addresses = hosts.slice(0, topology.etcds).map((machine) => machines.addressOf(machine))
+    const members = addresses.map((_, index) => {
+      const command = memberCommand(commands.etcd, settings, topology, addresses, index)
+      return new WatchedMember(index, command, commits, ensemble)
+    })
+
+    const { flags, token } = writeCredentials(yield* temporaryDirectory("credentials"), stage.simulation)
+    const etcdUrls = addresses.map((address) => `http://${address}:${clientPort}`)
+    const servers = hosts.slice(0, topology.apiServers).map((machine, index) => {
+      const { ip } = stage.world.machines.get(machine)!.nodeNetwork
+      const command = [...commands.apiServer, ...flags, ...serverFlags(topology, etcdUrls, ip)]
+      return new RealApiServer({ index, command, commits, token, hasRbac: topology.rbac === true }, ensemble)
+    })
+
+    const poll = (): void => {
+      for (const polled of [...members, ...servers]) polled.poll()
+      stage.simulation.after(readinessPeriod_ms, poll)
+    }
+    poll()
+    return {
+      get hasServed(): boolean {
+        return servers.some(({ hasServed }) => hasServed)
+      }
+    }
+  })
