@@ -1,24 +1,43 @@
 /** The modes: what selects each, its flags, and where its code is. */
-import { campaignFlags, mergeFlags, workloadFlags } from "#properties/harness/modes/campaign/flags.ts"
+import {
+  type CampaignFlags,
+  campaignFlags,
+  mergeFlags,
+  workloadFlags
+} from "#properties/harness/modes/campaign/flags.ts"
 import { componentFlags } from "#properties/harness/modes/component/flags.ts"
 import { controllerFlags } from "#properties/harness/modes/controller/flags.ts"
 import { crashFlags } from "#properties/harness/modes/crash-each-write/flags.ts"
 import { envtestFlags } from "#properties/harness/modes/envtest/flags.ts"
 import { historyFlags } from "#properties/harness/modes/history/flags.ts"
 import { judgeFlags } from "#properties/harness/modes/judge/flags.ts"
-import { manifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
-import { type Mode, mode } from "#properties/harness/modes/mode.ts"
+import { type ManifestsFlags, manifestsFlags } from "#properties/harness/modes/manifests/flags.ts"
+import { type Mode, mode, type ModeContext } from "#properties/harness/modes/mode.ts"
 import { modelCheckFlags } from "#properties/harness/modes/model-check/flags.ts"
 import { scenarioFlags } from "#properties/harness/modes/scenario/flags.ts"
 import { serveFlags } from "#properties/harness/modes/serve/flags.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
+import type { Report } from "#properties/harness/report/report.ts"
 import { preferSmallHeap } from "#properties/harness/serve/small-heap.ts"
+
+/** With --confirm, the findings of the check are played on Kubernetes. */
+const confirming =
+  <Flags extends Pick<CampaignFlags, "confirm" | "properties" | "selfCheck">>(
+    check: (flags: Flags, context: ModeContext) => Promise<Report>
+  ) =>
+  async (flags: Flags, context: ModeContext): Promise<Report> => {
+    if (!flags.confirm) return check(flags, context)
+    const { checkAndConfirm } = await import("#properties/harness/on-kubernetes/traced-findings.ts")
+    return checkAndConfirm(flags, context, (later) => check(flags, later))
+  }
 
 export const campaign: Mode = mode({
   name: "campaign",
   title: "The simulated cluster under random workloads and faults",
   flags: campaignFlags,
-  run: async (flags, context) =>
+  run: confirming(async (flags: CampaignFlags, context) =>
     (await import("#properties/harness/modes/campaign/run.ts")).checkCampaign(flags, context)
+  )
 })
 
 export const workload: Mode = mode({
@@ -61,10 +80,12 @@ export const manifests: Mode = mode({
   selector: { text: "-f FILE", isMet: (given) => ["filename", "kustomize", "config"].some((key) => given.has(key)) },
   flags: manifestsFlags,
   ignores: ["examples"],
-  run: async (flags, context) =>
-    flags.varyValues
+  run: confirming(async (flags: ManifestsFlags, context) => {
+    if (flags.selfCheck && !flags.confirm) throw new BadInput({ message: "with -f, --self-check needs --confirm" })
+    return flags.varyValues
       ? (await import("#properties/harness/modes/manifests/values/run.ts")).checkValues(flags, context)
       : (await import("#properties/harness/modes/manifests/run.ts")).checkManifests(flags, context)
+  })
 })
 
 export const controller: Mode = mode({

@@ -33,6 +33,9 @@ export const selectionFlags = {
 
 export const seed = integer("Seed from which every run is generated (default: random)")
 export const minutes = number("Wall time limit, in minutes (default: none)", 0.001)
+export const confirm = toggle(
+  "Play each finding on a cluster of real Kubernetes components too; this needs Go and Linux"
+)
 export const failFast = toggle("Stop at the first violation")
 export const shrinkSeconds = defaulted(number("Total time for shrinking violations, in seconds"), 60)
 export const about = {

@@ -34,7 +34,7 @@ export interface Concluding {
 
 export const tries = 3
 
-const unreferenced = ({ reference: _reference, pace: _pace, ...plan }: TrialPlan): TrialPlan => plan
+export const unreferenced = ({ reference: _reference, pace: _pace, ...plan }: TrialPlan): TrialPlan => plan
 
 /** The plan without a step, which counts from 1, and without the faults of that step. */
 const withoutStep = (plan: TrialPlan, step: number): TrialPlan => {
@@ -48,7 +48,7 @@ const withoutStep = (plan: TrialPlan, step: number): TrialPlan => {
 }
 
 /** A plan with faults and no reference gets its own, as a scenario does. Undefined if there is none. */
-const attempt = (plan: TrialPlan, trials: Trials, signal: AbortSignal): Effect.Effect<TrialResult | undefined> =>
+export const attempt = (plan: TrialPlan, trials: Trials, signal: AbortSignal): Effect.Effect<TrialResult | undefined> =>
   Effect.gen(function* () {
     if (signal.aborted) return undefined
     if (plan.reference !== undefined || plan.faults.length === 0) return yield* trials.one(plan, signal)

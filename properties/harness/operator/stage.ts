@@ -3,6 +3,7 @@ import { createHash, type Hash } from "node:crypto"
 import { dirname } from "node:path"
 import { Effect, Exit, Scope } from "effect"
 import type { Line } from "#model/events.ts"
+import { TrialCluster } from "#properties/harness/on-kubernetes/trial-cluster.ts"
 import { causeOf } from "#properties/harness/operator/causes.ts"
 import { Requests } from "#properties/harness/operator/checks/requests.ts"
 import { Scaling } from "#properties/harness/operator/checks/scaling.ts"
@@ -103,6 +104,7 @@ export class Stage {
   /** Holds the server, the kubeconfig and the process. */
   readonly #scope: Scope.Closeable
   readonly #installation: Installation | undefined
+  readonly #kubernetes: TrialCluster | undefined
   readonly #checked: ReadonlySet<string>
   readonly #applicationEvents: ReadonlySet<string> = new Set(this.application.hears)
   #steps = { allowed: 0, returned: 0 }
@@ -126,6 +128,7 @@ export class Stage {
       virtual && { ...virtual, seed, signal, onFailure: (error) => stage.fail(error) }
     ).pipe(
       Effect.map((opened) => (stage = new Stage(options, opened, scope))),
+      Effect.tap(() => stage.#kubernetes?.start(stage.cluster, stage.signal) ?? Effect.void),
       Scope.provide(scope),
       Effect.onError(() => Scope.close(scope, Exit.void)),
       Effect.runPromise
@@ -152,6 +155,7 @@ export class Stage {
     } = workload
     const onFailure = (error: unknown): void => this.fail(error)
     this.#checked = new Set(checks.properties.map(({ id }) => id))
+    this.#kubernetes = workload.kubernetes && new TrialCluster(workload.kubernetes, input.topology, opened, onFailure)
     this.cluster = new LiveCluster({
       input,
       checks,
@@ -431,6 +435,7 @@ export class Stage {
 
   #onEvent(line: Line): void {
     const { entity, event } = line
+    this.#kubernetes?.onEvent(line)
     this.observer.onEvent(line)
     if (this.#applicationEvents.has(event.type)) this.application.onEvent(line)
     if (event.type === "step.ended" && event.outcome === "failed") this.stepFailure = event

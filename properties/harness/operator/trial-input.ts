@@ -3,6 +3,7 @@ import type { Script, Step } from "#model/events/steps.ts"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { runInputFor } from "#properties/harness/application/run-input.ts"
 import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
+import { onKubernetes } from "#properties/harness/on-kubernetes/input.ts"
 import type { Workload } from "#properties/harness/operator/workload.ts"
 import type { Options } from "#properties/harness/run.ts"
 import type { Clock } from "#properties/harness/serve/clock.ts"
@@ -57,5 +58,8 @@ export const trialInput = (workload: Workload, seed: number, rootCertificate: st
     // A server that is behind is simulated by lists at old revisions, so etcd keeps them.
     etcdCompaction_ms: session.safety_ms
   }
-  return { ...session, healed_ms, topology, script: { ...script!, isLive: true } }
+  const input = { ...session, healed_ms, topology, script: { ...script!, isLive: true } }
+  if (workload.kubernetes === undefined) return input
+  const real = onKubernetes(input)
+  return startingNow({ ...real, topology: { ...real.topology, rootCertificate } }, clock)
 }

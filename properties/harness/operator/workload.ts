@@ -3,6 +3,7 @@ import type { Script, ScriptObject, Step, Target } from "#model/events/steps.ts"
 import { isCustom, isDefinition, locate } from "#model/kinds/catalogue.ts"
 import type { Application } from "#properties/harness/application/prepare.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
+import type { Kubernetes } from "#properties/harness/on-kubernetes/programs.ts"
 import type { Shipped } from "#properties/harness/operator/shipped/controller-workload.ts"
 import { type ControllerFault, isOrdinary, needsVirtualTime } from "#properties/harness/scenario/controller-faults.ts"
 import type { Condition, Requirements } from "#properties/harness/application/flags.ts"
@@ -47,6 +48,8 @@ export interface Workload {
   readonly enforced: ReadonlyArray<string>
   /** What the controller finds beside the API server. Default: a world that answers. */
   readonly world?: WorldPlan
+  /** If present, the trial's cluster has these real components. Only on virtual time. */
+  readonly kubernetes?: Kubernetes | undefined
   /** Absent in real time. */
   readonly virtual?: VirtualTime | undefined
   /** The time that the controller gets to react. In real time it is done when it has changed nothing for this long. */

@@ -46,6 +46,16 @@ const Finding = Schema.Struct({
   replay: optional(text("The command that shows the violation again")),
   waiver: optional(text("The user's reason for accepting the violation")),
   isExisting: optional(Schema.Boolean.annotate({ description: "With --from: whether the old version has it too" })),
+  confirmation: optional(
+    Schema.Struct({
+      outcome: Schema.Literals(["confirmed", "not reproduced", "not playable"]),
+      on: text("With --confirm: the version of Kubernetes on which the finding was played"),
+      message: text("The violation there, the first object that differs, or why the finding cannot be played"),
+      seeds: Schema.Array(Schema.Int),
+      trace: optional(text("The path of the last run's trace")),
+      log: optional(text("The path of the output of its processes"))
+    })
+  ),
   fix: optional(
     Schema.Struct({
       diff: text("The edit that --suggest found"),

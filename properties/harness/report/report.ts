@@ -32,6 +32,19 @@ export interface Claim {
   readonly testCase?: Partial<Omit<Case, "outcome">>
 }
 
+/** What --confirm has found out by playing a finding on Kubernetes. */
+export interface Confirmation {
+  readonly outcome: "confirmed" | "not reproduced" | "not playable"
+  /** "Kubernetes 1.36.3". */
+  readonly on: string
+  /** The violation there, the first object that differs, or why the finding cannot be played. */
+  readonly message: string
+  /** The seeds that were played. The files are those of the last one. */
+  readonly seeds: ReadonlyArray<number>
+  readonly trace?: string | undefined
+  readonly log?: string | undefined
+}
+
 /** One violation. */
 export interface Finding {
   /** The id of the property or chart. */
@@ -64,6 +77,7 @@ export interface Finding {
   readonly waiver?: string | undefined
   /** With an old version: whether it has this violation too. */
   readonly isExisting?: boolean | undefined
+  readonly confirmation?: Confirmation | undefined
   /** An edit with which the violation is gone, and the cells of the resilience table that it changes. */
   readonly fix?: { readonly diff: string; readonly changes: ReadonlyArray<string> }
 }

@@ -4,6 +4,7 @@ import { count, plural, total } from "#properties/harness/counts.ts"
 import { reasonOf, statusOf } from "#properties/harness/report/claims.ts"
 import { reasonsOf } from "#properties/harness/report/conclude.ts"
 import {
+  type Confirmation,
   type Claim,
   type Concluded,
   type Finding,
@@ -121,8 +122,14 @@ export const summaryRows = (
   ]
 }
 
+const confirmationRow = ({ message, on, outcome, seeds, trace }: Confirmation): Fact => {
+  if (outcome === "not playable") return ["Kubernetes", `not playable: ${message}`]
+  const played = seeds.length === 1 ? `seed ${seeds[0]}` : `seeds ${seeds.join(", ")}`
+  return ["Kubernetes", `${outcome} on ${on} (${played})`, message, ...(trace === undefined ? [] : [trace])]
+}
+
 /** The rows below a finding's message and above its steps. */
-export const findingRows = ({ details, field, source }: Finding): ReadonlyArray<Fact> => {
+export const findingRows = ({ confirmation, details, field, source }: Finding): ReadonlyArray<Fact> => {
   const place = source && [sourceText(source), field ?? []].flat().join("  ")
-  return [...optionalRow("Source", place), ...details]
+  return [...optionalRow("Source", place), ...(confirmation ? [confirmationRow(confirmation)] : []), ...details]
 }

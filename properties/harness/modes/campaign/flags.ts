@@ -1,6 +1,7 @@
 /** The flags of a campaign, of a recorded workload, and of `merge`. */
 import { choice, integer, list, number, text, toggle, type ValuesOf } from "#properties/harness/modes/mode.ts"
 import {
+  confirm,
   failFast,
   minutes,
   properties,
@@ -25,6 +26,7 @@ export type PlanFlags = ValuesOf<typeof planFlags>
 
 export const campaignFlags = {
   ...planFlags,
+  confirm,
   runs: integer("Number of generated runs, not counting the corpus (default without --minutes: 10)", 1),
   jobs: integer("Number of worker processes (default: one per core)", 1),
   about: {

@@ -4,6 +4,7 @@ import { programFlags } from "#properties/harness/modes/program-flags.ts"
 import {
   about,
   command,
+  confirm,
   failFast,
   filename,
   minutes,
@@ -38,6 +39,7 @@ export const componentFlags = {
     "all"
   ),
   selfCheck: toggle("On virtual time, repeat each run, and compare the events byte for byte"),
+  confirm,
   require: list("Also require this optional profile: scores"),
   specUrl: text("Where conformance.html finds the specification (default: a copy beside it, in spec/)"),
   about,

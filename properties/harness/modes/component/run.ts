@@ -36,6 +36,9 @@ import { olderCommand, type Source } from "#properties/harness/modes/older-versi
 import { clockOf, type Program, withProgram } from "#properties/harness/modes/program.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
+import { kubernetesFor, withConfirmations } from "#properties/harness/on-kubernetes/confirm.ts"
+import type { Kubernetes } from "#properties/harness/on-kubernetes/programs.ts"
+import { tracedFindings } from "#properties/harness/on-kubernetes/traced-findings.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
 import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import { describeFileError } from "#properties/harness/read/files/bad-input.ts"
@@ -67,10 +70,12 @@ const jobsOf = ({ jobs, minutes, runs }: ComponentFlags, { clock }: Cast, given:
 }
 
 /** What is known before the program is built. */
+/** `kubernetes` is present with --confirm. */
 interface Setup
   extends
     Pick<Plan, "flags" | "given" | "optional" | "seed" | "selected" | "shard">,
     Pick<Cast, "modules" | "replaced"> {
+  readonly kubernetes: Kubernetes | undefined
   /** The user's properties. */
   readonly own: Choice
   readonly filter: Choice
@@ -111,9 +116,24 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
     const turn_max_ms = flags.turnSeconds * 1_000
     const cast: Cast = { replaced, clock, commands, modules, turn_max_ms, offsets: code?.offsets, olderCommand: older }
     // --minutes does not count a build.
-    const began_ms = program.built === undefined && older === undefined ? context.began_ms : performance.now()
+    const hasBuilt = program.built !== undefined || older !== undefined || flags.confirm
+    const began_ms = hasBuilt ? performance.now() : context.began_ms
     return { flags, cast, given, code, seed, shard, selected, optional, began_ms, jobs: jobsOf(flags, cast, given) }
   })
+
+/** The program under test keeps its place, and every other component is real. */
+const confirmed = async (
+  report: Report,
+  { kubernetes, own }: Setup,
+  { cast, flags }: Plan,
+  context: ModeContext
+): Promise<Report> => {
+  if (kubernetes === undefined) return report
+  const commands = Object.fromEntries(componentsIn(cast.replaced).map((name, index) => [name, cast.commands[index]!]))
+  const traced = tracedFindings({ choice: own, selfCheck: flags.selfCheck, signal: context.signal })
+  const prepare = cast.clock === "virtual" ? traced : () => "the program runs in real time"
+  return withConfirmations(report, { ...kubernetes, commands }, prepare, context)
+}
 
 const checkProgram = (setup: Setup, program: Program, context: ModeContext): Promise<Report> =>
   Effect.gen(function* () {
@@ -134,7 +154,8 @@ const checkProgram = (setup: Setup, program: Program, context: ModeContext): Pro
     const coverage = coverageOf(plan, tally, context.out)
     const corpusNote = describeCorpus?.()
     const checked = { plan, program, tally, findings, properties, choice, coverage, corpusNote, wall_ms }
-    return withConformancePage(componentReport(checked, context), checked, context)
+    const report = withConformancePage(componentReport(checked, context), checked, context)
+    return yield* Effect.promise(() => confirmed(report, setup, plan, context))
   }).pipe(Effect.scoped, Effect.runPromise)
 
 export const checkComponent = async (flags: ComponentFlags, context: ModeContext): Promise<Report> => {
@@ -158,7 +179,21 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
   probeDirectory(context.out.path)
   if (flags.corpus !== undefined) probeDirectory(flags.corpus)
 
-  const setup = { flags, given, replaced, seed, shard, modules, own, filter, properties, selected, optional }
+  const kubernetes = flags.confirm ? await kubernetesFor(context) : undefined
+  const setup = {
+    kubernetes,
+    flags,
+    given,
+    replaced,
+    seed,
+    shard,
+    modules,
+    own,
+    filter,
+    properties,
+    selected,
+    optional
+  }
   const check = (program: Program): Promise<Report> => checkProgram(setup, program, context)
   const options = { ...flags, ...buildOptionsOf(flags) }
   const adapter = usesAdapter(flags) ? adapterProgram(replaced, options, context) : undefined

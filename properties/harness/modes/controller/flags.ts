@@ -13,6 +13,7 @@ import { programFlags } from "#properties/harness/modes/program-flags.ts"
 import {
   applicationFlags,
   command,
+  confirm,
   failFast,
   filename,
   minutes,
@@ -44,6 +45,7 @@ export const controllerFlags = {
   jobs: integer("Number of trials at a time (default: 1 per core; in real time 3 per core, at most 12)", 1),
   shard: text("Run shard I/N of the trials, which gives its own verdict (default: 1/1)"),
   selfCheck: toggle("On virtual time, run each trial twice, and compare the events byte for byte"),
+  confirm,
   horizonMinutes: defaulted(
     number("On virtual time, a step waits for the timers that are due within this time", 0),
     15

@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os"
 import { Effect } from "effect"
 import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { parseFaults, parseRequirements, type Requirements } from "#properties/harness/application/flags.ts"
+import { controllerFindings } from "#properties/harness/modes/controller/confirm.ts"
 import type { ControllerFlags } from "#properties/harness/modes/controller/flags.ts"
 import { type ControllerInput, readControllerInput } from "#properties/harness/modes/controller/input.ts"
 import { checkWaivers, waiverFor } from "#properties/harness/modes/controller/waivers.ts"
@@ -14,6 +15,7 @@ import { olderCommand } from "#properties/harness/modes/older-version.ts"
 import { clockOf, hasVirtualBinary, type Program, withProgram } from "#properties/harness/modes/program.ts"
 import { randomSeed } from "#properties/harness/modes/shared-flags.ts"
 import { blameUser } from "#properties/harness/modes/user-properties.ts"
+import { kubernetesFor, withConfirmations } from "#properties/harness/on-kubernetes/confirm.ts"
 import { type Campaign, type CampaignOptions, checkOperator } from "#properties/harness/operator.ts"
 import type { Executable, Workload } from "#properties/harness/operator/workload.ts"
 import { requirePosix } from "#properties/harness/processes/posix.ts"
@@ -115,7 +117,8 @@ const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promi
     const hints =
       program.built === undefined || input.source !== undefined ? noHints : yield* sourceHints(program.built)
     // --minutes does not count a build.
-    const hasBuilt = flags.go !== undefined || flags.from.length > 0 || setup.world.servers.some(({ go }) => go)
+    const hasBuilt =
+      flags.confirm || flags.go !== undefined || flags.from.length > 0 || setup.world.servers.some(({ go }) => go)
     const spent_ms = !hasBuilt ? performance.now() - context.began_ms : 0
     const limits = limitsOf(flags, input)
     const width = flags.jobs ?? defaultJobs(program, input)
@@ -158,6 +161,7 @@ export const checkController = async (flags: ControllerFlags, context: ModeConte
   const seed = flags.seed ?? input.seed ?? randomSeed()
   const namedFaults = faults === undefined ? faultList.named : faults.map(({ type }) => type)
   const setup = { flags, input, namedFaults, requirements, seed, types: faultList.faults, world: givenWorld(flags) }
+  const kubernetes = flags.confirm ? await kubernetesFor(context) : undefined
   return withProgram(
     { ...flags, cover: true, clock: flags.realTime ? "real" : flags.clock },
     context,
@@ -172,7 +176,14 @@ export const checkController = async (flags: ControllerFlags, context: ModeConte
       )
       const blocks = await Effect.runPromise(coveredBlocks(program.command, tally.coverage))
       const checked = { blocks, campaign, flags, program, input, properties, requires, namedFaults, seed }
-      return controllerReport({ ...checked, wall_ms: tally.elapsed_ms }, context)
+      const report = controllerReport({ ...checked, wall_ms: tally.elapsed_ms }, context)
+      if (kubernetes === undefined) return report
+      return withConfirmations(
+        report,
+        kubernetes,
+        controllerFindings(findings, flags.selfCheck, context.signal),
+        context
+      )
     }
   )
 }

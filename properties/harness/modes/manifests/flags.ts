@@ -11,6 +11,7 @@ import {
 } from "#properties/harness/modes/mode.ts"
 import {
   applicationFlags,
+  confirm,
   failFast,
   filename,
   minutes,
@@ -36,6 +37,8 @@ export const manifestsFlags = {
   failOn: defaulted(choice("With --from: fail on all findings, or only on those that are new", ["all", "new"]), "all"),
   varyValues: toggle("Check the chart under generated values instead; --runs counts them (default: 300)"),
   strict,
+  confirm,
+  selfCheck: toggle("With --confirm, play each run on Kubernetes twice, and compare the events byte for byte"),
   suggest: toggle("Search for the smallest edit that fixes each finding; no file is changed"),
   suggestSeconds: defaulted(number("Total time for --suggest, in seconds", 0), 120),
   ...applicationFlags,

@@ -6,12 +6,14 @@ import { scriptChecks } from "#properties/harness/application/checks.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/application/run-input.ts"
 import { type Outcome, slicedTrial } from "#properties/harness/application/trial.ts"
 import type { Choice } from "#properties/harness/check/selection.ts"
+import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { refuseInvalid, type Sources, tracedSourceOf } from "#properties/harness/modes/manifests/sources.ts"
 import { writeTrace } from "#properties/harness/modes/manifests/worker.ts"
 import { withGrace } from "#properties/harness/processes/signals.ts"
 import { runYielding } from "#properties/harness/processes/slices.ts"
 import { BadInput } from "#properties/harness/report/outcome.ts"
 import { blameUser, loadChoice } from "#properties/harness/modes/user-properties.ts"
+import type { Options } from "#properties/harness/run.ts"
 import { subjectOf } from "#properties/harness/run/script/apply.ts"
 import type { Scenario } from "#properties/harness/scenario.ts"
 import type { Property, UserProperty } from "#properties/property.ts"
@@ -28,6 +30,8 @@ export interface PlayOptions {
   /** Writes the page of a trace, and returns its path. */
   readonly writePage?: (trace: string) => string | undefined
   readonly progress?: (done: number, text: string) => void
+  /** Plays an input on Kubernetes, and returns the input that replays that run. */
+  readonly playOnKubernetes?: ((input: RunInput, checks: Options) => Promise<RunInput>) | undefined
 }
 
 export interface Played {
@@ -94,7 +98,8 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
     ({ seed: first, outcomes, properties, requested, only: choice.only, wall_ms: performance.now() - began_ms })
   for (let seed = first; outcomes.length < seeds; seed++) {
     progress?.(outcomes.length / seeds, `seed ${seed}`)
-    const input = withSimpleControlPlane(runInputFor(application, steps, seed, checks), choice)
+    const planned = withSimpleControlPlane(runInputFor(application, steps, seed, checks), choice)
+    const input = await options.playOnKubernetes?.(planned, scriptChecks(planned.script!, choice)) ?? planned
     // A long run has too many events to keep, so a run with a violation is repeated for its trace.
     const milestones: Array<Line> = []
     const outcome = await runYielding(slicedTrial(input, { choice, signal, record: (line) => {

@@ -1,8 +1,11 @@
 /** plimsoll run: plays a scenario file. */
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import type { ScenarioFlags } from "#properties/harness/modes/scenario/flags.ts"
+import { RealRuns } from "#properties/harness/modes/scenario/on-kubernetes.ts"
 import { playScenario } from "#properties/harness/modes/scenario/play.ts"
 import { scenarioReport } from "#properties/harness/modes/scenario/report.ts"
+import { kubernetesFor } from "#properties/harness/on-kubernetes/confirm.ts"
+import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"
 import { readScenario } from "#properties/harness/scenario.ts"
@@ -11,15 +14,21 @@ import { withHelm } from "#properties/harness/modes/scenario/with-helm.ts"
 
 export const runScenario = async (flags: ScenarioFlags, context: ModeContext): Promise<Report> => {
   const { isVerbose, out, progress } = context
+  if (flags.selfCheck && !flags.onKubernetes) throw new BadInput({ message: "--self-check needs --on-kubernetes" })
   const written = await withHelm((additions) => readScenario(flags.file!, { ...flags, ...additions }))
   const scenario = withStandIns(written, { keepsValues: flags.secretValues, files: written.modules })
+  const real = flags.onKubernetes
+    ? new RealRuns(scenario.file, await kubernetesFor(context), flags.selfCheck, context)
+    : undefined
   const played = await playScenario(scenario, {
     seed: flags.seed,
     seeds: flags.seeds,
     out,
     signal: context.signal,
+    playOnKubernetes: real?.play,
     writePage: writePageBeside,
     progress: (done, text) => progress.update(done, text)
   })
-  return scenarioReport(played, scenario, isVerbose)
+  const report = scenarioReport(played, scenario, isVerbose)
+  return real?.addTo(report) ?? report
 }
