@@ -1,6 +1,6 @@
 /** The revisions of StatefulSets and DaemonSets. Source: truncateHistory, cleanupHistory, constructHistory, v1.36. */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { controllerOf } from "#model/controller.ts"
+import { controllerOf, isSelected } from "#model/controller.ts"
 import { kinds } from "#model/kinds.ts"
 import type { ControllerRevision } from "#model/objects/controller-revision.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -9,6 +9,7 @@ import type { ObservedObjects } from "#model/observed.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { namespaceTerminating } from "#properties/controller/dependents.ts"
 import type { History } from "#properties/history.ts"
+import type { Stored } from "#properties/history/store.ts"
 import { eventually, type Property } from "#properties/property.ts"
 
 const label = "controller-revision-hash"
@@ -54,6 +55,25 @@ export const revisionsWithTemplate = (
     || metadata.name.startsWith(`${owner.metadata.name}-`))
   .filter((revision) => standsFor(revision, owner))
 
+/**
+ * The revision whose hash a DaemonSet gives its pods: the newest of its own that has its template. If it has none, and
+ * a revision that it cannot adopt has the new one's name and template, the controller uses that and creates none.
+ * Source: daemon/update.go constructHistory, snapshot, v1.36.
+ * Deviates: The properties take any hash in the name of such a revision for that of the DaemonSet's template.
+ */
+export const currentRevisionOf = (
+  { controllerrevisions }: Pick<Stored, "controllerrevisions">, set: ObservedObjects["daemonsets"]
+): ControllerRevision | undefined => {
+  const { metadata: { name, namespace, uid }, spec: { selector, template } } = set
+  const own = controllerrevisions.by("owner", uid).filter((revision) => hasTemplate(revision, template))
+  if (own.length > 0) return own.toSorted((a, b) => b.revision - a.revision)[0]
+  const isAdoptable = (revision: ControllerRevision): boolean =>
+    controllerOf(revision) === undefined && !hasDeletionTimestamp(revision) && isSelected(selector, revision)
+  return controllerrevisions.by("namespace", namespace).find((revision) =>
+    revision.metadata.name === `${name}-${hashOf(revision)}` && hasTemplate(revision, template)
+    && !isAdoptable(revision))
+}
+
 /** The other properties compare pods with the newest revision. A recorded cluster may store it with other defaults. */
 export const revisionMatchesTemplate = (component: string, of: "statefulsets" | "daemonsets"): Property => eventually({
   id: `${component}.newest-revision-matches-template`,
@@ -62,6 +82,9 @@ export const revisionMatchesTemplate = (component: string, of: "statefulsets" | 
   while: (set) => !hasDeletionTimestamp(set), unless: [namespaceTerminating],
   check: (set, { now }) => {
     const { metadata: { namespace, uid }, status: { updateRevision } } = set
+    const current = of === "daemonsets" ? currentRevisionOf(now, now.daemonsets.get(uid)!) : undefined
+    // The controller does not renumber a revision that it does not own.
+    if (current !== undefined && controllerOf(current)?.uid !== uid) return true
     const newest = updateRevision !== undefined ? now.controllerrevisions.named(`${namespace}/${updateRevision}`)
       : now.controllerrevisions.by("owner", uid).toSorted((a, b) => b.revision - a.revision)[0]
     if (newest !== undefined) {

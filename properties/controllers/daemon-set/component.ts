@@ -10,7 +10,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { beginsDeletion, isClaimable, keyOfOwner, podSetsOf } from "#properties/controller/decisions.ts"
 import { missedPodsWait } from "#properties/controller/missed.ts"
 import { ownCreations, ownDeletions } from "#properties/controller/own-batch.ts"
-import { hashOf, hasTemplate, revisionsWithTemplate } from "#properties/controller/revisions.ts"
+import { currentRevisionOf, hashOf, revisionsWithTemplate } from "#properties/controller/revisions.ts"
 import { FailedPods } from "#properties/controllers/daemon-set/failed-pods.ts"
 import type { DaemonSet } from "#properties/controllers/daemon-set/pods.ts"
 import type { History } from "#properties/history.ts"
@@ -43,13 +43,11 @@ const writeOf = ({ change, line, object, previous, resource }: Commit, history: 
   return beginsDeletion(history, line) ? { type: "pod.deleted", pod: object.metadata.name, clock_ms: 0 } : undefined
 }
 
-/** What the rules read of a state. The newest revision with the template is the one that the controller rolls out. */
-export const objectsIn = ({ controllerrevisions, nodes, pods }: Stored, set: DaemonSet): Objects => {
-  const revisions = controllerrevisions
-    .by("owner", set.metadata.uid)
-    .filter((one) => hasTemplate(one, set.spec.template))
-  const [newest] = revisions.toSorted((a, b) => b.revision - a.revision)
-  return { set, hash: newest && hashOf(newest), nodes: nodes.all(), pods: podSetsOf(set, set.spec.selector, pods)[0]! }
+/** What the rules read of a state. */
+export const objectsIn = (store: Stored, set: DaemonSet): Objects => {
+  const current = currentRevisionOf(store, set)
+  const pods = podSetsOf(set, set.spec.selector, store.pods)[0]!
+  return { set, hash: current && hashOf(current), nodes: store.nodes.all(), pods }
 }
 
 const possibleHashes = (
