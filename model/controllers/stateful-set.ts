@@ -100,8 +100,8 @@ const statefulSet = setup({
     rolling: live("currentRevision differs from updateRevision: some pods are not updated yet.", {
       isRolling: "rolling", isCurrent: "current", isUnobserved: "unobserved"
     }),
-    current: live("currentRevision equals updateRevision. A new revision requires a new generation.", {
-      isCurrent: "current", isUnobserved: "unobserved"
+    current: live("currentRevision equals updateRevision. Adopting an equal revision can begin a rollout.", {
+      isCurrent: "current", isUnobserved: "unobserved", isRolling: "rolling"
     }),
     terminating,
     removed

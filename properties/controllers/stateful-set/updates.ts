@@ -10,6 +10,7 @@ import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
 import { isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
+import { writerOf } from "#properties/history/clients.ts"
 import { about, always, eventually, type Property } from "#properties/property.ts"
 
 /** The pod's ControllerRevision has been deleted, so its template is unknown. */
@@ -31,6 +32,28 @@ const podMatchesRevision = always({
     if (revision === undefined) return revisionDeleted
     const expected = imagesOf((revision.data as unknown as { spec: { template: PodTemplate } }).spec.template)
     return imagesOf(pod) === expected || `runs ${imagesOf(pod)}, but its revision ${revisionOf(pod)} has ${expected}`
+  }
+})
+
+/** Of several revisions with its template a StatefulSet rolls out the newest, which may be one that it has adopted. */
+const noNeedlessRevision = always({
+  id: "stateful-set.no-needless-revision",
+  says: "a StatefulSet whose pods are up to date rolls out no new revision of its own until its spec changes",
+  each: "statefulsets.updated", needs: ["controllerrevisions"],
+  while: (set, { previous: { status: before } }) => !hasDeletionTimestamp(set)
+    && [before, set.status].every(({ observedGeneration }) => observedGeneration === set.metadata.generation)
+    && before.currentRevision === before.updateRevision,
+  check: ({ metadata: { namespace, uid }, status }, { history, line, now }) => {
+    if (status.updateRevision === status.currentRevision) return true
+    const revision = now.controllerrevisions.named(`${namespace}/${status.updateRevision}`)
+    const created = revision && now.controllerrevisions.first(revision.metadata.uid)
+    if (created?.object === undefined || controllerOf(created.object)?.uid !== uid) return true
+    // A sync on a stale cache may have created it while the status still named another revision.
+    const named = now.statefulsets.versions(uid).findLast(({ object, seq }) =>
+      seq < line.seq && object?.status.updateRevision !== status.currentRevision)
+    const writer = history.views.commitAt("controllerrevisions", created.revision)?.writer
+    return writer !== writerOf(line) || created.seq < (named?.seq ?? -1)
+      || `rolls out the new revision ${status.updateRevision}, although its spec is unchanged`
   }
 })
 
@@ -71,4 +94,4 @@ const claimsFollowPolicy = eventually({
 })
 
 export const updateProperties: ReadonlyArray<Property> =
-  [ podMatchesRevision, outdatedPodReplaced, claimsFollowPolicy]
+  [podMatchesRevision, noNeedlessRevision, outdatedPodReplaced, claimsFollowPolicy]

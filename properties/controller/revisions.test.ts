@@ -1,0 +1,56 @@
+/** Revisions that a StatefulSet or a DaemonSet has not created itself. Uses synthetic traces. */
+import { expect, it } from "vitest"
+import { externalActor } from "#properties/history/clients.ts"
+import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+
+const labels = { app: "web" }
+const selector = { matchLabels: labels }
+const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "web:1" }] } }
+const external = (): Outcomes => new Outcomes({ isExternal: true })
+
+it("a DaemonSet may lack a revision only if one that it cannot adopt has the name and the template", () => {
+  const revision = (name: string, meta: object, stored: object = template, number = 1) =>
+    objectOf(
+      "ControllerRevision",
+      name,
+      { revision: number, data: { spec: { template: stored } } },
+      { labels: { ...labels, "controller-revision-hash": name.split("-").at(-1) }, ...meta }
+    )
+  const beside = (...revisions: ReadonlyArray<ReturnType<typeof objectOf>>): string =>
+    external()
+      .put(0, "daemonsets", objectOf("DaemonSet", "web", { spec: { selector, template } }))
+      .put(0, "controllerrevisions", ...revisions)
+      .check("daemon-set.newest-revision-matches-template")
+  const [own, foreign] = [ownedBy("DaemonSet", "web"), ownedBy("StatefulSet", "other")]
+  const earlier = { ...template, spec: { containers: [{ name: "main", image: "web:0" }] } }
+  expect(beside(revision("web-a", foreign))).toBe("held")
+  expect(beside(revision("web-a", foreign), revision("web-b", own, earlier, 2))).toBe("held")
+  expect(beside(revision("web-a", own), revision("web-b", own, earlier, 2))).toContain("another template")
+  expect(beside(revision("web-a", foreign, earlier))).toContain("has no ControllerRevision")
+  expect(beside(revision("web-2-a", foreign))).toContain("has no ControllerRevision")
+  expect(beside(revision("web-a", {}))).toContain("has no ControllerRevision")
+})
+
+it("a StatefulSet may begin a rollout without a new generation only to a revision that another client made", () => {
+  const set = (updateRevision: string, generation = 1) =>
+    objectOf(
+      "StatefulSet",
+      "web",
+      { status: { observedGeneration: generation, currentRevision: "web-a", updateRevision } },
+      { generation }
+    )
+  const revision = (meta: object) => objectOf("ControllerRevision", "web-b", {}, meta)
+  const owned = revision(ownedBy("StatefulSet", "web"))
+  const start = (): Outcomes => external().put(0, "statefulsets", set("web-a"))
+  const created = (object = owned): Outcomes =>
+    start().write(10, "create", "controllerrevisions", object, externalActor)
+  const rolling = (outcomes: Outcomes, generation = 1): string =>
+    outcomes
+      .put(30, "statefulsets", set("web-b", generation))
+      .writtenBy("external/manager")
+      .check("stateful-set.no-needless-revision")
+  expect(rolling(created())).toContain("although its spec is unchanged")
+  expect(rolling(created(), 2)).toBe("untested")
+  expect(rolling(created(revision(ownedBy("DaemonSet", "other"))).put(20, "controllerrevisions", owned))).toBe("held")
+  expect(rolling(start().put(10, "controllerrevisions", owned).writtenBy("kubectl"))).toBe("held")
+})
