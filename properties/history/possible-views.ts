@@ -2,7 +2,7 @@
 import type { AnyObjects, KeptResource } from "#model/observed.ts"
 import type { Request } from "#properties/history/requests.ts"
 import type { Store, Stored } from "#properties/history/store.ts"
-import type { Moment, View } from "#properties/history/versioned.ts"
+import type { Moment, Version, View } from "#properties/history/versioned.ts"
 
 /** A committed change. */
 export interface Commit<T = unknown> {
@@ -102,14 +102,23 @@ export class PossibleViews {
 
   /** The states of the object with this key in all views, newest first. Undefined stands for its absence. */
   versions<R extends KeptResource>(resource: R, key: string): ReadonlyArray<AnyObjects[R] | undefined> {
+    return this.#states(resource, (stored) => stored.history(key))
+  }
+
+  /** The same for the object with this uid. It does not visit the other objects that have had its name. */
+  versionsByUid<R extends KeptResource>(resource: R, uid: string): ReadonlyArray<AnyObjects[R] | undefined> {
+    return this.#states(resource, (stored) => stored.versions(uid).toReversed())
+  }
+
+  #states<R extends KeptResource>(
+    resource: R,
+    newestFirst: (stored: View<AnyObjects[R]>) => Iterable<Version<AnyObjects[R]>>
+  ): ReadonlyArray<AnyObjects[R] | undefined> {
     const { lastSent, oldest, store } = this.#bounds
     const { at_ms, revision } = oldest(resource)
-    const stored = store.of(resource, { seq: lastSent - 1, revision: Infinity }) as unknown as View<
-      AnyObjects[R],
-      never
-    >
+    const stored = store.of(resource, { seq: lastSent - 1, revision: Infinity }) as unknown as View<AnyObjects[R]>
     const states: Array<AnyObjects[R] | undefined> = []
-    for (const version of stored.history(key)) {
+    for (const version of newestFirst(stored)) {
       states.push(version.object)
       if (version.at_ms <= at_ms || version.revision <= revision) return states
     }

@@ -57,8 +57,8 @@ const waitedSince_ms = (history: History, line: Line, pod: Pod): number => {
 /** The versions of a pod that the scheduler can have attempted, newest first. Those with the same needs count once. */
 export const attemptedVersions = (views: PossibleViews, pod: Pod): ReadonlyArray<Pod> => {
   const found: Array<Pod> = []
-  for (const version of views.versions("pods", keyOf(pod))) {
-    if (version?.metadata.uid !== pod.metadata.uid || nodeOf(version) !== "" || isGated(version)) continue
+  for (const version of views.versionsByUid("pods", pod.metadata.uid)) {
+    if (version === undefined || nodeOf(version) !== "" || isGated(version)) continue
     const newer = found.at(-1)
     const isSame = equal(newer?.spec, version.spec) && equal(newer?.metadata.labels, version.metadata.labels)
     if (!isSame) found.push(version)
@@ -133,17 +133,28 @@ export const waitingPods = (
   waits: (pod: Pod) => boolean = isWaiting
 ): ReadonlyArray<Pod> => {
   const revision = isChange(line.event) ? line.event.revision - 1 : Infinity
-  const changed = views.uncertain("pods").flatMap(({ object, previous }) => previous ?? object)
+  const changed = views.uncertain("pods").map(({ object, previous }) => previous ?? object)
   const waiting = [...history.at(revision).pods.all(), ...changed].filter(waits)
   const byUid = new Map(waiting.map((pod) => [pod.metadata.uid, pod]))
   return [...byUid.values()].flatMap((pod) => attemptedVersions(views, pod))
 }
 
+/** By the views of a deletion. Several properties ask, and in a preemption loop the views span all of its commits. */
+const preemptors = new WeakMap<PossibleViews, ReadonlyArray<Pod>>()
+
 /** The pods for which the scheduler can have deleted the victim. */
 export const preemptorsOf = (
   history: History,
   deletion: Pick<Decision, "line" | "pod" | "views">
-): ReadonlyArray<Pod> => waitingPods(history, deletion).filter((pod) => mayPreempt(pod, deletion.pod))
+): ReadonlyArray<Pod> => {
+  let found = preemptors.get(deletion.views)
+  if (found === undefined) {
+    // A pod's priority and preemption policy are immutable, so one version decides for all.
+    found = waitingPods(history, deletion, (pod) => mayPreempt(pod, deletion.pod) && isWaiting(pod))
+    preemptors.set(deletion.views, found)
+  }
+  return found
+}
 
 const scheduledOf = ({ status }: Pod): PodCondition | undefined =>
   status.conditions?.find(({ type }) => type === "PodScheduled")

@@ -40,6 +40,7 @@ export class Hindsight {
   readonly #requests: SchedulerRequests
   readonly #since_ms: number
   #others: ReadonlyArray<Pod> | undefined
+  #terminating: ReadonlyArray<Pod> | undefined
   /** The deleted pods that the scheduler may still count. */
   readonly leaked: ReadonlyArray<Pod>
   /** True if the scheduler's requests may not show all that it had decided. */
@@ -98,8 +99,8 @@ export class Hindsight {
 
   /** The pods beside which `subject` may have had to fit because of their nomination (addGENominatedPods, v1.36). */
   nominatedBefore(subject: Pod): ReadonlyArray<Unconfirmed> {
-    const terminating = waitingPods(this.#history, this.#decision, isTerminatingUnbound)
-    const ahead = [...new Set([...this.#waiting, ...terminating])].filter(
+    this.#terminating ??= waitingPods(this.#history, this.#decision, isTerminatingUnbound)
+    const ahead = [...new Set([...this.#waiting, ...this.#terminating])].filter(
       (pod) => priorityOf(pod) >= priorityOf(subject) && pod.metadata.uid !== subject.metadata.uid
     )
     return ahead.flatMap((pod): ReadonlyArray<Unconfirmed> => {

@@ -1,6 +1,8 @@
 /** Which pods a scheduler may delete. Uses synthetic traces. */
 import { expect, it } from "vitest"
+import { externalActor } from "#properties/history/clients.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
+import { Outcomes } from "#properties/testing/outcomes.ts"
 import { properties } from "#properties/scheduler.ts"
 
 const property = named(properties, "scheduler.deletes-only-victims")
@@ -17,4 +19,22 @@ it("a removed victim needs no DisruptionTarget condition only if that patch itse
   }
   expect(broken(property, removedBy("scheduler/0"))).toBeUndefined()
   expect(broken(property, removedBy("kubelet/n"))).toContain("without setting DisruptionTarget")
+})
+
+it("a victim may be deleted for a pod that has been replaced since the oldest view, but for no earlier one", () => {
+  const pod = (name: string, uid: string, spec: object, status: object = {}) =>
+    podOf(name, uid, { schedulerName: "default-scheduler", ...spec }, status)
+  const victim = pod("web", "web", { priority: 1, nodeName: "n" })
+  const deletedAfter = (replaced_ms: number, urgent: object): string =>
+    new Outcomes({ isExternal: true, replaced: "scheduler" })
+      .put(0, "pods", victim, pod("urgent", "first", urgent))
+      .drop(replaced_ms, "pods", pod("urgent", "first", urgent)).writtenBy("kubectl")
+      .put(replaced_ms, "pods", pod("urgent", "second", { priority: 0 }))
+      .write(60_000, "delete", "pods", victim, externalActor)
+      .check("scheduler.victim-marked-first")
+  // The victim is not marked, which is checked only if it has a preemptor.
+  expect(deletedAfter(59_000, { priority: 2 })).toContain("DisruptionTarget")
+  expect(deletedAfter(30_000, { priority: 2 })).toBe("untested")
+  expect(deletedAfter(59_000, { priority: 1 })).toBe("untested")
+  expect(deletedAfter(59_000, { priority: 2, preemptionPolicy: "Never" })).toBe("untested")
 })
