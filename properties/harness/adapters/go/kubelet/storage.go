@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -129,6 +130,12 @@ func (d device) WaitForAttach(spec *volume.Spec, _ string, _ *v1.Pod, _ time.Dur
 	name := fmt.Sprintf("csi-%s-%s", spec.Name(), d.plugin.machine.Name)
 	attachments := d.plugin.host.GetKubeClient().StorageV1().VolumeAttachments()
 	attachment, err := attachments.Get(context.Background(), name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		// That was the name which the simulated controller gives it. The real one uses a hash.
+		source := csiSourceOf(spec)
+		name = fmt.Sprintf("csi-%x", sha256.Sum256([]byte(source.VolumeHandle+source.Driver+d.plugin.machine.Name)))
+		attachment, err = attachments.Get(context.Background(), name, metav1.GetOptions{})
+	}
 	if err == nil && (attachment.DeletionTimestamp != nil || !attachment.Status.Attached) {
 		err = fmt.Errorf("%s is not attached", name)
 	}
