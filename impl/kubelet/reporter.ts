@@ -10,6 +10,7 @@ import type { StatusManager } from "#impl/kubelet/status-manager.ts"
 import type { Worker } from "#impl/kubelet/worker.ts"
 import type { Process } from "#impl/ports.ts"
 import type { PodCondition, PodStatus } from "#model/objects/pod.ts"
+import { isTerminal } from "#model/objects/pod/phase.ts"
 
 interface Dependencies {
   readonly process: Process["Service"]
@@ -63,7 +64,10 @@ export class Reporter {
     // Container statuses come from the last generated status, even if the API lacks it (GetPodStatus of the status
     // manager). The phase and conditions come from the API object, since other clients write them too.
     const before = this.#on.statuses.current(worker.uid) ?? pod.status
-    const { conditions = none, phase } = pod.status
+    const { conditions = none } = pod.status
+    // A pod that is past its deadline is Failed before its conditions are computed (generateAPIPodStatus).
+    const phase = isTerminated && worker.rejection?.reason === "DeadlineExceeded" && !isTerminal(pod.status.phase)
+      ? "Failed" : pod.status.phase
     const input: StatusInput = {
       pod: { ...pod, status: { ...before, phase, conditions } },
       view: this.#on.runtime.view(worker.uid), waiting: worker.waiting, isTerminated,
