@@ -103,8 +103,8 @@ describe("the harness", () => {
   const shipped = importsOf("properties").filter(({ file }) => !isTestHelper(file))
   /** The stages of the harness. A stage imports only those in its own row and in later rows. */
   const layers =
-    [["docs"], ["cli"], ["library", "commands", "bench"], ["modes"], ["report"],
-    ["strength", "fidelity"], ["operator"], ["adapters", "go", "virtual-time", "serve", "real-etcd"],
+    [["docs"], ["cli"], ["library", "commands", "bench", "differential"], ["modes"], ["report"],
+    ["strength", "fidelity"], ["operator"], ["adapters", "go", "virtual-time", "serve", "real-etcd", "on-kubernetes"],
     ["spec"], ["pages"],
     ["scenario"], ["application", "campaign", "search"],
     ["shrink"], ["run"], ["check", "generators"], ["processes"], ["read"],

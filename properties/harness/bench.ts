@@ -54,6 +54,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   kubelet: async () => (await import("#properties/harness/bench/adapter.ts")).adapterBench("kubelet", 90),
   "kube-proxy": async () => (await import("#properties/harness/bench/adapter.ts")).adapterBench("kube-proxy"),
   cloud: async () => (await import("#properties/harness/bench/adapter.ts")).adapterBench("cloud-controller-manager"),
+  confirm: async () => (await import("#properties/harness/bench/confirm.ts")).confirmBench(),
   traffic: async () => (await import("#properties/harness/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/bench/size.ts")).sizeBench(500),
   "size-limit": async () => (await import("#properties/harness/bench/size.ts")).sizeBench(5_000),

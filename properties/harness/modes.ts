@@ -27,7 +27,7 @@ const confirming =
   ) =>
   async (flags: Flags, context: ModeContext): Promise<Report> => {
     if (!flags.confirm) return check(flags, context)
-    const { checkAndConfirm } = await import("#properties/harness/on-kubernetes/traced-findings.ts")
+    const { checkAndConfirm } = await import("#properties/harness/modes/confirm/traced-findings.ts")
     return checkAndConfirm(flags, context, (later) => check(flags, later))
   }
 

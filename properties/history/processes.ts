@@ -3,6 +3,7 @@
  * --leader-elect=false leads from each start until it exits.
  */
 import type { EventOf, Line } from "#model/events.ts"
+import { replaces } from "#model/events/replaceable.ts"
 import type { Lease } from "#model/objects/lease.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
@@ -22,13 +23,16 @@ export interface Leader {
   readonly since_ms: number
 }
 
+const cloudManager = "cloud-controller-manager"
+
 /** The processes that run without leader election, each with the name of the Lease that it would use otherwise. */
 export const unelectedOf = (
   { controllerManagers, leaderElect, replaced, schedulers }: Extract<EventOf<"run">, { readonly type: "run.started" }>
-): ReadonlyMap<string, string> => new Map(leaderElect !== false ? [] : [
-  ...schedulers === 1 ? [["scheduler/0", "kube-scheduler"] as const] : [],
-  ...controllerManagers === 1 ? [["controller-manager/0", "kube-controller-manager"] as const] : [],
-  ...replaced === "cloud-controller-manager" ? [["cloud-controller-manager/0", replaced] as const] : []
+): ReadonlyMap<string, string> => new Map([
+  ...leaderElect === false && schedulers === 1 ? [["scheduler/0", "kube-scheduler"] as const] : [],
+  ...leaderElect === false && controllerManagers === 1 ? [["controller-manager/0", "kube-controller-manager"] as const]
+    : [],
+  ...replaces(replaced, cloudManager) ? [[`${cloudManager}/0`, cloudManager] as const] : []
 ])
 
 export class Processes {

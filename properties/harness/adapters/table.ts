@@ -72,3 +72,10 @@ export const apiServerAdapter: Adapter = {
   arguments: [],
   coverPackages: []
 }
+
+/** The controllers that kube-controller-manager knows by other names. */
+export const counterparts: Partial<Record<Replaceable, string>> = {
+  "node-lifecycle": "node-lifecycle-controller,taint-eviction-controller",
+  "persistentvolumeclaim-protection":
+    "persistentvolumeclaim-protection-controller,persistentvolume-protection-controller"
+}

@@ -32,11 +32,12 @@ const ofRigs: Readonly<Record<Rig | "etcd", ReadonlySet<string>>> = {
   scheduler: new Set([...idsOf("scheduler").filter((id) => id !== podRuns), ...ofClients])
 }
 
-/** Nothing shows a real API server's requests to etcd, its watch caches, or how it ends a deletion or itself. */
+/**
+ * No event shows a real API server's requests to etcd, its watch caches, its own keys, or that it has begun to stop.
+ */
 export const unobservedOfServers: ReadonlySet<string> = new Set([
   ...idsOf("etcd", "linearizability"),
   ...idsOf("api-server").filter((id) => id.startsWith("api-server.ready-after-")),
-  "api-server.delete-honors-uid-precondition",
   "api-server.etcd-request-completes",
   "api-server.etcd-requests-sequential",
   "api-server.finalizers-block-removal",
@@ -46,7 +47,7 @@ export const unobservedOfServers: ReadonlySet<string> = new Set([
   "api-server.write-handled-on-arrival",
   "api-server.write-response-matches-etcd",
   "client.response-matches-server",
-  "pod.kubelet-deletes-by-uid"
+  "cluster.cited-revision-committed"
 ])
 
 /** The ids of the properties that a rig checks. Undefined if the cluster is no rig. */

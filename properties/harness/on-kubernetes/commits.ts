@@ -26,6 +26,7 @@ export interface Watcher {
 const originKey = "/plimsoll/origin"
 /** Has the changed object in the version that clients get, if it is stored in another one. */
 const servedKey = "/plimsoll/served"
+const nodePortsKey = "/registry/ranges/servicenodeports"
 /** The API servers find each other by these keys, which hold objects that no client can read. */
 const unserved = /^\/registry\/(masterleases|peerserverleases)\//
 /** As a key and as the end of a range, this selects all keys. */
@@ -59,6 +60,15 @@ const resourceOf = (key: string, { apiVersion, kind }: ApiObject): Resource | un
   return builtInResourceOf(apiVersion, kind) ?? (isCustom ? (`${plural}.${group}` as Resource) : undefined)
 }
 
+/** In the form of impl/api-server/services/node-ports.ts. Kubernetes stores one bit for each port, and no metadata. */
+const nodePortsIn = (value: string): object => {
+  const { data, range } = JSON.parse(value) as { readonly data: string | null; readonly range: string }
+  const bits = [...BigInt(`0x0${Buffer.from(data ?? "", "base64").toString("hex")}`).toString(2)].toReversed()
+  const ports = bits.flatMap((bit, offset) => (bit === "1" ? Number.parseInt(range) + offset : []))
+  const metadata = { name: "servicenodeports", uid: "servicenodeports" }
+  return { apiVersion: "v1", kind: "RangeAllocation", metadata, range, data: ports }
+}
+
 export class Commits {
   /** The newest one so far. A new etcd is at revision 1. */
   revision = 1
@@ -87,6 +97,7 @@ export class Commits {
 
   #decode({ isDeletion, kv: { key: stored, value } }: Change, served: string | undefined): KeyChange | undefined {
     if (stored === compactionKey) return { key: stored, value: { revision: Number(value) } }
+    if (stored === nodePortsKey) return { key: stored, value: nodePortsIn(value) }
     if (!stored.startsWith("/registry/") || unserved.test(stored)) return undefined
     if (isDeletion) {
       const key = this.#keys.get(stored)

@@ -1,16 +1,15 @@
 /** Starts the real etcd members and API servers of a run, each beside its stand-in on a control-plane machine. */
 import { Effect, type Scope } from "effect"
 import { readinessPeriod_ms } from "#model/limits/api-server.ts"
-import type { MemberOutput } from "#properties/harness/generators/member-output.ts"
 import { controlPlane, type Topology } from "#properties/harness/generators/run-input.ts"
 import { RealApiServer } from "#properties/harness/on-kubernetes/api-server.ts"
 import { Commits } from "#properties/harness/on-kubernetes/commits.ts"
 import { serverFlags, writeCredentials } from "#properties/harness/on-kubernetes/server-command.ts"
+import { WatchedMember } from "#properties/harness/on-kubernetes/watched-member.ts"
 import { temporaryDirectory } from "#properties/harness/processes/temporary-directory.ts"
 import type { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import { clientPort, memberCommand, settingFlagsOf } from "#properties/harness/real-etcd/command.ts"
-import { GrpcClient } from "#properties/harness/real-etcd/grpc.ts"
-import { type Ensemble, MemberProcess } from "#properties/harness/real-etcd/member-process.ts"
+import type { Ensemble } from "#properties/harness/real-etcd/member-process.ts"
 import { openMachines } from "#properties/harness/virtual-time/machines.ts"
 
 export interface ControlPlaneCommands {
@@ -25,38 +24,6 @@ export interface ControlPlaneOptions extends Pick<Ensemble, "cluster" | "onFailu
 export interface ControlPlane {
   /** True once an API server has become ready. */
   readonly hasServed: boolean
-}
-
-class WatchedMember {
-  readonly #process: MemberProcess
-  readonly #commits: Commits
-  readonly #emit: (output: MemberOutput) => void
-  #grpc: GrpcClient | undefined
-
-  constructor(index: number, command: ReadonlyArray<string>, commits: Commits, ensemble: Ensemble) {
-    const { standIn } = ensemble.cluster.etcdRelays[index]!
-    const onExit = (): void => this.#emit({ type: "exited" })
-    this.#commits = commits
-    this.#emit = (output) => ensemble.cluster.addOutput(index, output)
-    this.#process = new MemberProcess(
-      { standIn, command, delays: undefined, onStart: () => this.#disconnect(), onSync: () => {}, onExit },
-      ensemble
-    )
-  }
-
-  /** Opens the watch of the commits, if the member listens and has none. */
-  poll(): void {
-    if (this.#grpc !== undefined || !this.#process.isListening) return
-    const { isCurrent, stream } = this.#process.connect()
-    const onEnd = (): void => this.#disconnect()
-    this.#grpc = new GrpcClient(stream, onEnd)
-    this.#commits.watch(this.#grpc, { isCurrent, emit: this.#emit, onEnd })
-  }
-
-  #disconnect(): void {
-    this.#grpc?.close()
-    this.#grpc = undefined
-  }
 }
 
 export const startControlPlane = (

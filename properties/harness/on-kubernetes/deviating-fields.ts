@@ -1,23 +1,35 @@
 /** The fields in which the simulator is known to differ from Kubernetes. Comparisons of the two leave them out. */
 
+import type { ApiObject } from "#model/kinds.ts"
+import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import { isTerminal } from "#model/objects/pod/phase.ts"
+import { isMirror } from "#model/objects/pod/static.ts"
+
 /** By kind: the paths, without list indexes. */
 const deviating: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
   /**
-   * Deviates: A simulated Node has no ephemeral storage and no declared features, and lacks the annotations of the TTL
-   * controller and of the kubelet's volume manager.
+   * Deviates: A simulated Node has no ephemeral storage, images or declared features. It lacks the annotations of the
+   * TTL controller and of the kubelet's volume manager, and in generated runs the labels for its platform.
    */
   Node: [
     /^status\.(allocatable|capacity)\.ephemeral-storage$/,
-    /^status\.declaredFeatures$/,
-    /^metadata\.annotations\.(node\.alpha\.kubernetes\.io\/ttl|volumes\.kubernetes\.io\/controller-managed-attach-detach)$/,
+    /^status\.(declaredFeatures|images\..*)$/,
+    /^metadata\.annotations\.(node\.alpha\.kubernetes\.io\/ttl|.*\/controller-managed-attach-detach)$/,
+    /^metadata\.labels\.(beta\.)?kubernetes\.io\/(arch|os)$/,
     // An adapter has no version stamp.
     /^status\.nodeInfo\.kubeletVersion$/
   ],
   /**
    * Deviates: A simulated pod's status lacks the resources of the whole pod and a container's volume mounts and empty
-   * resources. It has the signal that ended a container, which CRI does not report.
+   * resources. It has the signal that ended a container, which CRI does not report. A mirror pod lacks the time at
+   * which the kubelet saw it.
    */
-  Pod: [/^status\.(allocatedResources|resources)\./, /Statuses\.(volumeMounts|resources)\./, /\.terminated\.signal$/],
+  Pod: [
+    /^status\.(allocatedResources|resources)\./,
+    /Statuses\.(volumeMounts|resources)\./,
+    /\.terminated\.signal$/,
+    /\/config\.seen$/
+  ],
   /** Deviates: A simulated ServiceCIDR has no finalizer. */
   ServiceCIDR: [/^metadata\.finalizers$/]
 }
@@ -26,3 +38,29 @@ const deviating: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
 export const isDeviation = (kind: string, path: string, value: unknown): boolean =>
   (path.startsWith("status.") && (value === 0 || value === false)) ||
   deviating[kind]?.some((pattern) => pattern.test(path)) === true
+
+/**
+ * Deviates: A simulated container that waits for its restart is CrashLoopBackOff at once. A real one stays terminated,
+ * or has the reason of its failed hook, until the kubelet's next sync.
+ */
+const withoutRestartWait = (status: ContainerStatus, { status: { phase } }: Pod): object => {
+  const hasRun = (status.state.terminated ?? status.lastState?.terminated) !== undefined
+  const isBetweenRuns = hasRun && status.state.running === undefined && !isTerminal(phase)
+  return isBetweenRuns ? { ...status, state: "ended", lastState: undefined } : status
+}
+
+/**
+ * The simulator gives a mirror pod a ServiceAccount (impl/api-server/admission/service-account.ts), and no PodScheduled
+ * condition to a pod that was created with a nodeName (impl/kubelet/phase.ts). A bound pod's nodeName says as much.
+ */
+export const withoutDeviations = (object: ApiObject): object => {
+  if (object.kind !== "Pod" || object.spec.nodeName === undefined) return object
+  const { conditions, containerStatuses, initContainerStatuses } = object.status
+  const status = {
+    ...object.status,
+    conditions: conditions?.filter(({ type }) => type !== "PodScheduled"),
+    containerStatuses: containerStatuses?.map((one) => withoutRestartWait(one, object)),
+    initContainerStatuses: initContainerStatuses?.map((one) => withoutRestartWait(one, object))
+  }
+  return { ...object, ...(isMirror(object) && { spec: undefined }), status }
+}

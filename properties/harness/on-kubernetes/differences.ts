@@ -1,6 +1,6 @@
 /** Finds the objects in which a simulated run and one on Kubernetes differ. */
 import type { Line } from "#model/events.ts"
-import { type Fields, ObjectStates, statesOf } from "#properties/harness/on-kubernetes/object-states.ts"
+import { type Fields, type ObjectStates, statesOf, Versions } from "#properties/harness/on-kubernetes/object-states.ts"
 
 export interface Difference {
   /** "Pod default/web-*-*". */
@@ -25,13 +25,14 @@ const pathsOf = (...all: ReadonlyArray<Fields>): ReadonlyArray<string> => [
 ]
 
 /**
- * Compares the objects at the ends of the runs. The simulated runs have different seeds, and what differs among them is
- * a choice that Kubernetes leaves open. So each field of the real run must be as in one of them.
+ * Compares the objects at the end of a real run with those of simulated runs from that time on. What differs between
+ * their seeds is a choice that Kubernetes leaves open, and what still changes is periodic, such as a container that
+ * keeps crashing. So each field of the real run must be as in one of those states.
  */
-export const endDifferences = (simulated: ReadonlyArray<ObjectStates>, real: ObjectStates): ReadonlyArray<Difference> =>
+export const endDifferences = (simulated: ReadonlyArray<Versions>, real: ObjectStates): ReadonlyArray<Difference> =>
   [...new Set([real, ...simulated].flatMap(({ entries }) => entries))].flatMap((object) => {
     const found = real.fieldsOf(object)
-    const all = simulated.map((states) => states.fieldsOf(object))
+    const all = simulated.flatMap((versions) => versions.of(object))
     const differing = pathsOf(found, ...all).filter((path) => all.every((one) => one.get(path) !== found.get(path)))
     return (differing.includes("count") ? ["count"] : differing).map((field) => ({
       object,
@@ -50,16 +51,12 @@ export const firstDifference = (
   realLines: ReadonlyArray<Line>,
   uids: ReadonlyArray<string>
 ): Difference | undefined => {
-  const real = new ObjectStates()
-  const versions = new Map<string, ReadonlyArray<Fields>>()
-  for (const line of realLines) {
-    const entry = real.onEvent(line)
-    if (entry !== undefined) versions.set(entry, [real.fieldsOf(entry), ...(versions.get(entry) ?? [])])
-  }
+  const real = new Versions()
+  realLines.forEach(real.onEvent)
   const simulated = statesOf(simulatedLines)
   for (const object of new Set([...uids.flatMap((uid) => simulated.entryOf(uid) ?? []), ...simulated.entries])) {
     const wanted = simulated.fieldsOf(object)
-    const compared = (versions.get(object) ?? [real.fieldsOf(object)]).map((found) => ({
+    const compared = real.of(object).map((found) => ({
       found,
       differing: pathsOf(wanted, found).filter((path) => wanted.get(path) !== found.get(path))
     }))

@@ -11,7 +11,7 @@ import { atFixedTime } from "#properties/harness/run/directed-steps.ts"
 import { aimedAtRelays, whyUnplayable, withSimulatedProcesses } from "#properties/harness/serve/without-input.ts"
 import { isServer } from "#properties/history/interruptions.ts"
 
-/** ASSUMED: a real cluster's nodes are ready by then, and a simulated one's almost at once. */
+/** ASSUMED: a real API server serves by then, and a simulated one does so almost at once. */
 export const boot_ms = 5_000
 
 /** The events that a real etcd member or API server has too. */
@@ -19,7 +19,7 @@ const observedOfServers = /^(object|process|apiServer|read|write|serverWatch)\./
 
 type FaultBody = Extract<Step, { readonly type: "inject" }>["fault"]
 
-const whyNotInjectable = (fault: Fault | FaultBody, topology: Topology): string | undefined => {
+export const whyNotInjectable = (fault: Fault | FaultBody, topology: Topology): string | undefined => {
   if ((fault.type === "watch.hold" || fault.type === "request.fail") && isServer(fault.process)) {
     return `its fault ${fault.type} acts on single messages between an API server and etcd`
   }
@@ -57,20 +57,17 @@ export const commonInput = (given: RunInput): RunInput => {
   }
 }
 
-const afterBoot = <Timed extends Fault | Operation>(step: Timed): Timed => {
-  const { upon } = step
-  const isUnobserved = upon !== undefined && isServer(upon.actor) && !observedOfServers.test(upon.event)
-  const kept = isUnobserved ? atFixedTime(step) : step
-  return { ...kept, at_ms: kept.at_ms + boot_ms }
+/** The input with its operations and faults later, and at fixed times if their triggers are internal to a server. */
+export const later = (input: RunInput, by_ms = boot_ms): RunInput => {
+  const moved = <Timed extends Fault | Operation>(step: Timed): Timed => {
+    const { upon } = step
+    const isUnobserved = upon !== undefined && isServer(upon.actor) && !observedOfServers.test(upon.event)
+    const kept = isUnobserved ? atFixedTime(step) : step
+    return { ...kept, at_ms: kept.at_ms + by_ms }
+  }
+  const { faults, operations, safety_ms } = input
+  return { ...input, operations: operations.map(moved), faults: faults.map(moved), safety_ms: safety_ms + by_ms }
 }
-
-/** The input with its operations and faults after the boot. */
-export const later = (input: RunInput): RunInput => ({
-  ...input,
-  operations: input.operations.map(afterBoot),
-  faults: input.faults.map(afterBoot),
-  safety_ms: input.safety_ms + boot_ms
-})
 
 /** Adapting the input of a finished run gives the input with which that run began. */
 export const onKubernetes = (given: RunInput): RunInput => {

@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
-import { isDeviation } from "#properties/harness/on-kubernetes/deviating-fields.ts"
+import { isDeviation, withoutDeviations } from "#properties/harness/on-kubernetes/deviating-fields.ts"
 import { isChange } from "#properties/history.ts"
 
 /** By a path without list indexes: the values there, sorted and joined. */
@@ -40,8 +40,9 @@ const leftOutFields: ReadonlySet<string> = new Set([
   "uid",
   "message"
 ])
-/** Only the presence of these counts. */
-const chosenFields = /(nodeName|[nN]odePort|containerID|imageID|-hash|selected-node)$/
+/** These follow from a choice or from the time, so only their presence counts. */
+const chosenFields =
+  /(nodeName|[nN]odePort|containerID|imageID|restartCount|-hash|selected-node|labels\.topology\.kubernetes\.io\/zone)$/
 const patterns: ReadonlyArray<readonly [RegExp, string]> = [
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],
@@ -49,6 +50,8 @@ const patterns: ReadonlyArray<readonly [RegExp, string]> = [
   [/^kube-api-access-\w{5}$/g, "kube-api-access-*"]
 ]
 const hashLabels = ["pod-template-hash", "controller.kubernetes.io/hash", "controller-revision-hash"]
+
+const absent: Fields = new Map([["count", "0"]])
 
 export class ObjectStates {
   /** By entry, and then by uid. The entry that changed last comes last. */
@@ -100,7 +103,7 @@ export class ObjectStates {
         values.set(path.slice(1), [...(values.get(path.slice(1)) ?? []), text])
       }
     }
-    for (const object of objects) collect(object, "")
+    for (const object of objects) collect(withoutDeviations(object), "")
     return new Map(Array.from(values, ([path, texts]) => [path, texts.toSorted().join(", ")]))
   }
 
@@ -125,4 +128,33 @@ export const statesOf = (lines: Iterable<Line>): ObjectStates => {
   const states = new ObjectStates()
   for (const line of lines) states.onEvent(line)
   return states
+}
+
+/** By entry: its states from a time on, the latest first. */
+export class Versions {
+  readonly #states = new ObjectStates()
+  readonly #from_ms: number
+  /** Undefined before that time. */
+  #versions: Map<string, ReadonlyArray<Fields>> | undefined
+
+  constructor(from_ms = 0) {
+    this.#from_ms = from_ms
+  }
+
+  get entries(): ReadonlyArray<string> {
+    return this.#states.entries
+  }
+
+  readonly onEvent = (line: Line): void => {
+    const states = this.#states
+    if (line.at_ms >= this.#from_ms)
+      this.#versions ??= new Map(states.entries.map((one) => [one, [states.fieldsOf(one)]]))
+    const entry = states.onEvent(line)
+    if (entry === undefined || this.#versions === undefined) return
+    this.#versions.set(entry, [states.fieldsOf(entry), ...(this.#versions.get(entry) ?? [absent])])
+  }
+
+  of(entry: string): ReadonlyArray<Fields> {
+    return this.#versions?.get(entry) ?? [this.#states.fieldsOf(entry)]
+  }
 }

@@ -5,7 +5,12 @@
 import type { Connection } from "#impl/ports.ts"
 import type { ClientFrame, Request, ServerFrame } from "#impl/ports/api.ts"
 import type { ServerOutput } from "#properties/harness/generators/server-output.ts"
-import { type Observation, observationOf, type Observe } from "#properties/harness/run/api-relay/observation.ts"
+import {
+  type Observation,
+  observationOf,
+  type Observe,
+  type Removal
+} from "#properties/harness/run/api-relay/observation.ts"
 import { type Incarnation, StandIn } from "#properties/harness/run/stand-in.ts"
 
 /** Is called inside the simulation, so it must not act on the cluster. Without a frame, the client has gone. */
@@ -18,6 +23,8 @@ const observerOn = ({ journal }: Incarnation, entity: string): Observe => {
 }
 
 interface Pending {
+  /** As a commit names it. */
+  readonly name: string
   readonly request: Request
   readonly observation: Observation | undefined
 }
@@ -36,9 +43,14 @@ class Client {
 
   onRequest(frame: ClientFrame): void {
     if (frame.type === "cancel") return this.#end(frame.id)
-    const { id, request, userAgent } = frame
+    const { id, request, sender, userAgent } = frame
     const observe = observerOn(this.#incarnation, `${this.#number}/${id}`)
-    this.#pending.set(id, { request, observation: observationOf(request, userAgent, observe) })
+    this.#pending.set(id, { name: `${sender}.${id}`, request, observation: observationOf(request, userAgent, observe) })
+  }
+
+  onRemoval(event: Removal): void {
+    for (const { name, observation } of this.#pending.values())
+      if (name === event.request) observation?.onRemoval?.(event)
   }
 
   respond(frame: ServerFrame): void {
@@ -77,6 +89,11 @@ export class ApiRelay {
       this.#accept(connection, incarnation)
       return true
     })
+  }
+
+  /** Receives each committed removal of an object. */
+  onRemoval(event: Removal): void {
+    for (const client of this.#clients.values()) client.onRemoval(event)
   }
 
   /** The server's process has given this output. */

@@ -142,8 +142,9 @@ export class ExternalClients {
 
   /** Receives each event as it is written. */
   onEvent(line: Line): void {
-    if (this.agentRelays.size === 0) return
     const { event } = line
+    if (event.type === "object.deleted") for (const relay of this.apiRelays) relay.onRemoval(event)
+    if (this.agentRelays.size === 0) return
     if (event.type === "process.crashed" || event.type === "process.stopped") this.agentRelays.delete(event.process)
     for (const relay of this.agentRelays.values()) relay.onEvent(line)
   }

@@ -3,7 +3,7 @@ import { Effect, type Scope } from "effect"
 import { componentsIn, isNodeAgent, partsOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
 import { requireIsolation } from "#properties/harness/adapters/isolation.ts"
 import { adapterPackage, moduleVariables, type Version } from "#properties/harness/adapters/module.ts"
-import { type Adapter, adapters } from "#properties/harness/adapters/table.ts"
+import { type Adapter, adapters, counterparts } from "#properties/harness/adapters/table.ts"
 import { buildGo, type BuildOptions, type Built } from "#properties/harness/go/build.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { privateCopy, type Program } from "#properties/harness/modes/program.ts"
@@ -20,13 +20,6 @@ export interface AdapterFlags {
 /** Words after `--` that begin with a flag are arguments for the adapter. */
 export const usesAdapter = ({ command: [first], go }: AdapterFlags): boolean =>
   go === undefined && (first === undefined || first.startsWith("-"))
-
-/** The controllers that kube-controller-manager knows by other names. */
-export const counterparts: Partial<Record<Replaceable, string>> = {
-  "node-lifecycle": "node-lifecycle-controller,taint-eviction-controller",
-  "persistentvolumeclaim-protection":
-    "persistentvolumeclaim-protection-controller,persistentvolume-protection-controller"
-}
 
 /** A single controller is the controller manager with only that controller. */
 export const adapterFor = (component: Replaceable): Adapter | undefined => {

@@ -1,9 +1,9 @@
 /** --confirm for a controller: repeats a finding's trial, and the two without faults that it is compared with. */
 import { Effect } from "effect"
 import type { Line } from "#model/events.ts"
-import type { Playable, Prepare } from "#properties/harness/on-kubernetes/confirm.ts"
+import type { Playable, Prepare } from "#properties/harness/modes/confirm/confirm.ts"
+import { turn_max_ms } from "#properties/harness/modes/confirm/play.ts"
 import { whyNotPlayable } from "#properties/harness/on-kubernetes/input.ts"
-import { turn_max_ms } from "#properties/harness/on-kubernetes/play.ts"
 import { attempt, type Counterexample, unreferenced } from "#properties/harness/operator/counterexample.ts"
 import { runTrial, type TrialResult } from "#properties/harness/operator/trial.ts"
 import { trialChecks } from "#properties/harness/operator/trial-input.ts"

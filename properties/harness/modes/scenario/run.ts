@@ -1,10 +1,10 @@
 /** plimsoll run: plays a scenario file. */
+import { kubernetesFor } from "#properties/harness/modes/confirm/confirm.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import type { ScenarioFlags } from "#properties/harness/modes/scenario/flags.ts"
 import { RealRuns } from "#properties/harness/modes/scenario/on-kubernetes.ts"
 import { playScenario } from "#properties/harness/modes/scenario/play.ts"
 import { scenarioReport } from "#properties/harness/modes/scenario/report.ts"
-import { kubernetesFor } from "#properties/harness/on-kubernetes/confirm.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Report } from "#properties/harness/report/report.ts"
 import { writePageBeside } from "#properties/harness/report/write-pages.ts"

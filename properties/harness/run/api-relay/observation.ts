@@ -13,8 +13,12 @@ import type { ApiObject } from "#model/kinds.ts"
 
 export type Observe = (event: Event) => void
 
+export type Removal = Extract<Event, { readonly type: "object.deleted" }>
+
 export interface Observation {
   onFrame(frame: ServerFrame): void
+  /** The request has removed an object. */
+  onRemoval?(event: Removal): void
   /** The request has ended, with or without a response. */
   onEnd?(): void
 }
@@ -108,30 +112,40 @@ class WatchObservation implements Observation {
   }
 }
 
-/**
- * Only the writes with a resourceVersion count, apart from those of Leases. The response to a deletion does not say
- * whether, or at which revision, the object was removed.
- */
+/** Only deletions count, and the writes with a resourceVersion, apart from those of Leases. */
 const observeWrite = (
-  request: RequestOf<"update" | "patch">,
+  request: RequestOf<"update" | "patch" | "delete">,
   agent: string,
   observe: Observe
 ): Observation | undefined => {
   const { dryRun, name, namespace, resource, verb } = request
   const { expected, uid } = conditionsOf(request)
-  if (dryRun === true || resource === "leases" || !(expected > 0)) return undefined
-  observe({ type: "write.requested", agent, verb, resource, key: keyFor(resource, namespace, name), expected, uid })
-  let outcome: Event = { type: "write.outcomeUnknown" }
+  if (dryRun === true || (verb !== "delete" && (resource === "leases" || !(expected > 0)))) return undefined
+  const key = keyFor(resource, namespace, name)
+  const grace = request.verb === "delete" ? request.gracePeriodSeconds : undefined
+  observe({ type: "write.requested", agent, verb, resource, key, expected, uid, ...(grace !== undefined && { grace }) })
+  let removal: Event | undefined
+  let outcome: Event | undefined
   return {
+    // The response does not say whether, or at which revision, the object was removed.
+    onRemoval: (removed) => {
+      if (removed.key !== key) return
+      removal = { type: "write.done", uid: removed.object.metadata.uid, revision: removed.revision, removed: true }
+    },
     onFrame: (frame) => {
-      if (frame.type === "object") {
+      if (frame.type === "status" && frame.status.status === "Failure") {
+        const { code, reason = "" } = frame.status
+        outcome = code < 500 ? { type: "write.refused", code, reason } : undefined
+      } else if (
+        removal === undefined &&
+        frame.type === "object" &&
+        Number(frame.object.metadata.resourceVersion) > 0
+      ) {
         const { resourceVersion, uid } = frame.object.metadata
         outcome = { type: "write.done", uid, revision: Number(resourceVersion), removed: false }
-      } else if (frame.type === "status" && frame.status.code < 500) {
-        outcome = { type: "write.refused", code: frame.status.code, reason: frame.status.reason ?? "" }
-      }
+      } else outcome = removal
     },
-    onEnd: () => observe(outcome)
+    onEnd: () => observe(outcome ?? { type: "write.outcomeUnknown" })
   }
 }
 
@@ -143,6 +157,7 @@ export const observationOf = (request: Request, agent: string, observe: Observe)
       return new WatchObservation(request, agent, observe)
     case "update":
     case "patch":
+    case "delete":
       return observeWrite(request, agent, observe)
     default:
       return undefined

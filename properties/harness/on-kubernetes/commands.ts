@@ -1,20 +1,10 @@
-/** Builds the adapters of a whole cluster, and gives each the flags that a topology asks for. */
-import { existsSync, linkSync, mkdirSync } from "node:fs"
-import { tmpdir } from "node:os"
+/** The command of each adapter in a whole cluster, with the flags that a topology asks for. */
 import { join } from "node:path"
-import { Effect } from "effect"
 import { partsOf, type Replaceable, replaceableControllers } from "#model/events/replaceable.ts"
 import { clusterCidr } from "#model/limits/controllers/node-ipam.ts"
 import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
-import { requireIsolation } from "#properties/harness/adapters/isolation.ts"
-import { adapterPackage } from "#properties/harness/adapters/module.ts"
-import { type Adapter, adapters, apiServerAdapter } from "#properties/harness/adapters/table.ts"
+import { type Adapter, adapters, apiServerAdapter, counterparts } from "#properties/harness/adapters/table.ts"
 import { replacedIn, type Topology } from "#properties/harness/generators/run-input.ts"
-import { cachePath, type GoEnvironment } from "#properties/harness/go/cache.ts"
-import { overlayFor } from "#properties/harness/go/overlay.ts"
-import { inCache, runGo } from "#properties/harness/go/toolchain.ts"
-import { buildAdapter, counterparts, type Progress } from "#properties/harness/modes/component/adapter-program.ts"
-import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Commands } from "#properties/harness/serve/real-components.ts"
 
 export interface Kubernetes {
@@ -25,45 +15,6 @@ export interface Kubernetes {
   /** The user's programs, which take the places of these components. */
   readonly commands?: Partial<Record<Replaceable, ReadonlyArray<string>>> | undefined
 }
-
-/** Asking Go whether a binary is current takes seconds for each, so the binaries are kept by all that decides them. */
-const directoryFor = (adapterPath: string): Effect.Effect<string, BadInput> =>
-  Effect.gen(function* () {
-    const go = { program: "go", directory: adapterPath, variables: {} }
-    const settings = (yield* runGo(go, ["env", "-json", "GOROOT", "GOVERSION", "GOFLAGS"])).join("")
-    const { GOROOT, GOVERSION } = JSON.parse(settings) as GoEnvironment
-    const overlay = overlayFor(GOROOT, GOVERSION)
-    return cachePath("kubernetes", [adapterPath, settings, "files" in overlay ? [...overlay.files] : []])
-  })
-
-const requireGo: Effect.Effect<unknown, BadInput> = Effect.mapError(
-  runGo({ program: "go", directory: tmpdir(), variables: {} }, ["version"]),
-  ({ message }) =>
-    new BadInput({
-      message: `Plimsoll builds the real Kubernetes with Go 1.26 or newer (https://go.dev/dl): ${message}`
-    })
-)
-
-/** The binaries have the counters that `--without` gives them, so that Go compiles each package once for both. */
-export const buildKubernetes = (progress: Progress): Effect.Effect<Kubernetes, BadInput> =>
-  Effect.gen(function* () {
-    yield* requireGo
-    yield* requireIsolation("kubelet")
-    const { label, path } = yield* adapterPackage(apiServerAdapter, {})
-    const directory = yield* directoryFor(path)
-    const all = [apiServerAdapter, ...Object.values(adapters)]
-    for (const [index, adapter] of all.entries()) {
-      const kept = join(directory, adapter.directory)
-      if (existsSync(kept)) continue
-      const show: Progress = (done, text) => progress((index + done) / all.length, text)
-      const { binary } = yield* buildAdapter(adapter, {}, show, { coverPackages: adapter.coverPackages })
-      yield* inCache(() => {
-        mkdirSync(directory, { recursive: true })
-        if (!existsSync(kept)) linkSync(binary, kept)
-      })
-    }
-    return { label: label.replace(" v", " "), directory }
-  })
 
 const flagsOf = (values: Readonly<Record<string, string | number | undefined>>): ReadonlyArray<string> =>
   Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))

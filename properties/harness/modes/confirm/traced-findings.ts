@@ -8,12 +8,13 @@ import type { Broken } from "#properties/harness/check/violation.ts"
 import { phasesOf } from "#properties/harness/generators.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
 import { profileNames } from "#properties/harness/modes/component/player.ts"
+import { kubernetesFor, type Prepare, withConfirmations } from "#properties/harness/modes/confirm/confirm.ts"
+import { playOnKubernetes } from "#properties/harness/modes/confirm/play.ts"
 import type { ModeContext } from "#properties/harness/modes/mode.ts"
 import { readTrace, runInputOf } from "#properties/harness/modes/stored.ts"
 import { loadChoice } from "#properties/harness/modes/user-properties.ts"
-import { kubernetesFor, type Prepare, withConfirmations } from "#properties/harness/on-kubernetes/confirm.ts"
 import { whyNotPlayable } from "#properties/harness/on-kubernetes/input.ts"
-import { playOnKubernetes } from "#properties/harness/on-kubernetes/play.ts"
+import { aimedAtSamePods } from "#properties/harness/on-kubernetes/placement.ts"
 import type { Finding, Report } from "#properties/harness/report/report.ts"
 import { run } from "#properties/harness/run.ts"
 import { narrowed } from "#properties/harness/shrink/counterexample.ts"
@@ -63,7 +64,12 @@ export const tracedFindings =
         isInternal: isInternal(finding),
         play: async (kubernetes, { seed, ...options }) => {
           const played = { ...options, checks, selfCheck, signal, endsAt: (broken: Broken) => broken.id === id }
-          const real = await playOnKubernetes(kubernetes, { ...input, seed, healed_ms }, played)
+          const given = { ...input, seed, healed_ms }
+          const first = await playOnKubernetes(kubernetes, given, played)
+          const isOver = signal.aborted || first.nondeterminism !== undefined || first.result.all.some(played.endsAt)
+          // The same seed gives the same placement again.
+          const aimed = isOver ? undefined : aimedAtSamePods(given, simulated(), first.lines)
+          const real = aimed === undefined ? first : await playOnKubernetes(kubernetes, aimed, played)
           return { ...real, violations: real.result.all }
         }
       }

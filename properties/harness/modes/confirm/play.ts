@@ -1,11 +1,12 @@
 /** Plays one input on a cluster in which every component is real. */
 import { Effect } from "effect"
 import type { Line } from "#model/events.ts"
+import type { CaseCounts } from "#properties/harness/check/cases.ts"
 import { nondeterminism } from "#properties/harness/check/repetition.ts"
 import { replacedIn, type RunInput } from "#properties/harness/generators/run-input.ts"
 import { ProcessLog } from "#properties/harness/modes/component/process-log.ts"
+import { commandsFor, type Kubernetes } from "#properties/harness/on-kubernetes/commands.ts"
 import { onKubernetes } from "#properties/harness/on-kubernetes/input.ts"
-import { commandsFor, type Kubernetes } from "#properties/harness/on-kubernetes/programs.ts"
 import { BadInput } from "#properties/harness/read/files/bad-input.ts"
 import type { Broken, Options, RunResult } from "#properties/harness/run.ts"
 import { componentRun } from "#properties/harness/serve/component-run.ts"
@@ -30,6 +31,8 @@ export interface RealRun {
   readonly input: RunInput
   readonly result: RunResult
   readonly lines: ReadonlyArray<Line>
+  /** Of the properties of all components. */
+  readonly cases: CaseCounts
   readonly log: string | undefined
   /** Present if the self-check has failed. */
   readonly nondeterminism?: Broken | undefined
@@ -62,7 +65,8 @@ const playOnce = async (kubernetes: Kubernetes, given: RunInput, options: PlayOp
   })
   try {
     const played = await Effect.runPromise(run)
-    return { input: played.input, result: played.result, lines, log: log?.path }
+    const cases = { ...played.cases, ...played.replacedCases }
+    return { input: played.input, result: played.result, lines, cases, log: log?.path }
   } catch (error) {
     throw error instanceof Stalled ? new BadInput({ message: `a process of Kubernetes ${error.message}` }) : error
   } finally {
