@@ -19,7 +19,9 @@ const played = async (file: string) => {
 }
 
 it("each known defect has a scenario, and each scenario a defect", () => {
-  const files = readdirSync(directory).map((file) => `${directory}/${file}`)
+  const files = readdirSync(directory)
+    .filter((file) => !file.endsWith(".md"))
+    .map((file) => `${directory}/${file}`)
   expect(files.sort()).toEqual(knownDefects.map(({ scenario }) => scenario).sort())
 })
 
