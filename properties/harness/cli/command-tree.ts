@@ -37,7 +37,7 @@ const exitCodes = "EXIT CODES\n  0 held, 1 safety violation, 2 liveness violatio
 /** Effect's other built-in flags keep working, but they would bury Plimsoll's own. */
 const listedGlobalFlags = ["help", "version"]
 
-export const withDefault = (flag: HelpDoc.FlagDoc): HelpDoc.FlagDoc => flag.type !== "boolean" ? flag : {
+const withDefault = (flag: HelpDoc.FlagDoc): HelpDoc.FlagDoc => flag.type !== "boolean" ? flag : {
   ...flag,
   description: Option.map(flag.description, (text) => text.includes("(default") ? text : `${text} (default: off)`)
 }

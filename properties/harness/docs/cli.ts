@@ -3,7 +3,9 @@ import { writeFileSync } from "node:fs"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect, Option } from "effect"
 import { CliOutput, Command, type HelpDoc } from "effect/cli"
-import { contributorsGroup, plimsoll, withDefault } from "#properties/harness/cli/command-tree.ts"
+import { groupBy } from "#properties/group-by.ts"
+import { contributorsGroup, plimsoll } from "#properties/harness/cli/command-tree.ts"
+import type { VerdictCommand } from "#properties/harness/cli/dispatch.ts"
 import { inputLimits } from "#properties/harness/read/files/limits.ts"
 import { runLimits } from "#properties/harness/read/files/run-limits.ts"
 import { scenarioTime_max_h } from "#properties/harness/scenario/limits.ts"
@@ -21,29 +23,57 @@ export const helpOf = async (...command: ReadonlyArray<string>): Promise<HelpDoc
   return docs[0]!
 }
 
-const cell = (text: Option.Option<string>): string => Option.getOrElse(text, () => "").replace(/[|*<]/g, "\\$&")
+type Row = FlagGroup["rows"][number]
 
-const groupSection = ({ repeated, rows, title, usage }: FlagGroup): ReadonlyArray<string> => [
-  `**${title}**${usage === undefined ? "" : `: \`${usage}\``}`, "", "| Argument | Meaning |", "|---|---|",
-  ...rows.map(({ meaning, syntax }) => `| \`${syntax}\` | ${cell(Option.some(meaning))} |`),
-  ...repeated.length === 0 ? [] : [`| ${repeated.map((flag) => `\`${flag}\``).join(", ")} | As above |`], ""
-]
+/** The introduction says once that a switch is off by default. */
+const cell = (text: string): string => text.replace(/ \(default: off\)$/, "").replace(/[|*<]/g, "\\$&")
+
+const rowText = ({ meaning, syntax }: Row): string => `| \`${syntax}\` | ${cell(meaning)} |`
+
+/** One row for the flags that are described elsewhere. */
+const referenceRow = (flags: ReadonlyArray<string>, where: string): ReadonlyArray<string> =>
+  flags.length === 0 ? [] : [`| ${flags.map((flag) => `\`${flag}\``).join(", ")} | ${where} |`]
+
+const tableOf = (rows: ReadonlyArray<string>): ReadonlyArray<string> =>
+  ["| Argument | Meaning |", "|---|---|", ...rows, ""]
+
+const firstCommandWith = (row: Row): string | undefined =>
+  verdictCommands.find((command) =>
+    flagGroupsOf(command).some(({ rows }) => rows.some((other) => rowText(other) === rowText(row))))?.name
+
+/** The rows of a command, in which those that an earlier command has too become a link. */
+const rowsOf = (command: string, rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
+  const byCommand = groupBy(rows, (row) => firstCommandWith(row) ?? command)
+  const references = [...byCommand].filter(([other]) => other !== command).flatMap(([other, shared]) =>
+    referenceRow(shared.map(({ syntax }) => syntax.split(/[ ,]/)[0]!), `As for [${other}](#${other})`))
+  return [...(byCommand.get(command) ?? []).map(rowText), ...references]
+}
+
+/** A table for each mode, with a title if there are several. */
+const modeTables = (command: VerdictCommand): ReadonlyArray<string> => {
+  const modes = flagGroupsOf(command).slice(0, -1)
+  return modes.flatMap(({ repeated, rows, title, usage }) => {
+    const table = tableOf([...rowsOf(command.name, rows), ...referenceRow(repeated, "As above")])
+    if (modes.length === 1) return table
+    return [usage === undefined ? `**${title}**` : `**${title}**: \`${usage}\``, "", ...table]
+  })
+}
+
+const flagRow = ({ aliases, description, name, type }: HelpDoc.FlagDoc): Row => {
+  const names = [`--${name}`, ...aliases].join(", ")
+  return { syntax: type === "boolean" ? names : `${names} ${type}`, meaning: Option.getOrElse(description, () => "") }
+}
 
 const section = async (name: string): Promise<string> => {
   const { args = [], description, flags, usage } = await helpOf(name)
   const head = [`### ${name}`, "", `${description}.`, "", "```text", usage, "```", ""]
   const command = verdictCommands.find((candidate) => candidate.name === name)
-  if (command !== undefined) {
-    const ofModes = flagGroupsOf(command).slice(0, -1).flatMap(groupSection)
-    return [...head, ...ofModes, "It also takes [the flags of the report](#flags-of-the-report).", ""].join("\n")
-  }
-  return [
-    ...head, "| Argument | Meaning |", "|---|---|",
-    ...args.map((argument) => `| \`${argument.name}\` | ${cell(argument.description)} |`),
-    ...flags.filter(({ name }) => name !== "json").map(withDefault).map((flag) =>
-      `| \`${[`--${flag.name}`, ...flag.aliases].join(", ")}${
-      flag.type === "boolean" ? "" : ` ${flag.type}`}\` | ${cell(flag.description)} |`), ""
-  ].join("\n")
+  if (command !== undefined) return [...head, ...modeTables(command)].join("\n")
+  const rows = [
+    ...args.map((argument) => ({ syntax: argument.name, meaning: Option.getOrElse(argument.description, () => "") })),
+    ...flags.filter((flag) => flag.name !== "json").map(flagRow)
+  ]
+  return [...head, ...tableOf(rowsOf(name, rows))].join("\n")
 }
 
 const overview = (commands: ReadonlyArray<HelpDoc.SubcommandDoc>): string => [
@@ -58,9 +88,9 @@ const introduction = `# Command line reference
 
 <!-- Generated from the commands' help by \`npm run cli-docs\`. -->
 
-Every command has \`--help\` and \`--json\`. Results go to stdout; progress and errors go to stderr. Progress is a
-bar on a terminal, and a line every 10 seconds elsewhere. \`NO_COLOR\` and \`FORCE_COLOR\` control colour, and
-\`plimsoll --completions bash\` (or \`zsh\`, \`fish\`) prints a completion script.
+Every command has \`--help\` and \`--json\`. A switch is off unless its row says otherwise. Results go to stdout;
+progress and errors go to stderr. \`NO_COLOR\` and \`FORCE_COLOR\` control colour, and \`plimsoll --completions bash\`
+(or \`zsh\`, \`fish\`) prints a completion script.
 
 Input files may be gzipped, in UTF-8 or UTF-16, and have any line ends; \`-\` reads standard input. Control characters
 from a file are printed as escapes such as \`\\u001b\`.
@@ -105,8 +135,13 @@ Input beyond a limit is refused with exit code 64.
 `
 
 export const cliPage = async (): Promise<string> => {
-  const ofReport = groupSection(flagGroupsOf(verdictCommands[0]!).at(-1)!).slice(1)
-  const parts = [introduction, "## Flags of the report\n", "[Reports](reports.md) describes each format.", ...ofReport]
+  const names = verdictCommands.map(({ name }) => `\`${name}\``).join(", ")
+  const parts = [
+    introduction,
+    "## Flags of the report\n",
+    `These commands write a [report](reports.md): ${names}.\n`,
+    ...tableOf(flagGroupsOf(verdictCommands[0]!).at(-1)!.rows.map(rowText))
+  ]
   for (const { commands, group = "Commands" } of (await helpOf()).subcommands ?? []) {
     parts.push(`## ${group}\n`)
     if (group === contributorsGroup) parts.push(overview(commands))
