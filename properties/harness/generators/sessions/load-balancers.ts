@@ -5,6 +5,7 @@
 import * as fc from "fast-check"
 import { excludeLabel } from "#model/limits/controllers/service.ts"
 import {
+  after,
   create,
   type Fields,
   inStages,
@@ -17,17 +18,20 @@ import {
   type Steps
 } from "#properties/harness/generators/sessions/steps.ts"
 
+/** ASSUMED: by then the previous change is overdue, so that this one cannot hide that it was missed. */
+const overdue_ms = 10_000
+
 const balanced = (name: string): Steps => [
   create("services", named(name, { spec: { type: "LoadBalancer", selector: labelled(name), ports: [{ port: 80 }] } }))
 ]
-const changed = (spec: Fields): Steps => [patch("services", "changing", { spec })]
+const changed = (spec: Fields): Steps => [after(overdue_ms, patch("services", "changing", { spec }))]
 const excluded = (node: string, value: string | null): Steps => [
-  patch("nodes", node, { metadata: { labels: { [excludeLabel]: value } } })
+  after(overdue_ms, patch("nodes", node, { metadata: { labels: { [excludeLabel]: value } } }))
 ]
 
 const edits = fc.shuffledSubarray([changed({ ports: [{ port: 81 }] }), changed({ externalTrafficPolicy: "Local" })])
 const withoutBalancer = fc.constantFrom("ClusterIP", "NodePort").map((type) => changed({ type }))
-const endings = fc.subarray([changed({ type: "LoadBalancer" }), [remove("services", "changing")]])
+const endings = fc.subarray([changed({ type: "LoadBalancer" }), [after(overdue_ms, remove("services", "changing"))]])
 
 export const loadBalancerSessions: Sessions = {
   "balancer.changes": () =>
