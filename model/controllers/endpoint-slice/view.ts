@@ -56,8 +56,8 @@ export const words: Words<View, Write> = {
     "own slice": "One of context.slices whose controller reference has the uid of the Service.",
     "the cached slice": "The one of context.slices with the name of event.slice.",
     placeholder: "A slice without endpoints.",
-    listable:
-      "One of context.pods that has an IP, has neither Succeeded nor Failed, and whose Node is in context.zones.",
+    listable: `One of context.pods that has an IP, and has neither Succeeded nor Failed. Its Node is in context.zones,
+      unless the Service has publishNotReadyAddresses.`,
     "describes a pod": `targetRef has the kind, namespace, name and uid of one of context.pods that has neither
       Succeeded nor Failed. addresses are among its podIPs, and nodeName is its node. hostname is its spec.hostname if
       its subdomain is the Service's name, and otherwise absent. serving is its condition Ready. terminating is whether
@@ -79,7 +79,8 @@ export const podOf = ({ pods }: View, { targetRef }: Endpoint): Pod | undefined 
   pods.find(({ metadata }) => metadata.uid === targetRef?.uid)
 
 export const isListable = ({ service, zones }: View, pod: Pod): boolean =>
-  isWanted(service, pod) && ownValue(zones, pod.spec.nodeName ?? "") !== undefined
+  isWanted(service, pod) &&
+  (service.spec.publishNotReadyAddresses === true || ownValue(zones, pod.spec.nodeName ?? "") !== undefined)
 
 /** Says how the endpoint of this slice contradicts its pod. Undefined if it does not. */
 export const contradiction = (view: View, slice: EndpointSlice, endpoint: Endpoint): string | undefined => {
