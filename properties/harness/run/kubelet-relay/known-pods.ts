@@ -3,29 +3,28 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isMirror, mirrorKey } from "#model/objects/pod/static.ts"
 
 export class KnownPods {
-  /** The latest version of each, even if it is gone. */
-  readonly #all = new Map<string, Pod>()
-  readonly #previous = new Map<string, Pod>()
+  /** The delivered versions of each, oldest first, even if it is gone. */
+  readonly #versions = new Map<string, Array<Pod>>()
   readonly #present = { api: new Set<string>(), file: new Set<string>() }
 
   replace(source: "api" | "file", pods: Iterable<Pod>): void {
     this.#present[source].clear()
     for (const pod of pods) {
-      const known = this.#all.get(pod.metadata.uid)
-      if (known !== undefined && known !== pod) this.#previous.set(pod.metadata.uid, known)
-      this.#all.set(pod.metadata.uid, pod)
+      const versions = this.#versions.get(pod.metadata.uid) ?? []
+      if (versions.at(-1) !== pod) versions.push(pod)
+      this.#versions.set(pod.metadata.uid, versions)
       this.#present[source].add(pod.metadata.uid)
     }
   }
 
   get(uid: string): Pod | undefined {
-    return this.#all.get(uid)
+    return this.#versions.get(uid)?.at(-1)
   }
 
-  /** The last delivered version before this one, which the watch may have delivered already. */
+  /** The last delivered version before this one, although the watch may have delivered this and later ones. */
   versionBefore({ metadata: { resourceVersion, uid } }: Pod): Pod | undefined {
-    const known = this.#all.get(uid)
-    return Number(known?.metadata.resourceVersion) < Number(resourceVersion) ? known : this.#previous.get(uid)
+    const isEarlier = ({ metadata }: Pod): boolean => Number(metadata.resourceVersion) < Number(resourceVersion)
+    return this.#versions.get(uid)?.findLast(isEarlier)
   }
 
   isPresent(uid: string): boolean {
@@ -34,7 +33,7 @@ export class KnownPods {
 
   /** Without the mirror pods. */
   get all(): ReadonlyArray<Pod> {
-    return [...this.#all.values()].filter((pod) => !isMirror(pod))
+    return Array.from(this.#versions.values(), (versions) => versions.at(-1)!).filter((pod) => !isMirror(pod))
   }
 }
 
