@@ -1,11 +1,12 @@
 /**
  * The connections that a real kubelet makes to pods, for probes and hooks. Its relay sends the same request over the
  * simulated network, first to connect, and again when the kubelet has named a path.
- * Deviates: Only TCP and plain HTTP are understood, so a probe with HTTPS or gRPC fails.
+ * Deviates: TLS is not understood, so a probe with HTTPS fails.
  */
 import type { AdapterMessage, RelayMessage } from "#impl/ports/kubelet-adapter.ts"
 import type { Response } from "#impl/ports/node-network.ts"
 import type { Peers } from "#properties/harness/serve/agent-processes.ts"
+import { beginsHttp2, grpcHealthServer } from "#properties/harness/serve/grpc-health.ts"
 import { kinds, noBytes } from "#properties/harness/virtual-time/protocol.ts"
 import type { Carrier, Send } from "#properties/harness/virtual-time/sockets.ts"
 
@@ -42,8 +43,15 @@ export class PodConnections implements Peers {
       this.#toRelay({ type: "probe", id, ...target, path })
     }
     request("", () => toProcess(kinds.accept, noBytes))
+    const toGrpc = grpcHealthServer(
+      (bytes) => toProcess(kinds.data, bytes),
+      (service, answer) => request(`/${service}`, (code) => answer(code >= 200 && code < 400))
+    )
+    let isGrpc = false
     return (kind, bytes) => {
       if (kind !== kinds.data) return
+      isGrpc ||= beginsHttp2(bytes)
+      if (isGrpc) return toGrpc(bytes)
       const path = /^GET (\S+) HTTP/.exec(bytes.toString())?.[1]
       if (path === undefined) return close()
       request(path, (code) => toProcess(kinds.data, Buffer.from(`HTTP/1.1 ${code} \r\nContent-Length: 0\r\n\r\n`)))
