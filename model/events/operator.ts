@@ -2,7 +2,7 @@
 import { Schema } from "effect"
 import { relays } from "#model/events/replaceable.ts"
 
-/** `relay` identifies the process in a run of `check --without`, which may have two. */
+/** `relay` identifies the process in a run that replaces components, which may have several. */
 const ofProcess = { relay: Schema.optionalKey(Schema.Literals(relays)) }
 
 /** Events of actor "world", chart "run.operator". They are inputs of the run, because a replay has no such process. */
@@ -24,6 +24,6 @@ export const OperatorEvent = [
     /** The objects concerned, and the field of the first. A generated name ends with "*". */
     objects: Schema.optionalKey(Schema.Array(
       Schema.Struct({ kind: Schema.String, namespace: Schema.optionalKey(Schema.String), name: Schema.String }))),
-    field: Schema.optionalKey(Schema.String) })
+    field: Schema.optionalKey(Schema.String), ...ofProcess })
 ] as const
 export type OperatorEvent = typeof OperatorEvent[number]["Type"]

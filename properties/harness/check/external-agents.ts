@@ -1,6 +1,6 @@
 /**
  * Presents the real processes of a node agent to its properties. Their relays record under the simulated agent's names,
- * and have its faults, so no event needs a translation.
+ * and have its faults, so no event needs a translation. Those that name another relay are left out.
  */
 import type { Line } from "#model/events.ts"
 
@@ -9,6 +9,6 @@ export class ExternalAgents {
   readonly hasStarted = true
 
   translate(line: Line): ReadonlyArray<Line> {
-    return [line]
+    return "relay" in line.event ? [] : [line]
   }
 }

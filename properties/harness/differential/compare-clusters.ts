@@ -25,8 +25,6 @@ if (!Number.isInteger(seed) || !(minutes > 0)) {
   process.exit(64)
 }
 
-/** ASSUMED: a few inputs keep a cluster busy for half an hour of simulated time, and would use up the measurement. */
-const run_max_ms = 90_000
 const directory = "plimsoll-out/differential"
 const shownDifferences_max = 5
 
@@ -40,8 +38,7 @@ for (let index = 0; performance.now() < end_ms; index++) {
     counts["not playable"]++
     continue
   }
-  const signal = AbortSignal.timeout(run_max_ms)
-  const { differences, real } = await compareOnKubernetes(kubernetes, input, signal)
+  const { differences, real } = await compareOnKubernetes(kubernetes, input, new AbortController().signal)
   const { all, broken } = real.result
   const outcome = real.input.stop_ms !== undefined ? "too long" : differences.length > 0 ? "different" : "alike"
   counts[outcome]++

@@ -13,7 +13,7 @@ import { run } from "#properties/harness/run.ts"
 export interface Comparison {
   /** Its result has the violations of Kubernetes. */
   readonly real: RealRun
-  /** Empty if the signal has stopped the real run. */
+  /** Empty if the real run was stopped. */
   readonly differences: ReadonlyArray<Difference>
 }
 
@@ -23,6 +23,8 @@ const simulatedSeeds = 6
 const nodesReady_ms = 12_000
 /** Longer than the longest back-off of a container. */
 const period_ms = 330_000
+/** ASSUMED: a few inputs keep a cluster busy for half an hour, and would use up a measurement. */
+const limit_ms = 900_000
 
 /**
  * The campaign's generated input with this index, without the faults that Kubernetes cannot have; or why it is left
@@ -54,7 +56,7 @@ export const compareOnKubernetes = async (
   input: RunInput,
   signal: AbortSignal
 ): Promise<Comparison> => {
-  const real = await playOnKubernetes(kubernetes, input, { checks: judging().options, signal })
+  const real = await playOnKubernetes(kubernetes, input, { checks: judging().options, signal, limit_ms })
   if (real.input.stop_ms !== undefined) return { real, differences: [] }
   const simulated = simulatedEnds(input, real.input, real.result.counts.virtual_ms)
   return { real, differences: endDifferences(simulated, statesOf(real.lines)) }

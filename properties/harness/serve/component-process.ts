@@ -175,7 +175,7 @@ export class ComponentProcess {
       const cause = this.#panic ?? this.#supervisor.lastLines.at(-1) ?? "no output"
       // The conformance report quotes this, and must have no path of the machine.
       const message = `${basename(command[0]!)} exited ${how}: ${cause}`
-      cluster.note({ type: "operator.violated", id: "operator.keeps-running", message })
+      cluster.note({ type: "operator.violated", id: "operator.keeps-running", message, relay: this.#state.relay })
     }
   }
 }

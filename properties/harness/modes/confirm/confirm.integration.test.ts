@@ -48,7 +48,7 @@ it("a planted bug is not reproduced, and the exit code stays", { timeout }, asyn
 })
 
 it("a scenario shows a defect that the simulator lacks", { timeout }, async () => {
-  const scenario = "examples/known-defects/no-active-pods-in-backoff.scenario.yaml"
+  const scenario = "examples/known-defects/relabelled-slice.scenario.yaml"
   const { kubernetes, status } = await reportOf("defect", "run", scenario, "--on-kubernetes")
   expect(status).toBe(0)
   expect((await inProcess("show", kubernetes.trace, "--html", join(directory, "defect.html"))).status).toBe(0)
