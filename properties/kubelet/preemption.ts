@@ -3,11 +3,13 @@
  * critical, and no more than necessary. static-pods.ts checks that a static pod then starts.
  * Source: pkg/kubelet/preemption/preemption.go getPodsToPreempt, types/pod_update.go Preemptable, v1.36.
  */
+import type { Line } from "#model/events.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, amountsOf, requestsOf } from "#model/objects/requests.ts"
 import type { History } from "#properties/history.ts"
 import { recentChange } from "#properties/kubelet/exemptions.ts"
-import { machineOf, using } from "#properties/kubelet/facts.ts"
+import { isRealKubelet, machineOf, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -74,6 +76,24 @@ const stayingBefore = ({ actor, history, line }: EventContext<"podWorker.preempt
   history.part(Kubelets).workers(actor).flatMap((worker) => isHeld(worker) && worker.evictions
     .every(({ event, seq }) => seq === line.seq || "volume" in event) ? worker.uid : [])
 
+/** By the event of a real kubelet's preemption: the victims that are still to come. */
+const remaining = new WeakMap<Line, ReadonlyArray<Pod>>()
+
+/**
+ * Kubernetes' kubelet chooses all victims at once, takes any of several that are alike, and announces each when the one
+ * before has stopped.
+ */
+const isNextVictim = (context: EventContext<"podWorker.preempted">, uid: string, chosen: ReadonlyArray<string>) => {
+  const { history, last, line } = context
+  const earlier = remaining.get(last("podWorker.preempted") ?? line) ?? []
+  const expected = earlier.length > 0 ? earlier : chosen.flatMap((one) => podOrStatic(history, one) ?? [])
+  const victim = podOrStatic(history, uid)
+  const index = expected.findIndex(({ spec, status }) =>
+    status.qosClass === victim?.status.qosClass && equal(requestsOf(spec), requestsOf(victim!.spec)))
+  remaining.set(line, expected.filter((_, other) => other !== index))
+  return index >= 0
+}
+
 /** The admitted pods come from the kubelet's own events, which other properties check. */
 const choosesClosestVictims = always({
   id: "kubelet.preemption-victims-minimal", ...using(Kubelets, Manifests, NodeFaults),
@@ -81,7 +101,7 @@ const choosesClosestVictims = always({
   trust: { taken: "which pods it works on: no other pod gets a sandbox, and its reason for terminating one must be "
     + "true; that a pod has stopped: none of its sandboxes may be running then; which pods are evicted for "
     + "pressure: the pressure must be real" },
-  each: "podWorker.preempted",
+  each: "podWorker.preempted", recalls: ["podWorker.preempted"],
   while: (_, { actor, history, now }) =>
     history.faultFree.isSinceStart && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,
   // A pod that is removed counts until the kubelet observes that.
@@ -103,8 +123,9 @@ const choosesClosestVictims = always({
       return requested > 0 && lacking > 0 ? [[resource, lacking]] : []
     }))
     const expected = choose(staying.filter(({ metadata }) => mayPreempt(history, entity, metadata.uid)), missing)
-    return expected.toSorted().join() === victims.toSorted().join()
-      || `preempted [${victims.join(", ")}] for ${name}; expected [${expected.join(", ")}]`
+    const isExpected = isRealKubelet(history) ? isNextVictim(context, victims[0]!, expected)
+      : expected.toSorted().join() === victims.toSorted().join()
+    return isExpected || `preempted [${victims.join(", ")}] for ${name}; expected [${expected.join(", ")}]`
   }
 })
 

@@ -9,6 +9,7 @@ import { request_ms } from "#properties/history/bounds.ts"
 import { isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 
 /** The pods that are admitted, not static, and not part of a priority group that has been terminated yet. */
@@ -20,13 +21,20 @@ const isAwaited = ({ state }: Worker): boolean => state === "syncing" || state =
 
 const blockedWorker = {
   name: "blocked-worker",
-  reason: "Kubernetes' kubelet gives a pod up after the group's period if its sync, such as a pull, has not ended."
+  reason: "Kubernetes' kubelet stops a pod only after its sync, such as a pull, and gives it up after the period."
 }
 /** True if the shutdown has lasted for the shortest period, so that a pod may have been given up. */
 const mayHaveGivenUp = (history: History, { actor, clock_ms }: Line): boolean => {
   const began_ms = history.part(Kubelets).get(actor).shutdown?.clock_ms ?? Infinity
   return isRealKubelet(history) && shutdownPeriods.some(({ grace_s }) => clock_ms - began_ms >= grace_s * 1_000 - 1)
 }
+
+/** True if the pod's sync can have lasted since that time: a container did not run then, or has a postStart hook. */
+const mayHaveSynced = (history: History, uid: string, since_ms: number): boolean =>
+  podOrStatic(history, uid)?.spec.containers.some(({ lifecycle, name }) => {
+    const run = history.part(Runs).started(uid, name).at(-1)
+    return lifecycle?.postStart !== undefined || run === undefined || run.started.at_ms >= since_ms
+  }) === true
 
 const lowestPriorityFirst = always({
   id: "kubelet.shutdown-priority-order", ...using(Kubelets, Manifests),
@@ -64,15 +72,15 @@ const waits = always({
 })
 
 const proceedsPromptly = always({
-  id: "kubelet.shutdown-prompt-and-complete", ...using(Kubelets),
+  id: "kubelet.shutdown-prompt-and-complete", ...using(Kubelets, Manifests, Runs),
   says: "graceful node shutdown terminates every pod and proceeds as soon as they have terminated",
   trust: { taken: "that it is shutting down: it must do so exactly when its machine does; which pods it works on: "
     + "no other pod gets a sandbox, and its reason for terminating one must be true; when a pod has finished: its "
     + "chart bounds the time from its stop" },
   each: ["shutdown.advanced", "shutdown.allowed"],
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.finished"],
-  check: ({ type }, { actor, history, last, line }) => {
-    const [skipped] = type === "shutdown.allowed" ? remaining(history, actor) : []
+  check: (event, { actor, history, last, line }) => {
+    const [skipped] = event.type === "shutdown.allowed" ? remaining(history, actor) : []
     if (history.part(Kubelets).workers(actor).some(isHeld) && mayHaveGivenUp(history, line)) return blockedWorker
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
@@ -80,6 +88,10 @@ const proceedsPromptly = always({
     if (wasPaused(history, actor, began.at_ms)) {
       return { name: "kubelet-paused", reason: "A paused process runs no timer, so every step of it is late." }
     }
+    // A real kubelet shows that it has reached a group only when it stops the first of its pods.
+    const isDelayed = event.type === "shutdown.advanced" && isRealKubelet(history)
+      && event.pods.every((uid) => mayHaveSynced(history, uid, began.at_ms))
+    if (isDelayed) return blockedWorker
     const waited_ms = line.clock_ms - Math.max(began.clock_ms,
       ...group?.event.pods.map((uid) => last("podWorker.finished", uid)?.clock_ms ?? Infinity) ?? [])
     const allowed_ms = shutdownPoll_ms + request_ms

@@ -110,11 +110,15 @@ const rejectsForCause: Rule<View, Rejection> = {
     holds: (view, { reason }) => reasonsFor(view).some((valid) => valid === (reason ?? valid))
   },
   givesNumbers: {
-    requires: `event.message is absent; or for Evicted it ends with "The node had condition: [PRESSURES]. ", and for
-      OutOfRESOURCE with "used: USED, capacity: CAPACITY", which are the requests of others and the allocatable amount`,
+    requires: `event.message is absent; or for Evicted it ends with "The node had condition: [PRESSURES]. ", in any
+      order, and for OutOfRESOURCE with "used: USED, capacity: CAPACITY", which are the requests of others and the
+      allocatable amount`,
     holds: (view, { message, reason = "" }) => {
       if (message === undefined) return true
-      if (reason === "Evicted") return message.endsWith(`The node had condition: [${view.pressures.join(" ")}]. `)
+      if (reason === "Evicted") {
+        const named = /The node had condition: \[(.*)\]\. $/.exec(message)?.[1]
+        return named?.split(" ").toSorted().join() === view.pressures.toSorted().join()
+      }
       const resource = reason.slice("OutOf".length)
       const numbers = `, used: ${usedBy(view.others, resource)}, capacity: ${capacityOf(view, resource)}`
       return !reason.startsWith("OutOf") || message.endsWith(numbers)

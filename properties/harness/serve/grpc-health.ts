@@ -1,7 +1,7 @@
 /**
  * The server's side of one connection of a gRPC probe. Node's HTTP/2 server is asynchronous, so a run on virtual time
  * cannot use it. This takes every call for grpc.health.v1.Health/Check, and so decodes no headers.
- * Source: RFC 9113, RFC 7541, and doc/PROTOCOL-HTTP2.md of grpc/grpc.
+ * Source: RFC 9113, RFC 7541, and "gRPC over HTTP2" in grpc/grpc.
  */
 const preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 const frameHeader_bytes = 9
