@@ -6,6 +6,7 @@ import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejecte
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
 import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
+import { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-reverted.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
 import { manifestOf, ofKubelet, ofRuntime } from "#properties/testing/kubelet-history.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
@@ -54,6 +55,17 @@ it("Succeeded follows Failed by a known defect only after an outdated status of 
   }
   expect(after({ running: {} }, shutdown)).toBe(true)
   expect([after({ running: {} }), after({ terminated: {} }, shutdown)]).toEqual([false, false])
+})
+
+it("Running follows Failed by a known defect only if the pod garbage collector has marked the pod", () => {
+  const after = (reason) => {
+    const commits = new Commits()
+    const put = (status) => commits.put(0, "pods", podOf("web", "p", { nodeName: "n" }, status))
+    const marked = { phase: "Failed", conditions: [{ type: "DisruptionTarget", status: "True", reason }] }
+    const given = [admitted("p"), put({ phase: "Running" }), put(marked), put({ phase: "Running" })]
+    return explains(terminalPhaseReverted, "kubelet", given)
+  }
+  expect([after("DeletionByPodGC"), after("TerminationByKubelet")]).toEqual([true, false])
 })
 
 describe("a slice that has left the Service web", () => {

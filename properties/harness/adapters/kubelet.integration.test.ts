@@ -6,6 +6,7 @@ import { failedThenSucceeded } from "#properties/known-defects/failed-then-succe
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
 import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
+import { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-reverted.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 
@@ -40,7 +41,7 @@ it("a scenario shows a defect that only the real kubelet has, and replays withou
   expect((await inProcess("replay", runs[0].trace)).stdout).toContain("byte for byte")
 })
 
-it.each([failedThenSucceeded, mirrorOfRejectedPod, orphanUnmounted, orphanedPredecessor])(
+it.each([failedThenSucceeded, mirrorOfRejectedPod, orphanUnmounted, orphanedPredecessor, terminalPhaseReverted])(
   "the saved input of $name shows that defect, which the simulated kubelet lacks",
   { timeout },
   async ({ name, says, scenario }) => {
