@@ -149,7 +149,9 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
           pulledBy.set(key, kubelet)
           const chain = chains.get(node)
           const decided_ms = decidedAt_ms(history, node)
-          const began_ms = chain !== undefined && decided_ms - chain.ended_ms <= pullRace_ms
+          // Kubernetes' kubelet asks for the size of a pulled image before it takes the next pull from its queue.
+          const sized_ms = isRealKubelet(history) ? history.part(NodeFaults).latency_ms(node, chain?.ended_ms ?? 0) : 0
+          const began_ms = chain !== undefined && decided_ms - chain.ended_ms <= pullRace_ms + sized_ms
             ? Math.min(chain.began_ms, decided_ms) : decided_ms
           chains.set(node, { began_ms, ended_ms: Infinity, image: entity })
           const isPresent = since_ms !== undefined && began_ms - since_ms > pullRace_ms
