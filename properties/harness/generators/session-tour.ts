@@ -12,10 +12,16 @@ import { openResources } from "#properties/harness/generators/operations/open-ki
 import type { RunInput, Topology } from "#properties/harness/generators/run-input.ts"
 import { sessions } from "#properties/harness/generators/sessions.ts"
 import { loadBalancerSessions } from "#properties/harness/generators/sessions/load-balancers.ts"
+import { realKubeletSessions } from "#properties/harness/generators/sessions/real-kubelet.ts"
 import type { Sessions, Steps } from "#properties/harness/generators/sessions/steps.ts"
 import { wakeUpSessions } from "#properties/harness/generators/sessions/wake-ups.ts"
 
-export const tourSessions: Sessions = { ...sessions, ...wakeUpSessions, ...loadBalancerSessions }
+export const tourSessions: Sessions = {
+  ...sessions,
+  ...wakeUpSessions,
+  ...loadBalancerSessions,
+  ...realKubeletSessions
+}
 
 /** By then the deadlines of an external process run. */
 const start_ms = 14_000

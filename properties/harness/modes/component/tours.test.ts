@@ -16,7 +16,7 @@ it("repeats no session while others are waiting", () => {
 it("gives a single controller only its own sessions, and begins with those of a likely area", () => {
   expect(topicsOf("job-controller", ["jobs"]).map(kindOf)).not.toContain("service")
   expect(new Set(topicsOf("cloud-controller-manager", ["nodes"]).map(kindOf))).toEqual(new Set(["balancer"]))
-  expect(new Set(topicsOf("kubelet", ["probes"]).map(kindOf))).toEqual(new Set(["pod"]))
+  expect(new Set(topicsOf("kubelet", ["probes"]).map(kindOf))).toEqual(new Set(["pod", "mount", "sidecar"]))
   const first = new Tours(ofControllers).take(new Random(1, "test"), "jobs")
   expect(first.slice(0, 4).map(kindOf)).toEqual(["job", "job", "job", "job"])
 })

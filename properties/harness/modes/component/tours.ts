@@ -17,6 +17,7 @@ import { sessions } from "#properties/harness/generators/sessions.ts"
 import { legacySessions } from "#properties/harness/generators/sessions/legacy.ts"
 import { loadBalancerSessions } from "#properties/harness/generators/sessions/load-balancers.ts"
 import { provisioningSessions } from "#properties/harness/generators/sessions/provisioning.ts"
+import { realKubeletSessions } from "#properties/harness/generators/sessions/real-kubelet.ts"
 import { schedulingSessions } from "#properties/harness/generators/sessions/scheduling.ts"
 import { storageSessions } from "#properties/harness/generators/sessions/storage.ts"
 import { wakeUpSessions } from "#properties/harness/generators/sessions/wake-ups.ts"
@@ -47,8 +48,10 @@ const ofComponent = (component: Replaceable, areas: ReadonlyArray<FocusArea>): R
   if (component === "scheduler") return ofScheduler
   if (component === "cloud-controller-manager") return Object.keys(loadBalancerSessions)
   // The sessions about a pod's sources need a cluster that runs any image and admits priorities, and a tour has none.
-  if (isNodeAgent(component))
-    return Object.keys(sessions).filter((one) => kindOf(one) !== "source" && isOfAny(areas, one))
+  if (isNodeAgent(component)) {
+    const common = Object.keys(sessions).filter((one) => kindOf(one) !== "source" && isOfAny(areas, one))
+    return component === "kubelet" ? [...common, ...Object.keys(realKubeletSessions)] : common
+  }
   const isController = component === "controller-manager" || replaceableControllers.some((name) => name === component)
   return isController ? ofControllers(areas) : []
 }
