@@ -32,7 +32,6 @@ export const assumedPodLeaked: KnownDefect = {
   requires: "Between two lists it was bound, and replaced by a namesake",
   source: "pkg/scheduler/eventhandlers.go updatePodInSchedulingQueue",
   scenario: "examples/known-defects/assumed-pod-leaked.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: [
     "scheduler.feasible-pod-scheduled",

@@ -48,7 +48,6 @@ export const attachmentNotListed: KnownDefect = {
   requires: "A fault delayed the controller when it removed the volume from that list",
   source: "pkg/controller/volume/attachdetach/statusupdater updateNodeStatus",
   scenario: "examples/known-defects/attachment-not-listed.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["attach-detach.converges-promptly", "attach-detach.converges", "storage.pod-with-claims-runs"],
   cause

@@ -34,7 +34,6 @@ export const blockedByHook: KnownDefect = {
   requires: "A container has started, is not yet reported, and its program may never answer the hook",
   source: "kubernetes/kubernetes#113606",
   scenario: "examples/known-defects/blocked-by-post-start-hook.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: [
     "scheduler.scheduled-pod-runs",

@@ -66,7 +66,6 @@ export const budgetNotSynced: KnownDefect = {
   requires: "The last change scaled a controller, took a pod out of the budget, or was to a pod with two budgets",
   source: "pkg/controller/disruption/disruption.go getPdbForPod",
   scenario: "examples/known-defects/budget-not-synced.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
   breaks: ["disruption.status-converges", "disruption.generation-observed"],
   cause

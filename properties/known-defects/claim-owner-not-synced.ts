@@ -23,7 +23,6 @@ export const claimOwnerNotSynced: KnownDefect = {
   requires: "The claim had another owner in a view of the last sync",
   source: "pkg/controller/statefulset isClaimOwnerUpToDate",
   scenario: "examples/known-defects/claim-owner-not-synced.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
   breaks: ["stateful-set.claims-follow-retention-policy"],
   cause

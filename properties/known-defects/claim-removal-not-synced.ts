@@ -30,7 +30,6 @@ export const claimRemovalNotSynced: KnownDefect = {
   requires: "With `whenScaled: Delete`, its last sync found the claim of a scaled-down pod",
   source: "pkg/controller/statefulset PodClaimIsStale",
   scenario: "examples/known-defects/claim-removal-not-synced.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: ["stateful-set.converges", "stateful-set.pods-managed-promptly"],
   cause

@@ -16,7 +16,6 @@ export const completionBeforeStart: KnownDefect = {
   requires: "A clock has jumped or drifted, and the API server rejected the status as invalid",
   source: "pkg/registry/batch/job/strategy.go RejectCompletionTimeBeforeStartTime",
   scenario: "examples/known-defects/completion-before-start.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: ["job.converges", "job.outcome-reported"],
   cause

@@ -50,7 +50,6 @@ export const evictionsNotResumed: KnownDefect = {
   requires: "The zone of the Node that ended the disruption was new, and this Node's zone has no ready Node",
   source: "pkg/controller/nodelifecycle handleDisruption",
   scenario: "examples/known-defects/evictions-not-resumed.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["node-lifecycle.taints-match-conditions", "node-lifecycle.converges"],
   uses: [Recoveries],

@@ -21,7 +21,6 @@ export const existingJobNotFound: KnownDefect = {
   requires: "The creation of a due Job got AlreadyExists",
   source: "pkg/controller/cronjob/cronjob_controllerv2.go syncCronJob",
   scenario: "examples/known-defects/existing-job-not-found.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: ["cron-job.due-job-started", "cron-job.converges"],
   cause

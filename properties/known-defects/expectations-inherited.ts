@@ -43,7 +43,6 @@ export const expectationsInherited: KnownDefect = {
   requires: "It replaced a namesake whose latest pods the controller may not have observed",
   source: "pkg/controller/job/job_controller.go deleteJob",
   scenario: "examples/known-defects/expectations-inherited.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: [
     "job.converges",

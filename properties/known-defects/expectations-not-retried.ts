@@ -45,7 +45,6 @@ export const expectationsNotRetried: KnownDefect = {
   requires: "Between two lists one of its pods was created and deleted",
   source: "pkg/controller/controller_utils.go SatisfiedExpectations",
   scenario: "examples/known-defects/expectations-not-retried.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: [
     "replica-set.desired-count-reached",

@@ -91,7 +91,6 @@ export const expectationsSetLate: KnownDefect = {
   requires: "The namesake was deleted between a sync's adoption or revision and its first write of a pod",
   source: "pkg/controller/daemon/daemon_controller.go syncDaemonSet",
   scenario: "examples/known-defects/expectations-set-late.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: [
     "replica-set.desired-count-reached",

@@ -53,7 +53,6 @@ export const failedAttachIgnored: KnownDefect = {
     "The first attachment had an error, its request failed, or a new leader did not find it in the Node's status",
   source: "pkg/controller/volume/attachdetach GetNodesForAttachedVolume",
   scenario: "examples/known-defects/failed-attach-ignored.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: ["storage.single-node-attachment"],
   cause

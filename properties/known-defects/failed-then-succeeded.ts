@@ -24,7 +24,6 @@ export const failedThenSucceeded: KnownDefect = {
   requires: "The kubelet has decided to end the pod, and the status with Failed still lists a running container",
   source: "pkg/kubelet SyncTerminatingPod, status mergePodStatus",
   scenario: "examples/known-defects/failed-then-succeeded.input.json",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"],
   uses: [Kubelets],

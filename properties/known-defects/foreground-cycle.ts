@@ -46,7 +46,6 @@ export const foregroundCycle: KnownDefect = {
     "the cycle",
   source: "pkg/controller/garbagecollector/garbagecollector.go attemptToDeleteItem",
   scenario: "examples/known-defects/foreground-cycle.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
   breaks: ["garbage-collector.owner-finalized", "garbage-collector.converges"],
   uses: [OwnerGraph],

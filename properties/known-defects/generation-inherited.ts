@@ -23,7 +23,6 @@ export const generationInherited: KnownDefect = {
   requires: "An earlier DaemonSet or StatefulSet of that name had this generation",
   source: "pkg/controller/daemon/daemon_controller.go storeDaemonSetStatus",
   scenario: "examples/known-defects/generation-inherited.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: [
     "daemon-set.generation-observed",

@@ -26,7 +26,6 @@ export const guessedShare: KnownDefect = {
   requires: "An active ReplicaSet has no size annotations, or more replicas than its `max-replicas`",
   source: "pkg/controller/deployment/util/deployment_util.go getReplicaSetFraction",
   scenario: "examples/known-defects/guessed-share.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: ["deployment.max-surge-respected"],
   cause

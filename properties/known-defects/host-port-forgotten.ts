@@ -83,7 +83,6 @@ export const hostPortForgotten: KnownDefect = {
     "is a victim",
   source: "pkg/scheduler/framework/types.go updateUsedPorts",
   scenario: "examples/known-defects/host-port-forgotten.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: [
     "scheduler.host-ports-respected",

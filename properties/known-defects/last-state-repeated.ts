@@ -21,7 +21,6 @@ export const lastStateRepeated: KnownDefect = {
   requires: "Both name the status's own containerID",
   source: "pkg/kubelet convertToAPIContainerStatuses",
   scenario: "examples/known-defects/last-state-repeated.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["kubelet.pod-status-follows-containers"],
   cause

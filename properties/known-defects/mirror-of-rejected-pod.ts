@@ -23,7 +23,6 @@ export const mirrorOfRejectedPod: KnownDefect = {
   requires: "The kubelet has rejected or ended the pod of the current manifest with that name",
   source: "pkg/kubelet SyncPod, tryReconcileMirrorPods",
   scenario: "examples/known-defects/mirror-of-rejected-pod.input.json",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["kubelet.terminating-pod-removed", "cluster.workloads-converge"],
   uses: [Kubelets, Manifests],

@@ -38,7 +38,6 @@ export const missedTimeOverlooked: KnownDefect = {
   requires: "Its schedule is irregular, and it has no deadline",
   source: "pkg/controller/cronjob/utils.go mostRecentScheduleTime",
   scenario: "examples/known-defects/missed-time-overlooked.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
   breaks: ["cron-job.due-job-started", "cron-job.converges"],
   cause

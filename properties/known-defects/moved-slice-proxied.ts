@@ -95,7 +95,6 @@ export const movedSliceProxied: KnownDefect = {
   requires: "The Service's rule uses a slice that has lost its label `service-name`, and the other rules are right",
   source: "pkg/proxy/iptables/proxier.go OnEndpointSliceUpdate",
   scenario: "examples/known-defects/moved-slice-proxied.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: [
     "kube-proxy.rules-match-cache",

@@ -64,7 +64,6 @@ export const noActivePodsInBackOff: KnownDefect = {
   requires: "A pod is missing, and one failed within the longest backoff",
   source: "pkg/controller/job/job_controller.go manageJob",
   scenario: "examples/known-defects/no-active-pods-in-backoff.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: [
     "job.status-matches-recent-pods",

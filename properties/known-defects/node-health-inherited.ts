@@ -23,7 +23,6 @@ export const nodeHealthInherited: KnownDefect = {
   requires: "It has no status, and replaced a namesake under the same leader",
   source: "pkg/controller/nodelifecycle tryUpdateNodeHealth",
   scenario: "examples/known-defects/node-health-inherited.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: ["node-lifecycle.writes-justified"],
   cause

@@ -20,7 +20,6 @@ export const orphanUnmounted: KnownDefect = {
   requires: "The pod is removed, and this process of the kubelet has never admitted it",
   source: "pkg/kubelet/volumemanager/reconciler unmountVolumes",
   scenario: "examples/known-defects/orphan-unmounted.input.json",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["kubelet.unmount-after-containers-stop"],
   uses: [Kubelets],

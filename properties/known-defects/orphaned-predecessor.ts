@@ -22,7 +22,6 @@ export const orphanedPredecessor: KnownDefect = {
   requires: "This process of the kubelet has never admitted the old version",
   source: "pkg/kubelet/pod_workers.go allowStaticPodStart",
   scenario: "examples/known-defects/orphaned-predecessor.input.json",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["kubelet.static-pod-waits-for-predecessor"],
   uses: [Kubelets],

@@ -48,7 +48,6 @@ export const orphanedWhileTerminating: KnownDefect = {
   requires: "The terminating pod lost the reference after the last sync",
   source: "pkg/controller/daemon/daemon_controller.go updatePod",
   scenario: "examples/known-defects/orphaned-while-terminating.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: [
     "daemon-set.pods-managed-promptly",

@@ -26,7 +26,6 @@ export const orphansCollected: KnownDefect = {
   requires: "The garbage collector's first list of them is delayed for more than 30 s",
   source: "pkg/controller/garbagecollector/garbagecollector.go Run",
   scenario: "examples/known-defects/orphans-collected.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
   breaks: ["garbage-collector.finalizes-after-dependents"],
   cause

@@ -23,7 +23,6 @@ export const patchHitsNamesake: KnownDefect = {
   requires: "An earlier pod of that name had `PodScheduled=False`",
   source: "pkg/scheduler/util/utils.go PatchPodStatus",
   scenario: "examples/known-defects/patch-hits-namesake.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["node-lifecycle.pod-condition-status-valid"],
   cause

@@ -21,7 +21,6 @@ export const podMarkingLost: KnownDefect = {
   requires: "The leader was elected after the Node had become Unknown",
   source: "pkg/controller/nodelifecycle processPod",
   scenario: "examples/known-defects/pod-marking-lost.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["node-lifecycle.silent-node-marked-unknown", "node-lifecycle.converges"],
   cause

@@ -32,7 +32,6 @@ export const preemptionNeverEnds: KnownDefect = {
   requires: "A waiting pod's nomination keeps moving, and a pod has anti-affinity for more than one node",
   source: "pkg/scheduler/framework/runtime RunFilterPluginsWithNominatedPods",
   scenario: "examples/known-defects/preemption-never-ends.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: ["cluster.quiesces", "cluster.workloads-converge"],
   cause

@@ -124,7 +124,6 @@ export const preemptionWithoutBackoff: KnownDefect = {
   requires: "A preemption that concerns the pod has failed, once for every five such writes",
   source: "pkg/scheduler/framework/preemption/executor.go prepareCandidateAsync",
   scenario: "examples/known-defects/preemption-without-backoff.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
   breaks: ["cluster.no-hot-loop"],
   uses: [FailedPreemptions],

@@ -36,7 +36,6 @@ export const preemptorNotWoken: KnownDefect = {
   requires: "A namesake replaced its victim during the preemption",
   source: "pkg/scheduler/framework/preemption isRunningPreemption",
   scenario: "examples/known-defects/preemptor-not-woken.scenario.yaml",
-  shownBy: { binaries: "3 of 5 seeds", controlPlane: "Scheduler 1.36.2, not 1.34.3" },
   isSimulated: false,
   breaks: [
     "scheduler.feasible-pod-scheduled",

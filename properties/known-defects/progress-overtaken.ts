@@ -11,7 +11,6 @@ export const progressOvertaken: KnownDefect = {
   requires: "A progress request that preceded the watch's request may still have been unanswered",
   source: "etcd-io/etcd server/etcdserver/api/v3rpc/watch.go sendLoop",
   scenario: "examples/known-defects/progress-overtaken.input.json",
-  shownBy: { binaries: "etcd 3.6.8 and 3.7.5" },
   isSimulated: false,
   breaks: ["etcd.progress-notification-ordered", "etcd.progress-notification-resumable"],
   cause: ({ line }) => line?.event.type === "etcdWatch.progressed" && line.event.mayPredateWatch === true

@@ -21,7 +21,6 @@ export const recreatedOwnerMissed: KnownDefect = {
   requires: "A namesake replaced the owner while a fault delayed the controller, which then listed again",
   source: "pkg/controller/garbagecollector/graph_builder.go processGraphChanges",
   scenario: "examples/known-defects/recreated-owner-missed.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: ["garbage-collector.ownerless-object-collected", "garbage-collector.converges"],
   cause

@@ -1,6 +1,7 @@
 /** One line for each known defect. */
 export { assumedPodLeaked } from "#properties/known-defects/assumed-pod-leaked.ts"
 export { attachmentNotListed } from "#properties/known-defects/attachment-not-listed.ts"
+export { bindingOvertakesDeletion } from "#properties/known-defects/binding-overtakes-deletion.ts"
 export { blockedByHook } from "#properties/known-defects/blocked-by-post-start-hook.ts"
 export { budgetNotSynced } from "#properties/known-defects/budget-not-synced.ts"
 export { claimOwnerNotSynced } from "#properties/known-defects/claim-owner-not-synced.ts"
@@ -45,6 +46,7 @@ export { staleHeadlessLabel } from "#properties/known-defects/stale-headless-lab
 export { startupProbeSkipped } from "#properties/known-defects/startup-probe-skipped.ts"
 export { stuckInScaling } from "#properties/known-defects/stuck-in-scaling.ts"
 export { stuckRollback } from "#properties/known-defects/stuck-rollback.ts"
+export { succeededThenFailed } from "#properties/known-defects/succeeded-then-failed.ts"
 export { suspendedJobCannotFinish } from "#properties/known-defects/suspended-job-cannot-finish.ts"
 export { taintNotRetried } from "#properties/known-defects/taint-not-retried.ts"
 export { taintNotSynced } from "#properties/known-defects/taint-not-synced.ts"

@@ -30,7 +30,6 @@ export const rejectedAfterRestart: KnownDefect = {
   requires: "The kubelet has rejected a pod that an earlier process started",
   source: "pkg/kubelet HandlePodAdditions, HandlePodCleanups",
   scenario: "examples/known-defects/rejected-after-restart.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["container-runtime.full-grace-period-given", "kubelet.pre-stop-before-sigterm", ...phaseProperties],
   uses: [Kubelets],

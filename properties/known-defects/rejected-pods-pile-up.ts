@@ -21,7 +21,6 @@ export const rejectedPodsPileUp: KnownDefect = {
   requires: "The kubelet rejects the pods of a ReplicaSet, or of a DaemonSet with `maxSurge`",
   source: "pkg/controller: replicaset manageReplicas, daemon podsShouldBeOnNode",
   scenario: "examples/known-defects/rejected-pods-pile-up.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: true,
   breaks: ["cluster.rejected-pods-bounded"],
   cause

@@ -26,7 +26,6 @@ export const relabelledSlice: KnownDefect = {
   requires: "One of its slices has lost the label `service-name` or `managed-by` that it was created with",
   source: "endpointslice/util/endpointslice_tracker.go StaleSlices",
   scenario: "examples/known-defects/relabelled-slice.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
   cause

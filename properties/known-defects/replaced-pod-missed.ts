@@ -44,7 +44,6 @@ export const replacedPodMissed: KnownDefect = {
   requires: "Between two lists the pod replaced a namesake with another `schedulerName`",
   source: "pkg/scheduler/eventhandlers.go updatePod",
   scenario: "examples/known-defects/replaced-pod-missed.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "Scheduler 1.36.2, not 1.34.3" },
   isSimulated: false,
   breaks: [
     "scheduler.feasible-pod-scheduled",

@@ -19,7 +19,6 @@ export const revisionNotSynced: KnownDefect = {
   requires: "The revision was deleted after the last sync",
   source: "pkg/controller/statefulset NewStatefulSetController",
   scenario: "examples/known-defects/revision-not-synced.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: ["stateful-set.newest-revision-matches-template"],
   cause

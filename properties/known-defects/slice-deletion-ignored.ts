@@ -42,7 +42,6 @@ export const sliceDeletionIgnored: KnownDefect = {
     "The last change of its slices deleted an earlier Service's placeholder, or a slice that is older than the leader",
   source: "pkg/controller/endpointslice/endpointslice_controller.go",
   scenario: "examples/known-defects/slice-deletion-ignored.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
   cause

@@ -30,7 +30,6 @@ export const staleAvailableCount: KnownDefect = {
     "Before the write, an old ReplicaSet had more available pods than replicas, and an older one had unavailable pods",
   source: "pkg/controller/deployment/rolling.go cleanupUnhealthyReplicas",
   scenario: "examples/known-defects/stale-available-count.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: ["deployment.max-unavailable-respected"],
   cause

@@ -19,7 +19,6 @@ export const staleHeadlessLabel: KnownDefect = {
   requires: "The Service has been headless",
   source: "endpointslice/utils.go setEndpointSliceLabels",
   scenario: "examples/known-defects/stale-headless-label.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: ["endpoint-slice.visible-to-proxies"],
   cause

@@ -27,7 +27,6 @@ export const startupProbeSkipped: KnownDefect = {
   requires: "The container has a startup probe, and was running when the kubelet started",
   source: "pkg/kubelet/prober isContainerStarted",
   scenario: "examples/known-defects/startup-probe-skipped.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["kubelet.ready-needs-probe-success", "kubelet.pod-status-follows-containers"],
   uses: [Runs],

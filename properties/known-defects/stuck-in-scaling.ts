@@ -26,7 +26,6 @@ export const stuckInScaling: KnownDefect = {
     "adoption, a user's write, a rollout step or a change of strategy",
   source: "kubernetes/kubernetes#138036",
   scenario: "examples/known-defects/stuck-in-scaling.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.36.3" },
   isSimulated: true,
   breaks: ["deployment.rollout-advances"],
   cause

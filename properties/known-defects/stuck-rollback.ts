@@ -44,7 +44,6 @@ export const stuckRollback: KnownDefect = {
   requires: "The pod got its revision before the template was corrected",
   source: "kubernetes/kubernetes#67250",
   scenario: "examples/known-defects/stuck-rollback.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: true,
   breaks: ["stateful-set.outdated-pod-replaced"],
   cause

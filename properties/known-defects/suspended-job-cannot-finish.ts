@@ -18,7 +18,6 @@ export const suspendedJobCannotFinish: KnownDefect = {
   requires: "It is suspended, has no `startTime`, and the API server rejected its status as invalid",
   source: "pkg/registry/batch/job/strategy.go RejectFinishedJobWithoutStartTime",
   scenario: "examples/known-defects/suspended-job-cannot-finish.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.36.3" },
   isSimulated: true,
   breaks: ["job.converges", "job.outcome-reported"],
   cause

@@ -28,7 +28,6 @@ export const taintNotRetried: KnownDefect = {
   requires: "A fault may have failed the controller's requests for Nodes at each change since",
   source: "pkg/controller/nodelifecycle doNodeProcessingPassWorker",
   scenario: "examples/known-defects/taint-not-retried.scenario.yaml",
-  shownBy: { binaries: "Yes", controlPlane: "1.34.3" },
   isSimulated: false,
   breaks: ["node-lifecycle.taints-match-conditions", "node-lifecycle.converges"],
   cause

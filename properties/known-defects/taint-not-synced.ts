@@ -41,7 +41,6 @@ export const taintNotSynced: KnownDefect = {
   requires: "The change needs no pod, and is newer than the last sync",
   source: "pkg/controller/daemon/daemon_controller.go syncNodeUpdate",
   scenario: "examples/known-defects/taint-not-synced.scenario.yaml",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["daemon-set.converges", "daemon-set.status-updated-promptly"],
   cause

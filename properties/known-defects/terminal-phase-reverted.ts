@@ -24,7 +24,6 @@ export const terminalPhaseReverted: KnownDefect = {
   requires: "The pod garbage collector has marked the pod, and its kubelet has not begun to terminate it",
   source: "pkg/kubelet/status syncBatch, mergePodStatus",
   scenario: "examples/known-defects/terminal-phase-reverted.input.json",
-  shownBy: { binaries: "Yes" },
   isSimulated: false,
   breaks: ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"],
   uses: [Kubelets, Marked],

@@ -32,8 +32,6 @@ export interface KnownDefect extends Exemption {
   readonly source: string
   /** The path of a scenario whose last assertion is the symptom, or of a saved input if no scenario can show it. */
   readonly scenario: string
-  /** Whether the real binaries show the symptom in that scenario, and which version of a real control plane did. */
-  readonly shownBy: { readonly binaries: string; readonly controlPlane?: string }
   /** True exactly if the scenario reproduces in the simulator. Otherwise it exempts nothing in a simulated run. */
   readonly isSimulated: boolean
   /** The ids of the properties that it violates. */

@@ -9,6 +9,7 @@ import { type Difference, endDifferences } from "#properties/harness/on-kubernet
 import { commonInput, later, whyNotInjectable, whyNotPlayable } from "#properties/harness/on-kubernetes/input.ts"
 import { statesOf, Versions } from "#properties/harness/on-kubernetes/object-states.ts"
 import { run } from "#properties/harness/run.ts"
+import { withSimulatedProcesses } from "#properties/harness/serve/without-input.ts"
 
 export interface Comparison {
   /** Its result has the violations of Kubernetes. */
@@ -39,10 +40,10 @@ export const generatedFor = (seed: number, index: number, hasFaults: boolean): R
   return whyNotPlayable(input) ?? later(input, nodesReady_ms)
 }
 
-/** The simulator gets the real run's time of day and certificate. `end_ms` is when that run ended. */
+/** The simulator gets the real run's steps, time of day and certificate. `end_ms` is when that run ended. */
 export const simulatedEnds = (given: RunInput, real: RunInput, end_ms: number): ReadonlyArray<Versions> => {
-  const input = later(commonInput(given))
-  const topology = { ...input.topology, ...Struct.pick(real.topology, ["epoch_ms", "rootCertificate"]) }
+  const input = withSimulatedProcesses(real)
+  const topology = { ...commonInput(given).topology, ...Struct.pick(real.topology, ["epoch_ms", "rootCertificate"]) }
   return Array.from({ length: simulatedSeeds }, (_, offset) => {
     const versions = new Versions(end_ms)
     const options = { ...judging().options, collect: true, listen: versions.onEvent }

@@ -50,12 +50,22 @@ const withoutRestartWait = (status: ContainerStatus, { status: { phase } }: Pod)
 }
 
 /**
+ * Deviates: A pod that the simulated kubelet rejects has conditions and no startTime, and a static one has a mirror
+ * pod. With a real kubelet it is the other way round.
+ */
+const isRejected = ({ status }: Pod): boolean => status.phase === "Failed" && status.containerStatuses === undefined
+
+export const isRejectedMirror = (object: ApiObject): boolean =>
+  object.kind === "Pod" && isMirror(object) && isRejected(object)
+
+/**
  * The simulator gives a mirror pod a ServiceAccount (impl/api-server/admission/service-account.ts), and no PodScheduled
  * condition to a pod that was created with a nodeName (impl/kubelet/phase.ts). A bound pod's nodeName says as much.
  */
 export const withoutDeviations = (object: ApiObject): object => {
   if (object.kind !== "Pod" || object.spec.nodeName === undefined) return object
   const { conditions, containerStatuses, initContainerStatuses } = object.status
+  if (isRejected(object)) return { ...object, status: { phase: object.status.phase, reason: object.status.reason } }
   const status = {
     ...object.status,
     conditions: conditions?.filter(({ type }) => type !== "PodScheduled"),

@@ -37,12 +37,18 @@ const served = (objects: ReadonlyArray<ApiObject>, revision: number): Event => (
 const observeList = (request: RequestOf<"list">, agent: string, observe: Observe): Observation => {
   const asked = Number(request.resourceVersion ?? 0)
   observe({ type: "read.requested", agent, ...scopeOf(request), asked, mode: modeOf(request) })
+  let isOpen = true
+  const end = (event: Event): void => {
+    if (isOpen) observe(event)
+    isOpen = false
+  }
   return {
     onFrame: (frame) => {
-      if (frame.type === "list") observe(served(frame.items, Number(frame.resourceVersion)))
-      if (frame.type !== "status") return
-      observe({ type: "read.refused", code: frame.status.code, reason: frame.status.reason ?? "" })
-    }
+      if (frame.type === "list") end(served(frame.items, Number(frame.resourceVersion)))
+      if (frame.type === "status") end({ type: "read.refused", code: frame.status.code, reason: frame.status.reason ?? "" })
+    },
+    // The client has given up, or the connection has broken.
+    onEnd: () => end({ type: "read.refused", code: 504, reason: "Timeout" })
   }
 }
 
@@ -74,6 +80,7 @@ class WatchObservation implements Observation {
   }
 
   onEnd(): void {
+    this.#listing?.list.onEnd?.()
     if (this.#revision === undefined) return
     this.#observe({ type: "serverWatch.closed", reason: "connection", revision: this.#revision, ...this.#delivered })
   }

@@ -1,0 +1,26 @@
+/**
+ * The API server reads a pod that it is asked to delete, and sets the grace period to 0 if the pod has no node. It
+ * keeps that value when its write meets a newer version. So a pod that is bound in between is removed at once, although
+ * the kubelet may be starting it.
+ */
+import { committed, type History } from "#properties/history.ts"
+import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
+
+const cause = ({ line }: Finding, { now, requests }: History): boolean => {
+  if (line === undefined || committed(line, "pods")?.type !== "object.deleted") return false
+  const request = requests.at(line)
+  const binding = now.pods.versions(line.entity).find(({ object }) => object?.spec.nodeName !== undefined)
+  if (request === undefined || binding === undefined || binding === now.pods.first(line.entity)) return false
+  return request.event.verb.startsWith("delete") && request.seq < binding.seq
+}
+
+export const bindingOvertakesDeletion: KnownDefect = {
+  name: "binding-overtakes-deletion",
+  says: "a pod that is bound while its deletion is under way is removed without its grace period",
+  requires: "The request that removed the pod was sent before the binding was committed",
+  source: "pkg/registry/core/pod/strategy.go CheckGracefulDelete",
+  scenario: "examples/known-defects/binding-overtakes-deletion.input.json",
+  isSimulated: false,
+  breaks: ["pod.immediate-removal-justified", "kubelet.removal-after-terminal-status"],
+  cause
+}

@@ -1,0 +1,25 @@
+/**
+ * The kubelet computes one more status when it cleans up after a terminated pod, from a copy of the pod that may not
+ * have its final phase yet. If activeDeadlineSeconds has passed by then, it fails a pod that has already succeeded.
+ */
+import { committed } from "#properties/history.ts"
+import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
+
+const cause = ({ line }: Finding): boolean => {
+  const change = line && committed(line, "pods")
+  if (change?.type !== "object.updated" || change.previous.status.phase !== "Succeeded") return false
+  const { metadata, spec, status } = change.object
+  const isPastDeadline = status.reason === "DeadlineExceeded" && spec.activeDeadlineSeconds !== undefined
+  return status.phase === "Failed" && isPastDeadline && metadata.deletionTimestamp !== undefined
+}
+
+export const succeededThenFailed: KnownDefect = {
+  name: "succeeded-then-failed",
+  says: "a deleted pod whose containers exit with 0 just before its deadline goes from Succeeded to Failed",
+  requires: "The pod is terminating, and the kubelet gives DeadlineExceeded as the reason",
+  source: "pkg/kubelet SyncTerminatedPod, generateAPIPodStatus",
+  scenario: "examples/known-defects/succeeded-then-failed.input.json",
+  isSimulated: false,
+  breaks: ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"],
+  cause
+}
