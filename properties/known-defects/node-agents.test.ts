@@ -45,16 +45,15 @@ it("a mirror pod stays by a known defect only if its static pod has no syncs", (
   expect([after(refused("OutOfcpu")), after(started), after()]).toEqual([true, false, false])
 })
 
-it("Succeeded follows Failed by a known defect only after an outdated status of a pod that the kubelet ends", () => {
-  const shutdown = ofKubelet("shutdown.advanced", "n", { pods: ["p"] })
-  const after = (state, ...given) => {
+it("Succeeded follows Failed by a known defect only for a pod that the kubelet ends, with that reason", () => {
+  const shutdown = ofKubelet("shutdown.began", "n")
+  const after = (reason, ...given) => {
     const commits = new Commits()
-    const put = (phase) =>
-      commits.put(0, "pods", podOf("web", "p", { nodeName: "n" }, { phase, containerStatuses: [{ state }] }))
-    return explains(failedThenSucceeded, "kubelet", [admitted("p"), ...given, put("Failed"), put("Succeeded")])
+    const put = (status) => commits.put(0, "pods", podOf("web", "p", { nodeName: "n" }, status))
+    const phases = [put({ phase: "Failed", reason }), put({ phase: "Succeeded" })]
+    return explains(failedThenSucceeded, "kubelet", [admitted("p"), ...given, ...phases])
   }
-  expect(after({ running: {} }, shutdown)).toBe(true)
-  expect([after({ running: {} }), after({ terminated: {} }, shutdown)]).toEqual([false, false])
+  expect([after("Terminated", shutdown), after("Terminated"), after(undefined, shutdown)]).toEqual([true, false, false])
 })
 
 it("Running follows Failed by a known defect only if the pod garbage collector has marked the pod", () => {

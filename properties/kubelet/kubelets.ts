@@ -30,6 +30,8 @@ export interface Kubelet {
   readonly registered?: Line
   readonly synced?: Line
   readonly shutdown?: Line
+  /** The last event with which a worker became terminated or finished. */
+  readonly ended?: Line
   /** The last request that failed and is retried after a backoff. */
   readonly failed?: Line
   /** By resource: the event that entered the current state of the chart kubelet.shortage. */
@@ -81,6 +83,8 @@ export class Kubelets {
         const shortages = { ...this.get(actor).shortages, [resourceOf(entity)]: state === "enough" ? undefined : line }
         return change({ shortages })
       }
+      case "podWorker.terminated":
+      case "podWorker.finished": return change({ workers: this.#workersAfter(line), ended: line })
       default: return change({ workers: this.#workersAfter(line) })
     }
   }

@@ -92,7 +92,9 @@ const proceedsPromptly = always({
     const isDelayed = event.type === "shutdown.advanced" && isRealKubelet(history)
       && event.pods.every((uid) => mayHaveSynced(history, uid, began.at_ms))
     if (isDelayed) return blockedWorker
-    const waited_ms = line.clock_ms - Math.max(began.clock_ms,
+    // It also waits for the pods that were terminating already, which no group lists.
+    const ended = isRealKubelet(history) ? history.part(Kubelets).get(actor).ended : undefined
+    const waited_ms = line.clock_ms - Math.max(began.clock_ms, ended?.clock_ms ?? 0,
       ...group?.event.pods.map((uid) => last("podWorker.finished", uid)?.clock_ms ?? Infinity) ?? [])
     const allowed_ms = shutdownPoll_ms + request_ms
     return waited_ms <= allowed_ms
