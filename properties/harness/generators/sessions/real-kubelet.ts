@@ -11,7 +11,7 @@ import {
   type Sessions
 } from "#properties/harness/generators/sessions/steps.ts"
 
-/** ASSUMED: by then a pod runs, or its start is overdue. */
+/** ASSUMED: by then a pod's first containers run. */
 const started_ms = 30_000
 
 const mountNames = ["first", "second"]
@@ -30,11 +30,12 @@ const initializing = podSpecWith({
 })
 
 export const realKubeletSessions: Sessions = {
+  /** The pod stays, because its start has a deadline of minutes. */
   "mount.claimTwice": () =>
-    inStages(
-      [create("persistentvolumeclaims", named("shared", { spec: claimSpec })), createPod("twice", usesClaimTwice)],
-      [after(started_ms, remove("pods", "twice")), remove("persistentvolumeclaims", "shared")]
-    ),
+    inStages([
+      create("persistentvolumeclaims", named("shared", { spec: claimSpec })),
+      createPod("twice", usesClaimTwice)
+    ]),
   /** The pod is deleted while one of its sidecars runs, and the other has yet to start. */
   "sidecar.deletedEarly": () =>
     inStages([createPod("initializing", initializing)], [after(started_ms, remove("pods", "initializing"))])
