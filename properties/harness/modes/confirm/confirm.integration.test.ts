@@ -39,7 +39,14 @@ it("a finding is confirmed, and its run repeats and replays byte for byte", { ti
 })
 
 it("a planted bug is not reproduced, and the exit code stays", { timeout }, async () => {
-  const { report, status } = await reportOf("planted", "check", "--bug=KLT-15", "--shrink-seconds=5", "--confirm")
+  const { report, status } = await reportOf(
+    "planted",
+    "check",
+    "--bug=KLT-15",
+    "--jobs=1",
+    "--shrink-seconds=5",
+    "--confirm"
+  )
   expect(status).toBe(1)
   expect(report.findings[0].confirmation).toMatchObject({
     outcome: "not reproduced",

@@ -45,7 +45,8 @@ const observeList = (request: RequestOf<"list">, agent: string, observe: Observe
   return {
     onFrame: (frame) => {
       if (frame.type === "list") end(served(frame.items, Number(frame.resourceVersion)))
-      if (frame.type === "status") end({ type: "read.refused", code: frame.status.code, reason: frame.status.reason ?? "" })
+      if (frame.type === "status")
+        end({ type: "read.refused", code: frame.status.code, reason: frame.status.reason ?? "" })
     },
     // The client has given up, or the connection has broken.
     onEnd: () => end({ type: "read.refused", code: 504, reason: "Timeout" })
