@@ -6,18 +6,21 @@
 import { committed, type History } from "#properties/history.ts"
 import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 
-const cause = ({ line }: Finding, { now, requests }: History): boolean => {
+const cause = ({ line }: Finding, { now, views }: History): boolean => {
   if (line === undefined || committed(line, "pods")?.type !== "object.deleted") return false
-  const request = requests.at(line)
-  const binding = now.pods.versions(line.entity).find(({ object }) => object?.spec.nodeName !== undefined)
-  if (request === undefined || binding === undefined || binding === now.pods.first(line.entity)) return false
-  return request.event.verb.startsWith("delete") && request.seq < binding.seq
+  const versions = now.pods.versions(line.entity)
+  const binding = versions.find(({ object }) => object?.spec.nodeName !== undefined)
+  const marked = versions.find(({ object }) => object?.metadata.deletionTimestamp !== undefined)?.object
+  if (binding === undefined || binding === versions[0] || marked?.metadata.deletionGracePeriodSeconds !== 0)
+    return false
+  const { requests = [] } = views.commitAt("pods", Number(marked.metadata.resourceVersion)) ?? {}
+  return requests.some(({ event, seq }) => event.verb.startsWith("delete") && seq < binding.seq)
 }
 
 export const bindingOvertakesDeletion: KnownDefect = {
   name: "binding-overtakes-deletion",
   says: "a pod that is bound while its deletion is under way is removed without its grace period",
-  requires: "The request that removed the pod was sent before the binding was committed",
+  requires: "The pod got a grace period of 0 from a deletion that was sent before the binding was committed",
   source: "pkg/registry/core/pod/strategy.go CheckGracefulDelete",
   scenario: "examples/known-defects/binding-overtakes-deletion.input.json",
   isSimulated: false,
