@@ -110,12 +110,17 @@ export class ServerLink {
     const stream = this.#open(headers, http.body)
     if (stream === undefined) return
     streams.set(id, stream)
+    const isWanted = (): boolean => this.isOpen && streams.has(id)
     const respond = (response: ServerFrame): void => {
-      if (this.isOpen && streams.has(id)) onFrame(connection, response)
+      if (isWanted()) onFrame(connection, response)
+    }
+    // Closing the link ends a stream without an error code, in the middle of its body.
+    const onResponse = (response: HttpResponse): void => {
+      if (isWanted()) respond(frameOf(id, http.resource, response))
     }
     stream.on("response", (received) => {
       if (request.verb === "watch" && received[":status"] === 200) readWatch(stream, id, respond)
-      else readWhole(stream, received, (response) => respond(frameOf(id, http.resource, response)))
+      else readWhole(stream, received, onResponse)
       stream.on("close", () => streams.delete(id))
     })
   }
