@@ -54,6 +54,14 @@ it("a planted bug is not reproduced, and the exit code stays", { timeout }, asyn
   })
 })
 
+it("the program under test keeps its place and its arguments", { timeout }, async () => {
+  const scenario = "examples/known-defects/stale-available-count.scenario.yaml"
+  const flags = ["--only=replica-set.desired-count-reached", "--shrink-seconds=0", "--jobs=1", "--confirm", "--json"]
+  const words = ["check", "--without=controller-manager", "-f", scenario, ...flags, "--out", join(directory, "own")]
+  const { stdout } = await inProcess(...words, "--", "--controllers=*,-replicaset-controller")
+  expect(JSON.parse(stdout).report.findings).toMatchObject([{ confirmation: { outcome: "confirmed" } }])
+})
+
 it("a scenario shows a defect that the simulator lacks", { timeout }, async () => {
   const scenario = "examples/known-defects/relabelled-slice.scenario.yaml"
   const { kubernetes, status } = await reportOf("defect", "run", scenario, "--on-kubernetes")
