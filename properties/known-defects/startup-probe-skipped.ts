@@ -1,12 +1,20 @@
 /**
  * A kubelet computes a pod's first status before it has created the pod's probe workers, and a running container
  * without a startup worker counts as started. So a restart of the kubelet passes every startup probe for a while.
+ * A container that is replaced between two statuses likewise inherits `started` from its previous instance.
  */
 import { containersOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
 import { statusesOf } from "#properties/kubelet/facts.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/property/known-defect.ts"
+
+/** True if the first status with this instance has `started`, as the one before it had for another instance. */
+const hasInherited = ({ now }: History, uid: string, name: string, containerID: string): boolean => {
+  const statuses = now.pods.versions(uid).map(({ object }) => statusesOf(object).find((one) => one.name === name))
+  const first = statuses.findIndex((one) => one?.containerID === containerID)
+  return statuses[first]?.started === true && statuses[first - 1]?.started === true
+}
 
 const cause = (finding: Finding, history: History): boolean => {
   const pod = objectOf(finding, history, "pods")
@@ -15,7 +23,10 @@ const cause = (finding: Finding, history: History): boolean => {
   const probed = containersOf(pod.spec).filter(({ startupProbe }) => startupProbe !== undefined)
   return statusesOf(pod).some(({ containerID = "", name, ready, started }) => {
     const run = history.part(Runs).executed(containerID)
-    if (run === undefined || run.started.seq > restarted || !probed.some((one) => one.name === name)) return false
+    if (run === undefined || !probed.some((one) => one.name === name)) return false
+    const isInherited = hasInherited(history, pod.metadata.uid, name, containerID)
+    if (finding.id === "kubelet.readiness-loss-justified") return isInherited && !ready && started !== true
+    if (run.started.seq > restarted && !isInherited) return false
     // The probe's first result takes `started` back, but not `ready`.
     return ready && (finding.id === "kubelet.ready-needs-probe-success" || started !== true)
   })
@@ -23,12 +34,16 @@ const cause = (finding: Finding, history: History): boolean => {
 
 export const startupProbeSkipped: KnownDefect = {
   name: "startup-probe-skipped",
-  says: "a restarted kubelet reports a container as started and ready although its startup probe has never passed",
-  requires: "The container has a startup probe, and was running when the kubelet started",
+  says: "after its own or the kubelet's restart, a container is started and ready before its startup probe passes",
+  requires: "The container has a startup probe, and was running when the kubelet started or inherited `started`",
   source: "pkg/kubelet/prober isContainerStarted",
   scenario: "examples/known-defects/startup-probe-skipped.scenario.yaml",
   isSimulated: false,
-  breaks: ["kubelet.ready-needs-probe-success", "kubelet.pod-status-follows-containers"],
+  breaks: [
+    "kubelet.ready-needs-probe-success",
+    "kubelet.pod-status-follows-containers",
+    "kubelet.readiness-loss-justified"
+  ],
   uses: [Runs],
   cause
 }

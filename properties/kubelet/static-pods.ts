@@ -6,11 +6,11 @@
 import type { Line } from "#model/events.ts"
 import { manifestsCheck_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { staticNamespace } from "#model/objects/pod/static.ts"
+import { isMirror, staticNamespace } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/history.ts"
 import { slow, sync_ms } from "#properties/history/bounds.ts"
 import { rejectedOrPreempted } from "#properties/kubelet/exemptions.ts"
-import { isNodeReady, isProbed, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
+import { isNodeReady, isProbed, isRealKubelet, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -103,9 +103,15 @@ const healthySince_ms = (history: History, machine: string): number => Math.max(
 const startsWithoutApi = (history: History) => {
   const [kubelets, manifests, runs] = [history.part(Kubelets), history.part(Manifests), history.part(Runs)]
   history.part(NodeFaults)
+  /** Kubernetes' kubelet admits one pod at a time, so all wait while it reads the Node for one of them. */
+  const mayReadNode = (node: string): boolean => isRealKubelet(history)
+    && [...history.now.pods.by("node", node), ...Array.from(manifests.current.values(), ({ pod }) => pod)]
+      .some((pod) => pod.spec.nodeName === node && (pod.spec.nodeSelector ?? pod.spec.affinity) !== undefined
+        && !isMirror(pod) && kubelets.worker(node, pod.metadata.uid) === undefined)
   const mustWait = ({ metadata: { name, uid }, spec: { nodeName = "" } }: Pod): boolean =>
     manifests.versions(name).some((other) => other !== uid && runs.sandboxes(other).some(({ isReady }) => isReady))
     || kubelets.workers(nodeName).some((worker) => isHeld(worker) && worker.evictions.length > 0)
+    || mayReadNode(nodeName)
   /** By uid: the last time at which the kubelet had nothing to do for the pod. */
   const idle_ms = new Map<string, number>()
   const firstOverdue = (): MonitorResult => {
