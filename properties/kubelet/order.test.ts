@@ -30,4 +30,16 @@ describe("a kubelet reports", () => {
     expect(after("Failed")).toBeUndefined()
     expect(after("Running")).toContain("no earlier version")
   })
+  it("a status that was never committed only if its update removed the pod", () => {
+    const property = named(order, "kubelet.posted-status-committed")
+    const after = (deletionGracePeriodSeconds: number, isRemoved: boolean) => {
+      const commits = new Commits()
+      const pod = podOf("p", "u", {}, {}, { deletionGracePeriodSeconds })
+      return broken(property, [commits.put(0, "pods", pod), ...(isRemoved ? [commits.drop(0, "pods", pod)] : []),
+        ofKubelet("podStatus.posted", "u", { phase: "Failed", ready: false, revision: 2 })])
+    }
+    expect(after(0, true)).toBeUndefined()
+    expect(after(0, false)).toContain("revision 2 has Pending")
+    expect(after(30, true)).toContain("revision 2 has Pending")
+  })
 })

@@ -25,6 +25,9 @@ const statusesAgree = always({
     if (written === undefined) return `posted a status for pod ${entity}, but revision ${revision} is no write to it`
     // An update removes a pod that nothing blocks any more (ShouldDeleteDuringUpdate in registry/generic/registry).
     if (written.object === undefined) return true
+    // The real API server then returns the update's content with the revision of the pod's last version.
+    const next = now.pods.versions(mirror ?? entity).find((version) => version.revision > revision)
+    if (written.object.metadata.deletionGracePeriodSeconds === 0 && next !== undefined && !next.object) return true
     // Otherwise a kubelet could attribute any phase to another writer.
     if (shown !== undefined && !now.pods.versions(mirror ?? entity).some((version) =>
       version.revision < revision && isTerminal(shown) && version.object?.status.phase === shown)) {
