@@ -6,9 +6,10 @@ import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejecte
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
 import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
+import { readinessProbeSkipped } from "#properties/known-defects/readiness-probe-skipped.ts"
 import { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-reverted.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
-import { manifestOf, ofKubelet, ofRuntime } from "#properties/testing/kubelet-history.ts"
+import { kubeletStarts, manifestOf, ofKubelet, ofRuntime } from "#properties/testing/kubelet-history.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 /** Asks the defect about a finding at the last event. */
@@ -65,6 +66,20 @@ it("Running follows Failed by a known defect only if the pod garbage collector h
     return explains(terminalPhaseReverted, "kubelet", given)
   }
   expect([after("DeletionByPodGC"), after("TerminationByKubelet")]).toEqual([true, false])
+})
+
+it("a container is ready early by a known defect only if it started just before the kubelet", () => {
+  const spec = { nodeName: "n", containers: [{ name: "main", readinessProbe: {} }] }
+  const status = { containerStatuses: [{ name: "main", containerID: "c", ready: true }] }
+  const fields = { namespace: "default", pod: "web", podUid: "p", name: "main", program: {} }
+  const run = ["container.created", "container.started"].map((type) => ofRuntime(type, "c", fields))
+  const after = (...given) => {
+    const ready = new Commits().put(20_000, "pods", podOf("web", "p", spec, status))
+    return explains(readinessProbeSkipped, "kubelet", [...given, ready], { objects: [{ uid: "p" }] })
+  }
+  expect(after(...run, kubeletStarts(5_000))).toBe(true)
+  expect(after(...run, kubeletStarts(15_000))).toBe(false)
+  expect(after(kubeletStarts(), ...run)).toBe(false)
 })
 
 describe("a slice that has left the Service web", () => {

@@ -6,6 +6,7 @@ import { failedThenSucceeded } from "#properties/known-defects/failed-then-succe
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
 import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
+import { readinessProbeSkipped } from "#properties/known-defects/readiness-probe-skipped.ts"
 import { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-reverted.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
@@ -38,6 +39,8 @@ it("a short campaign holds, repeats exactly, and exercises the kubelet's claims"
 it("a scenario shows a defect that only the real kubelet has, and replays without it", { timeout }, async () => {
   const { runs, status } = await check("defect", "-f", "examples/known-defects/startup-probe-skipped.scenario.yaml")
   expect(status).toBe(0)
+  const readiness = await check("readiness", "-f", readinessProbeSkipped.scenario)
+  expect([readiness.status, readiness.report.knownDefects]).toMatchObject([0, [{ says: readinessProbeSkipped.says }]])
   expect((await inProcess("replay", runs[0].trace)).stdout).toContain("byte for byte")
 })
 
