@@ -120,8 +120,6 @@ describe("an object's chart rejects", () => {
       changed(ordered, "status", { collisionCount: 0 })]],
     ["a current revision that was not wanted", "statefulsets", [newSet, ordered,
       changed(ordered, "status", { currentRevision: "c", currentReplicas: 0 })]],
-    ["another wanted revision of the same generation", "statefulsets", [newSet, ordered,
-      changed(ordered, "status", { updateRevision: "b", updatedReplicas: 0 })]],
     ["pods of two revisions", "statefulsets", [newSet, changed(ordered, "spec", {}),
       changed(ordered, "spec", { replicas: 2, template: other }, next),
       changed(changed(ordered, "spec", { template: other }, next), "status", { observedGeneration: 2,
@@ -186,8 +184,8 @@ describe("an object's chart rejects", () => {
       [{ ...work, status: {} }, started, changed(started, "status", { succeeded: 0 })]],
     ["metadata.generation must increase by one exactly when the spec changes or the deletion begins", "statefulsets",
       [newSet, changed(newSet, "spec", { replicas: 3 })]],
-    ["it becomes \"rolling\", which cannot follow this state", "statefulsets",
-      [newSet, ordered, changed(ordered, "status", { updateRevision: "b", updatedReplicas: 0 })]],
+    ["it becomes \"paused\", which cannot follow this state", "deployments", [{ ...web, status: {} }, rolling,
+      changed(rolling, "status", { conditions: [available, condition("Progressing", "Unknown", "DeploymentPaused")] })]],
     ["the write changes nothing", "configmaps", [{ data: { a: "1" } }, { data: { a: "1" } }]],
     ["an immutable field of its spec changed", "pods", [pending, changed(pending, "spec", { hostname: "h" }, next)]]
   ])("and gives the cause: %s", (cause, resource, versions) => {
@@ -201,6 +199,8 @@ describe("an object's chart accepts", () => {
     ["a pause", "deployments", [{ ...web, status: {} }, rolling, { ...rolling, spec: pausedSpec, meta: next },
       { ...rolling, spec: pausedSpec, meta: next, status: { ...rolling.status, observedGeneration: 2,
         conditions: [available, condition("Progressing", "Unknown", "DeploymentPaused", "2026-01-01T00:00:05Z")] } }]],
+    ["a rollout to an adopted revision", "statefulsets", [newSet, ordered,
+      changed(ordered, "status", { updateRevision: "b", updatedReplicas: 0 })]],
     ["what was counted for its namesake", "statefulsets", [newSet, changed(ordered, "status",
       { observedGeneration: 7 }), ordered]],
     ["a new template", "daemonsets", [{ ...agent, status: none }, everywhere,
