@@ -185,7 +185,8 @@ describe("an object's chart rejects", () => {
     ["metadata.generation must increase by one exactly when the spec changes or the deletion begins", "statefulsets",
       [newSet, changed(newSet, "spec", { replicas: 3 })]],
     ["it becomes \"paused\", which cannot follow this state", "deployments", [{ ...web, status: {} }, rolling,
-      changed(rolling, "status", { conditions: [available, condition("Progressing", "Unknown", "DeploymentPaused")] })]],
+      changed(rolling, "status",
+        { conditions: [available, condition("Progressing", "Unknown", "DeploymentPaused")] })]],
     ["the write changes nothing", "configmaps", [{ data: { a: "1" } }, { data: { a: "1" } }]],
     ["an immutable field of its spec changed", "pods", [pending, changed(pending, "spec", { hostname: "h" }, next)]]
   ])("and gives the cause: %s", (cause, resource, versions) => {
