@@ -21,5 +21,5 @@ describe("of the mutants of real recordings", () => {
     const caught = sums.reduce((sum, one) => sum + one.rejected, 0)
     expect(lies).toBeGreaterThan(80)
     expect(caught / lies).toBeGreaterThan(0.85)
-  }, 60_000)
+  })
 })
