@@ -11,6 +11,7 @@ import {
   type Observe,
   type Removal
 } from "#properties/harness/run/api-relay/observation.ts"
+import { RelayClients } from "#properties/harness/run/relay-clients.ts"
 import { type Incarnation, StandIn } from "#properties/harness/run/stand-in.ts"
 
 /** Is called inside the simulation, so it must not act on the cluster. Without a frame, the client has gone. */
@@ -77,23 +78,22 @@ export class ApiRelay {
   readonly standIn: StandIn
   /** Absent in a replay. */
   listener: RequestListener | undefined
-  readonly #clients = new Map<number, Client>()
-  #connections = 0
+  readonly #clients = new RelayClients<ClientFrame, Client>((number, frame) => this.listener?.(number, frame))
 
   constructor(name: string) {
     this.standIn = new StandIn(name, (incarnation) => {
-      this.#clients.clear()
+      this.#clients.byConnection.clear()
       observerOn(incarnation, name)({ type: "apiServer.started" })
     })
     this.standIn.acceptors.push((connection, incarnation) => {
-      this.#accept(connection, incarnation)
+      this.#clients.accept(connection, (number) => new Client(number, connection, incarnation))
       return true
     })
   }
 
   /** Receives each committed removal of an object. */
   onRemoval(event: Removal): void {
-    for (const client of this.#clients.values()) client.onRemoval(event)
+    for (const client of this.#clients.byConnection.values()) client.onRemoval(event)
   }
 
   /** The server's process has given this output. */
@@ -103,7 +103,7 @@ export class ApiRelay {
     incarnation.process.after(0, () => {
       switch (output.type) {
         case "frame":
-          return this.#clients.get(output.connection)?.respond(output.frame)
+          return this.#clients.byConnection.get(output.connection)?.respond(output.frame)
         case "ready":
           this.standIn.listen(incarnation)
           return observe({ type: "apiServer.becameReady" })
@@ -112,32 +112,11 @@ export class ApiRelay {
           return observe({ type: "apiServer.becameUnready" })
         case "disconnected":
           incarnation.network.unlisten()
-          for (const connection of this.#clients.keys()) this.#close(connection)
+          for (const connection of this.#clients.byConnection.keys()) this.#clients.close(connection)
           return
         case "exited":
           return this.standIn.exit()
       }
     })
-  }
-
-  #accept(connection: Connection, incarnation: Incarnation): void {
-    const number = ++this.#connections
-    const client = new Client(number, connection, incarnation)
-    this.#clients.set(number, client)
-    connection.handle({
-      frame: (frame: ClientFrame) => {
-        client.onRequest(frame)
-        this.listener?.(number, frame)
-      },
-      closed: () => {
-        this.#close(number)
-        this.listener?.(number, undefined)
-      }
-    })
-  }
-
-  #close(connection: number): void {
-    this.#clients.get(connection)?.close()
-    this.#clients.delete(connection)
   }
 }

@@ -9,6 +9,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import { configMap } from "#properties/harness/generators/operations/etcd-values.ts"
 import { byRevision } from "#properties/harness/run/etcd-relay/by-revision.ts"
 import type { KeyChange, MemberFrame, MemberOutput } from "#properties/harness/generators/member-output.ts"
+import { RelayClients } from "#properties/harness/run/relay-clients.ts"
 import { type Incarnation, StandIn } from "#properties/harness/run/stand-in.ts"
 
 /** Is called inside the simulation, so it must not act on the cluster. Without a frame, the client has gone. */
@@ -102,14 +103,13 @@ export class EtcdRelay {
   /** Absent in a replay. */
   listener: ClientListener | undefined
   readonly #store: Store
-  readonly #clients = new Map<number, Client>()
-  #connections = 0
+  readonly #clients = new RelayClients<ClientFrame, Client>((number, frame) => this.listener?.(number, frame))
 
   constructor(name: string, store: Store) {
     this.#store = store
     this.standIn = new StandIn(name)
     this.standIn.acceptors.push((connection, incarnation) => {
-      this.#accept(connection, incarnation)
+      this.#clients.accept(connection, (number) => new Client(number, connection, incarnation))
       return true
     })
   }
@@ -126,9 +126,9 @@ export class EtcdRelay {
     process.after(0, () => {
       switch (output.type) {
         case "frame":
-          return this.#clients.get(output.connection)?.respond(output.frame)
+          return this.#clients.byConnection.get(output.connection)?.respond(output.frame)
         case "closed":
-          return this.#close(output.connection)
+          return this.#clients.close(output.connection)
         case "observed":
           return (journal.wrote as WriteOfRun)("run.etcdMember", process.name, output.event, "observed")
         case "exited":
@@ -146,26 +146,5 @@ export class EtcdRelay {
     this.#store.delete(key)
     // A broken member may delete a key that does not exist, which a property must report.
     return { key, value, previous: previous ?? (configMap(key, "absent") as ApiObject), ...origin }
-  }
-
-  #accept(connection: Connection, incarnation: Incarnation): void {
-    const number = ++this.#connections
-    const client = new Client(number, connection, incarnation)
-    this.#clients.set(number, client)
-    connection.handle({
-      frame: (frame: ClientFrame) => {
-        client.onRequest(frame)
-        this.listener?.(number, frame)
-      },
-      closed: () => {
-        this.#close(number)
-        this.listener?.(number, undefined)
-      }
-    })
-  }
-
-  #close(connection: number): void {
-    this.#clients.get(connection)?.close()
-    this.#clients.delete(connection)
   }
 }
