@@ -40,8 +40,9 @@ export interface Launch extends Pick<ProcessOptions, "onExit" | "onLine"> {
   readonly keepsAllOutput?: boolean
 }
 
-export interface Start
-  extends Omit<ProcessOptions, "clock" | "log" | "turn_max_ms">, Pick<Launch, "command" | "variables"> {
+export interface Start extends Omit<ProcessOptions, "clock" | "log" | "turn_max_ms">, Pick<Launch, "command"> {
+  /** An undefined value removes an inherited variable. */
+  readonly variables?: NodeJS.ProcessEnv | undefined
   /** Decides the process's seed. */
   readonly identity: Buffer
   /** An unused path. The file is removed at once. */
@@ -165,7 +166,10 @@ export class Simulation implements SimulatedHost {
         TZ: "UTC",
         GOMAXPROCS: "1",
         GOGC: "off",
-        GOMEMLIMIT: "2GiB"
+        GOMEMLIMIT: "2GiB",
+        // The memory profiler samples by the host's timing. A sample can grow a stack, which shifts later addresses,
+        // and with them the order of maps whose keys are pointers.
+        GODEBUG: [options.variables?.GODEBUG ?? process.env.GODEBUG, "memprofilerate=0"].filter(Boolean).join(",")
       }
       const log = new LogFile(logPath, keepsAllOutput)
       yield* Effect.addFinalizer(() => Effect.sync(() => log.close()))

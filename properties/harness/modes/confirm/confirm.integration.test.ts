@@ -5,10 +5,14 @@ import { rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { Effect } from "effect"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
+import { nondeterminism } from "#properties/harness/check/repetition.ts"
 import { compareOnKubernetes, generatedFor } from "#properties/harness/differential/whole-cluster.ts"
+import { judging } from "#properties/harness/modes/checks.ts"
 import { buildKubernetes } from "#properties/harness/modes/confirm/build.ts"
+import { playOnKubernetes } from "#properties/harness/modes/confirm/play.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { encodeLine } from "#traces/format.ts"
 
 const directory = newDirectory()
 /** The first test builds the adapters. */
@@ -69,10 +73,17 @@ it("a scenario shows a defect that the simulator lacks", { timeout }, async () =
   expect((await inProcess("show", kubernetes.trace, "--html", join(directory, "defect.html"))).status).toBe(0)
 })
 
-it("a generated input with faults ends alike on both clusters", { timeout }, async () => {
+it("a generated input with faults ends alike on both clusters, and repeats in another shell", { timeout }, async () => {
   const kubernetes = await Effect.runPromise(buildKubernetes(() => {}))
   const input = generatedFor(1, 0, true)
   const { differences, real } = await compareOnKubernetes(kubernetes, input, new AbortController().signal)
   expect([differences, real.result.all]).toEqual([[], []])
   expect(real.cases["api-server.watch-complete-and-ordered"].premises).toBeGreaterThan(0)
+
+  // An etcd member shuts down in this input, and closes its connections in the order of their addresses in memory.
+  vi.stubEnv("UNRELATED", "x".repeat(1_000))
+  const options = { checks: judging().options, signal: new AbortController().signal, limit_ms: 50_000 }
+  const again = await playOnKubernetes(kubernetes, input, options)
+  const early = ({ lines }) => lines.filter(({ at_ms }) => at_ms < options.limit_ms).map(encodeLine)
+  expect(nondeterminism(early(real), early(again))).toBeUndefined()
 })

@@ -66,6 +66,15 @@ interface Running {
   hadDiskFailure: boolean
 }
 
+/**
+ * The size of the environment shifts a process's addresses, which decide the order in which etcd closes connections.
+ * So a process on a machine inherits no variable, apart from PATH if its command needs that.
+ */
+const withoutHostVariables = ([program = ""]: ReadonlyArray<string>): NodeJS.ProcessEnv => {
+  const names = Object.keys(process.env).filter((name) => name !== "PATH" || program.includes("/"))
+  return Object.fromEntries(names.map((name) => [name, undefined]))
+}
+
 export class MachineProcess {
   readonly surroundings: Surroundings
   readonly #placement: Placement
@@ -139,7 +148,12 @@ export class MachineProcess {
       identity: simulation.identityOf(`${standIn.name} ${incarnation.process.incarnation}`),
       directory: files.directory,
       logPath: `${files.directory}.log`,
-      variables: { ...variables, PLIMSOLL_HOSTNAME: incarnation.process.machine, PLIMSOLL_ADDRESS: address },
+      variables: {
+        ...withoutHostVariables(command),
+        ...variables,
+        PLIMSOLL_HOSTNAME: incarnation.process.machine,
+        PLIMSOLL_ADDRESS: address
+      },
       network: networkOf(incarnation),
       timebase: {
         now_ms: () => timebase.now_ms(),
