@@ -1,5 +1,6 @@
 /** Plays a generated input on the simulator and on Kubernetes, and compares the objects at quiescence. */
 import { Struct } from "effect"
+import { asPlayed } from "#properties/harness/differential/as-played.ts"
 import { generateRun } from "#properties/harness/generators.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
@@ -19,7 +20,9 @@ export interface Comparison {
 }
 
 /** ASSUMED: enough to show most outcomes of a race. */
-const simulatedSeeds = 6
+const simulatedRuns_max = 20
+/** How far the operations move in the simulated runs, in turn. Undefined keeps the input's own times and triggers. */
+const shifts_ms = [undefined, 0, 100, 1_000, 3_000]
 /** A simulated node becomes Ready later than a real one, and the operations must meet the same nodes. */
 const nodesReady_ms = 12_000
 /** Longer than the longest back-off of a container. */
@@ -40,16 +43,31 @@ export const generatedFor = (seed: number, index: number, hasFaults: boolean): R
   return whyNotPlayable(input) ?? later(input, nodesReady_ms)
 }
 
-/** The simulator gets the real run's steps, time of day and certificate. `end_ms` is when that run ended. */
-export const simulatedEnds = (given: RunInput, real: RunInput, end_ms: number): ReadonlyArray<Versions> => {
-  const input = withSimulatedProcesses(real)
-  const topology = { ...commonInput(given).topology, ...Struct.pick(real.topology, ["epoch_ms", "rootCertificate"]) }
-  return Array.from({ length: simulatedSeeds }, (_, offset) => {
+/** The simulator gets the real run's steps, time of day and certificate. */
+export const simulatedInput = (given: RunInput, real: Pick<RealRun, "input" | "lines">, index: number): RunInput => {
+  const seed = real.input.seed + index
+  const shift_ms = shifts_ms[index % shifts_ms.length]
+  const steps = shift_ms === undefined ? { ...real.input, seed } : asPlayed(real.input, real.lines, seed, shift_ms)
+  const own = Struct.pick(real.input.topology, ["epoch_ms", "rootCertificate"])
+  return { ...withSimulatedProcesses(steps), topology: { ...commonInput(given).topology, ...own } }
+}
+
+/** Simulates further runs while a difference remains. `end_ms` is when the real run ended. */
+export const remainingDifferences = (
+  given: RunInput,
+  real: Pick<RealRun, "input" | "lines">,
+  end_ms: number
+): ReadonlyArray<Difference> => {
+  const found = statesOf(real.lines)
+  const simulated: Array<Versions> = []
+  for (;;) {
     const versions = new Versions(end_ms)
-    const options = { ...judging().options, collect: true, listen: versions.onEvent }
-    run({ ...input, topology, until_ms: end_ms + period_ms, seed: input.seed + offset }, options)
-    return versions
-  })
+    const input = { ...simulatedInput(given, real, simulated.length), until_ms: end_ms + period_ms }
+    run(input, { ...judging().options, collect: true, listen: versions.onEvent })
+    simulated.push(versions)
+    const differences = endDifferences(simulated, found)
+    if (differences.length === 0 || simulated.length === simulatedRuns_max) return differences
+  }
 }
 
 export const compareOnKubernetes = async (
@@ -59,6 +77,5 @@ export const compareOnKubernetes = async (
 ): Promise<Comparison> => {
   const real = await playOnKubernetes(kubernetes, input, { checks: judging().options, signal, limit_ms })
   if (real.input.stop_ms !== undefined) return { real, differences: [] }
-  const simulated = simulatedEnds(input, real.input, real.result.counts.virtual_ms)
-  return { real, differences: endDifferences(simulated, statesOf(real.lines)) }
+  return { real, differences: remainingDifferences(input, real, real.result.counts.virtual_ms) }
 }

@@ -41,11 +41,13 @@ export const isDeviation = (kind: string, path: string, value: unknown): boolean
 
 /**
  * Deviates: A simulated container that waits for its restart is CrashLoopBackOff at once. A real one stays terminated,
- * or has the reason of its failed hook, until the kubelet's next sync.
+ * or has the reason of its failed hook, until the kubelet's next sync. If the kubelet ends the pod during that wait,
+ * the simulated container shows its last exit, and the real one is ContainerStatusUnknown.
  */
-const withoutRestartWait = (status: ContainerStatus, { status: { phase } }: Pod): object => {
+const withoutRestartWait = (status: ContainerStatus, { status: { phase, reason } }: Pod): object => {
   const hasRun = (status.state.terminated ?? status.lastState?.terminated) !== undefined
-  const isBetweenRuns = hasRun && status.state.running === undefined && !isTerminal(phase)
+  const mayHaveWaited = !isTerminal(phase) || reason !== undefined
+  const isBetweenRuns = hasRun && status.state.running === undefined && mayHaveWaited
   return isBetweenRuns ? { ...status, state: "ended", lastState: undefined } : status
 }
 

@@ -34,7 +34,7 @@ const outcomeOf = (operation: Operation): Effect.Effect<string, never, Needs> =>
 /** How long a persistent user waits before it tries again. */
 const retry_ms = 5_000 // ASSUMED
 /** Transient outcomes: the server was unreachable or failing, or its response was lost. */
-const transient: ReadonlySet<string> = new Set(["unreachable", "unknown", "InternalError",
+export const transient: ReadonlySet<string> = new Set(["unreachable", "unknown", "InternalError",
   "ServiceUnavailable", "Timeout", "TooManyRequests"])
 
 /**
