@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { History } from "#properties/history.ts"
 import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
+import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-retried.ts"
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
@@ -28,6 +29,17 @@ it("a volume is unmounted early by a known defect only if its pod is gone and wa
   expect(after()).toBe(true)
   expect(after(admitted("p"))).toBe(false)
   expect(after(new Commits().put(0, "pods", podOf("web", "p")))).toBe(false)
+})
+
+it("a node lacks rules by a known defect only if the one sync of a real kube-proxy has failed", () => {
+  const failed = [0, "kube-proxy/n", { type: "proxier.syncFailed", reason: "locked" }, "n"]
+  const synced = [0, "kube-proxy/n", { type: "proxier.synced", rules: [] }, "n"]
+  const restarted = [0, "machine/n", { type: "process.started", process: "kube-proxy/n", incarnation: 2 }, "n"]
+  const finding = { objects: [{ kind: "Node", name: "n" }] }
+  const after = (...given) => explains(firstSyncNotRetried, "kube-proxy", given, finding)
+  expect([after(failed), after(failed, synced, restarted, failed)]).toEqual([true, true])
+  expect([after(restarted), after(synced, failed), after(failed, failed)]).toEqual([false, false, false])
+  expect(explains(firstSyncNotRetried, "kubelet", [failed], finding)).toBe(false)
 })
 
 it("a static pod starts early by a known defect only if its predecessor was never admitted", () => {

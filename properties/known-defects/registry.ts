@@ -14,6 +14,7 @@ export { expectationsNotRetried } from "#properties/known-defects/expectations-n
 export { expectationsSetLate } from "#properties/known-defects/expectations-set-late.ts"
 export { failedAttachIgnored } from "#properties/known-defects/failed-attach-ignored.ts"
 export { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
+export { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-retried.ts"
 export { foregroundCycle } from "#properties/known-defects/foreground-cycle.ts"
 export { generationInherited } from "#properties/known-defects/generation-inherited.ts"
 export { guessedShare } from "#properties/known-defects/guessed-share.ts"

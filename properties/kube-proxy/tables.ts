@@ -12,13 +12,15 @@ export interface Table {
 }
 
 export class ProxyTables implements Part {
-  readonly hears = ["process.started", "proxier.syncBegan", "proxier.synced"] as const
-  /** Both are by process. */
+  readonly hears = ["process.started", "proxier.syncBegan", "proxier.synced", "proxier.syncFailed"] as const
+  /** All are by process. */
   readonly #tables: Timelines<Table>
+  readonly #failures: Timelines<number>
   readonly #began = new Map<string, Line>()
 
   constructor(moment: Moment) {
     this.#tables = new Timelines(moment)
+    this.#failures = new Timelines(moment)
   }
 
   onEvent(line: Line): void {
@@ -26,14 +28,24 @@ export class ProxyTables implements Part {
     if (event.type === "proxier.syncBegan") this.#began.set(actor, line)
     else if (event.type === "proxier.synced") {
       this.#tables.set(actor, { rules: event.rules, checks: event.checks ?? [], began: this.#began.get(actor) })
-    } else if (event.type === "process.started") this.#tables.set(event.process, undefined)
+    } else if (event.type === "proxier.syncFailed") this.#failures.set(actor, this.failuresOf(actor) + 1)
+    else if (event.type === "process.started") {
+      this.#tables.set(event.process, undefined)
+      this.#failures.set(event.process, undefined)
+    }
   }
 
   settle(): void {
     this.#tables.settle()
+    this.#failures.settle()
   }
 
   of(process: string): Table | undefined {
     return this.#tables.get(process)
+  }
+
+  /** The syncs that have failed since the process started. */
+  failuresOf(process: string): number {
+    return this.#failures.get(process) ?? 0
   }
 }

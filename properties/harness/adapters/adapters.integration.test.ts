@@ -4,6 +4,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
 import { packageFile } from "#properties/harness/package-files.ts"
+import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-retried.ts"
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
@@ -44,9 +45,9 @@ it.each([
   expect(rows.find((row) => row.startsWith(`id="${property}"`))).toContain(">passed<")
 })
 
-it("the real kube-proxy shows its known defect", async () => {
-  const { report, status } = await check("kube-proxy", "-f", movedSliceProxied.scenario)
-  expect([status, report.knownDefects]).toMatchObject([0, [{ says: movedSliceProxied.says }]])
+it.each([firstSyncNotRetried, movedSliceProxied])("the real kube-proxy shows $name", async ({ says, scenario }) => {
+  const { report, status } = await check("kube-proxy", "-f", scenario)
+  expect([status, report.knownDefects]).toMatchObject([0, [{ says }]])
 })
 
 it("--source finds a mistake in a checkout, and the trace replays without the process", async () => {
