@@ -104,7 +104,8 @@ export class Admission {
   }
 
   bind(binding: Binding): Binding {
-    return this.#withTopologyLabels(binding, binding.target.name ?? "")
+    // A target without a kind is valid, but the plugin skips it.
+    return binding.target.kind === "Node" ? this.#withTopologyLabels(binding, binding.target.name ?? "") : binding
   }
 
   /** Mutating admission for an update. It is synchronous, because it runs inside a storage attempt. */

@@ -24,6 +24,10 @@ describe("a body", () => {
     expect(object).toEqual({ apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, status: {},
       spec: { containers: [{ name: "c", resources: {} }] } })
   })
+  it("lacks an omitempty field whose declared default is 0", () => {
+    const { object } = decodeBody("io.k8s.api.core.v1.ReplicationController", { spec: { minReadySeconds: 0 } })
+    expect(object.spec).toEqual({ replicas: 1 })
+  })
   it("that is already canonical keeps its identity", () => {
     const { object } = decodePod({ containers: [{ name: "c", image: "web:1" }] })
     expect(decodeBody(kinds.pods.schema, object).object).toBe(object)

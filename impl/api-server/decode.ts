@@ -223,8 +223,10 @@ const struct = (schema: Schema, schemaName: string): Decoder => {
     const isStruct = isRecord(one.default)
     // A required list or port has no default in the schema, but Go gives it a zero value, which validation reports.
     const isRequired = schema.required?.includes(name) === true
+    // A declared default of 0 is omitted like any other 0.
+    const hasDefault = one.default !== undefined && !(one.default === 0 && absenceTest(schemaName, name, one)(0, 0))
     const zero = nullable.includes(name) ? () => null : isRequired && one.type === "array" ? () => []
-      : isRequired && decoder === intOrString ? () => 0 : one.default === undefined ? undefined
+      : isRequired && decoder === intOrString ? () => 0 : !hasDefault ? undefined
       : isStruct ? () => decoder({}, "", { unknown: [], wrong: undefined, withPaths: false }) : () => one.default
     // An empty string gives way to a default such as "TCP".
     const isKept = zero !== undefined && (typeof one.default !== "string" || one.default === "")
