@@ -46,7 +46,8 @@ const lostUpdates = always({ id: "api-server.no-lost-update", invariants: [15],
   },
   check: ({ revision }, { history, last }) => {
     const [{ expected, key }, change] = [last("write.requested")!.event, history.changes.at(revision)]
-    return (change?.key === key && change.before === expected)
+    // An update that removes the last finalizer then deletes without that precondition (Store.deleteDuringUpdate).
+    return (change?.key === key && (change.before === expected || change.isDeletion === true))
       || `wrote ${key} with the precondition resourceVersion ${expected}; revision ${revision} wrote `
         + (change === undefined ? "nothing" : `${change.key} on ${change.before}`)
   } })

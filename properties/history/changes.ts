@@ -16,6 +16,7 @@ export interface Change {
   /** The revision that the key had before; 0 for a creation. */
   readonly before: number
   readonly seq: number
+  readonly isDeletion?: boolean
 }
 
 export class Changes {
@@ -38,8 +39,9 @@ export class Changes {
     this.#kinds.add(resource)
     const { resourceVersion, uid } = (event.object as ApiObject).metadata
     if (event.type === "object.seen") return void this.#present.set(key, Number(resourceVersion))
-    this.#byRevision.set(revision, { key, uid, before: this.#present.get(key) ?? 0, seq })
-    if (event.type === "object.deleted") this.#present.delete(key)
+    const isDeletion = event.type === "object.deleted"
+    this.#byRevision.set(revision, { key, uid, before: this.#present.get(key) ?? 0, seq, isDeletion })
+    if (isDeletion) this.#present.delete(key)
     else this.#present.set(key, revision)
   }
 
