@@ -1,5 +1,6 @@
 /** The fields in which the simulator is known to differ from Kubernetes. Comparisons of the two leave them out. */
 
+import { controllerOf } from "#model/controller.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { isTerminal } from "#model/objects/pod/phase.ts"
@@ -57,8 +58,12 @@ const withoutRestartWait = (status: ContainerStatus, { status: { phase, reason }
  */
 const isRejected = ({ status }: Pod): boolean => status.phase === "Failed" && status.containerStatuses === undefined
 
-export const isRejectedMirror = (object: ApiObject): boolean =>
-  object.kind === "Pod" && isMirror(object) && isRejected(object)
+/**
+ * True of a rejected mirror pod, and of a rejected pod that a controller replaces. How often a controller does so
+ * before the scheduler knows better depends on milliseconds (the known defect `rejected-pods-pile-up`).
+ */
+export const isRejectedByChance = (object: ApiObject): boolean =>
+  object.kind === "Pod" && isRejected(object) && (isMirror(object) || controllerOf(object) !== undefined)
 
 /**
  * The simulator gives a mirror pod a ServiceAccount (impl/api-server/admission/service-account.ts), and no PodScheduled

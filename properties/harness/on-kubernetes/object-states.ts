@@ -5,7 +5,11 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
-import { isDeviation, isRejectedMirror, withoutDeviations } from "#properties/harness/on-kubernetes/deviating-fields.ts"
+import {
+  isDeviation,
+  isRejectedByChance,
+  withoutDeviations
+} from "#properties/harness/on-kubernetes/deviating-fields.ts"
 import { isChange } from "#properties/history.ts"
 
 /** By a path without list indexes: the values there, sorted and joined. */
@@ -77,7 +81,7 @@ export class ObjectStates {
     const { namespace, uid } = object.metadata
     const entry = this.#entries.get(uid) ?? `${object.kind} ${namespace ? `${namespace}/` : ""}${this.#nameOf(object)}`
     const objects = this.#objects.get(entry) ?? new Map<string, ApiObject>()
-    if (event.type === "object.deleted" || isRejectedMirror(object)) objects.delete(uid)
+    if (event.type === "object.deleted" || isRejectedByChance(object)) objects.delete(uid)
     else objects.set(uid, object)
     this.#entries.set(uid, entry)
     this.#objects.delete(entry)
