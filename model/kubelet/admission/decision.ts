@@ -100,6 +100,10 @@ const admitsFittingPod: Rule<View, unknown> = {
 }
 
 const rejectsForCause: Rule<View, Rejection> = {
+  sparesFinishedPod: {
+    requires: "event.reason is absent, or the pod is neither Succeeded nor Failed: a finished pod needs no admission",
+    holds: ({ pod }, { reason }) => reason === undefined || !isOver(pod)
+  },
   hasTrueReason: {
     requires: `event.reason is Evicted and a pressure bars the pod; or OutOfRESOURCE and the pod lacks that resource
       and is not critical; or UnexpectedAdmissionError and the pod is critical and would lack a resource even beside the

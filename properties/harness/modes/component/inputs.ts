@@ -8,6 +8,7 @@
 import { type KeptInput, keyOf } from "#properties/harness/campaign/kept-inputs.ts"
 import { Random } from "#properties/harness/generators/directed/random.ts"
 import type { FocusArea } from "#properties/harness/generators/focus-areas.ts"
+import { podStatesTour } from "#properties/harness/generators/pod-states-tour.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { sessionTour } from "#properties/harness/generators/session-tour.ts"
 import { AreaChoice } from "#properties/harness/modes/component/area-choice.ts"
@@ -38,6 +39,8 @@ export interface InputOptions {
   readonly code: Code | undefined
   /** The sessions that tours play. */
   readonly topics?: ReadonlyArray<string>
+  /** If true, every second tour is one of the states of pods. */
+  readonly toursPodStates?: boolean
   /** Whether an entry of the corpus may have a cloud. */
   readonly allowsCloud?: boolean
   /** Without it, all runs are generated. */
@@ -153,7 +156,7 @@ export class Inputs {
     const index = indexAt(shard, position)
     const random = new Random(seed, `input ${index}`)
     const turn = cycle[position % cycle.length]!
-    const tour = turn === "tour" ? this.#tour(random) : undefined
+    const tour = turn === "tour" ? this.#tour(random, Math.floor(position / cycle.length)) : undefined
     if (tour !== undefined) return tour
     const origin = corpus === undefined || turn === "tour" ? "generated" : turn
     const variation = (): Chosen | undefined => {
@@ -174,7 +177,10 @@ export class Inputs {
     return variation() ?? { origin: "generated", area }
   }
 
-  #tour(random: Random): Chosen | undefined {
+  #tour(random: Random, number: number): Chosen | undefined {
+    if (this.#options.toursPodStates === true && number % 2 === 0) {
+      return { origin: "generated", entry: { name: "states of pods", input: podStatesTour(random) } }
+    }
     const topics = this.#tours.take(random, this.#areas.promising(random) ?? this.#areas.likeliest)
     if (topics.length === 0) return undefined
     return { origin: "generated", entry: { name: "sessions", input: sessionTour(topics, random) } }

@@ -21,7 +21,8 @@ export const openInputs = ({ cast, code, flags, given, seed, shard }: Plan): Ope
   const ofComponent = cast.clock === "virtual" ? topicsOf(cast.replaced, areas) : []
   const { about } = flags
   const topics = about === undefined ? ofComponent : ofComponent.filter((topic) => isOwnTopic(about, topic))
-  const options = { seed, shard, areas, code, topics, allowsCloud: usesCloud(cast.replaced) }
+  const toursPodStates = cast.replaced === "kubelet" && about === undefined
+  const options = { seed, shard, areas, code, topics, toursPodStates, allowsCloud: usesCloud(cast.replaced) }
   const hasCorpus = cast.clock === "virtual" && given === undefined && (flags.examples || flags.corpus !== undefined)
   if (!hasCorpus || cast.replaced === "etcd") return { inputs: new Inputs(options) }
   const shipped = flags.examples ? wholeCorpus() : []
