@@ -75,6 +75,8 @@ export type AdapterMessage =
   | RecordedEvent
   /** A new usage precedes its answer. */
   | { readonly type: "measure"; readonly id: number }
+  /** The kubelet has all its statistics, and acts on that usage. A slow runtime delays this. */
+  | { readonly type: "measured" }
   | { readonly type: "step"; readonly podUid: string; readonly step: WorkerStep }
   /** The kubelet takes the lock that delays a shutdown, or gives it up. */
   | { readonly type: "inhibit" | "allowShutdown" }

@@ -1,6 +1,7 @@
 /**
- * A kubelet removes a terminating mirror pod in a sync of the static pod with its name, or as an orphan if no manifest
- * has that name. A static pod that it has rejected or ended has a manifest, but no sync that gets as far.
+ * A kubelet removes a terminating or outdated mirror pod in a sync of the static pod with its name, or as an orphan if
+ * no manifest has that name. A static pod that it has rejected or ended has a manifest, but no sync that gets as far.
+ * An outdated mirror pod with another QoS class does not even get the status, because that class is immutable.
  */
 import { isMirror } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/history.ts"
@@ -19,12 +20,12 @@ const cause = (finding: Finding, history: History): boolean => {
 
 export const mirrorOfRejectedPod: KnownDefect = {
   name: "mirror-of-rejected-pod",
-  says: "a deleted mirror pod stays terminating while the kubelet rejects the static pod that has its name",
+  says: "a deleted or outdated mirror pod stays while the kubelet rejects the static pod that has its name",
   requires: "The kubelet has rejected or ended the pod of the current manifest with that name",
   source: "pkg/kubelet SyncPod, tryReconcileMirrorPods",
   scenario: "examples/known-defects/mirror-of-rejected-pod.input.json",
   isSimulated: false,
-  breaks: ["kubelet.terminating-pod-removed", "cluster.workloads-converge"],
+  breaks: ["kubelet.terminating-pod-removed", "cluster.workloads-converge", "scheduler.scheduled-pod-runs"],
   uses: [Kubelets, Manifests],
   cause
 }

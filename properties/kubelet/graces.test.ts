@@ -46,6 +46,20 @@ describe("a pod's grace period", () => {
     expect(broken(property, [...lines, tick(44_000)])).toContain("still runs")
     expect(broken(shortened, [...lines, tick(15_000)])).toContain("still runs")
   })
+  it("begins after a stop that the kubelet had decided on for another reason", () => {
+    const [, actor, event, id] = runtime(0, "stopping")
+    const after = (at_ms, reason) => {
+      const commits = new Commits()
+      return broken(property, [machine(0, "process.started", "kubelet/n"),
+        commits.put(0, "pods", podOf("web", "u", { nodeName: "n" })), runtime(1, "created"), runtime(1, "started"),
+        commits.put(2_000, "pods", terminating(2)), shown(2_000, 3),
+        [at_ms, "kubelet/n", { type: "podWorker.terminating", reason, grace_s: 30 }, "u"],
+        [at_ms, actor, { ...event, grace_ms: 30_000 }, id], tick(30_000)])
+    }
+    expect(after(3_000, "finished")).toBeUndefined()
+    expect(after(3_000, "deleted")).toContain("still runs")
+    expect(after(5_000, "finished")).toContain("still runs")
+  })
   it("starts again after a kubelet restart, and still expires", () => {
     const again = [machine(20_000, "process.crashed", "kubelet/n"), machine(25_000, "process.started", "kubelet/n"),
       shown(26_000, 3)]

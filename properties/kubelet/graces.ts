@@ -11,7 +11,7 @@
  * Source: SyncTerminatingPod in pkg/kubelet/kubelet.go, pod_workers.go calculateEffectiveGracePeriod, v1.36.
  */
 import { terminationGracePeriod_s } from "#model/limits.ts"
-import { runtimeRequestTimeout_ms, stopGrace_min_s, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
+import { relistWait_ms, runtimeRequestTimeout_ms, stopGrace_min_s, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf, lastingOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/history.ts"
@@ -33,12 +33,28 @@ const faultyUntil_ms = (history: History, machine: string): number => Math.max(-
   ...history.part(NodeFaults).of(machine).filter(({ fault }) => fault.type === "runtime.slow")
 ].map(({ to_ms }) => to_ms))
 
-/** How long a stop that began before `from_ms` may still occupy the pod's worker. No event shows a preStop hook. */
-const occupied_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => Math.max(
-  lastingOf(spec).some(({ lifecycle }) => lifecycle?.preStop !== undefined)
-    ? (spec.terminationGracePeriodSeconds ?? terminationGracePeriod_s) * 1_000 : 0,
-  ...history.part(Runs).ofPod(uid).flatMap(({ exits, stops }) => stops.filter(({ at_ms }) => at_ms < from_ms)
-    .map(({ at_ms, event }) => Math.min(at_ms + event.grace_ms, exits[0]?.at_ms ?? Infinity) - from_ms)))
+/**
+ * The time before which a stop does not know of a deletion that was observed at `from_ms`. A pod worker takes an update
+ * and then waits for the next relist (podWorkerLoop), so a termination for another reason may begin that much later.
+ */
+const decidedUntil_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => {
+  const [first] = history.part(Kubelets).worker(`kubelet/${spec.nodeName}`, uid)?.terminations ?? []
+  const isForOther = first !== undefined && first.event.reason !== "deleted" && first.at_ms < from_ms + relistWait_ms
+  return isForOther ? Math.max(from_ms, first.at_ms + sync_ms) : from_ms
+}
+
+/**
+ * How long a stop that was decided before `from_ms` may still occupy the pod's worker. No event shows a preStop hook.
+ */
+const occupied_ms = (history: History, pod: Pod, from_ms: number): number => {
+  const { metadata: { uid }, spec } = pod
+  const until_ms = decidedUntil_ms(history, pod, from_ms)
+  return Math.max(
+    lastingOf(spec).some(({ lifecycle }) => lifecycle?.preStop !== undefined)
+      ? (spec.terminationGracePeriodSeconds ?? terminationGracePeriod_s) * 1_000 : 0,
+    ...history.part(Runs).ofPod(uid).flatMap(({ exits, stops }) => stops.filter(({ at_ms }) => at_ms < until_ms)
+      .map(({ at_ms, event }) => Math.min(at_ms + event.grace_ms, exits[0]?.at_ms ?? Infinity) - from_ms)))
+}
 
 /** ASSUMED: the longest queue of pulls or postStart hook. */
 const sync_max_ms = 300_000

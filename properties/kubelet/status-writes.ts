@@ -69,8 +69,9 @@ const decisionAt = (history: History, line: Line): Decision<View, Write> | undef
   if (isRealKubelet(history) && isOutdatedMirror(history, pod)) return undefined
   const versions = history.now.pods.versions(line.entity).flatMap(({ object }) => object ?? [])
   const view = viewOf(history, previous, versions)
-  // The kubelet may have evaluated the readiness gates on an older version of the pod.
-  const older = pod.spec.readinessGates === undefined ? [] : versions.toReversed()
+  // The kubelet may have evaluated the readiness gates on an older version of the pod, or seen no conditions there.
+  const mayBeOlder = pod.spec.readinessGates !== undefined || pod.status.conditions === undefined
+  const older = mayBeOlder ? versions.toReversed() : []
   return {
     write: { type: "status.written", status: pod.status },
     subject: pod,

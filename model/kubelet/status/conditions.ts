@@ -150,8 +150,9 @@ const isOwnDisruption = ({ reason, type }: PodCondition): boolean =>
 export const keepsOtherConditions: Rule<View, Write>[string] = {
   requires: `its conditions other than PodReadyToStartContainers, Initialized, ContainersReady and Ready are those of
     pod, except that DisruptionTarget may be one with the reason TerminationByKubelet, and that PodScheduled may be set
-    to True, or be absent from a status without containerStatuses`,
-  holds: ({ pod }, { status }) => {
+    to True, or be absent from a status without containerStatuses. A status without any
+    conditions is compared with observedConditions instead, because its patch removes the whole list`,
+  holds: ({ observedConditions, pod }, { status }) => {
     const { conditions = [], containerStatuses } = status
     const setsScheduled = hasCondition(status, "PodScheduled") || containerStatuses === undefined
     const replaced = [
@@ -161,7 +162,8 @@ export const keepsOtherConditions: Rule<View, Write>[string] = {
     ]
     const isOthers = (condition: PodCondition): boolean =>
       !replaced.includes(condition.type) && !isOwnDisruption(condition)
-    return equal((pod.status.conditions ?? []).filter(isOthers), conditions.filter(isOthers))
+    const before = status.conditions === undefined ? observedConditions : (pod.status.conditions ?? [])
+    return equal(before.filter(isOthers), conditions.filter(isOthers))
   }
 }
 
@@ -182,6 +184,15 @@ export const conditionRules: Rule<View, Write> = {
     holds: (view, { status }) =>
       !endsByItself(view, status) ||
       view.pod.spec.containers.every(({ name }) => view.runs.some((run) => run.name === name))
+  },
+  keepsAddress: {
+    requires: `while isUndisturbed is true, a pod with one sandbox that becomes Succeeded or Failed keeps its podIP,
+      although that sandbox has stopped`,
+    holds: ({ isUndisturbed, pod, sandboxes }, { status }) => {
+      const ends = isTerminal(status.phase) && !isOver(pod) && !isMirror(pod)
+      const { podIP = status.podIP } = pod.status
+      return !(isUndisturbed && ends && sandboxes.length === 1) || status.podIP === podIP
+    }
   },
   setsContainersReady: {
     requires: `ContainersReady is False with the reason PodCompleted in the phase Succeeded, and PodFailed in the phase

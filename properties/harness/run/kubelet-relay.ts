@@ -63,7 +63,8 @@ class KubeletRelay implements AgentRelay {
   readonly #workers: Workers
   #isRegistered = false
   #isSynced = false
-  #measurements = 0
+  /** The usage that the kubelet last asked for. */
+  #measured: Usage | undefined
   /** Present while the machine's shutdown waits for the kubelet. */
   #releaseShutdown: (() => void) | undefined
 
@@ -136,8 +137,10 @@ class KubeletRelay implements AgentRelay {
       case "cancel":
         return Effect.succeed(this.#runtime.cancel(message.id))
       case "measure":
-        this.#measure()
+        this.#measured = this.#sendUsage()
         return Effect.succeed(this.#answer(message))
+      case "measured":
+        return Effect.succeed(this.#onMeasured())
       case "step":
         return Effect.succeed(this.#workers.onStep(message.podUid, message.step))
       case "event":
@@ -192,11 +195,10 @@ class KubeletRelay implements AgentRelay {
     return usage
   }
 
-  #measure(): void {
+  #onMeasured(): void {
     const { process, topology } = this.#on
-    const usage = this.#sendUsage()
-    // The first measurement only warms the statistics up (initializeRuntimeDependentModules in kubelet.go).
-    if (this.#measurements++ === 0) return
+    const usage = this.#measured
+    if (usage === undefined) return
     for (const resource of resources) {
       this.#shortages.onMeasured(resource, levelOf(usage, resource, topology), process.monotonic_ms())
     }

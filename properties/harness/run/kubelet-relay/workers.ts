@@ -182,8 +182,9 @@ export class Workers {
 
   #start(uid: string): void {
     const pod = this.#on.pods.get(uid)
-    // A static pod whose manifest has returned starts over.
-    if (this.stateOf(uid) === "finished") this.#forget(uid)
+    // A static pod whose manifest has returned starts over. Any other finished pod may get one more sync from the
+    // housekeeping, which is no admission and must start nothing.
+    if (this.stateOf(uid) === "finished" && (pod === undefined || isStatic(pod))) this.#forget(uid)
     if (pod === undefined || this.stateOf(uid) !== "none") return
     Object.assign(this.#workerOf(uid), { state: "syncing", hasSyncs: true })
     this.#on.observe(uid, { type: "podWorker.started", ...namesOf(pod) }, "syncing")
@@ -230,11 +231,22 @@ export class Workers {
     const grace_s = Math.max(podGrace_min_s, deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds)
     const worker = this.#workerOf(uid)
     if (worker.announced !== undefined) return worker.announced
-    if (deletionTimestamp !== undefined) return { reason: "deleted", grace_s }
+    if (deletionTimestamp !== undefined) {
+      const ofShutdown = worker.state === "syncing" && this.#hasShutdownReached(pod) && this.#advanceShutdown(pod)
+      return ofShutdown !== false && ofShutdown.grace_s < grace_s ? ofShutdown : { reason: "deleted", grace_s }
+    }
     if (!pods.isPresent(uid)) return { reason: "removed", grace_s }
     if (isOver(pod)) return { reason: "finished", grace_s }
     if (this.#isShuttingDown && worker.state === "syncing") return this.#advanceShutdown(pod)
     return worker.wasRemoved === true ? { reason: "removed", grace_s } : undefined
+  }
+
+  /** True if no pod of an earlier priority group is left. */
+  #hasShutdownReached(pod: Pod): boolean {
+    const isEarlier = (other: Pod): boolean =>
+      periodOf(other).priority < periodOf(pod).priority &&
+      ["syncing", "terminating"].includes(this.stateOf(other.metadata.uid))
+    return this.#isShuttingDown && !this.#on.pods.all.some(isEarlier)
   }
 
   /** The first pod that is stopped shows that the shutdown has reached its priority group. */

@@ -64,7 +64,8 @@ func (m *monitor) VersionInfo() (*infov1.VersionInfo, error) {
 	return &infov1.VersionInfo{KernelVersion: m.machine.KernelVersion, ContainerOsVersion: m.machine.OSImage}, nil
 }
 
-// The eviction manager asks for new statistics of the root cgroup at the start of each pass.
+// The eviction manager asks for new statistics of the root cgroup at the start of each pass. It asks for those of the
+// pods' cgroup last, after its calls to the runtime.
 func (m *monitor) ContainerInfoV2(name string, options infov2.RequestOptions) (map[string]infov2.ContainerInfo, error) {
 	if options.Recursive {
 		return m.containers(), nil
@@ -73,6 +74,9 @@ func (m *monitor) ContainerInfoV2(name string, options infov2.RequestOptions) (m
 		if err := m.relay.request(context.Background(), fields{"type": "measure"}, nil); err != nil {
 			return nil, err
 		}
+	}
+	if name == podsCgroup && options.MaxAge != nil {
+		m.relay.send(fields{"type": "measured"})
 	}
 	latest := m.latest.Load()
 	memory := &infov1.MemoryStats{WorkingSet: uint64(latest.Memory.Capacity - latest.Memory.Available)}
