@@ -4,11 +4,15 @@ import { defineConfig } from "vitest/config"
 
 const tests = (pattern: string): Array<string> => [`{model,impl,properties,traces}/**/${pattern}`]
 const integration = tests("*.integration.test.ts")
+/** These tests go through a whole command or the library, and need no other program. */
+const ofCommands = "application,campaign,cli,compatibility,library,modes,pages,report,secrets,serve"
+const commands = [`properties/harness/{${ofCommands}}.test.ts`, `properties/harness/{${ofCommands}}/**/*.test.ts`]
 
 export default defineConfig({
   test: {
     projects: [
-      { extends: true, test: { name: "unit", include: tests("*.test.ts"), exclude: integration } },
+      { extends: true, test: { name: "unit", include: tests("*.test.ts"), exclude: [...commands, ...integration] } },
+      { extends: true, test: { name: "commands", include: commands, exclude: integration } },
       { extends: true, test: {
         name: "integration", include: integration, testTimeout: 600_000, hookTimeout: 600_000,
         env: { PATH: [fileURLToPath(new URL(".ci/tools/bin", import.meta.url)), process.env["PATH"]].join(delimiter) }
