@@ -20,14 +20,19 @@ const statusesAgree = always({
   says: "a pod status that a kubelet reports as posted is committed at the reported revision",
   trust: "stated",
   each: "podStatus.posted",
+  // If an update removes the pod, the real API server returns its content with the revision of the pod's last version.
+  // That status was never stored, so there is nothing to compare.
+  while: ({ mirror, revision }, { entity, now }) => {
+    const written = now.pods.written(mirror ?? entity, revision)?.object
+    if (written?.metadata.deletionGracePeriodSeconds !== 0) return true
+    const next = now.pods.versions(mirror ?? entity).find((version) => version.revision > revision)
+    return next === undefined || next.object !== undefined
+  },
   check: ({ mirror, phase, ready, revision, shown }, { entity, now }) => {
     const written = now.pods.written(mirror ?? entity, revision)
     if (written === undefined) return `posted a status for pod ${entity}, but revision ${revision} is no write to it`
     // An update removes a pod that nothing blocks any more (ShouldDeleteDuringUpdate in registry/generic/registry).
     if (written.object === undefined) return true
-    // The real API server then returns the update's content with the revision of the pod's last version.
-    const next = now.pods.versions(mirror ?? entity).find((version) => version.revision > revision)
-    if (written.object.metadata.deletionGracePeriodSeconds === 0 && next !== undefined && !next.object) return true
     // Otherwise a kubelet could attribute any phase to another writer.
     if (shown !== undefined && !now.pods.versions(mirror ?? entity).some((version) =>
       version.revision < revision && isTerminal(shown) && version.object?.status.phase === shown)) {
