@@ -7,7 +7,7 @@
 import type { Line } from "#model/events.ts"
 import {
   evictionCleanup_ms_max, evictionPeriod_ms, evictionSoft_bytes, imageDetectionPeriod_ms, imageMinimumGcAge_ms,
-  nodeStatusUpdateFrequency_ms, pressureTransitionPeriod_ms, softEvictionGrace_ms
+  nodeStatusUpdateFrequency_ms, pressureTransitionPeriod_ms, runtimeRequestTimeout_ms, softEvictionGrace_ms
 } from "#model/limits/kubelet.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -16,21 +16,29 @@ import { committed, type History, type Part } from "#properties/history.ts"
 import { retried_ms, slow, sync_ms } from "#properties/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import { evictable } from "#properties/kubelet/evictions.ts"
-import { machineOf, memoryCapacity, prompt_ms, using } from "#properties/kubelet/facts.ts"
+import { isRealKubelet, machineOf, memoryCapacity, prompt_ms, using } from "#properties/kubelet/facts.ts"
 import { pressures } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { refOfKey } from "#properties/object-ref.ts"
 import {
-  about, always, type Context, leadsTo, needing, type Property, satisfied, sometimes, type Violation
+  about, always, type Context, type Exemption, leadsTo, needing, type Property, satisfied, sometimes, type Violation
 } from "#properties/property.ts"
+
+const staleUsage: Exemption = {
+  name: "stale-usage",
+  reason: "The eviction manager reads the usage before it calls the runtime, so a slow runtime makes that usage old."
+}
 
 const onlyUnderPressure = always({
   id: "kubelet.eviction-needs-pressure", invariants: [57], ...using(NodeFaults, Runs),
   says: "a kubelet reports resource pressure, and evicts pods for it, only while the resource is low",
   trust: { taken: "that a pod is evicted for one of its own directories: that directory must exceed its limit" },
   each: ["shortage.evicted", "shortage.observed"], while: (event) => !("volume" in event),
+  unless: [{ ...staleUsage, when: (_, { actor, history, line }) =>
+    isRealKubelet(history)
+      && history.part(NodeFaults).latency_ms(machineOf(actor), line.at_ms - runtimeRequestTimeout_ms) > 0 }],
   check: ({ type }, { actor, entity, history, line }) => {
     const [machine, resource] = [machineOf(actor), resourceOf(entity)]
     return history.part(NodeFaults).pressure(machine, resource) !== undefined
