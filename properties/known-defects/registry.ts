@@ -1,6 +1,7 @@
 /** One line for each known defect. */
 export { assumedPodLeaked } from "#properties/known-defects/assumed-pod-leaked.ts"
 export { attachmentNotListed } from "#properties/known-defects/attachment-not-listed.ts"
+export { balancerFinalizerLost } from "#properties/known-defects/balancer-finalizer-lost.ts"
 export { bindingOvertakesDeletion } from "#properties/known-defects/binding-overtakes-deletion.ts"
 export { blockedByHook } from "#properties/known-defects/blocked-by-post-start-hook.ts"
 export { budgetNotSynced } from "#properties/known-defects/budget-not-synced.ts"

@@ -63,19 +63,30 @@ export class ExternalServiceController {
     }
 
     const { uid } = subject.metadata
-    const isHeld = services.versions(uid).some(({ object }) => object !== undefined && hasFinalizer(object))
-    const own = views.versions("services", keyOf(subject)).filter((version) => version?.metadata.uid === uid)
+    // A patch names no uid, so one that is meant for a Service may change a later one with its name.
+    const created = services.first(uid)?.seq ?? 0
+    const isHeld = [...services.history(keyOf(subject))].some(
+      ({ object, seq }) => seq >= created && object !== undefined && hasFinalizer(object)
+    )
+    const own = views
+      .versions("services", keyOf(subject))
+      .filter((version) => call === undefined || version?.metadata.uid === uid)
     // New hosts do not change the ports, whatever the Service has become.
     const earlier = call?.verb === "setBalancerHosts" ? this.#ensuredFor.get(call.name) : undefined
     const candidates = [...own, earlier].flatMap((service) => service ?? [])
-    const balancer = this.#lastAnswerFor(balancerOf(subject))
+    const viewOf = (service: Service, isRemoved: boolean, nodes: ReadonlyArray<Node>): View => ({
+      service,
+      isRemoved,
+      nodes,
+      balancer: this.#lastAnswerFor(balancerOf(service))
+    })
     const isRemoved = call !== undefined && services.get(uid) === undefined
 
     const allowsWith = (allows: (view: View) => boolean, nodes: ReadonlyArray<Node>): boolean => {
-      if (isRemoved && allows({ service: subject, isRemoved, nodes, balancer })) return true
+      if (isRemoved && allows(viewOf(subject, isRemoved, nodes))) return true
       const service = candidates
         .map((cached) => (isHeld && write.type === "balancer.ensured" ? withFinalizer(cached) : cached))
-        .find((cached) => allows({ service: cached, isRemoved: false, nodes, balancer }))
+        .find((cached) => allows(viewOf(cached, false, nodes)))
       if (service !== undefined && call?.verb === "ensureBalancer") this.#ensuredFor.set(call.name, service)
       return service !== undefined
     }
