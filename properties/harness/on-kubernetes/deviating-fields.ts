@@ -23,12 +23,13 @@ const deviating: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
   /**
    * Deviates: A simulated pod's status lacks the resources of the whole pod and a container's volume mounts and empty
    * resources. It has the signal that ended a container, which CRI does not report. A mirror pod lacks the time at
-   * which the kubelet saw it.
+   * which the kubelet saw it. An instance that a reboot has ended lacks its start time.
    */
   Pod: [
     /^status\.(allocatedResources|resources)\./,
     /Statuses\.(volumeMounts|resources)\./,
     /\.terminated\.signal$/,
+    /\.lastState\.terminated\.startedAt$/,
     /\/config\.seen$/
   ],
   /** Deviates: A simulated ServiceCIDR has no finalizer. */
@@ -75,6 +76,8 @@ export const withoutDeviations = (object: ApiObject): object => {
   if (isRejected(object)) return { ...object, status: { phase: object.status.phase, reason: object.status.reason } }
   const status = {
     ...object.status,
+    // Deviates: A finished pod keeps its address. A real kubelet drops that when it restarts.
+    ...(isTerminal(object.status.phase) && { podIP: undefined, podIPs: undefined }),
     conditions: conditions?.filter(({ type }) => type !== "PodScheduled"),
     containerStatuses: containerStatuses?.map((one) => withoutRestartWait(one, object)),
     initContainerStatuses: initContainerStatuses?.map((one) => withoutRestartWait(one, object))
