@@ -33,6 +33,8 @@ export class StandIn {
     this.latest = incarnation
     this.#onStart(incarnation)
     yield* Effect.onInterrupt(incarnation.exited.await, () => incarnation.exited.await)
+    // Whoever runs the real process decides whether it was allowed to exit.
+    return yield* process.exit("the real process exited")
   })
 
   /** Without `onStart`, each start listens at once. */
