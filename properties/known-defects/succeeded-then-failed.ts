@@ -8,15 +8,15 @@ import type { Finding, KnownDefect } from "#properties/property/known-defect.ts"
 const cause = ({ line }: Finding): boolean => {
   const change = line && committed(line, "pods")
   if (change?.type !== "object.updated" || change.previous.status.phase !== "Succeeded") return false
-  const { metadata, spec, status } = change.object
+  const { spec, status } = change.object
   const isPastDeadline = status.reason === "DeadlineExceeded" && spec.activeDeadlineSeconds !== undefined
-  return status.phase === "Failed" && isPastDeadline && metadata.deletionTimestamp !== undefined
+  return status.phase === "Failed" && isPastDeadline
 }
 
 export const succeededThenFailed: KnownDefect = {
   name: "succeeded-then-failed",
-  says: "a deleted pod whose containers exit with 0 just before its deadline goes from Succeeded to Failed",
-  requires: "The pod is terminating, and the kubelet gives DeadlineExceeded as the reason",
+  says: "a pod whose containers exit with 0 just before its deadline goes from Succeeded to Failed",
+  requires: "The kubelet gives DeadlineExceeded as the reason",
   source: "pkg/kubelet SyncTerminatedPod, generateAPIPodStatus",
   scenario: "examples/known-defects/succeeded-then-failed.input.json",
   isSimulated: false,

@@ -32,6 +32,10 @@ const stopsInOrder = always("kubelet.sidecars-stopped-last",
       const name = runs.get(entity)?.name
       const position = spec === undefined ? -1 : sidecarsOf(spec).findIndex((one) => one.name === name)
       if (spec === undefined || position < 0 || last.event.reason === "orphan") return undefined
+      // Kubernetes also stops a running pod that it rejects as an orphan (HandlePodCleanups).
+      if (last.event.reason === "finished" && kubelets.worker(actor, event.podUid)?.admitted === undefined) {
+        return undefined
+      }
       const dependents = [...sidecarsOf(spec).slice(position + 1), ...spec.containers]
       // A container that a slow runtime started after the kubelet listed the containers is stopped later.
       const blocker = history.containers.ofUid(event.podUid).find((one) =>

@@ -13,6 +13,7 @@ import { isRealKubelet, machineOf, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { hasWaitingStaticPod } from "#properties/kubelet/waiting-static-pods.ts"
 import { always, type EventContext, type Property, sometimes } from "#properties/property.ts"
 
 /** SystemCriticalPriority; pkg/apis/scheduling/types.go, v1.36. */
@@ -76,11 +77,6 @@ const stayingBefore = ({ actor, history, line }: EventContext<"podWorker.preempt
   history.part(Kubelets).workers(actor).flatMap((worker) => isHeld(worker) && worker.evictions
     .every(({ event, seq }) => seq === line.seq || "volume" in event) ? worker.uid : [])
 
-/** A static pod that waits for its predecessor may be admitted already, which no event shows. */
-const hasWaitingStaticPod = ({ actor, entity, history }: EventContext<"podWorker.preempted">): boolean =>
-  [...history.part(Manifests).current.values()].some(({ pod: { metadata: { uid }, spec } }) =>
-    spec.nodeName === machineOf(actor) && uid !== entity && history.part(Kubelets).worker(actor, uid) === undefined)
-
 /** By the event of a real kubelet's preemption: the victims that are still to come. */
 const remaining = new WeakMap<Line, ReadonlyArray<Pod>>()
 
@@ -115,7 +111,7 @@ const choosesClosestVictims = always({
     const manifests = history.part(Manifests)
     return manifests.isChanging(manifests.get(uid)?.metadata.name ?? "")
       || (now.pods.get(uid) === undefined && history.view(actor, "pods").get(uid) !== undefined)
-  }) || hasWaitingStaticPod(context) }],
+  }) || hasWaitingStaticPod(context.history, context.actor, context.entity) }],
   check: ({ pod: name, victims }, context) => {
     const { actor, entity, history, now } = context
     const { spec } = podOrStatic(history, entity)!

@@ -68,7 +68,11 @@ const ordersRuns = (view: View, status: ContainerStatus): boolean => {
   if (state.waiting !== undefined && before === containerID) return true
   if (state.waiting !== undefined && !isUnstarted(view, status)) return false
   if (state.terminated !== undefined && state.terminated.containerID !== containerID) return false
-  return before === undefined || (runOf(view, status, before)?.attempt ?? Infinity) < restartCount
+  if (before === undefined) return true
+  // The attempts of an init container start again at 0 in a new sandbox, because its earlier instances are removed.
+  const earlier = runOf(view, status, before)
+  const isRemoved = earlier?.isRemoved === true && before !== containerID && restartCount === 0
+  return isRemoved || (earlier?.attempt ?? Infinity) < restartCount
 }
 
 const hasValidReadiness = (
@@ -144,8 +148,9 @@ export const containerRules: Rule<View, Write> = {
       [status.state.terminated, status.lastState.terminated].every((end) => !end || isTrueEnd(view, status, end, write))
   ),
   ordersRuns: forEach(
-    `the state of a status with a containerID describes that instance, and its lastState an earlier attempt; but if it
-      is waiting, its lastState describes that instance, unless it has no reason or isUndisturbed is false`,
+    `the state of a status with a containerID describes that instance, and its lastState an earlier attempt, or a
+      removed instance if restartCount is 0; but if it is waiting, its lastState describes that instance, unless it has
+      no reason or isUndisturbed is false`,
     ordersRuns
   ),
   reportsImage: forEach(
