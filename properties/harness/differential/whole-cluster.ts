@@ -1,6 +1,7 @@
 /** Plays a generated input on the simulator and on Kubernetes, and compares the objects at quiescence. */
 import { Struct } from "effect"
 import { asPlayed } from "#properties/harness/differential/as-played.ts"
+import { withSameTies } from "#properties/harness/differential/same-ties.ts"
 import { generateRun } from "#properties/harness/generators.ts"
 import type { RunInput } from "#properties/harness/generators/run-input.ts"
 import { judging } from "#properties/harness/modes/checks.ts"
@@ -63,7 +64,9 @@ export const remainingDifferences = (
   for (;;) {
     const versions = new Versions(end_ms)
     const input = { ...simulatedInput(given, real, simulated.length), until_ms: end_ms + period_ms }
-    run(input, { ...judging().options, collect: true, listen: versions.onEvent })
+    // After one other decision the real choices may no longer fit, so some runs make their own.
+    const parts = simulated.length % 4 === 3 ? {} : { scheduler: { best: withSameTies(real.lines) } }
+    run(input, { ...judging().options, parts, collect: true, listen: versions.onEvent })
     simulated.push(versions)
     const differences = endDifferences(simulated, found)
     if (differences.length === 0 || simulated.length === simulatedRuns_max) return differences

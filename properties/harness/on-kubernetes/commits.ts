@@ -69,6 +69,12 @@ const nodePortsIn = (value: string): object => {
   return { apiVersion: "v1", kind: "RangeAllocation", metadata, range, data: ports }
 }
 
+/** The API server stores a new claim without a phase, and applies the default when it reads the claim. */
+const asRead = (object: ApiObject): object =>
+  object.kind === "PersistentVolumeClaim"
+    ? { ...object, status: { phase: "Pending", ...(object.status as object) } }
+    : object
+
 export class Commits {
   /** The newest one so far. A new etcd is at revision 1. */
   revision = 1
@@ -109,6 +115,6 @@ export class Commits {
     if (resource === undefined) return undefined
     const key = keyFor(resource, object.metadata.namespace, object.metadata.name)
     this.#keys.set(stored, key)
-    return { key, value: object }
+    return { key, value: asRead(object) }
   }
 }

@@ -32,6 +32,8 @@ const deviating: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
     /\.lastState\.terminated\.startedAt$/,
     /\/config\.seen$/
   ],
+  /** As impl/controllers/persistent-volume/claims.ts says. */
+  PersistentVolumeClaim: [/\.beta\.kubernetes\.io\/storage-provisioner$/],
   /** Deviates: A simulated ServiceCIDR has no finalizer. */
   ServiceCIDR: [/^metadata\.finalizers$/]
 }

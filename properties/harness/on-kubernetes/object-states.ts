@@ -46,7 +46,7 @@ const leftOutFields: ReadonlySet<string> = new Set([
 ])
 /** These follow from a choice or from the time, so only their presence counts. */
 const chosenFields =
-  /(nodeName|[nN]odePort|containerID|imageID|restartCount|-hash|selected-node|endpoints\.zone|kubernetes\.io\/zone)$/
+  /(nodeName|[nN]odePort|containerID|imageID|restartCount|\bhash|selected-node|endpoints\.zone|kubernetes\.io\/zone)$/
 const patterns: ReadonlyArray<readonly [RegExp, string]> = [
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],
