@@ -115,9 +115,11 @@ export class ObjectStates {
     return patterns.reduce((plain, [pattern, name]) => plain.replace(pattern, name), this.#names.get(text) ?? text)
   }
 
-  #nameOf({ metadata: { generateName, labels = {}, name, ownerReferences = [] } }: ApiObject): string {
+  #nameOf({ kind, metadata: { generateName, labels = {}, name, ownerReferences = [] } }: ApiObject): string {
+    // Deviates: The name of a simulated VolumeAttachment has its volume and node, instead of their hash.
+    if (kind === "VolumeAttachment") this.#names.set(name, "csi-*")
     const hasHash = hashLabels.some((label) => name.endsWith(`-${labels[label]}`))
-    const isScheduled = ownerReferences.some(({ kind }) => kind === "CronJob")
+    const isScheduled = ownerReferences.some((owner) => owner.kind === "CronJob")
     // The pods of a StatefulSet have a generateName too.
     const isGenerated = generateName !== undefined && /[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(name)
     if (hasHash || isScheduled || isGenerated) {
