@@ -29,6 +29,8 @@ export const restartedProbes_ms = 10_000 // kubeletRestartGracePeriod; prober/pr
 /** A pod worker waits for a relist that began after its last sync, and relists are a second apart. */
 export const relistWait_ms = 2_000 // twice genericPlegRelistPeriod; kubelet.go, v1.36
 export const relistThreshold_ms = 180_000 // genericPlegRelistThreshold; kubelet.go, v1.36
+/** The usage of a volume is measured once a minute, with a jitter of as much again. */
+export const volumeUsageAge_ms_max = 120_000 // volumeStatsAggPeriod; server/stats/volume_stat_calculator.go, v1.36
 export const runtimeRequestTimeout_ms = 120_000 // runtimeRequestTimeout; kubelet/apis/config/v1beta1, v1.36
 export const runtimeRedial_ms = 1_000 // ASSUMED: gRPC's first back-off
 export const maxPods = 110 // maxPods; kubelet/apis/config/v1beta1, v1.36

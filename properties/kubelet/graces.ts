@@ -60,7 +60,7 @@ const occupied_ms = (history: History, pod: Pod, from_ms: number): number => {
 const sync_max_ms = 300_000
 
 /** How long after `from_ms` Kubernetes' kubelet was still in a sync that may pull an image or run a postStart hook. */
-const blocked_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => {
+export const blocked_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => {
   if (!isRealKubelet(history)) return 0
   const mayBlock = containersOf(spec).some(({ imagePullPolicy, lifecycle, name }) =>
     lifecycle?.postStart !== undefined || imagePullPolicy === "Always"

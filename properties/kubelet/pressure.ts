@@ -7,7 +7,8 @@
 import type { Line } from "#model/events.ts"
 import {
   evictionCleanup_ms_max, evictionPeriod_ms, evictionSoft_bytes, imageDetectionPeriod_ms, imageMinimumGcAge_ms,
-  nodeStatusUpdateFrequency_ms, pressureTransitionPeriod_ms, runtimeRequestTimeout_ms, softEvictionGrace_ms
+  nodeStatusUpdateFrequency_ms, pressureTransitionPeriod_ms, runtimeRequestTimeout_ms, softEvictionGrace_ms,
+  volumeUsageAge_ms_max
 } from "#model/limits/kubelet.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -94,6 +95,7 @@ class Response {
   #waitsUntil_ms = 0
   #freeSince_ms: number
   #needSince_ms = Infinity
+  #wasShort = false
 
   constructor(history: History, kubelet: string) {
     this.#history = history
@@ -131,9 +133,12 @@ class Response {
     const directories = history.part(Directories)
     const isInNeed = (isShort || !directories.areUnused)
       && evictable(history, kubelet).some((pod) => isShort || directories.overLimit(pod))
+    if (isShort !== this.#wasShort) this.#needSince_ms = Infinity
+    this.#wasShort = isShort
     this.#needSince_ms = isInNeed ? Math.min(this.#needSince_ms, at_ms) : Infinity
     // The kubelet runs another pass as soon as an evicted pod has terminated.
-    const within_ms = this.#needSince_ms < this.#freeSince_ms ? prompt_ms : pass_ms
+    const within_ms = !isShort ? volumeUsageAge_ms_max + pass_ms
+      : this.#needSince_ms < this.#freeSince_ms ? prompt_ms : pass_ms
     return at_ms - Math.max(this.#needSince_ms, this.#freeSince_ms) <= within_ms ? undefined
       : about([refOfKey("Node", machineOf(kubelet))],
         `${kubelet} has needed an eviction since ${this.#needSince_ms} ms; expected one within ${within_ms} ms`)

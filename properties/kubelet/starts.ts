@@ -20,6 +20,7 @@ import {
   prompt_ms,
   wasPaused
 } from "#properties/kubelet/facts.ts"
+import { blocked_ms } from "#properties/kubelet/graces.ts"
 import { Images, pullRace_ms } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
@@ -53,7 +54,9 @@ const observedEnd = (
   if (report === undefined || wasPaused(history, created.actor, report.at_ms)) return undefined
   const mayBeEarlier =
     report.by !== "initial" || (created.event.type === "sandbox.created" && mayBeSlow(history, created))
-  return created.at_ms > report.at_ms + (mayBeEarlier ? runtimeRequestTimeout_ms : 0) ? end : undefined
+  const sync_ms = blocked_ms(history, history.now.pods.known(uid)!, report.at_ms)
+  const call_ms = mayBeEarlier ? Math.max(runtimeRequestTimeout_ms, sync_ms) : 0
+  return created.at_ms > report.at_ms + call_ms ? end : undefined
 }
 
 const crashLoopBackOff: Exemption = {
