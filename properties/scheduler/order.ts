@@ -128,6 +128,8 @@ const bindsSamePod = always("scheduler.binding-targets-same-pod",
     const begun = new Set<string>()
     /** The uids of the pods for which a user sent a binding, to any node. */
     const byUser = new Set<string>()
+    /** Those requests. One may be sent before its pod's creation is committed. */
+    const requests = new Set<string | undefined>()
     // A trace without scheduler events shows nothing about bindings.
     let hasScheduler = false
     return (line) => {
@@ -137,12 +139,14 @@ const bindsSamePod = always("scheduler.binding-targets-same-pod",
       else if (event.type === "request.sent" && event.subresource === "binding" && !actor.startsWith("scheduler/")) {
         const meant = now.pods.named(event.key)?.metadata.uid
         if (meant !== undefined) byUser.add(meant)
+        requests.add(`${actor} ${entity}`)
       }
       const change = committed(line, "pods")
       if (!hasScheduler || change?.type !== "object.updated") return undefined
       const { nodeName = "" } = change.object.spec
       if (nodeName === "" || nodeName === change.previous.spec.nodeName) return undefined
-      return begun.has(`${entity} on ${nodeName}`) || byUser.has(entity) ? satisfied
+      const isByUser = byUser.has(entity) || (event.type === "object.updated" && requests.has(event.request))
+      return begun.has(`${entity} on ${nodeName}`) || isByUser ? satisfied
         : `pod ${change.key} (${entity}) was bound to ${nodeName}, but no scheduler began that binding`
     }
   }, ["pods.updated", "podBinding.began", "schedulerProcess.started", "request.sent"], {
