@@ -51,8 +51,8 @@ const rereadNodesOf = (history: History, kubelet: string, { metadata }: Pod): Re
   if (created === undefined || !history.part(NodeFaults).areOnly("watch.hold")) return cached
   const versions = [...backTo(nodes.history(machineOf(kubelet)), ({ seq }) => seq < created)]
   if ((versions.at(-1)?.seq ?? Infinity) >= created) return cached
-  // The read is no older than the pod, and no older than the cache.
-  return versions.map(({ object }) => object).filter((node) => node === undefined || cached.includes(node))
+  // The read is no older than the pod. The cache may have passed it before the rejection is reported.
+  return versions.map(({ object }) => object)
 }
 
 const heldBeside = (history: History, kubelet: string, uid: string): ReadonlyArray<Worker> =>

@@ -80,7 +80,7 @@ const initialized = (spec: PodSpec, status: Status): ReadonlyArray<Verdict> => {
     return isSidecar(init) ? own?.started !== true : own?.ready !== true
   })
   const valid = wasFailedByKubelet(status) ? [isTrue, completed] : [isTrue]
-  if (status.containerStatuses?.some(({ containerID }) => containerID !== undefined) === true) return valid
+  if (status.containerStatuses?.some(({ state }) => state.waiting === undefined) === true) return valid
   // A startup probe's success is written by itself, without the conditions.
   const probed = initsOf(spec).findLast((init) => isSidecar(init) && !pending.includes(init) && init.startupProbe)
   const lists = [pending, initsOf(spec).filter((init) => init === probed || pending.includes(init))]
@@ -217,9 +217,9 @@ export const conditionRules: Rule<View, Write> = {
   },
   setsInitialized: {
     requires: `Initialized is True, with the reason PodCompleted in the phase Succeeded, and optionally for a Failed pod
-      with a reason. Only while an init container is not ready, or a sidecar not started, and no regular container has a
-      containerID, it may be False with the reason ContainersNotInitialized and the message "containers with incomplete
-      status: [NAMES]". The last started sidecar with a startup probe may count as not started`,
+      with a reason. Only while an init container is not ready, or a sidecar not started, and every regular container is
+      still waiting, it may be False with the reason ContainersNotInitialized and the message "containers with
+      incomplete status: [NAMES]". The last started sidecar with a startup probe may count as not started`,
     holds: ({ pod }, { status }) =>
       initialized(pod.spec, asComputed(status)).some((verdict) => has(status, "Initialized", verdict))
   },
