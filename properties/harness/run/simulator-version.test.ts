@@ -20,7 +20,8 @@ const digests = new Map([
   [9, "40adbbf64ee11b8f"],
   [10, "13378e3b494c9d63"],
   [11, "fbc9701a79732852"],
-  [12, "4776657afc2a2ee9"]
+  [12, "4776657afc2a2ee9"],
+  [13, "2645007dcd89cbf6"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
