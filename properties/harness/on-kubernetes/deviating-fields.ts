@@ -8,6 +8,8 @@ import { isMirror } from "#model/objects/pod/static.ts"
 
 /** By kind: the paths, without list indexes. */
 const deviating: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
+  /** Deviates: After a conflict of names, a simulated definition does not list its plural as accepted. */
+  CustomResourceDefinition: [/^status\.acceptedNames\.plural$/],
   /**
    * Deviates: A simulated Node has no ephemeral storage, images or declared features. It lacks the annotations of the
    * TTL controller and of the kubelet's volume manager, and in generated runs the labels for its platform.
@@ -38,9 +40,13 @@ const deviating: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
   ServiceCIDR: [/^metadata\.finalizers$/]
 }
 
-/** The simulated API server keeps a zero in a status where Go omits it (impl/api-server/decode.ts). */
+/**
+ * The simulated API server keeps a zero in a status where Go omits it (impl/api-server/decode.ts).
+ * Deviates: It also keeps the empty name of a reference to an image pull secret.
+ */
 export const isDeviation = (kind: string, path: string, value: unknown): boolean =>
   (path.startsWith("status.") && (value === 0 || value === false)) ||
+  (value === "" && path.endsWith("imagePullSecrets.name")) ||
   deviating[kind]?.some((pattern) => pattern.test(path)) === true
 
 /**

@@ -7,7 +7,7 @@ const steps = [apply, { type: "drain", node: "node-a" }, { type: "loseZone", zon
 const input = { topology: { workers }, faults: [{ process: "kubelet/node-a" }], script: { steps } }
 
 const bound = (nodeName: string) => {
-  const object = { kind: "Pod", metadata: { name: "db", uid: "1" }, spec: { nodeName } }
+  const object = { kind: "Pod", metadata: { name: "db", uid: "1" }, spec: { nodeName }, status: {} }
   return { entity: "1", event: { type: "object.updated", resource: "pods", object } }
 }
 const drained = { event: { type: "step.began", step: steps[1] } }
