@@ -9,6 +9,7 @@ import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
 import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
 import { readinessProbeSkipped } from "#properties/known-defects/readiness-probe-skipped.ts"
 import { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-reverted.ts"
+import { volumeStaysInUse } from "#properties/known-defects/volume-stays-in-use.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
 import { kubeletStarts, manifestOf, ofKubelet, ofRuntime } from "#properties/testing/kubelet-history.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
@@ -40,6 +41,15 @@ it("a node lacks rules by a known defect only if the one sync of a real kube-pro
   expect([after(failed), after(failed, synced, restarted, failed)]).toEqual([true, true])
   expect([after(restarted), after(synced, failed), after(failed, failed)]).toEqual([false, false, false])
   expect(explains(firstSyncNotRetried, "kubelet", [failed], finding)).toBe(false)
+})
+
+it("a volume stays in use by a known defect only for a finished pod that never ran", () => {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }]
+  const pod = (phase, spec) => new Commits().put(0, "pods", podOf("web", "p", { nodeName: "n", ...spec }, { phase }))
+  const created = ofRuntime("container.created", "c", { podUid: "p", name: "main", sandbox: "s" })
+  const after = (...given) => explains(volumeStaysInUse, "kubelet", given, { objects: [{ kind: "Node", name: "n" }] })
+  expect(after(pod("Failed", { volumes }))).toBe(true)
+  expect([after(pod("Failed", {})), after(pod("Failed", { volumes }), created)]).toEqual([false, false])
 })
 
 it("a static pod starts early by a known defect only if its predecessor was never admitted", () => {

@@ -54,3 +54,4 @@ export { suspendedJobCannotFinish } from "#properties/known-defects/suspended-jo
 export { taintNotRetried } from "#properties/known-defects/taint-not-retried.ts"
 export { taintNotSynced } from "#properties/known-defects/taint-not-synced.ts"
 export { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-reverted.ts"
+export { volumeStaysInUse } from "#properties/known-defects/volume-stays-in-use.ts"
