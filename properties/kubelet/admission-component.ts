@@ -48,11 +48,12 @@ const rereadNodesOf = (history: History, kubelet: string, { metadata }: Pod): Re
   const { nodes, pods } = history.now
   const created = pods.first(metadata.uid)?.seq
   const cached = nodesOf(history, kubelet)
-  if (created === undefined || !history.part(NodeFaults).areOnly("watch.hold")) return cached
+  if (created === undefined) return cached
   const versions = [...backTo(nodes.history(machineOf(kubelet)), ({ seq }) => seq < created)]
   if ((versions.at(-1)?.seq ?? Infinity) >= created) return cached
   // The read is no older than the pod. The cache may have passed it before the rejection is reported.
-  return versions.map(({ object }) => object)
+  const read = versions.map(({ object }) => object)
+  return history.part(NodeFaults).areOnly("watch.hold") ? read : [...cached, ...read]
 }
 
 const heldBeside = (history: History, kubelet: string, uid: string): ReadonlyArray<Worker> =>
@@ -105,13 +106,23 @@ const viewOf = (history: History, kubelet: string, pod: Pod): View => {
 const isFreeingCapacity = (workers: Iterable<Worker>): boolean =>
   [...workers].some(({ evictions, state }) => state === "terminating" || (state === "syncing" && evictions.length > 0))
 
+/** The kubelet decides on the version that it observed first, which is finished only if its first list showed that. */
+const asFirstObserved = ({ informers, now }: History, kubelet: string, pod: Pod): Pod => {
+  if (!isOver(pod)) return pod
+  const versions = now.pods.versions(pod.metadata.uid)
+  const end = versions.findIndex(({ object }) => object !== undefined && isOver(object))
+  const wasListed = end < 0 || informers.observed(kubelet, "pods", versions[end]!.revision)?.by === "initial"
+  return wasListed ? pod : (versions[end - 1]?.object ?? pod)
+}
+
 const rejectionViews = (
   history: History,
   kubelet: string,
   pod: Pod,
   reason: string | undefined
 ): ReadonlyArray<View> => {
-  const view = { ...viewOf(history, kubelet, pod), others: mostOthers(history, kubelet, pod.metadata.uid) }
+  const others = mostOthers(history, kubelet, pod.metadata.uid)
+  const view = { ...viewOf(history, kubelet, asFirstObserved(history, kubelet, pod)), others }
   const nodes = reason === "NodeAffinity" ? rereadNodesOf(history, kubelet, pod) : nodesOf(history, kubelet)
   return nodes.map((node) => ({
     ...view,

@@ -10,7 +10,7 @@ import { isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused } fro
 import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { hasWaitingStaticPod } from "#properties/kubelet/waiting-static-pods.ts"
+import { hadWaitingStaticPod } from "#properties/kubelet/waiting-static-pods.ts"
 import { always, satisfied, type Property, sometimes } from "#properties/property.ts"
 
 /** The pods that are admitted, not static, and not part of a priority group that has been terminated yet. */
@@ -82,7 +82,7 @@ const proceedsPromptly = always({
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.finished"],
   check: (event, { actor, history, last, line }) => {
     const [skipped] = event.type === "shutdown.allowed" ? remaining(history, actor) : []
-    const hasUnfinished = history.part(Kubelets).workers(actor).some(isHeld) || hasWaitingStaticPod(history, actor)
+    const hasUnfinished = history.part(Kubelets).workers(actor).some(isHeld) || hadWaitingStaticPod(history, actor)
     if (hasUnfinished && mayHaveGivenUp(history, line)) return blockedWorker
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")

@@ -13,3 +13,12 @@ export const hasWaitingStaticPod = (history: History, kubelet: string, except?: 
       metadata.uid !== except &&
       history.part(Kubelets).worker(kubelet, metadata.uid) === undefined
   )
+
+/** True if a real kubelet may have had such a pod when its shutdown began, even if a manifest has changed since. */
+export const hadWaitingStaticPod = (history: History, kubelet: string): boolean => {
+  const began = history.part(Kubelets).get(kubelet).shutdown?.seq ?? Infinity
+  const hasChanged = [...history.part(Manifests).current.values()].some(
+    ({ pod, since }) => pod.spec.nodeName === machineOf(kubelet) && since.seq > began
+  )
+  return (isRealKubelet(history) && hasChanged) || hasWaitingStaticPod(history, kubelet)
+}

@@ -61,6 +61,8 @@ export class Workers {
   readonly #all = new Map<string, Worker>()
   /** The ids of the containers that were stopped on their own. */
   readonly #condemned = new Set<string>()
+  /** The static pods that had a sync before the relay could read their manifests from a failing disk. */
+  readonly #unknown = new Set<string>()
   /** The resource that the kubelet last tried to reclaim. */
   #scarce: Resource = "memory"
   #isShuttingDown = false
@@ -91,6 +93,7 @@ export class Workers {
   }
 
   onPodsChanged(): void {
+    for (const uid of this.#unknown) if (this.#on.pods.isPresent(uid) && this.#unknown.delete(uid)) this.#start(uid)
     for (const [uid, worker] of this.#all) {
       if (this.#on.pods.isPresent(uid)) continue
       worker.wasRemoved = true
@@ -185,7 +188,8 @@ export class Workers {
     // A static pod whose manifest has returned starts over. Any other finished pod may get one more sync from the
     // housekeeping, which is no admission and must start nothing.
     if (this.stateOf(uid) === "finished" && (pod === undefined || isStatic(pod))) this.#forget(uid)
-    if (pod === undefined || this.stateOf(uid) !== "none") return
+    if (pod === undefined) return void this.#unknown.add(uid)
+    if (this.stateOf(uid) !== "none") return
     Object.assign(this.#workerOf(uid), { state: "syncing", hasSyncs: true })
     this.#on.observe(uid, { type: "podWorker.started", ...namesOf(pod) }, "syncing")
   }
