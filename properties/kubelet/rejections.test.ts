@@ -56,7 +56,7 @@ describe("a rejection", () => {
       [...history(podOf("web", "u", asking("1"), { phase: "Failed" })), ...stops])).toBeUndefined()
     expect(broken(property, [...history(web), ...stops])).toContain(untrue)
   })
-  it("for node affinity must hold for the Node version last observed or a later one", () => {
+  it("for node affinity must hold for a version of the Node that is no older than the pod", () => {
     const picky = podOf("web", "u", { ...asking("1"), nodeSelector: { zone: "a" } })
     expect(broken(property, [...history(picky), refuses("NodeAffinity")])).toContain(untrue)
     const commits = new Commits()
@@ -65,6 +65,10 @@ describe("a rejection", () => {
     const reportedRevision: Given = [3, "kubelet/n", { type: "reflector.reported", resource: "nodes",
       resourceVersion: commits.revision }, "nodes?metadata.name=n"]
     expect(broken(property, [...lines, refuses("NodeAffinity")])).toBeUndefined()
-    expect(broken(property, [...lines, reportedRevision, refuses("NodeAffinity")])).toContain(untrue)
+    expect(broken(property, [...lines, reportedRevision, refuses("NodeAffinity")])).toBeUndefined()
+    const later = new Commits()
+    const labelledFirst = [later.put(0, "nodes", node("b")), later.put(1, "nodes", node("a")),
+      later.put(2, "pods", picky)]
+    expect(broken(property, [...labelledFirst, refuses("NodeAffinity")])).toContain(untrue)
   })
 })
