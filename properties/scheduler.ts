@@ -135,7 +135,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   always("scheduler.waits-for-volume-binding",
     "before any fault, the scheduler waits for a pod's volumes until they are bound, cannot be bound, or time out",
     [61], waitsForVolumes,
-    ["podBinding.began", "podBinding.failed", "persistentvolumes.updated"], {
+    ["podBinding.began", "podBinding.failed", "persistentvolumes.updated", "persistentvolumes.deleted"], {
       trust: { unchecked: "why it abandoned a binding: only NotBound is checked; other reasons are not compared "
         + "with its client's events, which do not show for which pod a claim or volume was written" }
     }),

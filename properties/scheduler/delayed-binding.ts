@@ -85,7 +85,7 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
   const began = new ByActor<number>()
   /** By claim name and pod: when the pod was first and last placed. */
   const placed = new Map<string, Map<string, { readonly first_ms: number; readonly last_ms: number }>>()
-  /** The uids of volumes whose claimRef was cleared. A claim that gets one may lose it to another claim. */
+  /** The uids of volumes whose claimRef was cleared, or that were deleted without one. A claim may lose such a one. */
   const freed = new Set<string>()
   const wasAvailable = ({ spec: { storageClassName } }: PersistentVolumeClaim, since_ms: number): boolean =>
     [...freed].some((uid) => now.persistentvolumes.versions(uid).some(({ object }, place, versions) =>
@@ -114,6 +114,7 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
     const volume = committed(line, "persistentvolumes")
     if (volume?.type === "object.updated" && volume.previous.spec.claimRef !== undefined
       && volume.object.spec.claimRef === undefined) freed.add(entity)
+    if (volume?.type === "object.deleted" && volume.object.spec.claimRef === undefined) freed.add(entity)
     if (event.type !== "podBinding.began" && event.type !== "podBinding.failed") return undefined
     const pod = now.pods.known(entity)
     const claims = pod === undefined ? [] : claimsOf(pod)
