@@ -18,8 +18,8 @@ afterAll(() => {
 
 const check = async (component: string, ...words: Array<string>) => {
   const flags = [
-    "--seed",
-    "1",
+    // The input of that defect needs its own seed.
+    ...(words.includes(firstSyncNotRetried.scenario) ? [] : ["--seed", "1"]),
     "--jobs",
     "1",
     "--spec-url",
