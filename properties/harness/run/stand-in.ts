@@ -33,7 +33,7 @@ export class StandIn {
     this.latest = incarnation
     this.#onStart(incarnation)
     yield* Effect.onInterrupt(incarnation.exited.await, () => incarnation.exited.await)
-    // Whoever runs the real process decides whether it was allowed to exit.
+    // The class that starts the real process reports an exit that is not allowed.
     return yield* process.exit("the real process exited")
   })
 
