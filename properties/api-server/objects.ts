@@ -41,13 +41,15 @@ const lostUpdates = always({ id: "api-server.no-lost-update", invariants: [15],
   each: "write.done", recalls: ["write.requested"], forgetsAt: writeEnds, needs: ["objects", "versions"],
   while: ({ revision }, { history, last }) => {
     const write = last("write.requested")?.event
+    const change = history.changes.at(revision)
+    // An update that removes the last finalizer then deletes without that precondition (Store.deleteDuringUpdate).
+    if (change?.isDeletion === true && change.key === write?.key) return false
     return write !== undefined && write.verb !== "delete" && write.expected > 0 && revision !== write.expected
       && history.changes.includes(write.resource)
   },
   check: ({ revision }, { history, last }) => {
     const [{ expected, key }, change] = [last("write.requested")!.event, history.changes.at(revision)]
-    // An update that removes the last finalizer then deletes without that precondition (Store.deleteDuringUpdate).
-    return (change?.key === key && (change.before === expected || change.isDeletion === true))
+    return (change?.key === key && change.before === expected)
       || `wrote ${key} with the precondition resourceVersion ${expected}; revision ${revision} wrote `
         + (change === undefined ? "nothing" : `${change.key} on ${change.before}`)
   } })
