@@ -56,6 +56,16 @@ describe("a rejection", () => {
       [...history(podOf("web", "u", asking("1"), { phase: "Failed" })), ...stops])).toBeUndefined()
     expect(broken(property, [...history(web), ...stops])).toContain(untrue)
   })
+  it("is not for a pod that was finished in the kubelet's first list", () => {
+    const after = (phase) => {
+      const commits = new Commits()
+      const picky = podOf("web", "u", { ...asking("1"), nodeSelector: { zone: "a" } }, { phase })
+      const objects = [commits.put(0, "nodes", node("b")), commits.put(1, "pods", picky)]
+      return broken(property, [...objects, listed("pods", commits.revision), refuses("NodeAffinity")])
+    }
+    expect(after("Pending")).toBeUndefined()
+    expect(after("Succeeded")).toContain("a finished pod needs no admission")
+  })
   it("for node affinity must hold for a version of the Node that is no older than the pod", () => {
     const picky = podOf("web", "u", { ...asking("1"), nodeSelector: { zone: "a" } })
     expect(broken(property, [...history(picky), refuses("NodeAffinity")])).toContain(untrue)
