@@ -136,7 +136,8 @@ export class WorkerLoop {
     worker.hooked = undefined
     worker.cancels = []
     this.#prober.observeAll(worker)
-    if (worker.pending !== undefined || !hasFailed) return this.wake(worker)
+    const isUpdated = worker.state === "syncing" && worker.pod!.metadata.generation !== worker.syncedGeneration
+    if (worker.pending !== undefined || isUpdated || !hasFailed) return this.wake(worker)
     this.#reporter.report(worker)
     const { isConnected, networkIsReady } = this.#on.runtime
     const lacksNetwork = isConnected && !networkIsReady
@@ -169,6 +170,9 @@ export class WorkerLoop {
   }
 
   #sync(worker: Worker, pod: Pod): void {
+    // The delay after a failed sync does not hold back an update of the pod (UpdatePod, completeWork).
+    if (pod.metadata.generation !== worker.syncedGeneration) worker.startRetry.clear()
+    worker.syncedGeneration = pod.metadata.generation
     if (this.#enforceDeadline(worker, pod)) return this.wake(worker)
     const kills = this.#prober.containersToKill(worker)
     if (kills.length > 0) return this.#renew(worker, this.#replace(worker, pod, kills))

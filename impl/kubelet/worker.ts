@@ -44,6 +44,8 @@ export interface Worker {
   /** A pending termination, or a shorter grace period, that takes effect when the current operation ends. */
   pending: Termination | undefined
   isBusy: boolean
+  /** The pod's generation when its latest sync began. */
+  syncedGeneration: number | undefined
   /** The API no longer has the pod. */
   isGone: boolean
   /** The timers of the next retry and of the pod's activeDeadlineSeconds. */
@@ -73,7 +75,7 @@ export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
   uid, pod, state: "syncing", grace_s: Infinity, pending: undefined, isBusy: false, isGone: false, timer: undefined,
   deadline: undefined, hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined,
   rejection: undefined, waiting: new Map(), startRetry: new Map(), seen: new Map(), decided: new Map(),
-  backedOff: new Map()
+  backedOff: new Map(), syncedGeneration: undefined
 })
 
 const aborted: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "the pod is terminating" })

@@ -21,7 +21,8 @@ const digests = new Map([
   [10, "13378e3b494c9d63"],
   [11, "fbc9701a79732852"],
   [12, "4776657afc2a2ee9"],
-  [13, "2645007dcd89cbf6"]
+  [13, "2645007dcd89cbf6"],
+  [14, "4a3b5222c2ad6848"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
