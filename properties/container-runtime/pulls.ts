@@ -20,11 +20,13 @@ const unreportedRemoval = { name: "unreported-removal" }
  * either comes in between. EnsureImageExists (image_manager.go v1.36) checks only once whether an image is present.
  */
 export const decidedAt_ms = (history: History, node: string): number => {
-  const decided_ms = history.at_ms - history.part(NodeFaults).latency_ms(node, history.at_ms)
-  const pauses = [`kubelet/${node}`, `container-runtime/${node}`]
-    .flatMap((process) => history.processes.periods(process, "paused").at(-1) ?? [])
-    .filter(({ to_ms }) => decided_ms - to_ms <= pullRace_ms)
-  return Math.min(decided_ms, ...pauses.map(({ from_ms }) => from_ms))
+  const sentAt_ms = (handled_ms: number): number => handled_ms - history.part(NodeFaults).latency_ms(node, handled_ms)
+  return [`kubelet/${node}`, `container-runtime/${node}`]
+    .flatMap((process) => history.processes.periods(process, "paused"))
+    .sort((a, b) => b.to_ms - a.to_ms)
+    .reduce((decided_ms, { from_ms, to_ms }) =>
+      decided_ms - to_ms <= pullRace_ms ? Math.min(decided_ms, sentAt_ms(from_ms)) : decided_ms,
+    sentAt_ms(history.at_ms))
 }
 
 /**
