@@ -2,7 +2,7 @@
  * client: makes requests to the API server as client-go does. Spec: model/client.ts.
  *
  * Deviates: The client abandons a request without a timeout after 60 s; client-go leaves that to the server. The
- * journal has only mutating requests, without Lease renewals and dry runs, and the reads of single objects in a sync.
+ * journal has only mutating requests, without Lease renewals and dry runs, and the gets and lists of a sync.
  * Deviates: A read whose connection is lost fails at once, and its caller retries. client-go itself retries it after
  * 1 s, up to ten times. A retry after Retry-After does not wait for the client's rate limiter again.
  */
@@ -185,8 +185,10 @@ class Requests {
 
   #recorderOf(id: number, request: Request, timeout_ms: number, sync?: SyncFacts): Partial<Recorder> | undefined {
     const { verb } = request
-    if (verb === "list" || verb === "watch") return undefined
-    if (verb === "get") return sync && liveReadRecorder(this.#journal, this.#entityOf(id), request, sync)
+    if (verb === "watch") return undefined
+    if (verb === "get" || verb === "list") {
+      return sync && liveReadRecorder(this.#journal, this.#entityOf(id), request, sync)
+    }
     return isJournalled(request) ? recorderOf(this.#journal, this.#entityOf(id), request, timeout_ms, sync) : undefined
   }
 

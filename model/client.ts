@@ -106,9 +106,9 @@ const liveRead = setup({ types: { events: {} as Judged<EventOf<"liveRead">> } })
   id: "liveRead",
   initial: "idle",
   states: {
-    idle: { description: "The sync has not asked for the object yet.", on: { "liveRead.began": "reading" } },
-    reading: { description: "The sync waits for the object.", on: { "liveRead.ended": "ended" } },
-    ended: { type: "final", tags: ["gone"], description: "The sync has the object, or an error." }
+    idle: { description: "The sync has not sent the read yet.", on: { "liveRead.began": "reading" } },
+    reading: { description: "The sync waits for the response.", on: { "liveRead.ended": "ended" } },
+    ended: { type: "final", tags: ["gone"], description: "The sync has the response, or an error." }
   }
 })
 

@@ -65,7 +65,7 @@ export const recorderOf = (
   }
 }
 
-/** Records that a sync begins to read one object, and returns the recorder of its response. */
+/** Records that a sync begins a get or a list, and returns the recorder of its response. */
 export const liveReadRecorder = (
   journal: Journal["Service"], entity: string, request: Request, sync: SyncFacts
 ): Pick<Recorder, "ended"> => {
@@ -75,7 +75,8 @@ export const liveReadRecorder = (
     ended: (response) => {
       const metadata = response.type === "object" ? response.object.metadata : undefined
       const found = metadata && { uid: metadata.uid, revision: Number(metadata.resourceVersion) }
-      journal.wrote("client.liveRead", entity, { type: "liveRead.ended", ...found }, "ended")
+      const listed = response.type === "list" ? { revision: Number(response.resourceVersion) } : undefined
+      journal.wrote("client.liveRead", entity, { type: "liveRead.ended", ...found, ...listed }, "ended")
     }
   }
 }

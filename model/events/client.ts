@@ -30,10 +30,10 @@ export const ClientEvent = [
   /** The request was never sent. `sync` is the sync that made it. */
   Schema.Struct({ type: Schema.tag("request.unreached"), sync: optional(SyncFacts) }),
 
-  // Chart "client.liveRead", entity "<incarnation>.<request id>". Only the reads of single objects in a sync.
-  /** A sync began to read the object with this key from the API server. */
+  // Chart "client.liveRead", entity "<incarnation>.<request id>". Only the gets and lists of a sync.
+  /** A sync began to read the object with this key from the API server. The key of a list has no name. */
   Schema.Struct({ type: Schema.tag("liveRead.began"), resource: Schema.String, key: Schema.String, sync: SyncFacts }),
-  /** The read ended. It has the `uid` and the `revision` of the object if it succeeded. */
+  /** The read ended. If it succeeded, it has the `uid` and the `revision` of the object, or the list's `revision`. */
   Schema.Struct({ type: Schema.tag("liveRead.ended"), uid: optional(Schema.String),
     revision: optional(Schema.Number) }),
 

@@ -38,7 +38,7 @@ const contentOf = (
       .map((object) => ({ resource, name: object.metadata.name, isTerminating: hasDeletionTimestamp(object) }))
   })
 
-/** No event shows a list. One has every object that is older than the deletion or than the sync, and still exists. */
+/** No event shows a list's items. It has every existing object that is older than the deletion or than the sync. */
 const viewOf = (caches: Stored, cached: Namespace, origin: Origin<Write>): View => {
   const { history, line, sync } = origin
   if (line === undefined) {

@@ -8,7 +8,7 @@ import type { SyncFacts } from "#model/events/client.ts"
 export interface LiveRead {
   readonly resource: string
   readonly key: string
-  /** The object in the response. Absent until the read has succeeded. */
+  /** The object in the response. Absent until the read has succeeded, and for a list. */
   found?: { readonly uid: string; readonly revision: number }
 }
 

@@ -123,7 +123,7 @@ export class Attempts {
     const sync = this.#inFlight.get(name) ?? this.#history.requests.syncAt(line)
     if (!this.#inFlight.has(name) && !(event.type === "request.unreached" && this.#isOwn(line, sync))) return
     this.#finish(name, at_ms)
-    if (event.type === "liveRead.ended" && event.uid !== undefined) return
+    if (event.type === "liveRead.ended" && event.revision !== undefined) return
     if (event.type === "cloudCall.ended" && event.response.type !== "failed") return
     const code = event.type === "request.answered" ? event.code : 0
     if (code > 0 && code < 300) return

@@ -21,9 +21,7 @@ import {
 } from "#properties/cloud-controller-manager/component.ts"
 import { Account } from "#properties/cloud-provider/account.ts"
 import { accountEvents, autoscalerQueues, autoscalerReaction_ms } from "#properties/controllers/node-group/scale-up.ts"
-import { recentFault } from "#properties/exemptions.ts"
 import { committed, type History } from "#properties/history.ts"
-import { caughtUp_ms } from "#properties/history/bounds.ts"
 import type { Request } from "#properties/history/requests.ts"
 import type { Stored } from "#properties/history/store.ts"
 import type { Sync } from "#properties/history/syncs.ts"
@@ -78,7 +76,7 @@ class ScaleDownObserver implements CloudObserver<View, Write> {
         isAccepted: isSuccess(request)
       }))
     const isRefused = sync !== undefined && this.#calls.responseTo(sync, "deleteInstance")?.type === "failed"
-    // No event shows a failed list.
+    // A fault may have failed the list of the Node's pods.
     const hasFailed = !isTainted || isRefused || able.wasDelayed("other", line.at_ms, at_ms)
     return { node: line.entity, began_ms: epoch_ms + line.clock_ms, isTainted, hasFailed, evictions }
   }
@@ -207,12 +205,6 @@ class ScaleDownObserver implements CloudObserver<View, Write> {
       now_ms: epoch_ms + at_ms
     }
   }
-
-  /** No event shows a drain's list of pods that waits for its timeout. */
-  readonly waits: NonNullable<CloudObserver<View, Write>["waits"]> = (_, { name }) =>
-    name === "removal"
-      ? [{ exemption: recentFault, until_ms: this.#history.able.lastFault_ms("other") + caughtUp_ms }]
-      : []
 }
 
 export const scaleDown = cloudComponent<View, Write>({

@@ -22,7 +22,8 @@ const digests = new Map([
   [11, "fbc9701a79732852"],
   [12, "4776657afc2a2ee9"],
   [13, "2645007dcd89cbf6"],
-  [14, "4a3b5222c2ad6848"]
+  [14, "4a3b5222c2ad6848"],
+  [15, "3b46cd36f376d4dc"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
