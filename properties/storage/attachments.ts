@@ -8,7 +8,7 @@ import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { claimsOf, managedByController } from "#model/objects/volume-constants.ts"
+import { claimsOf, driver, managedByController } from "#model/objects/volume-constants.ts"
 import { request_ms } from "#properties/history/bounds.ts"
 import { ValueHistory } from "#properties/history/value-history.ts"
 import type { Moment } from "#properties/history/versioned.ts"
@@ -108,6 +108,16 @@ export const namesUnusableVolume = ({ now }: Pick<History, "now">, claim: Claim)
   const holder = volume.spec.claimRef
   return holder === undefined ? hasDeletionTimestamp(volume) || !meetsRequest(volume, claim)
     : holder.name !== name || holder.namespace !== namespace || (holder.uid ?? uid) !== uid
+}
+
+/**
+ * True if no driver attaches the claim's volume: it is terminating, or it names a CSI driver that the simulated cluster
+ * lacks. A recorded cluster may have any driver.
+ */
+export const keepsUnattachableVolume = ({ now, requests }: History, claim: Claim): boolean => {
+  const volume = now.persistentvolumes.named(claim.spec.volumeName ?? "")
+  if (volume === undefined) return false
+  return hasDeletionTimestamp(volume) || (requests.hasFaults && (volume.spec.csi?.driver ?? driver) !== driver)
 }
 
 /** True if only one node at a time may attach the volume. */

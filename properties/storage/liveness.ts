@@ -26,8 +26,8 @@ import { isHeldUpByContainer } from "#properties/obstacles/pods.ts"
 import { hasDefaultScheduler, isReady, isSelectedBy, nodeOf } from "#model/scheduler/fit.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
-  Attachments, isInZones, isUnmanaged, meetsRequest, namesUnusableVolume, unfencedAttachment, unmanagedNode, volumeAt,
-  zonesOf
+  Attachments, isInZones, isUnmanaged, keepsUnattachableVolume, meetsRequest, namesUnusableVolume,
+  unfencedAttachment, unmanagedNode, volumeAt, zonesOf
 } from "#properties/storage/attachments.ts"
 import { isAllowedFor } from "#properties/storage/allowed-topologies.ts"
 
@@ -85,7 +85,7 @@ class Claimers {
       return claim !== undefined && !hasDeletionTimestamp(claim) && claim.status.phase !== "Lost"
         && !isForeignClaim(pod, claim)
         && (!isPlaced || claim.status.phase === "Bound") && !namesUnusableVolume({ now: this.#now }, claim)
-        && !this.#hasDeletionTimestamp(claim.spec.volumeName)
+        && !keepsUnattachableVolume(this.#history, claim)
         && ![...this.pods.values()].some((other) => other.metadata.uid !== uid
           && isUsedBy(namespace, claim.metadata.name, other))
     })
@@ -105,11 +105,6 @@ class Claimers {
     if ((storageclasses.named(storageClassName)?.provisioner ?? noProvisioner) !== noProvisioner) return true
     return persistentvolumes.all().some((volume) => volume.spec.claimRef === undefined
       && !hasDeletionTimestamp(volume) && meetsRequest(volume, claim) && reaches(volume))
-  }
-  /** A claim may keep a terminating volume, with or without its data, but no driver attaches it any more. */
-  #hasDeletionTimestamp(volume = ""): boolean {
-    const one = this.#now.persistentvolumes.named(volume)
-    return one !== undefined && hasDeletionTimestamp(one)
   }
   /**
    * The attach limit counts distinct volumes (nodevolumelimits/csi.go, v1.36), including those of the pods that are
