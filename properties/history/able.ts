@@ -344,7 +344,10 @@ export class Able {
 
   /** True if a fault may have delayed the client at some point between the two times. */
   wasDelayed(client: ClientKind, from_ms: number, to_ms: number): boolean {
-    return this.#delays(client).some((delay) => delay.to_ms >= from_ms && delay.from_ms < to_ms)
+    // A fault can fail a request, and the client can act on that, within one millisecond.
+    const hasBegun = (delay: Interruption): boolean =>
+      delay.from_ms < to_ms || (delay.from_ms === to_ms && delay.seq <= this.#moment.seq)
+    return this.#delays(client).some((delay) => delay.to_ms >= from_ms && hasBegun(delay))
   }
 
   /** The faults that have ended and may have failed such requests of the client, in the order in which they began. */

@@ -10,6 +10,8 @@ export interface LiveRead {
   readonly key: string
   /** The object in the response. Absent until the read has succeeded, and for a list. */
   found?: { readonly uid: string; readonly revision: number }
+  /** The event at which the read failed, if it did. */
+  failed?: number
 }
 
 /** Its lists may extend past the current event. */
@@ -41,6 +43,7 @@ export class Syncs<Request> {
       const read = this.#reading.get(`${actor} ${entity}`)
       this.#reading.delete(`${actor} ${entity}`)
       if (read !== undefined && event.uid !== undefined) read.found = { uid: event.uid, revision: event.revision! }
+      if (read !== undefined && event.revision === undefined) read.failed = line.seq
     }
     if (!("sync" in event) || typeof event.sync !== "object") return undefined
     const sync = this.#named(line, event.sync)

@@ -63,8 +63,8 @@ class ScaleDownObserver implements CloudObserver<View, Write> {
   }
 
   /** The drain as of that event. Its times are on the autoscaler's monotonic clock. */
-  #drainAt({ at_ms, entity }: Line, { evicted_ms, line, sync }: Begun): Drain {
-    const { able, epoch_ms } = this.#history
+  #drainAt({ entity, seq }: Line, { evicted_ms, line, sync }: Begun): Drain {
+    const { epoch_ms } = this.#history
     const requests = (sync?.requests ?? []).filter((request) => request.entity !== entity)
     const patch = requests.findLast(({ event }) => event.resource === "nodes")
     const isTainted = patch !== undefined && isSuccess(patch)
@@ -76,8 +76,7 @@ class ScaleDownObserver implements CloudObserver<View, Write> {
         isAccepted: isSuccess(request)
       }))
     const isRefused = sync !== undefined && this.#calls.responseTo(sync, "deleteInstance")?.type === "failed"
-    // A fault may have failed the list of the Node's pods.
-    const hasFailed = !isTainted || isRefused || able.wasDelayed("other", line.at_ms, at_ms)
+    const hasFailed = !isTainted || isRefused || (sync?.reads ?? []).some(({ failed = Infinity }) => failed < seq)
     return { node: line.entity, began_ms: epoch_ms + line.clock_ms, isTainted, hasFailed, evictions }
   }
 
