@@ -107,6 +107,8 @@ export class Able {
   /** By process: its pauses and its stalled requests, in all incarnations. */
   readonly #pauses = new Map<string, Array<Period>>()
   readonly #stalls: Array<Period & { readonly process: string }> = []
+  /** By process of the kind "other": when it was down after a fault. That interrupts only its own component. */
+  readonly #downtimes = new Map<string, Array<Period>>()
   #hasProcesses = false
   #isReplaced = false
   /** When the external process opened its first watch. */
@@ -169,12 +171,17 @@ export class Able {
     if (event.type === "process.paused" && !this.#pauses.has(process)) this.#pauses.set(process, [])
     if (event.type === "process.paused") return begin(this.#pauses.get(process)!, at_ms)
     end(this.#pauses.get(process) ?? [], at_ms)
-    if (event.type === "process.started") return this.#end(process, line, () => caughtUp_ms)
+    if (event.type === "process.started") {
+      end(this.#downtimes.get(process) ?? [], at_ms)
+      return this.#end(process, line, () => caughtUp_ms)
+    }
     if (event.type === "process.resumed") return
     if (isServer(process)) return this.#begin(process, line, { fails: {} })
     const client = kindOfProcess(process)
-    if (client === "other" || client === "external") return
-    if (at_ms < this.lastFault_ms(client) + unable_max_ms) this.#begin(process, line, { client, onlyStops: true })
+    if (client === "external" || at_ms >= this.lastFault_ms(client) + unable_max_ms) return
+    if (client !== "other") return this.#begin(process, line, { client, onlyStops: true })
+    if (!this.#downtimes.has(process)) this.#downtimes.set(process, [])
+    begin(this.#downtimes.get(process)!, at_ms)
   }
 
   /** A client that overwrites the Lease of an election deposes the leader as a fault does. */
@@ -302,7 +309,11 @@ export class Able {
       from_ms: interruption.from_ms,
       to_ms: (interruption.ended?.at_ms ?? Infinity) + unable_max_ms
     }))
-    const windows = [boot, ...recovering].filter((window) => window.to_ms > from_ms)
+    const restarting = [...this.#downtimes]
+      .flatMap(([process, periods]) => (`${process}/`.startsWith(`${component}/`) ? periods : []))
+      .filter((period) => period.from_ms < to_ms)
+      .map((period) => ({ from_ms: period.from_ms, to_ms: period.to_ms + unable_max_ms }))
+    const windows = [boot, ...recovering, ...restarting].filter((window) => window.to_ms > from_ms)
     const ready_ms =
       term === undefined
         ? Infinity
