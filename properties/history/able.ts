@@ -178,7 +178,10 @@ export class Able {
     if (event.type === "process.resumed") return
     if (isServer(process)) return this.#begin(process, line, { fails: {} })
     const client = kindOfProcess(process)
-    if (client === "external" || at_ms >= this.lastFault_ms(client) + unable_max_ms) return
+    if (client === "external") return
+    // Every fault affects the kind "other", but only one that reaches its machine can have ended such a process.
+    const fault_ms = client === "other" ? this.recovered_ms(machineOf(process)) : this.lastFault_ms(client)
+    if (at_ms >= fault_ms + unable_max_ms) return
     if (client !== "other") return this.#begin(process, line, { client, onlyStops: true })
     if (!this.#downtimes.has(process)) this.#downtimes.set(process, [])
     begin(this.#downtimes.get(process)!, at_ms)

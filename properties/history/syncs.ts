@@ -10,7 +10,7 @@ export interface LiveRead {
   readonly key: string
   /** The object in the response. Absent until the read has succeeded, and for a list. */
   found?: { readonly uid: string; readonly revision: number }
-  /** The event at which the read failed, if it did. */
+  /** The `seq` of the event at which the read failed, if it did. */
   failed?: number
 }
 
