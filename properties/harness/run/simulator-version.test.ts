@@ -23,7 +23,8 @@ const digests = new Map([
   [12, "4776657afc2a2ee9"],
   [13, "2645007dcd89cbf6"],
   [14, "4a3b5222c2ad6848"],
-  [15, "3b46cd36f376d4dc"]
+  [15, "3b46cd36f376d4dc"],
+  [16, "9ffe09dc07ccbf6c"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
