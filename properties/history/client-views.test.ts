@@ -71,6 +71,29 @@ describe("the views of a write", () => {
     expect(relabelled().write(late_ms, "p").labels({ decidedSince_ms: 2_000 })).toEqual(["b", "a", undefined])
   })
 
+  it.each([
+    ["renews its Lease", Array.from({ length: 24 }, (_, i) => [2_000 * (i + 1), "x"]), ["b"]],
+    ["has missed its renewals", [[18_000, "x"]], ["b", "a"]],
+    ["has just renewed again", [18_000, 49_000].map((at_ms) => [at_ms, "x"]), ["b", "a"]],
+    [
+      "has a successor",
+      [
+        [18_000, "x"],
+        [49_000, "y"]
+      ],
+      ["b"]
+    ],
+    ["has released its Lease", [[18_000, ""]], ["b"]]
+  ])("in a recording whose leader %s", (_, renewals, labels) => {
+    const trace = relabelled()
+    trace.given.shift()
+    for (const [at_ms, holderIdentity] of [[0, "x"], ...renewals]) {
+      const metadata = { name: "kube-scheduler", namespace: "kube-system", uid: "lease" }
+      trace.given.push(trace.commits.put(at_ms, "leases", { metadata, spec: { holderIdentity } }))
+    }
+    expect(trace.pod(50_000, "p").labels()).toEqual(labels)
+  })
+
   it("date from the request, however late it commits", () => {
     expect(relabelled().send(10_000, "p").pod(90_000, "p", "kube-scheduler").labels()).toEqual(["a"])
   })

@@ -7,7 +7,8 @@
  * - `viewLag_ms` before the request, or before the faults that may still be delaying the client (able.ts).
  * A client that has been sending requests without a break may still act on what it read before the first of them.
  *
- * Recordings show no requests and no faults. There a cache is at most `sync_ms` old.
+ * Recordings show no requests and no faults. There a cache is at most `sync_ms` older than the write, or than the last
+ * renewal of a leader that has fallen silent (missed-renewals.ts).
  */
 import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
@@ -33,6 +34,7 @@ import {
   noWatch,
   writerOf
 } from "#properties/history/clients.ts"
+import { MissedRenewals } from "#properties/history/missed-renewals.ts"
 import { type Commit, type OldestView, PossibleViews } from "#properties/history/possible-views.ts"
 import type { Request, Requests } from "#properties/history/requests.ts"
 import type { Store, Stored } from "#properties/history/store.ts"
@@ -95,6 +97,7 @@ export class ClientViews {
   readonly #externalRestarts: Array<number> = []
   /** The user agents of the external clients that have written. */
   readonly #externalAgents = new Set<string>()
+  readonly #missedRenewals = new MissedRenewals()
   #isSimulated = false
   #replaced: Replaced | undefined
 
@@ -113,6 +116,9 @@ export class ClientViews {
       case "object.deleted": {
         const { object, resource, revision, writer } = event
         if (writer?.startsWith(externalWriter) === true) this.#externalAgents.add(writer.slice(externalWriter.length))
+        if (!this.#isSimulated && event.type === "object.updated" && event.resource === "leases") {
+          this.#missedRenewals.onUpdate(at_ms, event.previous, event.object)
+        }
         if (resource === "leases" || resource === "events") return
         const previous = event.type === "object.updated" ? event.previous : undefined
         const requests = this.#requests.of(line)
@@ -164,6 +170,7 @@ export class ClientViews {
 
   /** See `Versioned.forget`. */
   forget(before_ms: number): void {
+    this.#missedRenewals.forget(before_ms)
     for (const lists of [this.#commits, this.#ownedCommits]) {
       for (const [key, commits] of lists) {
         commits.splice(0, commits.findLastIndex(({ at_ms }) => at_ms < before_ms) + 1)
@@ -295,7 +302,9 @@ export class ClientViews {
       lastSent: isUntilCommit || requests.length === 0 ? line.seq : Math.max(...requests.map(({ seq }) => seq)),
       commits: (resource, owner) => this.#commitsOf(resource, owner),
       oldest: (resource): OldestView => ({
-        at_ms: this.#isSimulated ? this.#able.observedUntil_ms(kind, resource, decided_ms) : decided_ms - sync_ms,
+        at_ms: this.#isSimulated
+          ? this.#able.observedUntil_ms(kind, resource, decided_ms)
+          : this.#missedRenewals.currentAt_ms(decided_ms) - sync_ms,
         revision: this.#oldestList(`${writer.replace(externalWriter, "")} ${resource}`, requests, firstSent)
       }),
       ownRequests: (commit) => (commit.writer === writer ? this.#ownRequests(commit, kind, process) : none)
