@@ -200,10 +200,11 @@ export const wakeUpIsJustified = (history: History): (line: Line) => MonitorResu
   const { now } = history
   const clusterEvents = new ClusterEvents(history)
   const rejectingPlugins = new ByActor<ReadonlyArray<string>>()
-  /** Tries every version of both pods since the pod was popped, since the informer may still have any of them. */
+  /** Tries every version of the pod since it was popped, and of the event's pod: the informer may have any of them. */
   const hintQueuesAnyVersion = (actor: string, last: ClusterEvent, by: ReadonlyArray<string>, pod: Pod): boolean => {
     const taken = clusterEvents.taken.get(actor, pod.metadata.uid) ?? 0
-    const others = last.pod === undefined ? [] : podsSince(history, last.pod, last.isFromInformer === true ? taken : 0)
+    const since = last.isFromInformer === true ? taken : 0
+    const others = last.pod === undefined ? [undefined] : podsSince(history, last.pod, since)
     return others.some((other) => podsSince(history, pod, taken).some((one) =>
       by.some((plugin) => queueingHint({ ...last, pod: other }, plugin, one))))
   }
