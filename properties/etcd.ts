@@ -115,8 +115,11 @@ const raft: ReadonlyArray<Property> = [
     const grantedVotes = new Set<string>()
     let members = 0
     return ({ actor, event }) => {
-      if (event.type === "raft.recovered") members = event.members
-      else if (event.type === "vote.granted") grantedVotes.add(`${actor} ${event.term} ${event.candidate}`)
+      if (event.type === "raft.recovered") {
+        members = event.members
+        // A member that is killed while it syncs a vote records no event, but may recover the vote and send it.
+        grantedVotes.add(`${actor} ${event.term} ${event.vote}`)
+      } else if (event.type === "vote.granted") grantedVotes.add(`${actor} ${event.term} ${event.candidate}`)
       else if (event.type === "raft.campaigned") grantedVotes.add(`${actor} ${event.term} ${actor}`)
       else if (event.type === "raft.elected") {
         const missing = event.voters.find((voter) => !grantedVotes.has(`${voter} ${event.term} ${actor}`))
@@ -129,8 +132,8 @@ const raft: ReadonlyArray<Property> = [
       return undefined
     }
   }, ["raft.", "vote.granted"], {
-    trust: { taken: "the number of members: its chart keeps that fixed, and another property checks for two leaders "
-      + "in a term" }
+    trust: { taken: "the number of members and a recovered vote: its chart keeps both fixed, and another property "
+      + "checks for two leaders in a term" }
   }),
 
   always("etcd.state-machine-safety", "etcd members apply the same entries in the same order, also across restarts",
