@@ -111,7 +111,8 @@ export interface Options {
 
 const faultsOf = (on: Swarm, drawn: Topology, times: ReadonlyArray<number>, safety_ms: number, maxFaults: number) => {
   const none: fc.Arbitrary<ReadonlyArray<Fault>> = fc.constant([])
-  if (!on.has("run:faults")) return none
+  // Every generator of a cluster's faults may choose a worker. A corpus entry from etcd's rig has none.
+  if (!on.has("run:faults") || drawn.workers.length === 0) return none
   const { faultFreeStart_ms, interruptions } = sizeIn(on)
   const targets = targetsOf(drawn, on)
   const singleFaults = single(targets, on)

@@ -52,6 +52,15 @@ describe("a variation", () => {
       }
     }), { numRuns: 200, seed: 1 })
   })
+  it("exists for each kind of cluster in the corpus, also one without workers", () => {
+    const shapeOf = ({ apiServers, cloud, controllerManagers, schedulers, workers }) =>
+      [apiServers, cloud, controllerManagers, schedulers, workers.length].map(Boolean).join()
+    const entries = [...new Map(wholeCorpus().map((entry) => [shapeOf(entry.input.topology), entry])).values()]
+    expect(entries.some(({ input }) => input.topology.workers.length === 0)).toBe(true)
+    for (const entry of entries) {
+      for (let nth = 0; nth < 10; nth++) expect(generateVariation(1, entry, nth).topology).toEqual(entry.input.topology)
+    }
+  })
   it("depends only on the campaign's seed, the entry's name and its number", () => {
     const [first, second] = examples()
     expect(generateVariation(1, first!, 0)).toEqual(generateVariation(1, { ...first! }, 0))
