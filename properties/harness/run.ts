@@ -83,6 +83,9 @@ export class Run {
       options.hides === undefined ? replacedIn(input.topology) : [options.hides]
     )
     const hidden = options.hides && new HiddenJournal(options.hides)
+    // A real controller may serve the webhooks of its own manifests, from outside the cluster.
+    const assumed =
+      input.external === undefined && input.script ? (input.script.uncheckedServices ?? []) : options.allowingWebhooks
     this.#cluster = build({
       seed: input.seed,
       topology: input.topology,
@@ -98,9 +101,7 @@ export class Run {
         input.topology.resources.includes("validatingwebhookconfigurations")
           ? (...call) => this.external!.callWebhook(...call)
           : undefined,
-      // A real controller may serve the webhooks of its own manifests, from outside the cluster.
-      serviceWebhooks:
-        input.external === undefined && input.script ? { assumed: input.script.uncheckedServices ?? [] } : undefined,
+      serviceWebhooks: assumed && { assumed },
       listen: (line) => {
         this.#workload.onEvent(line)
         options.listen?.(line)

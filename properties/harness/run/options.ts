@@ -33,6 +33,8 @@ export interface Options {
   readonly parts?: Parts
   /** The code of the controllers that `topology.customControllers` names. */
   readonly controllers?: ReadonlyArray<Hosted>
+  /** The Services, as "<namespace>/<name>", whose webhooks allow every request of an external client. */
+  readonly allowingWebhooks?: ReadonlyArray<string>
   /** Receives every event up to the violating one. */
   readonly record?: (line: Line) => void
   /** Receives every event as it is written, before it is checked. */

@@ -10,7 +10,7 @@ import { casesOf, copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { ControlPlane } from "#properties/testing/control-plane.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
-import { workload } from "#properties/testing/manifest-check.ts"
+import { service, workload } from "#properties/testing/manifest-check.ts"
 
 const directory = copyOfCases("delivery")
 const cases = casesOf("delivery")
@@ -119,6 +119,22 @@ it("a hook's time limit counts simulated time, and a custom object provides its 
   expect(late.status).toBe(1)
   expect((await inProcess("run", "out/app.step-succeeds.scenario.yaml", "--out", "again")).status).toBe(1)
   expect((await inProcess("check", "-f", "chart", "--helm-timeout", "600", ...quickly)).status).toBe(0)
+})
+
+it("a test pod with a random name and a simulated webhook cause no warning", async () => {
+  const test = `{apiVersion: v1, kind: Pod, metadata: {name: "test-{{ randAlpha 5 | lower }}",
+    annotations: {helm.sh/hook: test} }, spec: {containers: [{name: main, image: shop,
+    envFrom: [{configMapRef: {name: absent} }]}]} }`
+  const webhook = `{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration,
+    metadata: {name: guard}, webhooks: [{name: guard.example.com, admissionReviewVersions: [v1], sideEffects: None,
+    failurePolicy: Ignore, clientConfig: {service: {name: web, namespace: default} },
+    rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}]}]}`
+  const late = "{apiVersion: v1, kind: ConfigMap, metadata: {name: late, annotations: {helm.sh/hook: post-install} } }"
+  const [web, front] = [workload("web"), service("web")].map((object) => JSON.stringify(object))
+  enterFileTree(chart({ test, webhook, late, web, front }))
+  const { status, stdout } = await inProcess("check", "-f", "chart", ...quickly)
+  expect(stdout).not.toContain("Warning")
+  expect(status).toBe(0)
 })
 
 it("one seed gives one trace, which holds no value and needs no Helm", async () => {

@@ -8,7 +8,7 @@ import { Effect } from "effect"
 import type { HelmCommand } from "#model/events/helm.ts"
 import type { ScriptObject, Step } from "#model/events/steps.ts"
 import { loadOf } from "#properties/harness/application/disruptions.ts"
-import { autoscalerOf, rollable, unlessMalformed } from "#properties/harness/application/objects.ts"
+import { autoscalerOf, rollable, unlessMalformed, valuesAt } from "#properties/harness/application/objects.ts"
 import type { Prepared } from "#properties/harness/application/prepare.ts"
 import {
   type Adaptations,
@@ -27,6 +27,7 @@ import {
   settingArguments,
   withoutRandomValues
 } from "#properties/harness/read/manifests/helm.ts"
+import { isDeployed } from "#properties/harness/read/manifests/hooks.ts"
 import type { Manifest } from "#properties/harness/read/manifests/manifest.ts"
 import { withPinnedFunctions } from "#properties/harness/read/manifests/pinned-functions.ts"
 import type { RandomValues } from "#properties/harness/read/manifests/random-values.ts"
@@ -102,7 +103,9 @@ const learned = (
   const own = renderedIn(first)
   const identityOf = ({ object }: Manifest): string => `${object.kind} ${object.metadata.name}`
   const identities = new Set(own.map(identityOf))
-  const later = renderedIn(again).filter((manifest) => !identities.has(identityOf(manifest)))
+  const later = renderedIn(again).filter(
+    (manifest) => isDeployed(manifest.object) && !identities.has(identityOf(manifest))
+  )
   return knownOf(known.version, [...kept, ...own], later)
 }
 
@@ -149,6 +152,13 @@ const loadsOf = (objects: Objects): ReadonlyArray<Step> =>
     []
   )
 
+/** The runs simulate these webhooks when they repeat Helm's requests. */
+const webhookServicesOf = ({ before, used }: Known): ReadonlyArray<string> =>
+  valuesAt([...before, ...used], "webhooks.clientConfig.service").map(({ value }) => {
+    const { name, namespace } = value as ScriptObject["metadata"]
+    return `${namespace}/${name}`
+  })
+
 const perform = (first: Known, next: Known | undefined, settings: HelmSettings): Effect.Effect<Commands, BadInput> =>
   Effect.gen(function* () {
     const { objects, topology } = first.prepared.application
@@ -158,7 +168,8 @@ const perform = (first: Known, next: Known | undefined, settings: HelmSettings):
     const steps: ReadonlyArray<Step> = [...(next ? [{ type: "apply", objects: next.before } as const] : []), ...loads]
     const home = { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }
     const hasHome = first.adaptations.subjects.includes(`Namespace ${namespace}`)
-    const cluster = new DrivenCluster(topology, [...(hasHome ? [] : [home]), ...first.before, ...assumed], steps)
+    const existing = [...(hasHome ? [] : [home]), ...first.before, ...assumed]
+    const cluster = new DrivenCluster(topology, existing, steps, [first, next ?? first].flatMap(webhookServicesOf))
     if (!cluster.nextStep()) return {}
     const helm = yield* helmSession({ ...settings, cluster, assumed, chart: (next ?? first).version.options })
     const commands: Commands = {}

@@ -45,12 +45,20 @@ export class DrivenCluster implements Backend {
   #elapsed_ms = 0
   #requests = 0
 
-  /** The first call of `nextStep` applies the objects, and each later one performs a step. */
-  constructor(topology: Topology, objects: ReadonlyArray<ScriptObject>, steps: ReadonlyArray<Step>) {
+  /**
+   * The first call of `nextStep` applies the objects, and each later one performs a step. The webhooks behind the
+   * Services in `allowingWebhooks` allow every request without a warning.
+   */
+  constructor(
+    topology: Topology,
+    objects: ReadonlyArray<ScriptObject>,
+    steps: ReadonlyArray<Step>,
+    allowingWebhooks: ReadonlyArray<string> = []
+  ) {
     const application = { topology: { ...topology, resources: builtInResources }, objects, uncheckedServices: [] }
     const input = withSimpleControlPlane(runInputFor(application, steps, 1), {})
     const live = { ...input, external: [], script: { ...input.script!, isLive: true } }
-    this.#run = new Run(live, { properties: [], listen: (line) => this.#onEvent(line) })
+    this.#run = new Run(live, { properties: [], allowingWebhooks, listen: (line) => this.#onEvent(line) })
     this.#run.external!.listener = {
       answered: (id, result) => void this.#results.set(id, result),
       watched: (id, mail) => void setImmediate(() => this.#watches.get(id)?.(mail)),
