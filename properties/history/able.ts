@@ -10,28 +10,12 @@
  * The same interruptions bound the views of a client (client-views.ts).
  */
 import type { Line } from "#model/events.ts"
-import { lasting } from "#model/events/faults.ts"
-import type { Lease } from "#model/objects/lease.ts"
-import { machineOf, requestHeld_ms } from "#properties/faults.ts"
-import {
-  caughtUp_ms,
-  elected_ms,
-  reconnected_ms,
-  relist_ms,
-  reported_ms,
-  request_ms,
-  unable_max_ms,
-  viewLag_ms
-} from "#properties/history/bounds.ts"
-import {
-  type ClientKind,
-  externalProcessOf,
-  kindOfProcess,
-  kindOfWriter,
-  noWatch
-} from "#properties/history/clients.ts"
-import type { Election, Holders } from "#properties/history/holders.ts"
+import { machineOf } from "#properties/faults.ts"
+import { caughtUp_ms, elected_ms, reported_ms, unable_max_ms, viewLag_ms } from "#properties/history/bounds.ts"
+import { type ClientKind, externalProcessOf, kindOfProcess } from "#properties/history/clients.ts"
+import type { Holders } from "#properties/history/holders.ts"
 import type { Informers } from "#properties/history/informers.ts"
+import { elections, InterruptionLog } from "#properties/history/interruption-log.ts"
 import {
   affects,
   type Failing,
@@ -39,19 +23,11 @@ import {
   type Interruption,
   isServer,
   type Reach,
-  reachesMachine,
-  reachOf,
-  recovery_ms
+  reachesMachine
 } from "#properties/history/interruptions.ts"
-import { begin, end, outside_ms, type Period, within } from "#properties/history/periods.ts"
+import { outside_ms, type Period, within } from "#properties/history/periods.ts"
 import type { Leader, Processes } from "#properties/history/processes.ts"
 import type { Now } from "#properties/history/versioned.ts"
-
-const elections: ReadonlyMap<string, Election> = new Map([
-  ["scheduler", "kube-scheduler"],
-  ["controller-manager", "kube-controller-manager"],
-  ["cloud-controller-manager", "cloud-controller-manager"]
-])
 
 /** Renewing a watch takes a round trip, which interrupts no work. */
 const brief_ms = 1_000 // ASSUMED
@@ -75,46 +51,10 @@ interface Term {
 }
 
 export class Able {
-  readonly hears = [
-    "run.started",
-    "phase.began",
-    "fault.injected",
-    "fault.ended",
-    "process.started",
-    "process.crashed",
-    "process.stopped",
-    "process.paused",
-    "process.resumed",
-    "machine.powerLost",
-    "machine.poweredOff",
-    "machine.unitsStarted",
-    "object.updated",
-    "object.deleted",
-    "operator.faulted",
-    "operator.interrupted",
-    "operator.continued"
-  ] as const
+  readonly #log = new InterruptionLog((process) => this.#lastFaultOf_ms(process))
+  readonly hears = this.#log.hears
   readonly #moment: Now
   readonly #sources: Sources
-  /** In the order in which they began. They may extend past the current event. */
-  readonly #all: Array<Interruption> = []
-  /** Those that still last, by fault, by process that is down, or by the cause of an interruption. */
-  readonly #open = new Map<string, Interruption>()
-  /** From each phase's first fault until the connections have recovered in the healed phase. */
-  readonly #faulty: Array<Period> = []
-  /** The machines that have lost power and not booted since. */
-  readonly #down = new Set<string>()
-  /** By process: its pauses and its stalled requests, in all incarnations. */
-  readonly #pauses = new Map<string, Array<Period>>()
-  readonly #stalls: Array<Period & { readonly process: string }> = []
-  /** By process of the kind "other": when it was down after a fault. That interrupts only its own component. */
-  readonly #downtimes = new Map<string, Array<Period>>()
-  #hasProcesses = false
-  #isReplaced = false
-  /** When the external process opened its first watch. */
-  #watching_ms = Infinity
-  /** False for an older trace, which does not show all that a component waits for. */
-  #hasFacts = false
 
   constructor(moment: Now, sources: Sources) {
     this.#moment = moment
@@ -122,103 +62,13 @@ export class Able {
   }
 
   onEvent(line: Line): void {
-    const { event } = line
-    switch (event.type) {
-      case "run.started":
-        this.#hasProcesses = true
-        this.#isReplaced = event.replaced !== undefined
-        return
-      case "object.updated":
-      case "object.deleted":
-        this.#hasFacts ||= event.request !== undefined
-        return event.resource === "leases" ? this.#noteLease(line, event.object, event.writer) : undefined
-      case "fault.injected":
-      case "fault.ended":
-        return this.#noteFault(line, event)
-      case "operator.faulted":
-        // The faults of a replacement are kills and pauses. Those of a user's controller also hold its watches.
-        return this.#isReplaced ? undefined : this.#begin("operator", line, { client: "external" })
-      case "operator.interrupted":
-        return this.#begin(`operator ${event.cause}`, line, { client: "external" })
-      case "operator.continued":
-        if (event.cause === noWatch) this.#watching_ms = Math.min(this.#watching_ms, line.at_ms)
-        // An exponential back-off is at most about twice as long as the failures before it.
-        return this.#end(`operator ${event.cause}`, line, (lasted_ms) =>
-          Math.min(relist_ms, request_ms + 2 * lasted_ms)
-        )
-      default:
-        return "process" in event ? this.#noteProcess(line, event.process as string) : this.#notePhase(line)
-    }
+    this.#log.onEvent(line)
   }
 
-  #noteFault(line: Line, { fault, type }: Extract<Line["event"], { readonly type: `fault.${string}` }>): void {
-    const key = `fault ${fault.id}`
-    if (type === "fault.injected") {
-      begin(this.#faulty, line.at_ms)
-      if ("process" in fault && requestHeld_ms(fault) > 0) {
-        this.#stalls.push({ process: fault.process, from_ms: line.at_ms, to_ms: line.at_ms + requestHeld_ms(fault) })
-      }
-      // Such a fault stands for an interruption of an external process, which has events of its own.
-      if (fault.id < 0) return
-      this.#begin(key, line, reachOf(fault))
-      if (lasting.has(fault.type)) return
-    }
-    this.#end(key, line, (lasted_ms) => recovery_ms(fault, lasted_ms))
-  }
-
-  #noteProcess(line: Line, process: string): void {
-    const { at_ms, event } = line
-    if (event.type === "process.paused" && !this.#pauses.has(process)) this.#pauses.set(process, [])
-    if (event.type === "process.paused") return begin(this.#pauses.get(process)!, at_ms)
-    end(this.#pauses.get(process) ?? [], at_ms)
-    if (event.type === "process.started") {
-      end(this.#downtimes.get(process) ?? [], at_ms)
-      return this.#end(process, line, () => caughtUp_ms)
-    }
-    if (event.type === "process.resumed") return
-    if (isServer(process)) return this.#begin(process, line, { fails: {} })
+  /** Every fault affects the kind "other", but only one that reaches its machine can have ended such a process. */
+  #lastFaultOf_ms(process: string): number {
     const client = kindOfProcess(process)
-    if (client === "external") return
-    // Every fault affects the kind "other", but only one that reaches its machine can have ended such a process.
-    const fault_ms = client === "other" ? this.recovered_ms(machineOf(process)) : this.lastFault_ms(client)
-    if (at_ms >= fault_ms + unable_max_ms) return
-    if (client !== "other") return this.#begin(process, line, { client, onlyStops: true })
-    if (!this.#downtimes.has(process)) this.#downtimes.set(process, [])
-    begin(this.#downtimes.get(process)!, at_ms)
-  }
-
-  /** A client that overwrites the Lease of an election deposes the leader as a fault does. */
-  #noteLease(line: Line, { metadata }: Lease, writer: string | undefined): void {
-    if (metadata.namespace !== "kube-system" || writer === undefined) return
-    if (![...elections.values()].includes(metadata.name as Election)) return
-    if (writer.endsWith(metadata.name)) return
-    this.#begin(metadata.name, line, { client: kindOfWriter(metadata.name), onlyStops: true })
-    this.#end(metadata.name, line, () => elected_ms)
-  }
-
-  #notePhase({ at_ms, entity, event }: Line): void {
-    const last = this.#faulty.at(-1)
-    if (event.type === "phase.began") {
-      if (event.phase === "healed") end(this.#faulty, at_ms + reconnected_ms)
-    } else if (event.type !== "machine.unitsStarted") this.#down.add(entity)
-    else if (this.#down.delete(entity) && last !== undefined && last.to_ms !== Infinity) {
-      this.#faulty.push({ from_ms: at_ms, to_ms: at_ms + reconnected_ms })
-    }
-  }
-
-  #begin(key: string, { at_ms, seq }: Line, reach: Reach): void {
-    if (this.#open.has(key)) return
-    const interruption: Interruption = { seq, from_ms: at_ms, to_ms: Infinity, ...reach }
-    this.#open.set(key, interruption)
-    this.#all.push(interruption)
-  }
-
-  #end(key: string, { at_ms, seq }: Line, recoveryAfter: (lasted_ms: number) => number): void {
-    const interruption = this.#open.get(key)
-    if (interruption === undefined) return
-    this.#open.delete(key)
-    interruption.ended = { seq, at_ms }
-    interruption.to_ms = at_ms + recoveryAfter(at_ms - interruption.from_ms)
+    return client === "other" ? this.recovered_ms(machineOf(process)) : this.lastFault_ms(client)
   }
 
   /** The process that does the component's work now; undefined while an election has no leader. */
@@ -263,7 +113,7 @@ export class Able {
     const { seq } = this.#moment
     const kind = this.#sources.processes.get(externalProcessOf(client)) === undefined ? client : "external"
     let last_ms = -Infinity
-    for (const interruption of this.#all) {
+    for (const interruption of this.#log.all) {
       if (interruption.seq > seq) break
       const added_ms = affects(interruption, kind) ? after_ms(interruption) : undefined
       if (added_ms === undefined) continue
@@ -292,9 +142,11 @@ export class Able {
     if (component.startsWith("kubelet/")) return this.#kubeletRunning_ms(component, reads, { from_ms, to_ms })
     const isExternal = processes.get(externalProcessOf(component)) !== undefined
     const client = isExternal ? "external" : kindOfProcess(component)
-    const reached = this.#all.filter((interruption) => interruption.from_ms < to_ms && affects(interruption, client))
+    const reached = this.#log.all.filter(
+      (interruption) => interruption.from_ms < to_ms && affects(interruption, client)
+    )
     const term = this.#termOf(component, reads)
-    if (isExternal || !this.#hasFacts) {
+    if (isExternal || !this.#log.hasFacts) {
       const elected = holders.of(elections.get(component)!, to_ms)
       const ends_ms = [
         ...reached.filter(({ resource }) => reads.includes(resource ?? reads[0]!)),
@@ -302,7 +154,7 @@ export class Able {
       ]
         .filter((period) => period.from_ms < to_ms)
         .map((period) => period.to_ms)
-      const started_ms = Math.max(term?.since_ms ?? Infinity, isExternal ? this.#watching_ms : 0)
+      const started_ms = Math.max(term?.since_ms ?? Infinity, isExternal ? this.#log.watching_ms : 0)
       const led_ms =
         elected === undefined ? started_ms + elected_ms : Math.min(elected.since_ms, started_ms + elected_ms)
       const since_ms = holders.knows(elections.get(component)!) ? Math.max(started_ms, led_ms) : started_ms
@@ -312,7 +164,7 @@ export class Able {
       from_ms: interruption.from_ms,
       to_ms: (interruption.ended?.at_ms ?? Infinity) + unable_max_ms
     }))
-    const restarting = [...this.#downtimes]
+    const restarting = [...this.#log.downtimes]
       .flatMap(([process, periods]) => (`${process}/`.startsWith(`${component}/`) ? periods : []))
       .filter((period) => period.from_ms < to_ms)
       .map((period) => ({ from_ms: period.from_ms, to_ms: period.to_ms + unable_max_ms }))
@@ -353,7 +205,7 @@ export class Able {
   }
 
   #delays(client: ClientKind): ReadonlyArray<Interruption> {
-    return this.#all.filter((interruption) => affects(interruption, client) && interruption.onlyStops === undefined)
+    return this.#log.all.filter((interruption) => affects(interruption, client) && interruption.onlyStops === undefined)
   }
 
   /** True if a fault may have delayed the client at some point between the two times. */
@@ -405,14 +257,14 @@ export class Able {
   /** The pauses and the stalled requests of the servers and the controller managers, each of which can hold a write. */
   get controlPlanePauses(): ReadonlyArray<Period> {
     const holdsWrites = (process: string): boolean => isServer(process) || process.includes("controller-manager/")
-    const pauses = [...this.#pauses].flatMap(([process, periods]) => (holdsWrites(process) ? periods : []))
-    return [...pauses, ...this.#stalls.filter(({ process }) => holdsWrites(process))]
+    const pauses = [...this.#log.pauses].flatMap(([process, periods]) => (holdsWrites(process) ? periods : []))
+    return [...pauses, ...this.#log.stalls.filter(({ process }) => holdsWrites(process))]
   }
 
   /** The longest pause or stalled request of a running process of these components between the two times. */
   longestPause_ms(components: ReadonlyArray<string>, from_ms: number, to_ms: number): number {
     const processes = components.flatMap((component) => [...this.#sources.processes.of(component)])
-    const stalls = this.#stalls.filter(({ process }) => components.some((name) => process.startsWith(`${name}/`)))
+    const stalls = this.#log.stalls.filter(({ process }) => components.some((name) => process.startsWith(`${name}/`)))
     const pauses = [...processes.flatMap(([, process]) => process.pauses), ...stalls]
     return Math.max(0, ...pauses.map((pause) => Math.min(pause.to_ms, to_ms) - Math.max(pause.from_ms, from_ms)))
   }
@@ -436,8 +288,8 @@ export class Able {
    */
   #healedTermOf(component: string, reads: ReadonlyArray<string>, now_ms: number): Term | undefined {
     const term = this.#termOf(component, reads)
-    if (term !== undefined) return { since_ms: term.since_ms, stops: [...this.#faulty, ...term.stops] }
-    if (this.#hasProcesses) return undefined
+    if (term !== undefined) return { since_ms: term.since_ms, stops: [...this.#log.faulty, ...term.stops] }
+    if (this.#log.hasProcesses) return undefined
     const { holders } = this.#sources
     const election = elections.get(component)
     if (election === undefined || !holders.knows(election)) return { since_ms: -Infinity, stops: [] }
