@@ -10,6 +10,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { isReady } from "#model/pod/phase.ts"
+import type { Work } from "#model/specification.ts"
 import { inFlight_ms, isCounted, labelledZone } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { Heartbeats } from "#properties/controllers/node-lifecycle/heartbeats.ts"
 import {
@@ -27,12 +28,19 @@ import { Clocks } from "#properties/history/clocks.ts"
 import type { Request } from "#properties/history/requests.ts"
 import type { Stored } from "#properties/history/store.ts"
 import { latestOf } from "#properties/history/versioned.ts"
-import type { Component, Decision, Observer } from "#properties/specification/component.ts"
+import type { Exemption } from "#properties/property/kinds.ts"
+import type { Component, Decision, Observer, Postponement } from "#properties/specification/component.ts"
 
 const election = "kube-controller-manager"
 /** A live kubelet may miss two renewals. */
 const renewalsMissed_max = 3
 const none: ReadonlyArray<never> = []
+
+/** Source: probeTimestamp in tryUpdateNodeHealth, node_lifecycle_controller.go, v1.36. */
+const heartbeatDelayed: Exemption = {
+  name: "heartbeat-delayed",
+  reason: "A fault may have delayed the node's last heartbeat on its way to the controller, by up to a grace period."
+}
 
 const isTainted = (node: Node): boolean => evictingKeys(node).length > 0
 
@@ -226,6 +234,18 @@ class NodeObserver implements Observer<View, Write> {
       settings: limits,
       now_ms: epoch_ms + at_ms
     }
+  }
+
+  /**
+   * The grace period begins when the controller observes the last heartbeat, and no event reports its cache of Leases.
+   * A heartbeat that comes more than a grace period late is too late to prevent the marking.
+   */
+  readonly waits = ({ metadata }: ApiObject, { name, timer_ms = 0 }: Work): ReadonlyArray<Postponement> => {
+    const committed_ms = this.#heartbeats.silent.get(metadata.name)?.at_ms
+    if (name !== "marking" || committed_ms === undefined) return none
+    const observed_ms = this.#history.able.actedBy_ms(clientOf(this.#history), committed_ms, "leases") - viewLag_ms
+    if (observed_ms <= committed_ms) return none
+    return [{ exemption: heartbeatDelayed, until_ms: Math.min(observed_ms, committed_ms + timer_ms) }]
   }
 
   readonly keysOf = ({ event: { key, resource } }: Request): ReadonlyArray<string> => {
