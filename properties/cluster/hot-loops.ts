@@ -9,6 +9,7 @@
  * - A component that lost a watch acts on a stale cache until it relists, and other components undo its writes, such as
  * a mirror pod of a deleted Node. The same holds for a silent watch on a server whose etcd member is paused.
  * - The attempts of an external scheduler at one write of an unbound pod count once.
+ * - A request that the server has postponed with Retry-After counts once. The client's chart checks the wait.
  * - A new Node is written twenty times per sync while the cache is stale (cloud-provider UpdateNodeSpecBackoff).
  */
 import type { Line } from "#model/events.ts"
@@ -54,6 +55,18 @@ const isForDeletedNode = (history: History, actor: string, key: string): boolean
 const lacksWatch = ({ at_ms, informers }: History, actor: string): boolean => informers.of(actor).some((entity) =>
   informers.withoutWatch(actor, entity).some(({ from_ms, to_ms }) => from_ms < at_ms - request_ms && at_ms <= to_ms))
 
+/** The part of a failed attempt that does not count. `contended` has the processes whose writes a fault precedes. */
+const refundOf = (history: History, line: Line, object: string, contended: ReadonlyMap<number, string>): number => {
+  const { actor, event } = line
+  if (event.type !== "request.answered") return 1
+  if (event.code === 409 && [...contended.values()].includes(actor)) return 1
+  if (event.code === 409 && object.startsWith("nodes/") && actor.split("/").includes("cloud-controller-manager")) {
+    return 1 - conflictOverNode
+  }
+  if (event.code >= 500 && actor === relayOf("scheduler") && isUnboundPod(history, object)) return 1 - 1 / patchAttempts
+  return 0
+}
+
 const isBounded = (history: History): (line: Line) => MonitorResult => {
   const buckets = new ByActor<Bucket>()
   const changes = new Map<string, number>()
@@ -95,17 +108,11 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
       if (fault.type === "request.fail" && fault.outcome === "conflict") contended.set(fault.id, fault.process)
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const memory of [buckets, sent]) memory.forget(event.process)
-    } else if (event.type === "request.answered") {
+    } else if (event.type === "request.answered" || event.type === "request.postponed") {
       const object = sent.take(actor, entity)
       if (object === undefined) return undefined
-      if (event.revision !== undefined) countWrite(actor, object)
-      else if (event.code === 409 && [...contended.values()].includes(actor)) buckets.get(actor, object)!.tokens++
-      else if (event.code === 409 && object.startsWith("nodes/")
-        && actor.split("/").includes("cloud-controller-manager")) {
-        buckets.get(actor, object)!.tokens += 1 - conflictOverNode
-      } else if (event.code >= 500 && actor === relayOf("scheduler") && isUnboundPod(history, object)) {
-        buckets.get(actor, object)!.tokens += 1 - 1 / patchAttempts
-      }
+      if (event.type === "request.answered" && event.revision !== undefined) countWrite(actor, object)
+      else buckets.get(actor, object)!.tokens += refundOf(history, line, object, contended)
     }
     if (event.type !== "request.sent" || event.verb === "create" || actor.startsWith("user/")) return undefined
     const object = `${event.resource}/${event.key}`
@@ -130,6 +137,6 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
 export const hotLoops: ReadonlyArray<Property> = [
   always("cluster.no-hot-loop",
     `a component writes one object at most ${perMinute} times a minute, unless users act or other objects change`,
-    [112], isBounded, ["request.sent", "request.answered", "operation.invoked", "step.began",
+    [112], isBounded, ["request.sent", "request.postponed", "request.answered", "operation.invoked", "step.began",
       "object.", "fault.injected", "fault.ended", "process.crashed", "process.stopped"], { renewals: "none" })
 ]

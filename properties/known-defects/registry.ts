@@ -26,6 +26,7 @@ export { missedTimeOverlooked } from "#properties/known-defects/missed-time-over
 export { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 export { noActivePodsInBackOff } from "#properties/known-defects/no-active-pods-in-backoff.ts"
 export { nodeHealthInherited } from "#properties/known-defects/node-health-inherited.ts"
+export { oldPodRecreated } from "#properties/known-defects/old-pod-recreated.ts"
 export { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
 export { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
 export { orphanedWhileTerminating } from "#properties/known-defects/orphaned-while-terminating.ts"

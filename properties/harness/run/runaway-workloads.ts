@@ -1,7 +1,8 @@
 /**
  * Kubernetes replaces some pods without end, so that the cluster never becomes quiescent:
  * - those that a kubelet rejects (the known defect `rejected-pods-pile-up`);
- * - those whose template names a Node that is gone, each of which the pod garbage collector removes.
+ * - those whose template names a Node that is gone, each of which the pod garbage collector removes;
+ * - the last outdated pod of some StatefulSets (the known defect `old-pod-recreated`).
  *
  * A user deletes such a workload, in any phase, and the run is checked to its end.
  */
@@ -13,12 +14,15 @@ import type { OwnerReference } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { RejectedPods } from "#properties/cluster/rejected-pods.ts"
 import { becomesMarked } from "#properties/controllers/pod-gc/collectable.ts"
+import { RefusedStatuses } from "#properties/controllers/stateful-set/refused-statuses.ts"
 import { committed } from "#properties/history.ts"
 
 /** A deletion can fail, so it is repeated after this many further rejections. */
 const repeatAfter = 10 // ASSUMED
 /** The pod garbage collector removes a workload's pods this often before a user deletes it. */
 const collections_max = 2 // ASSUMED: the pods that ran on the Node, and their replacements.
+/** A user deletes a StatefulSet each time its status has been refused this often. */
+const refusals_max = 100 // ASSUMED: enough to violate cluster.no-hot-loop.
 /** Above the ids of generated operations. */
 const firstId = 2 ** 31
 
@@ -37,12 +41,18 @@ export class RunawayWorkloads {
   readonly #pinned = new Set<string>()
   /** By the workload's uid: the passes in which the pod garbage collector has marked such pods. */
   readonly #collectionsOf = new Map<string, Collections>()
+  readonly #refused = new RefusedStatuses()
   /** By the uid of a ReplicaSet: the Deployment that would replace it. */
   readonly #deployments = new Map<string, OwnerReference>()
   #deletions = 0
 
   /** Returns the deletions that the event calls for, if any. */
   onEvent(line: Line): ReadonlyArray<Operation> | undefined {
+    const refusals = this.#refused.onEvent(line)
+    if (refusals !== undefined && refusals.count % refusals_max === 0) {
+      const { name, namespace } = refusals.set.metadata
+      return [this.#deletion(line, { kind: "StatefulSet", name }, namespace)]
+    }
     if (line.actor !== "etcd") return undefined
     const replicaSet = committed(line, "replicasets")?.object
     const deployment = replicaSet && controllerOf(replicaSet)
@@ -51,14 +61,13 @@ export class RunawayWorkloads {
     if (pod === undefined) return undefined
     const workload = controllerOf(pod)!
     const owner = this.#deployments.get(workload.uid)
-    return (owner === undefined ? [workload] : [owner, workload]).map(({ kind, name }) => ({
-      type: "any.delete",
-      id: firstId + this.#deletions++,
-      at_ms: line.at_ms,
-      resource: `${kind.toLowerCase()}s`,
-      namespace: pod.metadata.namespace,
-      name
-    }))
+    const workloads = owner === undefined ? [workload] : [owner, workload]
+    return workloads.map((reference) => this.#deletion(line, reference, pod.metadata.namespace))
+  }
+
+  #deletion({ at_ms }: Line, { kind, name }: Pick<OwnerReference, "kind" | "name">, namespace: string): Operation {
+    const id = firstId + this.#deletions++
+    return { type: "any.delete", id, at_ms, resource: `${kind.toLowerCase()}s`, namespace, name }
   }
 
   #rejectedTooOften(line: Line): Pod | undefined {
