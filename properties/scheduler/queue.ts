@@ -53,6 +53,10 @@ class Queues {
     const { actor, clock_ms, entity, event, state } = line
     if (event.type === "process.crashed" || event.type === "process.stopped") this.byActor.delete(event.process)
     else if (event.type === "schedulerProcess.led") this.of(actor).hasLed = true
+    // It holds its Lease until the release commits, but begins no new cycle.
+    else if (event.type === "process.terminating" && this.byActor.has(event.process)) {
+      this.of(event.process).hasLed = false
+    }
     if (!event.type.startsWith("schedulingQueue.")) return
     const { active, eligible, pods } = this.of(actor)
     const before = pods.get(entity)
@@ -70,7 +74,7 @@ class Queues {
     else if (!eligible.has(entity)) eligible.set(entity, line)
   }
 }
-const queueEvents = ["schedulingQueue.", ...processEnds]
+const queueEvents = ["schedulingQueue.", "process.terminating", ...processEnds]
 
 const backoff_ms = (failures: number): number =>
   exponentialBackoff_ms(limits.podInitialBackoff_ms, limits.podMaxBackoff_ms, failures - 1)
