@@ -68,17 +68,29 @@ const lifecycleController = cloudComponent<View, Write>({
   queues: [queue],
   of: "nodes",
   reads: ["nodes"],
-  events: ["run.started", "instance.terminated", "machine.poweredOff", "machine.poweredOn", "machine.vanished"],
+  events: [
+    "run.started",
+    "instance.requested",
+    "instance.started",
+    "instance.stopping",
+    "instance.terminated",
+    "machine.poweredOff",
+    "machine.poweredOn",
+    "machine.vanished"
+  ],
   specification,
   reaction_ms: period_ms + limits.staleness_ms_max,
   backoff_ms: () => period_ms,
   observer: (history, calls) => {
     const machines = history.part(CloudMachines)
     const switchedOff = new Set<string>()
+    /** The ids of the instances that are being created or terminated. The cloud never reports those as stopped. */
+    const changing = new Set<string>()
     let hasCloud = false
     const instanceOf = (name: string): View["instance"] => {
-      if (machines.get(name)?.exists !== true) return "missing"
-      return switchedOff.has(name) ? "stopped" : "present"
+      const machine = machines.get(name)
+      if (machine?.exists !== true) return "missing"
+      return switchedOff.has(name) && !changing.has(machine.id) ? "stopped" : "present"
     }
     return {
       decisionAt: (line) => {
@@ -101,9 +113,11 @@ const lifecycleController = cloudComponent<View, Write>({
         if ("object" in event) return event.resource === "nodes" ? [entity] : []
         if (event.type === "run.started") hasCloud = true
         else if (event.type === "machine.poweredOff") switchedOff.add(entity)
+        else if (event.type === "instance.requested" || event.type === "instance.stopping") changing.add(entity)
+        else if (event.type === "instance.started") changing.delete(entity)
         else switchedOff.delete(entity)
         const { nodes } = history.now
-        const concerned = event.type === "instance.terminated" ? nodes.all() : [nodes.named(entity) ?? []].flat()
+        const concerned = event.type.startsWith("instance.") ? nodes.all() : [nodes.named(entity) ?? []].flat()
         return concerned.map(({ metadata }) => metadata.uid)
       },
       // A recording does not show the cloud.
