@@ -81,11 +81,15 @@ export class OwnWrites {
     if (inherited_ms !== undefined) return inherited_ms + slow(expectationsTimeout_ms)
     const owner = object.metadata.uid
     const writes = this.of(owner)
-    const sync = writes.findLast(isCounted)?.request?.sync
+    // A finishing Job deletes its pods whatever it expects, and keeps its expectations (deleteActivePods).
+    const replaces = (own: OwnWrite): boolean =>
+      object.kind === "Job" ? own.write.type === "pod.created" : isCounted(own)
+    const last = writes.findLastIndex(replaces)
+    const sync = writes[last]?.request?.sync
     for (let index = writes.length - 1; index >= 0; index--) {
       const own = writes[index]!
       if (!isCounted(own)) continue
-      if (own.request?.sync !== sync) break
+      if (index < last && own.request?.sync !== sync) break
       if (this.#mayBeMissed(owner, own)) return own.at_ms + slow(expectationsTimeout_ms)
     }
     return -Infinity
