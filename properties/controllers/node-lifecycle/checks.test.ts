@@ -1,10 +1,12 @@
 /** The node controller's rules and deadlines, on written outcomes of an external controller manager. */
+import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { notReadyKey, unreachableKey } from "#model/objects/taints.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { properties } from "#properties/all.ts"
-import { Run } from "#properties/harness/run.ts"
+import { decodeRunInput } from "#properties/harness/generators/run-input.ts"
+import { Run, run } from "#properties/harness/run.ts"
 import { externalActor } from "#properties/history/clients.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
@@ -190,15 +192,31 @@ it("the simulated controller's writes are checked in the views of their syncs, d
   const workers = [...input.topology.workers, { ...input.topology.workers[0], name: "worker-2" }]
   const own = properties.filter(({ id }) => id.startsWith("node-lifecycle."))
   const ran = (nodeLifecycle) => {
-    const run = new Run(
+    const current = new Run(
       { ...input, topology: { ...input.topology, workers }, safety_ms: 120_000 },
       { properties: own, parts: { nodeLifecycle } }
     )
-    while (run.step());
-    return { ...run.result(), cases: run.cases() }
+    while (current.step());
+    return { ...current.result(), cases: current.cases() }
   }
   const { cases, verdict } = ran({})
   expect(verdict).toBe("held")
   expect(cases["node-lifecycle.writes-justified"].premises).toBeGreaterThan(4)
   expect(ran({ isRenewed: () => false }).broken.message).toContain("In its view")
+})
+
+it("a delayed heartbeat postpones the marking of a silent Node, but does not excuse its omission", () => {
+  const { input } = JSON.parse(readFileSync("traces/regressions/grace-period-after-a-held-watch.json", "utf8"))
+  const faults = [
+    { ...input.faults.find(({ type }) => type === "watch.hold"), duration_ms: 34_000 },
+    { id: 1, at_ms: 25_734, type: "network.partition", from: ["worker-1"], to: ["cp-0", "cp-1", "cp-2"], oneWay: false }
+  ]
+  const id = "node-lifecycle.silent-node-marked-unknown"
+  const ran = (nodeLifecycle) =>
+    run(decodeRunInput({ ...input, faults, safety_ms: 200_000 }), {
+      properties: properties.filter((own) => own.id === id),
+      parts: { nodeLifecycle }
+    })
+  expect(ran({}).verdict).toBe("held")
+  expect(ran({ isRenewed: () => true }).broken.message).toContain("has Ready=True and no heartbeat")
 })
