@@ -53,7 +53,7 @@ class Queues {
     const { actor, clock_ms, entity, event, state } = line
     if (event.type === "process.crashed" || event.type === "process.stopped") this.byActor.delete(event.process)
     else if (event.type === "schedulerProcess.led") this.of(actor).hasLed = true
-    // It holds its Lease until the release commits, but begins no new cycle.
+    // A stopping scheduler holds its Lease until the release commits, but begins no new cycle.
     else if (event.type === "process.terminating" && this.byActor.has(event.process)) {
       this.of(event.process).hasLed = false
     }

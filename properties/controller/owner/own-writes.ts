@@ -82,6 +82,7 @@ export class OwnWrites {
     const owner = object.metadata.uid
     const writes = this.of(owner)
     // A finishing Job deletes its pods whatever it expects, and keeps its expectations (deleteActivePods).
+    // Deviates: A Job's other deletions do replace its expectations. Here none of its deletions does.
     const replaces = (own: OwnWrite): boolean =>
       object.kind === "Job" ? own.write.type === "pod.created" : isCounted(own)
     const last = writes.findLastIndex(replaces)
