@@ -284,11 +284,16 @@ const clientOf = (requests: Requests, disconnect: () => void): Client["Service"]
   disconnect
 })
 
+/** An override point for planted defects: it replaces each client that the process makes. */
+export const ClientOverride = Context.Reference<(client: Client["Service"]) => Client["Service"]>(
+  "impl/ClientOverride", { defaultValue: () => (client) => client })
+
 /** The client of the calling process. `userAgent` names the component, e.g. "kubelet". */
 export const make = Effect.fnUntraced(function*(userAgent: string) {
   const process = yield* Process
   const transport = new Transport(process, yield* Network, "api-server", userAgent)
-  return clientOf(new Requests(transport, yield* Journal, process), () => transport.disconnect())
+  const override = yield* ClientOverride
+  return override(clientOf(new Requests(transport, yield* Journal, process), () => transport.disconnect()))
 })
 
 const namespaceAndName = ({ metadata }: GivenObject | Binding): { readonly namespace: string; readonly name: string } =>

@@ -14,6 +14,7 @@ import { Expectations } from "#impl/controller/expectations.ts"
 import { perObjectCacheBy } from "#impl/controller/per-object-cache.ts"
 import { objectHandlers, ownedHandlers } from "#impl/controller/handlers.ts"
 import { byController, controllerOf, isSelected } from "#impl/controller/references.ts"
+import { omissionOf } from "#impl/controller/shared-parts.ts"
 import { type MayNotAdopt, type NotYet, type Shared, type StillThere, Sync, type Write } from "#impl/controller/sync.ts"
 import { type Index, type Informer, Informers } from "#impl/informer.ts"
 import { Journal } from "#impl/journal.ts"
@@ -329,7 +330,17 @@ export const controller = <R extends Resource, W extends Resource = never, P ext
   name,
   run: Effect.gen(function*() {
     const queue = yield* makeQueue(rule.queue, rule.limiter)
-    const reconciler = new Reconciler(rule, { ...defaultParts, ...rule.parts, ...overrides }, yield* services, queue)
+    const parts = { ...defaultParts, ...rule.parts, ...overrides }
+    if (rule.expects === true || rule.isConsistent === true) {
+      const { mayAct, postpones } = parts
+      const omitsWait = yield* omissionOf("wait for own writes")
+      const waits: Partial<Parts> = {
+        mayAct: (expectations, key) => mayAct(expectations, key) || omitsWait(),
+        postpones: (behind) => postpones(behind) && !omitsWait()
+      }
+      Object.assign(parts, waits)
+    }
+    const reconciler = new Reconciler(rule, parts, yield* services, queue)
     reconciler.register()
     yield* reconciler.synced
     yield* runQueue(queue, rule.workers, reconciler.sync)

@@ -106,6 +106,10 @@ class InformerHandle<R extends Resource> implements Informer<Objects[R]> {
   }
 }
 
+/** An override point for planted defects: it replaces the informers that the process makes. */
+export const InformersOverride = Context.Reference<(informers: Informers["Service"]) => Informers["Service"]>(
+  "impl/InformersOverride", { defaultValue: () => (informers) => informers })
+
 /** The informers of the calling process. `parts` overrides behaviours of its reflectors. */
 export const make = (
   parts?: Partial<Parts>
@@ -117,7 +121,8 @@ export const make = (
     /** The first reflector of each resource. */
     const byResource = new Map<string, Pick<Reflector<Resource>, "resourceVersion">>()
     let syncs = 0
-    return Informers.of({
+    const override = yield* InformersOverride
+    return override({
       syncOf: (key, resources = [...byResource.keys()]) => {
         const caches: Record<string, number> = {}
         for (const resource of resources) caches[resource] = Number(byResource.get(resource)?.resourceVersion ?? 0)

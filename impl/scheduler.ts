@@ -12,6 +12,7 @@ import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"
 import { type ApiError, messageOf as errorMessageOf, reasonOf } from "#impl/client/errors.ts"
 import { Events } from "#impl/client/events.ts"
+import { omissionOf } from "#impl/controller/shared-parts.ts"
 import { type Informers, make as makeInformers } from "#impl/informer.ts"
 import { Journal } from "#impl/journal.ts"
 import { run as runElected } from "#impl/leader-election.ts"
@@ -64,6 +65,8 @@ interface Instance extends SchedulerState {
   /** The resourceVersion that the pod informer has reached. */
   readonly observedVersion: () => string
   readonly informers: typeof Informers.Service
+  readonly omitsRetry: () => boolean
+  readonly omitsWait: () => boolean
 }
 /** The scheduler in one scheduling cycle, and in the work that follows from it. */
 interface InCycle extends Instance {
@@ -118,6 +121,7 @@ const bindingEnded = (scheduler: InCycle, entry: QueuedPod, node: string, failur
       : [reasonOf(error), errorMessageOf(error)]
     record.binding(uid, { type: "podBinding.failed", node, reason }, "waiting")
     parts.bindingFailed(scheduler, entry)
+    if (scheduler.omitsRetry()) queue.remove(uid, "deleted")
     const pod = pendingPod(scheduler, entry.info)
     if (pod !== undefined) updateCondition(scheduler, pod, { reason: "SchedulerError", message: `${step}: ${message}` })
     return
@@ -177,7 +181,7 @@ const handlePlaced = (
   const { cache, record } = scheduler
   const { uid } = entry.info
   record.cycle({ type: "scheduling.placed", uid, node, feasible, evaluated }, "idle")
-  cache.assume(popped, node)
+  if (!scheduler.omitsWait()) cache.assume(popped, node)
   const info = cache.volumes && nodeNamed(scheduler, node)
   if (info !== undefined) cache.volumes!.reserve(entry.info.pod, info)
   nominationEnded(scheduler, uid)
@@ -296,6 +300,7 @@ export const program = (
           current: (key) => pods.get(key), parts: allParts, record, binding,
           events: eventRecorder && podEvents(eventRecorder),
           observedVersion: () => pods.resourceVersion(), informers,
+          omitsRetry: yield* omissionOf("retry"), omitsWait: yield* omissionOf("wait for own writes"),
           placer: new Placer(allParts.plugins,
             (pod, feasible, snapshot) => allParts.best(allParts.plugins, pod, feasible, snapshot),
             (pod, among) => allParts.tieBreak(draws, pod, among))

@@ -5,6 +5,7 @@
  */
 import { Effect } from "effect"
 import { exponentialBackoff_ms } from "#impl/backoff.ts"
+import { omissionOf } from "#impl/controller/shared-parts.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
 import { type Cell, Process, type Timer } from "#impl/ports.ts"
 import type { charts } from "#model/work-queue.ts"
@@ -213,6 +214,7 @@ export const run = (
 ): Effect.Effect<void, never, Process> =>
   Effect.gen(function*() {
     const process = yield* Process
+    const omitsRetry = yield* omissionOf("retry")
     /** A panic in a worker is a panic of the process, as in Go. */
     const panic = (defect: unknown): Effect.Effect<never> => {
       process.fork(Effect.die(defect))
@@ -220,7 +222,7 @@ export const run = (
     }
     const step = Effect.flatMap(queue.take, (key) => Effect.match(Effect.catchDefect(sync(key), panic), {
       onFailure: () => {
-        queue.addRateLimited(key)
+        if (!omitsRetry()) queue.addRateLimited(key)
         queue.done(key)
       },
       onSuccess: () => {

@@ -42,12 +42,12 @@ export const runManager = ({
   const process = yield* Process
   const lead = Effect.gen(function*() {
     const client = yield* Client
-    const { beforeStart } = yield* SharedParts
+    const { runOf } = yield* SharedParts
     onStartedLeading()
     // The controllers run as one effect, so a defect in any of them crashes the process.
     const all = Effect.forEach(controllers, (controller) => {
       onControllerStarted(controller.name)
-      const run = beforeStart ? Effect.andThen(beforeStart(controller.name), controller.run) : controller.run
+      const run = runOf?.(controller.name, controller.run) ?? controller.run
       // Each controller has its own rate limit. The informers and the leader elector use separate clients.
       return Effect.provideService(run, Client,
         withRateLimit(client, process, rateLimit.rate_per_s, rateLimit.burst))

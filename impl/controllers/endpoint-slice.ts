@@ -12,6 +12,7 @@ import {
   controller as make, controllerOf, defaultParts, type ObjectChange, type Seen, type Services
 } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"
+import { omissionOf } from "#impl/controller/shared-parts.ts"
 import { NotYet, type Sync } from "#impl/controller/sync.ts"
 import { groupsOf } from "#impl/controllers/endpoint-slice/endpoints.ts"
 import { type Awaited, OwnWrites, serviceOf } from "#impl/controllers/endpoint-slice/own-writes.ts"
@@ -191,7 +192,9 @@ export const controller = (config: Config = {}, replaced: Partial<Parts> = {}): 
   name,
   run: Effect.gen(function*() {
     const parts = { ...defaultParts, ...ownParts, ...replaced }
-    const reconciler = new Reconciler(config, parts)
+    const omitsWait = yield* omissionOf("wait for own writes")
+    const isBehind: Parts["isBehind"] = (...cached) => parts.isBehind(...cached) && !omitsWait()
+    const reconciler = new Reconciler(config, { ...parts, isBehind })
     const informers = yield* Informers
     informers.of("services").addHandlers({ deleted: (service) => reconciler.forget(keyOf(service)) })
     return yield* make<"services">(name, {

@@ -74,8 +74,9 @@ const holdingFrames = (network: Network["Service"], host: Host, delay: Delay): N
 
 const startingLate = (program: Program, host: Host, { controller }: Victim, delay: Delay): Program => {
   if (controller === undefined) return Effect.andThen(sleep(host, delay), program)
-  const beforeStart = (name: string): Effect.Effect<void> => (name === controller ? sleep(host, delay) : Effect.void)
-  return withSharedParts(program, host, { beforeStart })
+  return withSharedParts(program, host, {
+    runOf: (name, run) => (name === controller ? Effect.andThen(sleep(host, delay), run) : run)
+  })
 }
 
 const syncingLate = Effect.fnUntraced(function* (
