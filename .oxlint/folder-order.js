@@ -27,7 +27,7 @@ const rows = [
   engine("bugs", "pages"),
   engine("campaign", "search"),
   engine("shrink"),
-  engine("run"),
+  engine("run", "suite"),
   engine("check", "generators"),
   engine("processes", "objects"),
   engine("files"),

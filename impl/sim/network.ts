@@ -126,11 +126,16 @@ export class SimNetwork {
     for (const end of affectedEnds) end[how]()
   }
 
+  /** The process's ends of its connections. */
+  endsOf(process: string): Iterable<End> {
+    return this.#addresses.get(process)?.ends ?? []
+  }
+
   /** Withholds matching frames from the process, in order. Held frames that no longer match are delivered. */
   hold(process: string, hold: Hold | undefined): void {
     if (hold === undefined) this.#holds.delete(process)
     else this.#holds.set(process, hold)
-    for (const end of this.#addresses.get(process)?.ends ?? []) end.reviewHeld()
+    for (const end of this.endsOf(process)) end.reviewHeld()
   }
 
   #review(link: Link): void {

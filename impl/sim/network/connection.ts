@@ -231,6 +231,12 @@ export class End implements Connection, LinkListener {
     if (this.#handler !== undefined) this.owner.kernel.enqueue(this.#receive, this.owner, parcel.cause)
   }
 
+  /** Replaces each held frame by those that `replace` returns. */
+  replaceHeld(replace: (frame: object, kind: string) => ReadonlyArray<object>): void {
+    this.#held = this.#held.flatMap((parcel) =>
+      replace(parcel.frame!, parcel.kind).map((frame) => ({ ...parcel, frame })))
+  }
+
   /** Re-evaluates the held frames after the hold changed. Frames still held when the connection ends are lost. */
   reviewHeld(): void {
     const held = this.#held

@@ -38,6 +38,7 @@ const matches = (fault: RequestFault, process: string, request: SentRequest): bo
   (fault.process === process || process.startsWith(`${fault.process}/`))
   && (fault.verb === undefined || fault.verb === request.verb)
   && (fault.resource === undefined ? request.resource !== "leases" : fault.resource === request.resource)
+  && (fault.namespace === undefined || fault.namespace === request.namespace)
   && isPossible(fault, request)
 
 export class RequestFaults implements Interceptor {

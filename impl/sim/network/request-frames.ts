@@ -12,6 +12,7 @@ export interface SentRequest {
   readonly verb: NonNullable<RequestFault["verb"]>
   /** With its subresource, as in "pods/status". */
   readonly resource: string
+  readonly namespace?: string | undefined
   /** The response for each outcome that has one of its own. An outcome without one does not occur in the protocol. */
   readonly response: (outcome: "error" | "throttled" | "timeout") => object | undefined
   /** A request of another client that changes the object, if this request is conditional on its resourceVersion. */
@@ -50,6 +51,7 @@ const toApiServer = (frame: api.ClientFrame): SentRequest | undefined => {
   const subresource = "subresource" in request && request.subresource !== undefined ? `/${request.subresource}` : ""
   return {
     id, verb: request.verb, resource: request.resource + subresource, isToEtcd: false, ...rivalOf(request),
+    namespace: request.namespace,
     response: (outcome): api.ServerFrame => ({ type: "status", id, status: statuses[outcome] })
   }
 }

@@ -16,7 +16,8 @@ export const requestFaults = [
   /**
    * `process`: the client, or a component ("kubelet", "user") for any of its processes. For "api-server" the requests
    * are those to etcd, with the verb of their effect on the key. `resource` may name a subresource, as in
-   * "pods/status". Without `verb`, any verb matches; without `resource`, any resource but Leases.
+   * "pods/status". Without `verb`, any verb matches; without `resource`, any resource but Leases. With
+   * `namespace`, only a client's requests in that namespace match.
    *
    * `outcome`:
    * - "error": 500, without effect. etcd reports that it has no leader.
@@ -32,5 +33,5 @@ export const requestFaults = [
    */
   Schema.Struct({ ...lasting, type: Schema.tag("request.fail"), process: Schema.String,
     verb: Schema.optionalKey(Schema.Literals(requestVerbs)), resource: Schema.optionalKey(Schema.String),
-    nth: Schema.Number, outcome: Schema.Literals(requestOutcomes) })
+    namespace: Schema.optionalKey(Schema.String), nth: Schema.Number, outcome: Schema.Literals(requestOutcomes) })
 ] as const

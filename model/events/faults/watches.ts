@@ -10,8 +10,9 @@ import { lasting } from "#model/events/faults/fields.ts"
 export const watchFaults = [
   /**
    * `resource`: only watches of that resource. For an API server the fault affects its etcd watches, which share one
-   * stream.
+   * stream. With `expires`, a client's watch that has missed an event loses its events, and ends with 410 Gone when
+   * the fault ends. That happens to a watcher that falls too far behind.
    */
   Schema.Struct({ ...lasting, type: Schema.tag("watch.hold"), process: Schema.String,
-    resource: Schema.optionalKey(Schema.String) })
+    resource: Schema.optionalKey(Schema.String), expires: Schema.optionalKey(Schema.Boolean) })
 ] as const

@@ -19,14 +19,18 @@ export const SessionStep = Schema.Struct({
   /** Keeps the response under this name. */
   as: Schema.optionalKey(Schema.String),
   /** The request must be refused, whatever the state of the cluster. */
-  isInvalid: Schema.optionalKey(Schema.Boolean)
+  isInvalid: Schema.optionalKey(Schema.Boolean),
+  /** A strict session goes on if this request fails. */
+  mayFail: Schema.optionalKey(Schema.Boolean)
 })
 export type SessionStep = typeof SessionStep.Type
 
 export const sessionOperations = [
   /**
    * The session goes on after a request that fails. `topic` begins like the types of the operations on the same kind
-   * of object, as in "job.failurePolicy".
+   * of object, as in "job.failurePolicy". With `isStrict` it ends at a request that fails or cannot be sent, and
+   * that is its outcome.
    */
-  Schema.Struct({ ...base, type: Schema.tag("api.session"), topic: Schema.String, steps: Schema.Array(SessionStep) })
+  Schema.Struct({ ...base, type: Schema.tag("api.session"), topic: Schema.String, steps: Schema.Array(SessionStep),
+    isStrict: Schema.optionalKey(Schema.Boolean) })
 ] as const

@@ -43,6 +43,7 @@ const effectOf = (fault: Fault, lasted_ms: number): Effect => {
   const survives = lasted_ms < http2PingTimeout_ms
   switch (fault.type) {
     case "watch.hold":
+      return fault.expires === true ? "failures" : "none"
     case "process.crash":
     case "process.restart":
     case "bmc.fail":

@@ -28,13 +28,14 @@ export class ExternalProcess {
   runsSince_ms: number | undefined
   /** False until the process has opened a watch. */
   hasStarted = false
+  /** True from an exit until the next process has opened a watch. */
+  hasExited = false
   readonly #name: string
   readonly #election: string
   readonly #relay: Relay
   readonly #component: Replaceable
   /** The writers of the other external processes, if there are several. */
   #otherWriters: ReadonlyArray<string | undefined> = []
-  #hasExited = false
   #incarnation = 0
   /** When each interruption in force began, by its cause. */
   readonly #interruptions = new Map([[noWatch, boot_ms]])
@@ -102,7 +103,7 @@ export class ExternalProcess {
     else if (event.type === "operator.continued") {
       // An exponential back-off is at most about twice as long as the failures before it.
       const lasted_ms = at_ms - (this.#interruptions.get(event.cause) ?? at_ms)
-      if (this.hasStarted && !this.#hasExited) recoverBy(at_ms + Math.min(relist_ms, request_ms + 2 * lasted_ms))
+      if (this.hasStarted && !this.hasExited) recoverBy(at_ms + Math.min(relist_ms, request_ms + 2 * lasted_ms))
       this.hasStarted ||= event.cause === noWatch
       this.#interruptions.delete(event.cause)
     } else if (event.type === "fault.injected" || event.type === "fault.ended") {
@@ -132,11 +133,11 @@ export class ExternalProcess {
   #processEvents({ at_ms, event }: Line): ReadonlyArray<Line["event"]> {
     const process = this.#name
     if (event.type === "operator.exited") {
-      this.#hasExited = true
+      this.hasExited = true
       this.runsSince_ms = undefined
       return [{ type: "process.crashed", process, reason: "killed" }]
     }
-    if (this.#hasExited) return this.#interruptions.has(noWatch) ? [] : this.#start()
+    if (this.hasExited) return this.#interruptions.has(noWatch) ? [] : this.#start()
     // The boot is no outage: the process's first list comes after it.
     const isInterrupted = at_ms >= boot_ms && this.#interruptions.size > 0
     const isAble = !isInterrupted && this.#controlFaults.size === 0 && at_ms >= this.#recovered_ms
@@ -147,7 +148,7 @@ export class ExternalProcess {
 
   #start(): ReadonlyArray<Line["event"]> {
     const process = this.#name
-    this.#hasExited = false
+    this.hasExited = false
     return [{ type: "process.started", process, incarnation: ++this.#incarnation },
       { type: "elector.acquired", identity: process, how: "free", transitions: this.#incarnation - 1, took_ms: 0 },
       { type: "process.paused", process }]

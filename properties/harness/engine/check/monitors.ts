@@ -37,6 +37,13 @@ type Phase = "core" | "healed"
 /** A user's deadline may be shorter than the time between two polls. Events check it too, at most this often. */
 const deadlineResolution_ms = 100 // ASSUMED
 
+export interface Reporting {
+  /** A monitor goes on after a violation, and `atEnd` reports every overdue obligation. */
+  readonly keepsGoing?: boolean
+  /** Work on a running clock is reported when it is overdue, without waiting to see whether it is done late. */
+  readonly reportsAtOnce?: boolean
+}
+
 export class Monitors {
   /** The ids of the `sometimes` properties that this run reached. */
   readonly reached = new Set<string>()
@@ -54,15 +61,15 @@ export class Monitors {
   #faultFree = { from_ms: Infinity, to_ms: Infinity }
   readonly #polls = new Polls()
   readonly #keepsGoing: boolean
+  readonly #never_ms: number
   readonly #isReplacement: boolean
 
-  /**
-   * `keepsGoing`: a monitor goes on after a violation, and `atEnd` reports every overdue obligation.
-   * `isReplacement`: the properties are those of a replaced component, so none is left out for its absence.
-   */
+  /** `isReplacement`: the properties are those of a replaced component, so none is left out for its absence. */
   constructor(
-    properties: ReadonlyArray<Property>, limits?: Readonly<Limits>, { isReplacement = false, keepsGoing = false } = {}
+    properties: ReadonlyArray<Property>, limits?: Readonly<Limits>,
+    { isReplacement = false, keepsGoing = false, reportsAtOnce = false }: Reporting & { isReplacement?: boolean } = {}
   ) {
+    this.#never_ms = reportsAtOnce ? 0 : never_ms
     this.#isReplacement = isReplacement
     this.#keepsGoing = keepsGoing
     this.#history = new History(limits)
@@ -133,7 +140,7 @@ export class Monitors {
       try {
         this.#history.asOf(line)
         if (this.#history.justBefore(() => this.#stateOf(monitor, obligation, at_ms, at_ms)) !== "overdue") continue
-        if (obligation.ended === undefined && at_ms - obligation.since_ms < never_ms) continue
+        if (obligation.ended === undefined && at_ms - obligation.since_ms < this.#never_ms) continue
         into.push([monitor.index, { ...this.#brokenBy(monitor, obligation, at_ms, at_ms), line }])
       } catch (error) {
         into.push([monitor.index, { ...exceptionFailure(monitor, error, at_ms), line }])

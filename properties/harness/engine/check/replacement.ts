@@ -9,7 +9,7 @@ import { ExternalProcess } from "#properties/harness/engine/check/external-proce
 import { endsQuiescence } from "#properties/harness/engine/check/ends-quiescence.ts"
 import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { ExternalEtcd } from "#properties/harness/engine/check/external-etcd.ts"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import { Monitors, type Reporting } from "#properties/harness/engine/check/monitors.ts"
 import type { Broken, BrokenAt } from "#properties/harness/engine/check/violation.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -23,7 +23,8 @@ export class Replacement {
   readonly monitors: Monitors
   readonly #properties: ReadonlyArray<Property>
   readonly #process: ExternalProcess | ExternalEtcd | ExternalAgents
-  #changed_ms = 0
+  /** When the cluster last had a write that ends quiescence. */
+  changed_ms = 0
   /** True once the `eventually` properties have been evaluated on a quiescent cluster. */
   wasQuiescent = false
 
@@ -31,17 +32,26 @@ export class Replacement {
    * Of the built-in properties that simulated runs check too, only the `selected` ones are checked. Those of an
    * optional profile are checked if it is among `profiles`.
    */
-  constructor(component: Replaceable, selected: ReadonlyArray<Property>, profiles: ReadonlyArray<Profile> = []) {
+  constructor(
+    component: Replaceable, selected: ReadonlyArray<Property>, profiles: ReadonlyArray<Profile> = [],
+    reporting: Reporting = {}
+  ) {
     this.#properties = propertiesOf(component)
       .filter(({ profile }) => profile === undefined || profiles.includes(profile))
       .filter((property) => isCheckable(property) && (selected.includes(property) || externalOnly.includes(property)))
-    this.monitors = new Monitors(this.#properties, undefined, { isReplacement: true })
+    this.monitors = new Monitors(this.#properties, undefined, { ...reporting, isReplacement: true })
     if (isNodeAgent(component)) this.#process = new ExternalAgents()
     else this.#process = component === "etcd" ? new ExternalEtcd() : new ExternalProcess(component)
   }
 
   get hasStarted(): boolean {
     return this.#process.hasStarted
+  }
+
+  /** False before the process's first watch, and from an exit until the first watch of its successor. */
+  get isUp(): boolean {
+    const process = this.#process
+    return process.hasStarted && !(process instanceof ExternalProcess && process.hasExited)
   }
 
   /** Omits the `eventually` properties unless the cluster became quiescent. */
@@ -52,7 +62,7 @@ export class Replacement {
   }
 
   onEvent(lines: ReadonlyArray<Line>): ReadonlyArray<BrokenAt> {
-    this.#changed_ms = lines.findLast(endsQuiescence)?.at_ms ?? this.#changed_ms
+    this.changed_ms = lines.findLast(endsQuiescence)?.at_ms ?? this.changed_ms
     return this.monitors.onEvent(lines.flatMap((line) => this.#process.translate(line)))
   }
 
@@ -68,7 +78,7 @@ export class Replacement {
     const { runsSince_ms } = this.#process
     if (runsSince_ms === undefined) return []
     const faultFreeSince_ms = Math.max(healed_ms, runsSince_ms)
-    this.wasQuiescent = now_ms - Math.max(this.#changed_ms, faultFreeSince_ms) >= rest_ms
+    this.wasQuiescent = now_ms - Math.max(this.changed_ms, faultFreeSince_ms) >= rest_ms
     return this.monitors.atEnd(now_ms, { faultFreeSince_ms, isAtRest: this.wasQuiescent })
   }
 }

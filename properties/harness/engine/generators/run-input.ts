@@ -182,6 +182,11 @@ export const RunInput = Schema.Struct({
   until_ms: Schema.optionalKey(Schema.Number),
   /** Set if a run with a replaced component was interrupted: it ends at this time, in whichever phase it is. */
   stop_ms: Schema.optionalKey(Schema.Number),
+  /**
+   * Set in a run of a suite's cases. A violation is reported at once and hides no other one, so that a property can
+   * fail for several objects.
+   */
+  isSuite: Schema.optionalKey(Schema.Boolean),
   /** A user's application and the steps that are played on it. The safety phase ends with the last step. */
   script: Schema.optionalKey(Script),
   /** What clients sent to `plimsoll serve`, in order. Such a run goes on after a violation. */

@@ -2,7 +2,7 @@
 import type { Line } from "#model/events.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import { internalFailure } from "#properties/harness/engine/check/internal-failures.ts"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import { Monitors, type Reporting } from "#properties/harness/engine/check/monitors.ts"
 import { Replacement } from "#properties/harness/engine/check/replacement.ts"
 import { type Broken, chartViolation, textOf } from "#properties/harness/engine/check/violation.ts"
 import type { Judge, Options } from "#properties/harness/engine/run/options.ts"
@@ -25,13 +25,18 @@ export class Checker {
   readonly #options: Options
   readonly #judge: Judge | undefined
   readonly #onChecked: (line: Line) => void
+  readonly #isBySubject: boolean
   readonly #found = new Map<string, Broken>()
 
   /** `onChecked` receives each event up to the violating one. */
-  constructor(options: Options, onChecked: (line: Line) => void, replaced: ReadonlyArray<Replaceable> = []) {
+  constructor(
+    options: Options, onChecked: (line: Line) => void, replaced: ReadonlyArray<Replaceable> = [],
+    reporting: Reporting = {}
+  ) {
     this.replacements = replaced
-      .map((component) => new Replacement(component, options.properties, options.profiles))
-    this.monitors = new Monitors([...options.properties, ...options.waitsFor ?? []])
+      .map((component) => new Replacement(component, options.properties, options.profiles, reporting))
+    this.monitors = new Monitors([...options.properties, ...options.waitsFor ?? []], undefined, reporting)
+    this.#isBySubject = reporting.keepsGoing === true
     this.#options = options
     this.#judge = options.judge?.()
     this.#onChecked = onChecked
@@ -72,9 +77,10 @@ export class Checker {
     for (const one of this.replacements.flatMap((replacement) => replacement.onEvent(lines))) this.add(one)
   }
 
-  /** Keeps the first violation of each property. */
+  /** Keeps the first violation of each property; if the monitors keep going, in each namespace. */
   add(broken: Broken): void {
-    const key = `${broken.kind} ${broken.id}`
+    const subject = this.#isBySubject ? broken.objects[0] : undefined
+    const key = `${broken.kind} ${broken.id} ${subject?.namespace || subject?.name}`
     if (this.#found.has(key)) return
     this.#found.set(key, this.core_ms === undefined ? broken : { ...broken, core_ms: this.core_ms })
   }

@@ -3,6 +3,7 @@ import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/framework/faults.ts"
 import { endsInRealTime, Liveness, safetyCheck_ms } from "#properties/harness/engine/check/liveness.ts"
+import { isSuiteOver } from "#properties/harness/engine/check/suite-end.ts"
 import { validFaults, survivableCore } from "#properties/harness/engine/generators/fault-constraints.ts"
 import { controlPlane, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import type { Checker } from "#properties/harness/engine/run/checker.ts"
@@ -50,7 +51,8 @@ export class Phases {
   check(now_ms: number): void {
     const { liveness } = this
     const isLast = now_ms >= this.ends_ms && (this.phase === "healed" || this.#input.healed_ms === 0)
-    if (endsInRealTime(this.#input)) {
+    if (this.#input.isSuite === true && this.#checker.replacements.length > 0) this.#checkSuite(now_ms, isLast)
+    else if (endsInRealTime(this.#input)) {
       if (this.phase === "safety" && now_ms % safetyCheck_ms !== 0 && !isLast) return
       if (liveness.checkReplaced(now_ms)) this.phase = "over"
       else if (isLast) this.end(now_ms)
@@ -65,10 +67,18 @@ export class Phases {
     } else if (this.phase === "core") this.#checkCore(now_ms)
     else if (this.#checksDuringScript && now_ms % safetyCheck_ms === 0) this.#checkScript(now_ms)
     // A run with an external process goes on after other violations, but would now wait until its time limit.
-    if (this.#input.topology.externalClock !== "virtual") return
+    const { isSuite = false, topology } = this.#input
+    // The cases of a suite all get their last step.
+    if (isSuite ? this.phase === "safety" : topology.externalClock !== "virtual") return
     // Otherwise the end would depend on when events are checked, which differs in a replay.
     this.#checker.flush()
     if (this.#checker.violations.some(({ kind }) => kind === "liveness")) this.phase = "over"
+  }
+
+  #checkSuite(now_ms: number, isLast: boolean): void {
+    if (this.phase !== "healed") return
+    if (isSuiteOver(now_ms, this.liveness, this.#checker)) this.phase = "over"
+    else if (isLast) this.liveness.unsettled = "the component still had work or made writes when the run ended"
   }
 
   /** A user's deadlines count whenever no fault is in force, because a script goes on for hours. */

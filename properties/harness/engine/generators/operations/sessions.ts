@@ -37,19 +37,22 @@ const send = (client: Client["Service"], request: Request): Act<unknown> => {
   return Effect.flatMap(client.watch(resource, options), ({ cancel }) => Effect.delay(Effect.sync(cancel), watch_ms))
 }
 
-const play = ({ steps }: Session): Act => Effect.gen(function*() {
+const failWith = (reason: string, code: number): Act =>
+  Effect.fail(errorFromStatus({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", code,
+    reason: reason as StatusReason }))
+
+const play = ({ isStrict = false, steps }: Session): Act => Effect.gen(function*() {
   const client = yield* Client
   const responses: Record<string, unknown> = {}
-  for (const { after_ms, as, isInvalid, request } of steps) {
+  for (const { after_ms, as, isInvalid, mayFail = isInvalid, request } of steps) {
     if (after_ms !== undefined) yield* Effect.sleep(after_ms)
     const missing: Array<string> = []
     const complete = resolved(request, responses, missing) as Request
+    if (missing.length > 0 && isStrict) return yield* failWith("NotFound", 404)
     if (missing.length > 0) continue
     const result = yield* Effect.result(send(client, complete))
-    if (result._tag === "Success" && isInvalid === true) {
-      return yield* Effect.fail(errorFromStatus({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure",
-        code: 200, reason: notRefused as StatusReason }))
-    }
+    if (result._tag === "Success" && isInvalid === true) return yield* failWith(notRefused, 200)
+    if (result._tag === "Failure" && isStrict && mayFail !== true) return yield* result.failure
     if (as !== undefined) responses[as] = result._tag === "Success" ? result.success : undefined
   }
 })

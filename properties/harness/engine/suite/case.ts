@@ -1,0 +1,84 @@
+/** A case of a component's suite: one situation, named by a sentence. The component's properties judge it. */
+import type { Fault } from "#model/events/faults.ts"
+import type { Operation } from "#model/events/operations.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
+import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import type { Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+
+/**
+ * In any string of a step this stands for the case's id, which is also the name of its namespace. The name of a
+ * cluster-scoped object must begin with it, so that cases can share a cluster.
+ */
+export const caseId = "$case"
+
+type WithoutId<Step> = Step extends unknown ? Omit<Step, "id"> : never
+
+/** Its time counts from the case's change, and so may be negative. */
+export type CaseFault = WithoutId<Fault>
+export type CaseOperation = WithoutId<Operation>
+
+/** A request of the component. An "update" stands for a patch too. */
+export interface Write {
+  readonly verb: "create" | "update" | "delete"
+  /** With its subresource, as in "jobs/status". */
+  readonly resource: string
+  /** Completes "while the controller ...": "creates a pod". */
+  readonly does: string
+  /** The object's name, if it is cluster-scoped. */
+  readonly name?: string
+}
+
+/** What the author of a suite writes. */
+export interface Situation {
+  readonly name: string
+  /** The steps that set the situation up. */
+  readonly given: Steps
+  /** The change. It comes when the component has reacted to `given`, or after the pause of its first step. */
+  readonly when?: Steps
+  readonly faults?: ReadonlyArray<CaseFault>
+  /** What no API request can do, such as writing the manifest of a static pod. */
+  readonly operations?: ReadonlyArray<CaseOperation>
+  /** For how long after the last step the component is observed, even if no work is due. */
+  readonly lasts_ms?: number
+  /** The writes that the change causes, or without one, that `given` does. Each gets the cases of the faults. */
+  readonly writes?: ReadonlyArray<Write>
+  /** What differs from the cluster of its suite. */
+  readonly cluster?: Partial<Topology>
+  /** True if it would disturb other cases, or they would disturb it. */
+  readonly isAlone?: boolean
+  /** The end state on the simulator, by which a test shows that the case has the situation that its name claims. */
+  readonly ends?: ReadonlyArray<EndState>
+}
+
+/** The number of a resource's objects in the case that have these fields. A list matches if it has each given item. */
+export interface EndState {
+  readonly resource: string
+  readonly count: number
+  readonly having?: object
+}
+
+export interface Suite {
+  readonly component: Replaceable
+  /** The first part of the ids of its cases. */
+  readonly prefix: string
+  /** The simulated process that the faults are aimed at. An external process gets them through its relay. */
+  readonly process: string
+  /** The resource of the objects that the component syncs. */
+  readonly subject: string
+  readonly cluster?: Partial<Topology>
+  /** The time from `given` to the change, if it is not the usual one. */
+  readonly settle_ms?: number
+  /** By the name of a group. */
+  readonly groups: Readonly<Record<string, ReadonlyArray<Situation>>>
+}
+
+export interface Case extends Situation {
+  /** It follows from the name, so it stays the same when other cases are added. */
+  readonly id: string
+  readonly component: Replaceable
+  readonly group: string
+  /** For a case with faults, the group of the situation that it is derived from. Otherwise its own group. */
+  readonly feature: string
+  /** The time of the change after the first step. It is 0 without a change. */
+  readonly change_ms: number
+}

@@ -1,0 +1,134 @@
+/** Derives the cases with faults from the situations of a suite. Every component gets the same families. */
+import { patch, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import {
+  type CaseFault,
+  caseId,
+  type Situation,
+  type Suite,
+  type Write
+} from "#properties/harness/engine/suite/case.ts"
+
+/** A fault begins this long before the change. */
+const lead_ms = 300
+/** ASSUMED: long enough for a batching delay of a second, and for a second sync after it. */
+const held_ms = 4_000
+const touchedAfter_ms = 2_000
+/** ASSUMED: the write has been committed, and a sync has not sent many more. */
+const crashAfter_ms = 10
+const restart_ms = 500
+
+interface Target {
+  readonly resource: string
+  readonly name: string
+}
+
+const verbsOf = ({ verb }: Write): ReadonlyArray<Write["verb"] | "patch"> =>
+  verb === "update" ? ["update", "patch"] : [verb]
+
+const failing = (
+  { process }: Suite,
+  write: Write,
+  outcome: "conflict" | "error" | "timeout",
+  duration_ms = 0
+): ReadonlyArray<CaseFault> => {
+  const { name, resource } = write
+  const place = name === undefined ? { namespace: caseId } : {}
+  const common = { type: "request.fail", at_ms: -lead_ms, process, resource, nth: 1, outcome, duration_ms } as const
+  return verbsOf(write).map((verb) => ({ ...common, ...place, verb }))
+}
+
+const crashAfter = ({ process }: Suite, write: Write): ReadonlyArray<CaseFault> =>
+  verbsOf(write).map((verb) => {
+    const of = `${verb} ${write.resource} ${write.name ?? `${caseId}/`}`
+    const upon = { actor: process, event: "request.sent", of, nth: 1, delay_ms: crashAfter_ms }
+    return { type: "process.crash", at_ms: -lead_ms, process, restart_ms, upon }
+  })
+
+const holding = ({ process }: Suite, resource: string): CaseFault & { readonly type: "watch.hold" } => ({
+  type: "watch.hold",
+  at_ms: -lead_ms,
+  process,
+  resource: resource.split("/")[0]!,
+  duration_ms: held_ms
+})
+
+/** The last object of the resource that the steps create. */
+const createdIn = (steps: Steps, resource: string): Target | undefined => {
+  const creation = steps.findLast(({ request }) => request.verb === "create" && request.resource === resource)
+  const request = creation?.request as { readonly object: { readonly metadata: Target } } | undefined
+  return request && { resource, name: request.object.metadata.name }
+}
+
+/** Adds a change that asks for no work, and so only makes the component sync again. */
+const withSecondSync = (suite: Suite, situation: Situation): Situation | undefined => {
+  const { given, when } = situation
+  const steps = [...given, ...(when ?? [])]
+  const subject = createdIn(steps, suite.subject)
+  const isDeleted = steps.some(({ request }) => request.verb === "delete" && request.resource === suite.subject)
+  if (subject === undefined || isDeleted) return undefined
+  const touch = patch(subject.resource, subject.name, {
+    metadata: { annotations: { "plimsoll.test/touched": "true" } }
+  })
+  // The component may have deleted the subject by then.
+  const step = { ...touch, after_ms: touchedAfter_ms, mayFail: true }
+  return when === undefined ? { ...situation, given: [...given, step] } : { ...situation, when: [...when, step] }
+}
+
+/** The groups of the derived cases. */
+type Family = "failed-writes" | "restarts" | "stale-caches" | "expired-watches"
+type Derived = Situation & { readonly family: Family }
+
+const casesOfWrite = (suite: Suite, situation: Situation, write: Write): ReadonlyArray<Derived> => {
+  const { does, resource, verb } = write
+  const failed = (name: string, faults: ReadonlyArray<CaseFault>, base = situation): Derived => ({
+    ...base,
+    family: "failed-writes",
+    name,
+    faults
+  })
+  const cases: Array<Derived> = [
+    failed(`The request that ${does} fails once with status 500`, failing(suite, write, "error")),
+    failed(`The request that ${does} takes effect, but its response is lost`, failing(suite, write, "timeout")),
+    {
+      ...situation,
+      family: "restarts",
+      name: `The process restarts after the request that ${does}`,
+      faults: crashAfter(suite, write)
+    }
+  ]
+  if (verb === "update") {
+    cases.push(failed(`The request that ${does} meets a conflict`, failing(suite, write, "conflict")))
+  }
+  const twice = withSecondSync(suite, situation)
+  if (twice === undefined) return cases
+  const duringBackOff = `The request that ${does} fails for seconds, and an object changes during the back-off`
+  return [
+    ...cases,
+    failed(duringBackOff, failing(suite, write, "error", held_ms), twice),
+    {
+      ...twice,
+      family: "stale-caches",
+      name: `A second sync begins before the watch shows the request that ${does}`,
+      faults: [holding(suite, resource)]
+    }
+  ]
+}
+
+/** The component learns of the deletion, or of the namesake, only by comparing a new list with its cache. */
+const withExpiredWatch = (suite: Suite, situation: Situation): ReadonlyArray<Derived> => {
+  const first = situation.when?.find(({ request }) => request.verb !== "list" && request.verb !== "get")
+  if (first?.request.verb !== "delete") return []
+  const faults = [{ ...holding(suite, first.request.resource), expires: true }]
+  return [{ ...situation, family: "expired-watches", name: `${situation.name}, and the watch expires`, faults }]
+}
+
+/** The situations of the group "watches" get an expired watch. Any situation with `writes` gets the other faults. */
+export const casesWithFaults = (suite: Suite): ReadonlyArray<Derived & { readonly feature: string }> =>
+  Object.entries(suite.groups).flatMap(([feature, situations]) =>
+    situations.flatMap((situation) => {
+      const ofWrites = situation.writes?.flatMap((write) => casesOfWrite(suite, situation, write)) ?? []
+      const expired = feature === "watches" ? withExpiredWatch(suite, situation) : []
+      // A fault may change the number of objects that the component makes.
+      return [...ofWrites, ...expired].map(({ ends: _, ...derived }) => ({ ...derived, feature }))
+    })
+  )

@@ -1,0 +1,118 @@
+/** Puts cases into the input of one run. Each case is one session, in its own namespace. */
+import { Struct } from "effect"
+import type { Fault } from "#model/events/faults.ts"
+import type { Operation } from "#model/events/operations.ts"
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { builtInResources } from "#model/kinds/catalogue.ts"
+import { sumOf } from "#properties/harness/engine/counts.ts"
+import { namespace as usual } from "#properties/harness/engine/generators/operations/objects.ts"
+import { decodeRunInput, type RunInput, type Topology } from "#properties/harness/engine/generators/run-input.ts"
+import { create, named, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import { type Case, caseId } from "#properties/harness/engine/suite/case.ts"
+
+/** The namespaces exist before a process in real time starts, and have their ServiceAccounts when the cases begin. */
+const namespaces_ms = 4_000
+/** The cluster has booted after 10 s, and a process gets 4 s to start. */
+export const start_ms = 14_000
+/** ASSUMED: a wrong write that answers the last step has been made by then. */
+const usualLength_ms = 3_000
+/** Longer than any deadline that a case opens. A run ends as soon as nothing is due. */
+const healed_ms = 900_000
+/** A case's operations and faults have ids from its position times this. */
+const idsPerCase = 100
+
+const capacity = { cpu: "64", memory: "256Gi", pods: "110" }
+
+export const workerNames = ["worker-1", "worker-2", "worker-3"] as const
+
+const usualCluster: Topology = {
+  etcds: 1,
+  apiServers: 1,
+  schedulers: 1,
+  controllerManagers: 1,
+  workers: workerNames.map((name, index) => ({ name, zone: index === 1 ? "zone-b" : "zone-a", capacity })),
+  store: "abstract",
+  leaderElect: false,
+  disabled: ["kube-proxy"],
+  resources: builtInResources
+}
+
+const withId = <T>(value: T, { id }: Case): T => JSON.parse(JSON.stringify(value).replaceAll(caseId, id)) as T
+
+const inOwnNamespace = (step: SessionStep): SessionStep => {
+  const { request } = step
+  const isUsual = "namespace" in request && request.namespace === usual
+  return isUsual ? { ...step, request: { ...request, ...{ namespace: caseId } } } : step
+}
+
+const pausesOf_ms = (steps: Steps): number => sumOf(steps, ({ after_ms = 0 }) => after_ms)
+
+/** The requests of the case as they are sent, each with the pause before it. */
+export const stepsOf = (one: Case): Steps => {
+  const { change_ms, given, when = [] } = one
+  const change = when.map((step, index) => (index === 0 ? { ...step, after_ms: change_ms - pausesOf_ms(given) } : step))
+  return withId([...given, ...change].map(inOwnNamespace), one)
+}
+
+export const changeOf_ms = ({ given, when }: Pick<Case, "given" | "when">, settle_ms: number): number =>
+  when === undefined ? 0 : pausesOf_ms(given) + (when[0]?.after_ms ?? settle_ms)
+
+/** The time from the first step until the case only waits for work that is due. */
+export const lengthOf_ms = (one: Case): number => {
+  const { change_ms, faults = [], lasts_ms = usualLength_ms, operations = [] } = one
+  const ends_ms = [...faults, ...operations].map((step) => {
+    const duration_ms = "duration_ms" in step ? (step.duration_ms ?? 0) : 0
+    return change_ms + step.at_ms + duration_ms
+  })
+  return Math.max(change_ms, pausesOf_ms(stepsOf(one)), ...ends_ms) + lasts_ms
+}
+
+const timed = <Step extends { readonly at_ms: number }>(
+  steps: ReadonlyArray<Step>,
+  one: Case,
+  firstId: number
+): ReadonlyArray<Step & { readonly id: number }> =>
+  steps.map((step, index) => ({
+    ...withId(step, one),
+    id: firstId + index,
+    at_ms: start_ms + one.change_ms + step.at_ms
+  }))
+
+const operationsOf = (one: Case, position: number): ReadonlyArray<Operation> => {
+  const id = position * idsPerCase
+  const session = { type: "api.session", topic: one.id, isStrict: true } as const
+  return [
+    { ...session, id, at_ms: namespaces_ms, steps: [create("namespaces", named(one.id))] },
+    { ...session, id: id + 1, at_ms: start_ms, steps: stepsOf(one) },
+    ...timed(one.operations ?? [], one, id + 2)
+  ]
+}
+
+const faultsOf = (one: Case, position: number): ReadonlyArray<Fault> =>
+  timed(one.faults ?? [], one, position * idsPerCase)
+
+/** The position of the case to which the operation or the fault with this id belongs. */
+export const positionOf = (id: number): number => Math.floor(id / idsPerCase)
+
+const isOwn = (fault: object): boolean => "namespace" in fault
+
+/** The faults of a case that reach all cases of its run, at their times in the run. */
+export const sharedFaultsOf = (one: Case): ReadonlyArray<object> =>
+  faultsOf(one, 0)
+    .filter((fault) => !isOwn(fault))
+    .map((fault) => Struct.omit(fault, ["id"]))
+
+/** The cases must agree in their cluster and their shared faults. */
+export const inputOf = (cases: ReadonlyArray<Case>, seed: number): RunInput =>
+  decodeRunInput({
+    seed,
+    topology: { ...usualCluster, ...cases[0]!.cluster },
+    swarm: [],
+    operations: cases.flatMap(operationsOf),
+    faults: cases.flatMap((one, position) => faultsOf(one, position).filter((fault) => position === 0 || isOwn(fault))),
+    choices: [],
+    safety_ms: start_ms + Math.max(...cases.map(lengthOf_ms)),
+    core_ms: 0,
+    healed_ms,
+    isSuite: true
+  })
