@@ -134,9 +134,6 @@ const notGenerated = {
     /^services healthCheckNodePort/,
     /\.matchFields/
   ],
-  "the API server merges it into the selector, and it is read only to recognise a template with invalid pods": [
-    /^pods affinity\.pod(Anti)?Affinity\..*\.matchLabelKeys$/
-  ],
   "it is only compared with another template, or looked for in any kind": [
     / template$/,
     / template\.(\$patch|metadata\.(annotations|finalizers))/,

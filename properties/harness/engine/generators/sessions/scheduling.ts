@@ -31,10 +31,15 @@ const spread = fc.record({
 const term = fc.record({
   topologyKey: fc.constantFrom(rack, "kubernetes.io/hostname", "kubernetes.io/hostname"),
   namespaces: fc.constantFrom<Fields>({ namespaces: ["default"] }, { namespaces: ["kube-system"] },
-    { namespaceSelector: {} }, { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "default" } } })
-}).map(({ namespaces, topologyKey }) => ({ labelSelector: selector, topologyKey, ...namespaces }))
+    { namespaceSelector: {} }, { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "default" } } }),
+  keys: fc.constantFrom<Fields>({}, {}, { matchLabelKeys: ["track", "absent"] }, { mismatchLabelKeys: ["track"] })
+}).map(({ keys, namespaces, topologyKey }) => ({ labelSelector: selector, topologyKey, ...namespaces, ...keys }))
+const track = fc.constantFrom({ track: "a" }, { track: "b" })
 const required = (kind: string, one: Fields): Fields =>
   ({ affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: [one] } } })
+
+const preferred = (kind: string, podAffinityTerm: Fields): Fields =>
+  ({ affinity: { [kind]: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 50, podAffinityTerm }] } } })
 
 const preferring = (node: string): Fields => ({ affinity: { nodeAffinity: {
   preferredDuringSchedulingIgnoredDuringExecution: [
@@ -61,11 +66,16 @@ export const schedulingSessions: Sessions = {
     [inRack(first, "a"), placed("spread-1", spec, { track: "a" }), placed("spread-2", spec, { track: "a" })],
     [tolerate("spread-2"), relabel("spread-0", "other"), after(1_000, relabel("spread-2", "other"))],
     [inRack(last, "b")], [...removed("spread-0", "spread-1", "spread-2"), inRack(first, null), inRack(last, null)])),
-  "pod.affinityAcrossNamespaces": (scene) => fc.tuple(nodesOf(scene), term).chain(([[node], one]) => inStages(
-    [createPod("near", podSpecWith(required("podAffinity", one)))],
-    [relabel("near", "other"), placed("apart-0", required("podAntiAffinity", one)),
-      placed("apart-1", required("podAntiAffinity", one))],
+  "pod.affinityAcrossNamespaces": (scene) =>
+    fc.tuple(nodesOf(scene), term, track).chain(([[node], one, other]) => inStages(
+    [createPod("near", podSpecWith(required("podAffinity", one)), { labels: { ...labelled("near"), ...other } })],
+    [relabel("near", "other"), placed("apart-0", required("podAntiAffinity", one), { track: "a" }),
+      placed("apart-1", required("podAntiAffinity", one), other)],
     [relabel("apart-1", "other"), inRack(node, "a")], [...removed("near", "apart-0", "apart-1"), inRack(node, null)])),
+  "pod.preferredNeighbours": () => fc.tuple(term, track).chain(([one, other]) => inStages(
+    [placed("neighbour", {}, { track: "a" })],
+    [placed("drawn", preferred("podAffinity", one), other), placed("averse", preferred("podAntiAffinity", one), other)],
+    removed("neighbour", "drawn", "averse"))),
   "pod.preferredNode": (scene) => nodesOf(scene).chain(([node]) =>
     inStages([createPod("choosy", podSpecWith(preferring(node)))], removed("choosy"))),
   "pod.hostAddresses": (scene) => nodesOf(scene).chain(([node]) => inStages(
