@@ -200,7 +200,7 @@ const mounter = kubeletComponent<View, Write>(
     needs: [...Runs.needs, ...Kubelets.needs, "faults", "persistentvolumeclaims", "persistentvolumes"]
   },
   (history) => new MountObserver(history),
-  (before, after) => !hasSameVolumes(before, after)
+  { differs: (before, after) => !hasSameVolumes(before, after), readsClaims: true }
 )
 
 const trust = {

@@ -36,20 +36,24 @@ const isServed = (history: History, now: Stored, { spec: { nodeName = "" } }: Po
   return shutdown === undefined && runs("kubelet") && runs("container-runtime") && isNodeReady({ now }, nodeName)
 }
 
-/** True for a change of a Node that matters to a specification, beside a change of its readiness. */
-type NodeDiffers = (before: Node, after: Node) => boolean
+/** The changes that matter to a specification, beside those of a pod and of its Node's readiness. */
+interface Reads {
+  readonly differs?: (before: Node, after: Node) => boolean
+  readonly readsClaims?: boolean
+}
 
 /** The pods whose work the event may change in any of the specifications. */
 const subjectsAt = (
   history: History,
   line: Line,
-  differs: NodeDiffers | undefined
+  { differs, readsClaims = false }: Reads
 ): ReadonlyArray<string> | undefined => {
   const { actor, entity, event } = line
   if ("process" in event)
     return /^(kubelet|container-runtime)\//.test(event.process) ? uidsOn(history, machineOf(event.process)) : none
   if (event.type === "shutdown.began") return uidsOn(history, machineOf(actor))
-  if (!("object" in event) || committed(line, "persistentvolumeclaims") !== undefined) return undefined
+  if (!("object" in event)) return undefined
+  if (committed(line, "persistentvolumeclaims") !== undefined) return readsClaims ? undefined : none
   const node = committed(line, "nodes")
   if (node === undefined) return committed(line, "pods")?.object.spec.nodeName === undefined ? none : [entity]
   const isSame =
@@ -81,13 +85,13 @@ type Described<View, Write extends AnyWrite> = Required<
 >
 
 /**
- * Its observer's `subjectsAt` gets the component's own `events` and the changes of PVCs. Its `subjectOf` gets only pods
- * on serving nodes.
+ * Its observer's `subjectsAt` gets the component's own `events`, and with `readsClaims` the changes of PVCs. Its
+ * `subjectOf` gets only pods on serving nodes.
  */
 export const kubeletComponent = <View, Write extends AnyWrite>(
   described: Described<View, Write>,
   observerOf: (history: History) => NodeObserver<View, Write>,
-  differs?: NodeDiffers
+  reads: Reads = {}
 ): Component<View, Write> =>
   nodeComponent({
     ...described,
@@ -103,7 +107,7 @@ export const kubeletComponent = <View, Write extends AnyWrite>(
       const own = observerOf(history)
       return {
         ...own,
-        subjectsAt: (line) => subjectsAt(history, line, differs) ?? own.subjectsAt(line),
+        subjectsAt: (line) => subjectsAt(history, line, reads) ?? own.subjectsAt(line),
         subjectOf: (store, uid) => {
           const pod = store.pods.get(uid)
           if (pod === undefined || isMirror(pod) || !isServed(history, store, pod)) return undefined

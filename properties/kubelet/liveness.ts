@@ -1,5 +1,5 @@
 /** What a kubelet on a healthy node eventually does. */
-import { terminationGracePeriod_s } from "#model/limits.ts"
+import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
 import { attachWait_ms } from "#model/limits/storage.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { isActive } from "#model/pod/phase.ts"
@@ -23,8 +23,7 @@ const terminatingPodIsRemoved = guaranteeAfterFaults({
   step: "removal",
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
   within: `The pod's grace period on a slow clock and ${stops_ms} ms, from the end of the faults`,
-  within_ms: ({ metadata }) =>
-    slow((metadata.deletionGracePeriodSeconds ?? terminationGracePeriod_s) * 1000) + stops_ms,
+  within_ms: (pod) => slow(gracePeriod_s(pod) * 1000) + stops_ms,
   detail: ({ spec, status }) => `it is still ${status.phase} on ${spec.nodeName}; expected it to be removed`
 })
 
@@ -37,8 +36,7 @@ const deadlineIsEnforced = leadsTo({
   unless: [...nodeIsGone, clockSkew],
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
   within: `activeDeadlineSeconds, the grace period and ${attachWait_ms + stops_ms} ms, from the end of the faults`,
-  within_ms: ({ spec }) => (spec.activeDeadlineSeconds! + spec.terminationGracePeriodSeconds) * 1000 + attachWait_ms
-    + stops_ms,
+  within_ms: (pod) => (pod.spec.activeDeadlineSeconds! + gracePeriod_s(pod)) * 1000 + attachWait_ms + stops_ms,
   detail: ({ spec, status }) =>
     `it is ${status.phase} since ${status.startTime}; expected Failed after ${spec.activeDeadlineSeconds} s`
 })

@@ -4,7 +4,7 @@
  * gracefully finishes the requests that it has accepted.
  */
 import type { EventOf } from "#model/events.ts"
-import { terminationGracePeriod_s } from "#model/limits.ts"
+import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
 import { serverStop_ms } from "#model/limits/container-runtime.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import type { Program } from "#model/objects/programs.ts"
@@ -36,9 +36,8 @@ const wasReady = ({ now }: History, uid: string): boolean => {
 
 /** True if the pod's preStop sleep is long enough, and the pod then finishes all accepted requests. */
 const stopsGracefully = ({ programs }: History, pod: Pod): boolean => {
-  const { spec, metadata: { deletionGracePeriodSeconds } } = pod
-  const grace_ms = (deletionGracePeriodSeconds ?? spec.terminationGracePeriodSeconds ?? terminationGracePeriod_s) * 1000
-  return spec.containers.every((container) => {
+  const grace_ms = gracePeriod_s(pod) * 1000
+  return pod.spec.containers.every((container) => {
     const program: Program = programs.of(pod, container) ?? { kind: "job" }
     const { answer_ms = 0, kind, stop_ms = serverStop_ms } = program
     const pause_ms = pauseOf(container.lifecycle?.preStop)
