@@ -33,6 +33,10 @@ it("a defect that leaves work undone also breaks its component's check at quiesc
   expect(unlisted).toEqual([])
 })
 
+it("a defect that the simulator lacks names the components that have it", () => {
+  expect(knownDefects.filter(({ components = [], isSimulated }) => isSimulated === components.length > 0)).toEqual([])
+})
+
 describe("a Deployment that is stuck in scaling", () => {
   const id = "deployment.rollout-advances"
   const after = (strategy: object, ...sets: ReadonlyArray<ReturnType<typeof set>>) =>

@@ -34,6 +34,7 @@ export const assumedPodLeaked: KnownDefect = {
   upstream: "fix proposed in kubernetes/kubernetes#141255",
   scenario: "examples/known-defects/assumed-pod-leaked.scenario.yaml",
   isSimulated: false,
+  components: ["scheduler"],
   breaks: [
     "scheduler.feasible-pod-scheduled",
     "scheduler.binds-promptly",

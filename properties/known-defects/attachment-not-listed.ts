@@ -49,6 +49,7 @@ export const attachmentNotListed: KnownDefect = {
   source: "pkg/controller/volume/attachdetach/statusupdater updateNodeStatus",
   scenario: "examples/known-defects/attachment-not-listed.scenario.yaml",
   isSimulated: false,
+  components: ["persistentvolume-attach-detach-controller"],
   breaks: ["attach-detach.converges-promptly", "attach-detach.converges", "storage.pod-with-claims-runs"],
   cause
 }

@@ -25,6 +25,7 @@ export const balancerFinalizerLost: KnownDefect = {
   source: "cloud-provider controllers/service addFinalizer",
   scenario: "examples/known-defects/balancer-finalizer-lost.input.json",
   isSimulated: false,
+  components: ["cloud-controller-manager"],
   breaks: ["service.load-balancers-follow-services", "service.load-balancers-converge"],
   cause
 }

@@ -24,6 +24,7 @@ export const bindingOvertakesDeletion: KnownDefect = {
   source: "pkg/registry/core/pod/strategy.go CheckGracefulDelete",
   scenario: "examples/known-defects/binding-overtakes-deletion.input.json",
   isSimulated: false,
+  components: ["api-server"],
   breaks: ["pod.immediate-removal-justified", "kubelet.removal-after-terminal-status"],
   cause
 }

@@ -46,7 +46,7 @@ const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
   const change = lastChangeOfPods(history, budget)
   if (change === undefined) return false
   if (wasScaledSince(history, budget, change.revision)) return true
-  if (history.requests.isSimulated) return false
+  if (!history.views.isReal("disruption-controller")) return false
   const budgets = history.at(change.revision).poddisruptionbudgets.by("namespace", budget.metadata.namespace)
   const others = budgets.filter(({ metadata }) => metadata.uid !== budget.metadata.uid)
   if (others.length === budgets.length) return false

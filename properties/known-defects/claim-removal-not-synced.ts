@@ -31,6 +31,7 @@ export const claimRemovalNotSynced: KnownDefect = {
   source: "pkg/controller/statefulset PodClaimIsStale",
   scenario: "examples/known-defects/claim-removal-not-synced.scenario.yaml",
   isSimulated: false,
+  components: ["statefulset-controller"],
   breaks: ["stateful-set.converges", "stateful-set.pods-managed-promptly"],
   cause
 }

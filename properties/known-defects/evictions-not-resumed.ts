@@ -51,6 +51,7 @@ export const evictionsNotResumed: KnownDefect = {
   source: "pkg/controller/nodelifecycle handleDisruption",
   scenario: "examples/known-defects/evictions-not-resumed.scenario.yaml",
   isSimulated: false,
+  components: ["node-lifecycle"],
   breaks: ["node-lifecycle.taints-match-conditions", "node-lifecycle.converges"],
   uses: [Recoveries],
   cause

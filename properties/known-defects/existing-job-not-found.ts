@@ -22,6 +22,7 @@ export const existingJobNotFound: KnownDefect = {
   source: "kubernetes/kubernetes#136918, fixed by kubernetes/kubernetes#136920",
   scenario: "examples/known-defects/existing-job-not-found.scenario.yaml",
   isSimulated: false,
+  components: ["cronjob-controller"],
   breaks: ["cron-job.due-job-started", "cron-job.converges"],
   cause
 }

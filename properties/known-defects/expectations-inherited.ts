@@ -45,6 +45,7 @@ export const expectationsInherited: KnownDefect = {
   upstream: "kubernetes/kubernetes#131917, fix proposed in kubernetes/kubernetes#142247",
   scenario: "examples/known-defects/expectations-inherited.scenario.yaml",
   isSimulated: false,
+  components: ["job-controller"],
   breaks: [
     "job.converges",
     "job.missing-pods-created",

@@ -46,6 +46,7 @@ export const expectationsNotRetried: KnownDefect = {
   source: "pkg/controller/controller_utils.go SatisfiedExpectations",
   scenario: "examples/known-defects/expectations-not-retried.scenario.yaml",
   isSimulated: false,
+  components: ["replicaset-controller", "replicationcontroller-controller", "job-controller", "daemonset-controller"],
   breaks: [
     "replica-set.desired-count-reached",
     "replica-set.converges",

@@ -55,6 +55,7 @@ export const failedAttachIgnored: KnownDefect = {
   upstream: "fix proposed in kubernetes/kubernetes#124334, which was closed",
   scenario: "examples/known-defects/failed-attach-ignored.scenario.yaml",
   isSimulated: false,
+  components: ["persistentvolume-attach-detach-controller"],
   breaks: ["storage.single-node-attachment"],
   cause
 }

@@ -27,6 +27,7 @@ export const failedThenSucceeded: KnownDefect = {
   source: "pkg/kubelet SyncTerminatingPod, status mergePodStatus",
   scenario: "examples/known-defects/failed-then-succeeded.input.json",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"],
   uses: [Kubelets],
   cause

@@ -19,6 +19,7 @@ export const firstSyncNotRetried: KnownDefect = {
   source: "pkg/proxy/iptables/proxier.go OnServiceSynced",
   scenario: "examples/known-defects/first-sync-not-retried.input.json",
   isSimulated: false,
+  components: ["kube-proxy"],
   breaks: ["kube-proxy.rules-converge"],
   uses: [ProxyTables],
   cause

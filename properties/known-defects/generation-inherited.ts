@@ -24,6 +24,7 @@ export const generationInherited: KnownDefect = {
   source: "pkg/controller/daemon/daemon_controller.go storeDaemonSetStatus",
   scenario: "examples/known-defects/generation-inherited.scenario.yaml",
   isSimulated: false,
+  components: ["daemonset-controller", "statefulset-controller"],
   breaks: [
     "daemon-set.generation-observed",
     "daemon-set.converges",

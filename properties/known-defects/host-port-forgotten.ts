@@ -84,6 +84,7 @@ export const hostPortForgotten: KnownDefect = {
   source: "pkg/scheduler/framework/types.go updateUsedPorts",
   scenario: "examples/known-defects/host-port-forgotten.scenario.yaml",
   isSimulated: false,
+  components: ["scheduler"],
   breaks: [
     "scheduler.host-ports-respected",
     "scheduler.nominated-node-feasible",

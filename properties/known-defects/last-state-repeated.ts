@@ -22,6 +22,7 @@ export const lastStateRepeated: KnownDefect = {
   source: "pkg/kubelet convertToAPIContainerStatuses",
   scenario: "examples/known-defects/last-state-repeated.scenario.yaml",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["kubelet.pod-status-follows-containers"],
   cause
 }

@@ -25,6 +25,7 @@ export const mirrorOfRejectedPod: KnownDefect = {
   source: "pkg/kubelet SyncPod, tryReconcileMirrorPods",
   scenario: "examples/known-defects/mirror-of-rejected-pod.input.json",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["kubelet.terminating-pod-removed", "cluster.workloads-converge", "scheduler.scheduled-pod-runs"],
   uses: [Kubelets, Manifests],
   cause

@@ -96,6 +96,7 @@ export const movedSliceProxied: KnownDefect = {
   source: "pkg/proxy/iptables/proxier.go OnEndpointSliceUpdate",
   scenario: "examples/known-defects/moved-slice-proxied.scenario.yaml",
   isSimulated: false,
+  components: ["kube-proxy"],
   breaks: [
     "kube-proxy.rules-match-cache",
     "kube-proxy.rules-converge",

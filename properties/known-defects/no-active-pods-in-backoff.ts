@@ -66,6 +66,7 @@ export const noActivePodsInBackOff: KnownDefect = {
   upstream: "kubernetes/kubernetes#139428, fixed by kubernetes/kubernetes#139457",
   scenario: "examples/known-defects/no-active-pods-in-backoff.scenario.yaml",
   isSimulated: false,
+  components: ["job-controller"],
   breaks: [
     "job.status-matches-recent-pods",
     "job.status-updated-promptly",

@@ -24,6 +24,7 @@ export const nodeHealthInherited: KnownDefect = {
   source: "pkg/controller/nodelifecycle tryUpdateNodeHealth",
   scenario: "examples/known-defects/node-health-inherited.scenario.yaml",
   isSimulated: false,
+  components: ["node-lifecycle"],
   breaks: ["node-lifecycle.writes-justified"],
   cause
 }

@@ -21,6 +21,7 @@ export const orphanUnmounted: KnownDefect = {
   source: "pkg/kubelet/volumemanager/reconciler unmountVolumes",
   scenario: "examples/known-defects/orphan-unmounted.input.json",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["kubelet.unmount-after-containers-stop"],
   uses: [Kubelets],
   cause

@@ -24,6 +24,7 @@ export const orphanedPredecessor: KnownDefect = {
   upstream: "kubernetes/kubernetes#112814",
   scenario: "examples/known-defects/orphaned-predecessor.input.json",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["kubelet.static-pod-waits-for-predecessor"],
   uses: [Kubelets],
   cause

@@ -24,6 +24,7 @@ export const patchHitsNamesake: KnownDefect = {
   source: "pkg/scheduler/util/utils.go PatchPodStatus",
   scenario: "examples/known-defects/patch-hits-namesake.scenario.yaml",
   isSimulated: false,
+  components: ["scheduler"],
   breaks: ["node-lifecycle.pod-condition-status-valid"],
   cause
 }

@@ -23,6 +23,7 @@ export const podMarkingLost: KnownDefect = {
   upstream: "kubernetes/kubernetes#135205",
   scenario: "examples/known-defects/pod-marking-lost.scenario.yaml",
   isSimulated: false,
+  components: ["node-lifecycle"],
   breaks: ["node-lifecycle.silent-node-marked-unknown", "node-lifecycle.converges"],
   cause
 }

@@ -38,6 +38,7 @@ export const preemptorNotWoken: KnownDefect = {
   upstream: "fix proposed in kubernetes/kubernetes#142294",
   scenario: "examples/known-defects/preemptor-not-woken.scenario.yaml",
   isSimulated: false,
+  components: ["scheduler"],
   breaks: [
     "scheduler.feasible-pod-scheduled",
     "scheduler.binds-promptly",

@@ -12,6 +12,7 @@ export const progressOvertaken: KnownDefect = {
   source: "etcd-io/etcd server/etcdserver/api/v3rpc/watch.go sendLoop",
   scenario: "examples/known-defects/progress-overtaken.input.json",
   isSimulated: false,
+  components: ["etcd"],
   breaks: ["etcd.progress-notification-ordered", "etcd.progress-notification-resumable"],
   cause: ({ line }) => line?.event.type === "etcdWatch.progressed" && line.event.mayPredateWatch === true
 }

@@ -36,6 +36,7 @@ export const readinessProbeSkipped: KnownDefect = {
   upstream: "kubernetes/kubernetes#135795",
   scenario: "examples/known-defects/readiness-probe-skipped.scenario.yaml",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["kubelet.ready-needs-probe-success"],
   uses: [Runs],
   cause

@@ -22,6 +22,7 @@ export const recreatedOwnerMissed: KnownDefect = {
   source: "pkg/controller/garbagecollector/graph_builder.go processGraphChanges",
   scenario: "examples/known-defects/recreated-owner-missed.scenario.yaml",
   isSimulated: false,
+  components: ["garbage-collector-controller"],
   breaks: ["garbage-collector.ownerless-object-collected", "garbage-collector.converges"],
   cause
 }

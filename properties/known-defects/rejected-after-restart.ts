@@ -31,6 +31,7 @@ export const rejectedAfterRestart: KnownDefect = {
   source: "pkg/kubelet HandlePodAdditions, HandlePodCleanups",
   scenario: "examples/known-defects/rejected-after-restart.scenario.yaml",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["container-runtime.full-grace-period-given", "kubelet.pre-stop-before-sigterm", ...phaseProperties],
   uses: [Kubelets],
   cause

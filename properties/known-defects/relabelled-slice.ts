@@ -27,6 +27,7 @@ export const relabelledSlice: KnownDefect = {
   source: "endpointslice/util/endpointslice_tracker.go StaleSlices",
   scenario: "examples/known-defects/relabelled-slice.scenario.yaml",
   isSimulated: false,
+  components: ["endpointslice-controller"],
   breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
   cause
 }

@@ -46,6 +46,7 @@ export const replacedPodMissed: KnownDefect = {
   upstream: "fix proposed in kubernetes/kubernetes#141255",
   scenario: "examples/known-defects/replaced-pod-missed.scenario.yaml",
   isSimulated: false,
+  components: ["scheduler"],
   breaks: [
     "scheduler.feasible-pod-scheduled",
     "scheduler.binds-promptly",

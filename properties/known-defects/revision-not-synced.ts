@@ -20,6 +20,7 @@ export const revisionNotSynced: KnownDefect = {
   source: "pkg/controller/statefulset NewStatefulSetController",
   scenario: "examples/known-defects/revision-not-synced.scenario.yaml",
   isSimulated: false,
+  components: ["statefulset-controller"],
   breaks: ["stateful-set.newest-revision-matches-template"],
   cause
 }

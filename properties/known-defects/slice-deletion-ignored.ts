@@ -44,6 +44,7 @@ export const sliceDeletionIgnored: KnownDefect = {
   upstream: "kubernetes/kubernetes#112143, for the mirroring controller",
   scenario: "examples/known-defects/slice-deletion-ignored.scenario.yaml",
   isSimulated: false,
+  components: ["endpointslice-controller"],
   breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
   cause
 }

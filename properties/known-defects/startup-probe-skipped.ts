@@ -40,6 +40,7 @@ export const startupProbeSkipped: KnownDefect = {
   upstream: "kubernetes/kubernetes#142305; kubernetes/kubernetes#141155, fixed by kubernetes/kubernetes#141342",
   scenario: "examples/known-defects/startup-probe-skipped.scenario.yaml",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: [
     "kubelet.ready-needs-probe-success",
     "kubelet.pod-status-follows-containers",

@@ -21,6 +21,7 @@ export const succeededThenFailed: KnownDefect = {
   upstream: "discussed in kubernetes/kubernetes#115688",
   scenario: "examples/known-defects/succeeded-then-failed.input.json",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"],
   cause
 }

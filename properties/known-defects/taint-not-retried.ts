@@ -29,6 +29,7 @@ export const taintNotRetried: KnownDefect = {
   source: "pkg/controller/nodelifecycle doNodeProcessingPassWorker",
   scenario: "examples/known-defects/taint-not-retried.scenario.yaml",
   isSimulated: false,
+  components: ["node-lifecycle"],
   breaks: ["node-lifecycle.taints-match-conditions", "node-lifecycle.converges"],
   cause
 }

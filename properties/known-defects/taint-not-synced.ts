@@ -50,6 +50,7 @@ export const taintNotSynced: KnownDefect = {
   upstream: "kubernetes/kubernetes#132459, fixed in part by kubernetes/kubernetes#132477",
   scenario: "examples/known-defects/taint-not-synced.scenario.yaml",
   isSimulated: false,
+  components: ["daemonset-controller"],
   breaks: ["daemon-set.converges", "daemon-set.status-updated-promptly"],
   cause
 }

@@ -25,6 +25,7 @@ export const terminalPhaseReverted: KnownDefect = {
   source: "pkg/kubelet/status syncBatch, mergePodStatus",
   scenario: "examples/known-defects/terminal-phase-reverted.input.json",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"],
   uses: [Kubelets, Marked],
   cause

@@ -30,6 +30,7 @@ export const volumeStaysInUse: KnownDefect = {
   source: "pkg/kubelet/volumemanager/populator findAndRemoveDeletedPods",
   scenario: "examples/known-defects/volume-stays-in-use.input.json",
   isSimulated: false,
+  components: ["kubelet"],
   breaks: ["kubelet.volumes-in-use-converges"],
   uses: [Runs],
   cause

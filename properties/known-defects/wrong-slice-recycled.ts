@@ -29,6 +29,7 @@ export const wrongSliceRecycled: KnownDefect = {
   source: "pkg/controller/endpointslicemirroring/reconciler_helpers.go removeSlice",
   scenario: "examples/known-defects/wrong-slice-recycled.scenario.yaml",
   isSimulated: false,
+  components: ["endpointslice-mirroring-controller"],
   breaks: ["endpoint-slice-mirroring.slices-match-endpoints", "endpoint-slice-mirroring.converges"],
   cause
 }

@@ -204,7 +204,7 @@ export const deploymentController: Component<View, Write> = cachedComponent<View
     }
   },
   waits: (history) => (subject, work) => {
-    if (work.name !== "creation" || history.requests.isSimulated) return []
+    if (work.name !== "creation" || !history.views.isReal("deployment-controller")) return []
     const { now, requests } = history
     const isStopping = now.replicasets
       .by("owner", subject.metadata.uid)

@@ -6,7 +6,7 @@
  * The same interruptions bound the views of a client (client-views.ts).
  */
 import type { Line } from "#model/events.ts"
-import { caughtUp_ms, elected_ms, reported_ms, viewLag_ms } from "#properties/framework/history/bounds.ts"
+import { caughtUp_ms, elected_ms, reported_ms, sync_ms, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { type ClientKind, externalProcessOf, kindOfProcess } from "#properties/framework/history/clients.ts"
 import { elections, type FaultLog } from "#properties/framework/history/fault-log.ts"
 import type { Holders } from "#properties/framework/history/holders.ts"
@@ -131,6 +131,15 @@ export class Able {
     busy: ReadonlyArray<Period> = []
   ): number {
     return this.#clocks.running_ms(component, reads, period, busy)
+  }
+
+  /** True if an external scheduler or controller manager need not have made a sync since its start or a fault. */
+  isExternalRecovering(): boolean {
+    const { at_ms } = this.#moment
+    const lastSync = { from_ms: at_ms - sync_ms, to_ms: at_ms }
+    return [...elections.keys()]
+      .filter((component) => this.#sources.processes.get(externalProcessOf(component)) !== undefined)
+      .some((component) => this.running_ms(component, [], lastSync) < sync_ms)
   }
 
   /** See `RunningClocks.undisturbedSince_ms`. */

@@ -20,7 +20,8 @@ import {
   partsOf,
   relayOf,
   type Replaceable,
-  type Replaced
+  type Replaced,
+  replaces
 } from "#model/events/replaceable.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { Able } from "#properties/framework/history/able.ts"
@@ -100,6 +101,8 @@ export class ClientViews {
   readonly #missedRenewals = new MissedRenewals()
   #isSimulated = false
   #replaced: Replaced | undefined
+  /** All that the run replaces. The properties of one replaced component get a `run.started` that names only it. */
+  replacedInRun: Replaced | undefined
 
   constructor(moment: Moment, store: Store, requests: Requests, able: Able) {
     this.#moment = moment
@@ -166,6 +169,13 @@ export class ClientViews {
   /** True if an external process takes the place of the scheduler, or of this controller. */
   isExternal(part: Replaceable | undefined): boolean {
     return part !== undefined && componentsIn(this.#replaced).some((component) => partsOf(component).includes(part))
+  }
+
+  /** True unless the simulator provides the component. All components of a recording are real. */
+  isReal(component: Replaceable | "api-server"): boolean {
+    const replaced = this.replacedInRun ?? this.#replaced
+    if (!this.#isSimulated || replaces(replaced, component)) return true
+    return componentsIn(replaced).some((name) => partsOf(name).includes(component))
   }
 
   /** See `Versioned.forget`. */

@@ -3,6 +3,7 @@
  * then asks each defect that lists the property for its cause, and counts the case as exempt if the history shows it.
  */
 import type { Line } from "#model/events.ts"
+import type { Replaceable } from "#model/events/replaceable.ts"
 import type { Resource } from "#model/kinds.ts"
 import type { AnyObjects, KeptResource } from "#model/observed.ts"
 import type { History, Part } from "#properties/framework/history.ts"
@@ -34,8 +35,10 @@ export interface KnownDefect extends Exemption {
   readonly upstream?: string
   /** The path of a scenario whose last assertion is the symptom, or of a saved input if no scenario can show it. */
   readonly scenario: string
-  /** True exactly if the scenario reproduces in the simulator. Otherwise it exempts nothing in a simulated run. */
+  /** True exactly if the scenario reproduces in the simulator. */
   readonly isSimulated: boolean
+  /** If the simulator lacks the defect: the components that have it. It exempts nothing while they are simulated. */
+  readonly components?: ReadonlyArray<Replaceable | "api-server">
   /** The ids of the properties that it violates. */
   readonly breaks: ReadonlyArray<string>
   /** The parts that `cause` gets from `history.part`. */
@@ -46,6 +49,10 @@ export interface KnownDefect extends Exemption {
    */
   readonly cause: (finding: Finding, history: History) => boolean
 }
+
+/** False if every component that could have caused the finding is simulated, and the simulator lacks the defect. */
+export const canOccur = ({ components = [], isSimulated }: KnownDefect, { views }: History): boolean =>
+  isSimulated || components.some((component) => views.isReal(component))
 
 /** The last state of the finding's first object of that resource. */
 export const objectOf = <R extends KeptResource>(

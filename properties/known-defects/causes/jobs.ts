@@ -21,10 +21,10 @@ export const isRunningJob = (job: Job): boolean =>
   !isTrue(job.status.conditions, "Suspended")
 
 /** True if the Job lacks only its final condition, and the API server may have rejected the write of that. */
-export const wasFinalStatusRejected = ({ now, requests }: History, job: Job): boolean => {
+export const wasFinalStatusRejected = ({ now, requests, views }: History, job: Job): boolean => {
   const { uid } = job.metadata
   if (isFinished(job) || !hasOutcomeCondition(job) || !now.pods.by("owner", uid).every(isOver)) return false
   // A recording does not show rejections.
-  if (!requests.isSimulated) return true
+  if (views.isReal("job-controller")) return true
   return requests.statusRejected_ms("jobs", keyOf(job)) >= now.jobs.since(uid, hasOutcomeCondition)!.at_ms
 }

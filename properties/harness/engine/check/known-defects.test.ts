@@ -63,5 +63,10 @@ it("an obligation is not awaited while the cause is shown, and its deadline star
   expect(monitors.overdue(70_000, 0, "healed")).toMatchObject({ id })
   expect(monitors.cases[id].exempted).toEqual({ "generation-inherited": 1 })
   // The simulator lacks this defect.
-  expect(withSets(started).monitors.overdue(60_000, 0, "healed")).toMatchObject({ id })
+  const overdueWithout = (replaced) =>
+    withSets([0, "world", { ...started[2], replaced }]).monitors.overdue(60_000, 0, "healed")?.id
+  expect([undefined, "scheduler", "kubelet", "job-controller"].map(overdueWithout)).toEqual([id, id, id, id])
+  expect(
+    ["daemonset-controller", "controller-manager", "kubernetes"].flatMap((name) => overdueWithout(name) ?? [])
+  ).toEqual([])
 })

@@ -1,7 +1,9 @@
 /** The healed phase lasts 100 s, and an obligation that is open from the start may need longer. */
 import { expect, it } from "vitest"
+import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { run } from "#properties/harness/engine/run.ts"
 import { eventually, leadsTo } from "#properties/framework/property.ts"
+import { lined } from "#properties/testing/history.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 
 const healed_ms = 10_000
@@ -48,4 +50,19 @@ it("a run does not wait for a deadline that starts again in the added time", () 
   )
   expect(verdict).toBe("held")
   expect(counts.virtual_ms).toBeGreaterThanOrEqual(200_000)
+})
+
+it("an external scheduler is recovering until its clock has run for one sync after an outage", () => {
+  const monitors = new Monitors([eventually("test.holds", "holds", [], () => ({ holds: () => 1 }))])
+  const server = { process: "api-server/0" }
+  monitors.onEvent(
+    lined([
+      [0, "world", { type: "run.started", workers: [], replaced: "scheduler" }],
+      [0, "world", { type: "process.started", process: "scheduler/external" }],
+      [0, "world", { type: "operator.started" }],
+      [50_000, "machine/cp-0", { type: "process.stopped", ...server }],
+      [130_000, "machine/cp-0", { type: "process.started", ...server }]
+    ])
+  )
+  expect([200_000, 400_000].map((now_ms) => monitors.isExternalRecovering(now_ms))).toEqual([true, false])
 })

@@ -136,6 +136,8 @@ export class Liveness {
         return false
       }
       this.isQuiescent = this.#unmet === undefined && now_ms >= Math.max(this.#started_ms, this.#input.until_ms ?? 0)
+      // A cluster is also quiet while an external process backs off or waits for its Lease.
+      this.isQuiescent &&= isLast || !this.#monitors.some((monitors) => monitors.isExternalRecovering(now_ms))
       if (this.isQuiescent && !this.#hasOverdueWork(now_ms)) return this.#endQuiescent()
     }
     if (isLast && now_ms >= this.extendedTo_ms) this.#endUnsettled(now_ms, awaited)

@@ -62,6 +62,7 @@ export class Replacement {
   }
 
   onEvent(lines: ReadonlyArray<Line>): ReadonlyArray<BrokenAt> {
+    for (const { event } of lines) if (event.type === "run.started") this.monitors.noteReplaced(event.replaced)
     this.changed_ms = lines.findLast(endsQuiescence)?.at_ms ?? this.changed_ms
     return this.monitors.onEvent(lines.flatMap((line) => this.#process.translate(line)))
   }

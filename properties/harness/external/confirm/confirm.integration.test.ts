@@ -79,14 +79,11 @@ it.each(globSync("examples/known-defects/*.md"))("the command of %s shows its de
   expect([status, report.findings]).toEqual([0, []])
 })
 
-it("a generated input ends alike but for one placement, and repeats in another shell", { timeout }, async () => {
+it("a generated input with faults ends alike on both clusters, and repeats in another shell", { timeout }, async () => {
   const kubernetes = await Effect.runPromise(buildKubernetes(() => {}))
   const input = generatedFor(1, 0, true)
   const { differences, real } = await compareOnKubernetes(kubernetes, input, new AbortController().signal)
-  // A known difference, whose cause is not known: Kubernetes runs pod-4 and schedules no pod of web-0 or filler. In the
-  // simulated runs pod-4 fails, the pod of web-0 is bound, and those of filler are reported as unschedulable.
-  const others = differences.filter(({ object }) => !/ default\/(pod-4|web-0|filler)\b/.test(object))
-  expect([others, real.result.all]).toEqual([[], []])
+  expect([differences, real.result.all]).toEqual([[], []])
   expect(real.cases["api-server.watch-complete-and-ordered"].premises).toBeGreaterThan(0)
 
   // An etcd member shuts down in this input, and closes its connections in the order of their addresses in memory.

@@ -1,0 +1,69 @@
+/** Completes what a monitor reports, and finds the foreign write or the known defect that exempts it. */
+import type { Line } from "#model/events.ts"
+import { actorAt, objectsAt } from "#properties/framework/event-objects.ts"
+import type { History } from "#properties/framework/history.ts"
+import { type ObjectRef, refsOf, refText } from "#properties/framework/object-ref.ts"
+import type { Exemption, Obligation, Property } from "#properties/framework/property.ts"
+import { afterAnyFault, type Deadline, deadlineOf } from "#properties/framework/property/deadline.ts"
+import { canOccur, type Finding, type KnownDefect } from "#properties/framework/property/known-defect.ts"
+import type { Violation } from "#properties/framework/property/violation.ts"
+import { subjectInText } from "#properties/harness/engine/check/message-subject.ts"
+import { keyOfObligation, type Monitor } from "#properties/harness/engine/check/monitor.ts"
+import { foreignWrite, type ReleasedObjects } from "#properties/harness/engine/check/released-objects.ts"
+
+export class Findings {
+  readonly #history: History
+  readonly #released: ReleasedObjects
+
+  constructor(history: History, released: ReleasedObjects) {
+    this.#history = history
+    this.#released = released
+  }
+
+  /** Fills in the objects and the actor that a monitor has left to their defaults. */
+  completed(property: Property, result: Violation | string, line?: Line): Violation {
+    const violation: Violation = typeof result === "string" ? { found: result } : result
+    const ofEvent = line === undefined ? [] : objectsAt(this.#history.now, line)
+    if (violation.objects !== undefined) {
+      const objects = refsOf(violation.objects)
+      // A monitor may notice a missed deadline at any event, whose actor is then not responsible.
+      const isOfEvent = objects.some((object) => ofEvent.some((other) => refText(other) === refText(object)))
+      return { ...violation, objects, actor: violation.actor ?? (isOfEvent ? actorAt(line!) : undefined) }
+    }
+    const actor = violation.actor ?? (line && actorAt(line))
+    const subject = typeof result === "string" ? subjectInText(this.#history.now, property, result) : undefined
+    const isOther = ({ uid }: ObjectRef): boolean => subject === undefined || uid !== subject.uid
+    return { ...violation, actor, objects: refsOf([subject, ...ofEvent.filter(isOther)]) }
+  }
+
+  /** `line` is absent at quiescence. */
+  exemptionOf(monitor: Monitor, { decision, field, objects = [] }: Violation, line?: Line): Exemption | undefined {
+    const { property } = monitor
+    if (this.#released.covers(property, objects, this.#history.now, line?.seq)) return foreignWrite
+    return this.#defectOf(monitor, { id: property.id, objects, field, decision, line })
+  }
+
+  #defectOf({ defects }: Monitor, finding: Finding): KnownDefect | undefined {
+    const history = this.#history
+    return defects.find((defect) => canOccur(defect, history) && defect.cause(finding, history))
+  }
+
+  /** A known defect suspends the deadline while its cause is shown, and the deadline then starts again. */
+  deadlineOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
+    const { byDefect, defects, property } = monitor
+    const { exempt = [], field, objects = [] } = obligation
+    if (this.#released.covers(property, objects, this.#history.now))
+      return { state: "exempt", exemptions: [foreignWrite] }
+    const bounded = obligation.running_ms === undefined ? afterAnyFault(obligation, property) : obligation
+    const deadline = deadlineOf(this.#history, bounded, healed_ms, now_ms)
+    if (deadline.state === "exempt" || defects.length === 0) return deadline
+    const defect = this.#defectOf(monitor, { id: property.id, objects: refsOf(objects), field, obligation })
+    if (defect !== undefined) {
+      byDefect.set(keyOfObligation(obligation), { exemption: defect, until_ms: now_ms })
+      return { state: "exempt", exemptions: [defect] }
+    }
+    const ended = byDefect.size === 0 ? undefined : byDefect.get(keyOfObligation(obligation))
+    if (ended === undefined) return deadline
+    return deadlineOf(this.#history, { ...bounded, exempt: [ended, ...exempt] }, healed_ms, now_ms)
+  }
+}
