@@ -11,11 +11,8 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "scheduler.cache-converges",
     "scheduler.snapshot-node-committed",
     "scheduler.snapshot-pods-committed",
-    "scheduler.assumed-once",
     "scheduler.forgets-only-after-binding",
-    "scheduler.assumption-resolved",
-    "scheduler.cached-pod-bound",
-    "scheduler.cached-pod-removal-justified"
+    "scheduler.assumption-resolved"
   ],
   "the scheduler's queue": [
     "scheduler.no-lost-wake-up",
@@ -27,15 +24,10 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "scheduler.queue-priority-order",
     "scheduler.backoff-ends-on-time",
     "scheduler.unschedulable-pod-flushed",
-    "scheduler.active-pod-popped",
     "scheduler.no-idling",
-    "scheduler.unschedulable-pod-requeued",
-    "scheduler.bound-pod-dequeued",
-    "scheduler.requeue-needs-failure",
-    "scheduler.queued-pod-exists"
+    "scheduler.requeue-needs-failure"
   ],
   "the steps of a scheduling cycle": [
-    "scheduler.chosen-node-feasible",
     "scheduler.filter-results-correct",
     "scheduler.enough-nodes-evaluated",
     "scheduler.highest-score-chosen",
@@ -43,7 +35,6 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "scheduler.unschedulable-message-correct",
     "scheduler.no-redundant-status-write",
     "scheduler.unschedulable-pod-reported",
-    "scheduler.gated-pod-not-attempted",
     "scheduler.terminating-pod-skipped",
     "scheduler.popped-pod-scheduled-next",
     "scheduler.placed-pod-assumed",
@@ -61,7 +52,8 @@ const byMechanism: Readonly<Record<string, ReadonlyArray<string>>> = {
     "scheduler.victim-marked-once",
     "scheduler.preemption-complete",
     "scheduler.reported-failure-matches-request",
-    "scheduler.stale-nomination-cleared"
+    "scheduler.nomination-update-justified",
+    "scheduler.observed-nomination-adopted"
   ],
   "the scheduler's process": [
     "scheduler.starts-as-standby",

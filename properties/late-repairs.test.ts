@@ -38,8 +38,7 @@ const repairs: Readonly<Record<RepairRun, Readonly<Record<string, string>>>> = {
   },
   pressure: {
     "kubelet.unused-images-collected": "image.removed",
-    "scheduler.unschedulable-pod-flushed": "schedulingQueue.",
-    "scheduler.unschedulable-pod-requeued": "schedulingQueue.returned"
+    "scheduler.unschedulable-pod-flushed": "schedulingQueue."
   },
   nodes: {
     "kubelet.shutdown-prompt-and-complete": "shutdown.allowed",

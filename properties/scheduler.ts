@@ -4,9 +4,8 @@
  * properties/pod.ts checks that a terminating or gated pod is never bound (invariant 37).
  */
 import { changesStatus } from "#properties/cluster/idle-writes.ts"
-import { retried_ms } from "#properties/framework/history/bounds.ts"
 import {
-  always, eventually, leadsTo, type Property, sharing, sometimes, type Traits
+  alsoKnownAs, always, eventually, leadsTo, type Property, sharing, sometimes, type Traits
 } from "#properties/framework/property.ts"
 import { processEnds as ends } from "#properties/framework/property/declaration.ts"
 import { writesAreAllowed } from "#properties/scheduler/allowed.ts"
@@ -19,7 +18,9 @@ import { failuresMatchRequests } from "#properties/scheduler/failures.ts"
 import { wakeUpIsJustified } from "#properties/scheduler/hints.ts"
 import { noLostWakeUp } from "#properties/scheduler/lost-wake-ups.ts"
 import { cachedNodeWasCommitted } from "#properties/scheduler/nodes.ts"
-import { nominatesWithVictims, nominationsEnd } from "#properties/scheduler/nominations.ts"
+import {
+  nominatesWithVictims, nominationsAreAdopted, nominationUpdatesHaveCause
+} from "#properties/scheduler/nominations.ts"
 import { countsAsOfItsRevision } from "#properties/scheduler/observed-revision.ts"
 import { order } from "#properties/scheduler/order.ts"
 import { victimsAreMinimal } from "#properties/scheduler/preemption.ts"
@@ -41,7 +42,7 @@ const traits: Traits = { releasedBy: ["pods/status", "pods/binding"] }
 export const properties: ReadonlyArray<Property> = sharing(traits, [
   podIsScheduled, bindsPromptly, nothingIsDue, boundPodRuns,
   ...cycleResults,
-  victimsAreMinimal,
+  victimsAreMinimal, nominationUpdatesHaveCause, nominationsAreAdopted,
   always("scheduler.nomination-needs-victims",
     "an unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave that node", [67],
     nominatesWithVictims, [...decided, "preemption.", "phase.began"], {
@@ -61,38 +62,35 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     }),
   always("scheduler.preemption-complete",
     "a preemptor waits for its preemption, which deletes every victim and clears lower-priority nominations", [67],
-    preemptionIsComplete, ["schedulingQueue.popped", "podNomination.", "preemption.", ...ends], {
+    preemptionIsComplete, ["schedulingQueue.popped", "preemption.", ...ends], {
       trust: { taken: "that it failed: its client must report a failed request meanwhile" }
     }),
   always("scheduler.reported-failure-matches-request",
     "the scheduler reports a failed preemption or an unknown binding outcome only if a request ended that way", [67],
     failuresMatchRequests, ["preemption.", "podBinding.", "request.", ...ends], { trust: "stated" }),
-  leadsTo("scheduler.stale-nomination-cleared",
-    "the nomination of a pod that is deleted or bound is eventually cleared", [67], nominationsEnd,
-    ["podNomination.", ...ends], {
-      trust: { taken: "its nominations: an unreported one shows when a feasible node is passed over" },
-        within: retried_ms }),
-  always("scheduler.cache-fresh",
-    "while no fault is active, the scheduler's cache reflects changes to nodes and pods within 10 s", [],
+  alsoKnownAs(["scheduler.queued-pod-exists"], always("scheduler.cache-fresh",
+    "while no fault is active, the scheduler's cache reflects changes to nodes and pods within 10 s", [67],
     cacheIsFresh, cacheEvents, {
       renewals: "ticks",
-      trust: { taken: "that it started, leads, or assumed a pod with claims: its machine and the Lease confirm the "
-        + "first two, and each assumption must end" }
-    }),
-  eventually("scheduler.cache-converges", "at quiescence the scheduler's cache matches the committed nodes and pods",
-    [109], cacheConverges, cacheEvents, {
+      trust: { taken: "that it started, attempted a pod, or assumed one with claims: its machine confirms the first, "
+        + "each update of a nomination needs a cause, and each assumption must end" }
+    })),
+  alsoKnownAs(["scheduler.stale-nomination-cleared"], eventually("scheduler.cache-converges",
+    "at quiescence the scheduler's cache matches the committed nodes and pods", [67, 109],
+    cacheConverges, cacheEvents, {
       renewals: "ticks",
-      trust: { taken: "that it started, leads, or assumed a pod with claims: its machine and the Lease confirm the "
-        + "first two, and each assumption must end" }
-    }),
+      trust: { taken: "that it started, attempted a pod, or assumed one with claims: its machine confirms the first, "
+        + "each update of a nomination needs a cause, and each assumption must end" }
+    })),
   cachedNodeWasCommitted,
-  always("scheduler.snapshot-pods-committed",
+  alsoKnownAs(["scheduler.cached-pod-bound", "scheduler.cached-pod-removal-justified"], always(
+    "scheduler.snapshot-pods-committed",
     "the bound pods in the scheduler's snapshot and their requests match the committed pods at the cycle's revision",
     [64, 109],
     countsAsOfItsRevision,
     ["pods.", "schedulerCache.", "scheduling.began", "reflector.listed", "reflector.reported", ...ends], {
       trust: "stated"
-    }),
+    })),
   always("scheduler.condition-matches-cycle",
     "the scheduler writes a PodScheduled condition that a cycle produced, and changes no other condition",
     [], conditionIsTrue, ["pods.", "scheduling.failed", "podBinding.failed"], {

@@ -22,6 +22,7 @@ import { committed, type History, isChange } from "#properties/framework/history
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import { Clocks } from "#properties/framework/history/clocks.ts"
+import { PendingExpectations } from "#properties/controller/waiting.ts"
 import type { Period } from "#properties/framework/history/periods.ts"
 import type { Request } from "#properties/framework/history/requests.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
@@ -79,6 +80,7 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
     this.#controller = controller
     this.#history = history
     this.#clocks = history.part(Clocks)
+    history.part(PendingExpectations)
     this.#memory = controller.memory(history)
     const ownerOf = (object: ApiObject): Workload => (controller.ownerOf?.(object as never) ?? object) as Workload
     this.#sources = { history, workloads: controller, ownWrites: new OwnWrites(history, controller.of), ownerOf }
@@ -255,7 +257,11 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
     if (isNamespaceTerminating(this.#history, owner.metadata.namespace)) {
       return [{ exemption: namespaceTerminating, until_ms: Infinity }]
     }
-    return [{ exemption: unobservedWrite, until_ms: this.#sources.ownWrites.awaitedUntil_ms(owner) }]
+    const { part, queues } = this.#controller
+    const until_ms = this.#history.views.isReal(part)
+      ? this.#sources.ownWrites.awaitedUntil_ms(owner)
+      : this.#history.part(PendingExpectations).blockedUntil_ms(`${queues[0]}:${keyOf(owner)}`)
+    return [{ exemption: unobservedWrite, until_ms }]
   }
 }
 

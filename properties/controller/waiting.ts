@@ -1,4 +1,7 @@
-/** Tracks the keys for which a controller takes no action until its informers have observed its writes. */
+/**
+ * The expectations that a simulated controller records: the keys for which it takes no action until its informers have
+ * observed its writes. batches.ts, expectations-lowered.ts, expectations-deleted.ts and the chart check each update.
+ */
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
@@ -75,6 +78,16 @@ export class PendingExpectations implements Part {
   wasLastSyncBlocked(entity: string): boolean {
     return this.#of(entity).wasLastSyncBlocked
   }
+  /** The same for the sync that was running at the event with this `seq`. */
+  wasBlockedAt(entity: string, seq: number): boolean {
+    return this.#keys.get(entity)?.at({ ...this.#moment, seq }).wasLastSyncBlocked === true
+  }
+  /** Until when the key's expectations keep its syncs from acting, or last did for longer than a sync. */
+  blockedUntil_ms(entity: string): number {
+    const { stalled_ms, waits } = this.#of(entity)
+    const expiries_ms = Array.from(waits.values(), ({ since }) => since.at_ms + slow(expectationsTimeout_ms))
+    return Math.max(stalled_ms, ...expiries_ms)
+  }
   /** The latest time, up to `now_ms`, at which the key's expectations had been unsatisfied for longer than a sync. */
   stalled_ms(entity: string, now_ms: number): number {
     const { stalled_ms, waits } = this.#of(entity)
@@ -85,9 +98,11 @@ export class PendingExpectations implements Part {
 const end = (key: ValueHistory<Key>, process: string, { at_ms, seq }: Line): void => {
   const { newest } = key
   const waits = new Map(newest.waits)
-  const wasStalled = at_ms - (waits.get(process)?.since.at_ms ?? at_ms) > sync_ms
+  const since_ms = waits.get(process)?.since.at_ms ?? at_ms
+  // Their expiry is reported only with the next expectations.
+  const ended_ms = Math.min(at_ms, since_ms + slow(expectationsTimeout_ms))
   waits.delete(process)
-  key.set(seq, { ...newest, waits, stalled_ms: wasStalled ? at_ms : newest.stalled_ms })
+  key.set(seq, { ...newest, waits, stalled_ms: ended_ms - since_ms > sync_ms ? ended_ms : newest.stalled_ms })
 }
 
 /**

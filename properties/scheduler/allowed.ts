@@ -195,7 +195,8 @@ const interPodFilters: ReadonlyArray<Property> = [
     invariants: [67],
     needs: ["faults"],
     conditions: ["respectsNominations"],
-    appliesTo: ({ pod }, history) => history.part(Constraints).highestNominee >= priorityOf(pod),
+    appliesTo: ({ cycle, pod }, history) =>
+      (cycle?.nominated?.size ?? 0) > 0 || history.part(Constraints).highestNominee >= priorityOf(pod),
     search: withNominees
   })
 ]

@@ -3,9 +3,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { type Cycle, filtersFor } from "#model/scheduler/cycle.ts"
-import type { Sums } from "#model/scheduler/fit.ts"
-import type { KnownNode } from "#model/scheduler/plugins.ts"
+import { type Cycle } from "#model/scheduler/cycle.ts"
 import type { History, Part } from "#properties/framework/history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import type { EventContext, Exemption, LineOf } from "#properties/framework/property.ts"
@@ -23,18 +21,8 @@ export interface Attempt {
   /** Set once the cycle has found no node. */
   readonly failed?: LineOf<"scheduling.failed">
   readonly hasPreempted?: true
-  /** Set once the cycle has chosen a node: that Node's revision in the snapshot, and why it rejects the pod. */
-  readonly chosen?: { readonly revision: number; readonly rejection: string | undefined }
-}
-
-interface Place {
-  readonly known: KnownNode | undefined
-  readonly used: Sums
-}
-interface Running {
-  readonly filter: ReturnType<typeof filtersFor> | undefined
-  /** The nodes that changed during the cycle, as they were at its start. */
-  readonly before: Map<string, Place>
+  /** Set once the cycle has chosen a node: that Node's revision in the snapshot. */
+  readonly nodeRevision?: number
 }
 
 export class Attempts implements Part {
@@ -46,7 +34,8 @@ export class Attempts implements Part {
   readonly #history: History
   readonly #snapshots: Snapshots
   readonly #latest = new Map<string, Attempt>()
-  readonly #running = new Map<string, Running>()
+  /** By actor: the revisions that the nodes which changed during its running cycle had at the start. */
+  readonly #replaced = new Map<string, Map<string, number>>()
   /** By sequence number, for the events of the current batch. */
   readonly #byEvent = new Map<number, Attempt>()
 
@@ -65,18 +54,14 @@ export class Attempts implements Part {
   }
 
   onEvent(line: Line): void {
-    const { actor, event, seq } = line
+    const { actor, entity, event, seq } = line
     let attempt = this.#latest.get(actor)
     if (event.type === "process.crashed" || event.type === "process.stopped") {
-      for (const known of [this.#latest, this.#running]) known.delete(event.process)
+      for (const known of [this.#latest, this.#replaced]) known.delete(event.process)
     } else if (event.type === "scheduling.began") attempt = this.#began(line as Attempt["began"])
     else if (attempt !== undefined && event.type.startsWith("scheduling.")) attempt = this.#ended(attempt, line)
-    else if (this.#running.has(actor)) {
-      // A correction moves a pod from one node to another.
-      const moved = event.type === "schedulerCache.corrected" ? event.node : undefined
-      for (const name of [this.#snapshots.touches(line), moved]) {
-        if (name !== undefined) this.#running.get(actor)!.before.set(name, this.#place(actor, name))
-      }
+    else if (event.type.startsWith("schedulerNode.")) {
+      this.#replaced.get(actor)?.set(entity, this.#revision(actor, entity))
     }
     this.#snapshots.line(line)
     if (attempt === undefined) return
@@ -89,28 +74,21 @@ export class Attempts implements Part {
     const snapshots = this.#snapshots
     const pod = this.#history.at(revision).pods.get(uid)
     const expected = expectedCycle(this.#history, snapshots, actor, uid, revision)
-    const filter = pod && ("pod" in expected ? filtersFor(pod, expected.around, expected.coming)
-      : filtersFor(pod, snapshots.around(actor, pod, revision), snapshots.coming(actor, pod, revision)))
-    this.#running.set(actor, { filter, before: new Map() })
+    this.#replaced.set(actor, new Map())
     return { began, pod, nodes: snapshots.of(actor).nodes.size, expected }
   }
 
   #ended(attempt: Attempt, line: Line): Attempt {
     const { actor, event } = line
-    const filter = this.#running.get(actor)?.filter
-    const place = event.type === "scheduling.placed" ? this.#place(actor, event.node) : undefined
-    this.#running.delete(actor)
+    const nodeRevision = event.type === "scheduling.placed" ? this.#revision(actor, event.node) : undefined
+    this.#replaced.delete(actor)
     if (event.type === "scheduling.failed") return { ...attempt, failed: line as LineOf<"scheduling.failed"> }
-    if (place === undefined) return attempt
-    const { known, used } = place
-    const rejection = known === undefined ? "it is not in the snapshot" : filter?.(known, used)?.reasons.join(", ")
-    return { ...attempt, chosen: { revision: known?.revision ?? 0, rejection } }
+    return nodeRevision === undefined ? attempt : { ...attempt, nodeRevision }
   }
 
-  /** The node as it was when the running cycle began. */
-  #place(actor: string, name: string): Place {
-    const { nodes, used } = this.#snapshots.of(actor)
-    return this.#running.get(actor)?.before.get(name) ?? { known: nodes.get(name), used: new Map(used.get(name)) }
+  /** The node's revision when the running cycle began. */
+  #revision(actor: string, name: string): number {
+    return this.#replaced.get(actor)?.get(name) ?? this.#snapshots.of(actor).nodes.get(name)?.revision ?? 0
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * While no fault is active, a scheduler's nodes, counted pods and queue match the committed objects, except for the
- * last few seconds. A scheduler that has never led also has the nominations that the API has.
+ * last few seconds. It has the nominations that the API has, except for the pending pods that it has attempted.
  *
  * Other files compare its decisions with this cache; this file compares the cache with the API.
  */
@@ -26,8 +26,8 @@ interface SchedulerState {
   readonly queued: Set<string>
   /** Each pod's nominated node. */
   readonly nominated: Map<string, string>
-  /** A leader makes its own nominations, and its writes of them may be lost. */
-  hasLed: boolean
+  /** It makes its own nominations for these pods, and its writes of them may be lost. */
+  readonly attempted: Set<string>
 }
 /** A pod's node name, "" if it is pending, or undefined if schedulers may ignore it. */
 type Place = string | undefined
@@ -66,7 +66,7 @@ class Schedulers {
       case "schedulerProcess.started":
         this.#forget(actor)
         this.#known.set(actor, { nodes: new Map(), counted: new Map(), queued: new Set(), nominated: new Map(),
-          hasLed: false })
+          attempted: new Set() })
         return this.#checkAll(actor, at_ms)
       case "process.crashed":
       case "process.stopped":
@@ -117,10 +117,11 @@ class Schedulers {
         return this.#checkPod(actor, entity, at_ms)
       case "schedulingQueue.removed":
         state.queued.delete(entity)
+        state.attempted.delete(entity)
         return this.#checkPod(actor, entity, at_ms)
-      case "schedulerProcess.led":
-        state.hasLed = true
-        return this.#checkAll(actor, at_ms)
+      case "schedulingQueue.popped":
+        state.attempted.add(entity)
+        return this.#checkPod(actor, entity, at_ms)
       case "podNomination.began":
         state.nominated.set(entity, event.node)
         return this.#checkPod(actor, entity, at_ms)
@@ -147,8 +148,9 @@ class Schedulers {
   #checkPod(actor: string, uid: string, at_ms: number): void {
     const pod = this.#now.pods.get(uid)
     const place = pod === undefined ? undefined : placeOf(pod)
-    const { counted, hasLed, nominated, queued } = this.#known.get(actor)!
-    const isNominationRight = hasLed || place !== "" || nominated.get(uid) === pod!.status.nominatedNodeName
+    const { attempted, counted, nominated, queued } = this.#known.get(actor)!
+    const isNominationRight = pod === undefined || nodeOf(pod) !== "" ? !nominated.has(uid)
+      : place !== "" || attempted.has(uid) || nominated.get(uid) === pod.status.nominatedNodeName
     const known = pod ?? this.#now.pods.known(uid)
     this.#record(actor, `nomination of ${uid}`, known, isNominationRight, at_ms)
     const isCounted = (counted.get(uid) ?? "") === (place ?? "")
@@ -172,7 +174,7 @@ class Schedulers {
 
 /** Includes events that change nothing here, since each event is an occasion to check. */
 export const cacheEvents = ["object.", "schedulerProcess.", "schedulerNode.", "schedulerCache.", "podNomination.",
-  "schedulingQueue.added", "schedulingQueue.removed", ...healthEvents]
+  "schedulingQueue.added", "schedulingQueue.popped", "schedulingQueue.removed", ...healthEvents]
 
 /** Describes the mismatch if its scheduler has had time to learn of it. A pause may outlast its fault. */
 const overdue = ({ processes }: History, what: string, { actor, object, since_ms }: Mismatch, at_ms: number) => {

@@ -10,29 +10,16 @@ const imagesUncertain = { name: "images-uncertain" }
 
 const ofAttempts = { uses: [Attempts], needs: ["pods", "nodes", "informers"], while: endsAttempt } as const
 
-const chosenNodeIsFeasible = always({
-  id: "scheduler.chosen-node-feasible",
-  says: "the chosen node passes every filter on the scheduler's snapshot",
-  trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that it "
-    + "reports" },
-  invariants: [65, 66], aliases: ["scheduler.inter-pod-constraints-respected"],
-  each: "scheduling.placed", ...ofAttempts,
-  check: ({ node, uid }, context) => {
-    const { chosen, pod } = attemptAt(context)!
-    return chosen?.rejection === undefined
-      || `chose ${node} for ${pod?.metadata.name ?? uid}; expected it to be rejected: ${chosen.rejection}`
-  }
-})
-
 const summary = (counts: ReadonlyArray<readonly [string, number]>): string =>
   counts.map(([reason, count]) => `${count} ${reason}`).sort().join(", ")
 
 const filterResultsAreCorrect = always({
   id: "scheduler.filter-results-correct",
-  says: "the scheduler filters out no feasible node, and reports the plugins that rejected the others",
+  aliases: ["scheduler.chosen-node-feasible", "scheduler.inter-pod-constraints-respected"],
+  says: "the scheduler finds exactly the feasible nodes, and reports the plugins that rejected the others",
   trust: { taken: "its snapshot of nodes and pods, which must match the committed state at the revisions that it "
     + "reports" },
-  invariants: [65], each: ["scheduling.placed", "scheduling.failed"], ...ofAttempts,
+  invariants: [65, 66], each: ["scheduling.placed", "scheduling.failed"], ...ofAttempts,
   check: (event, context) => {
     const { expected, nodes } = attemptAt(context)!
     if (!("pod" in expected)) return expected
@@ -47,6 +34,9 @@ const filterResultsAreCorrect = always({
     if (kept !== undefined) {
       return (event.node === kept && event.evaluated === 1) || `chose ${event.node} for ${name} after evaluating `
         + `${event.evaluated} nodes; expected only its nominated node ${kept}`
+    }
+    if (!feasible.some((node) => node.name === event.node)) {
+      return `chose ${event.node} for ${name}; expected a filter to reject that node`
     }
     return (event.evaluated === nodes && event.feasible === feasible.length)
       || `found ${event.feasible} of ${event.evaluated} nodes feasible for ${name}; `
@@ -104,4 +94,4 @@ const highestScoreIsChosen = always({
 })
 
 export const cycleResults: ReadonlyArray<Property> =
-  [chosenNodeIsFeasible, filterResultsAreCorrect, enoughNodesAreEvaluated, highestScoreIsChosen]
+  [filterResultsAreCorrect, enoughNodesAreEvaluated, highestScoreIsChosen]

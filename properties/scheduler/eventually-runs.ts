@@ -20,6 +20,7 @@ export const podIsScheduled: LeadsTo = guarantee({
 
 export const bindsPromptly: LeadsTo = prompt(scheduler, {
   id: "scheduler.binds-promptly",
+  aliases: ["scheduler.active-pod-popped", "scheduler.unschedulable-pod-requeued"],
   says: "the scheduler binds a pod without claims that fits on a node within its backoff and a few seconds",
   invariants: [68, 70],
   work: { binding: "pod.bound" }

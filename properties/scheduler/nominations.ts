@@ -1,13 +1,17 @@
-/** How long a scheduler keeps a pod nominated to a node. Invariant 67. */
+/** Each update of a scheduler's nominations, which nominees.ts gives to the rules. Invariant 67. */
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { isOver } from "#model/pod/phase.ts"
 import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { awaitsVictims } from "#model/scheduler/victims.ts"
-import { ByActor } from "#properties/framework/by-actor.ts"
+import { nominationOf } from "#model/scheduler/view.ts"
 import type { History } from "#properties/framework/history.ts"
-import { retried_ms } from "#properties/framework/history/bounds.ts"
-import { about, isViolation, type LeadsTo, type MonitorResult, satisfied } from "#properties/framework/property.ts"
+import { Constraints, isNominee } from "#properties/framework/obstacles/constraints.ts"
+import {
+  about, always, type EventContext, isViolation, type MonitorResult, satisfied
+} from "#properties/framework/property.ts"
 import { type Attempt, Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
+import { Nominees } from "#properties/scheduler/nominees.ts"
 
 /**
  * An unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave it. Checked at a later
@@ -16,12 +20,12 @@ import { type Attempt, Attempts, cycleOf } from "#properties/scheduler/attempts.
 export const nominatesWithVictims = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const attempts = history.part(Attempts)
-  const nominated = new ByActor<string>()
+  const nominees = history.part(Nominees)
   /** By scheduler: the attempt that has just failed, and the node on which it preempts. */
   const failed = new Map<string, { readonly at_ms: number; readonly attempt: Attempt; preemptsOn?: string }>()
   const check = (actor: string, attempt: Attempt, preemptsOn: string | undefined): MonitorResult => {
     const { pod: key, uid } = attempt.began.event
-    const node = nominated.get(actor, uid)
+    const node = history.justBefore(() => nominees.of(actor).get(uid))
     if (preemptsOn !== undefined) {
       return node === preemptsOn ? satisfied
         : about([now.pods.known(uid)],
@@ -61,40 +65,70 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
     const attempt = attempts.at(line)
     if (event.type === "scheduling.failed" && attempt !== undefined) failed.set(actor, { at_ms, attempt })
     else if (event.type === "preemption.began" && failed.has(actor)) failed.get(actor)!.preemptsOn = event.node
-    else if (event.type === "podNomination.began") nominated.set(actor, entity, event.node)
     else if (event.type === "podNomination.ended") {
-      nominated.take(actor, entity)
       // The preemptor may be deleted or bound at the instant of its nomination.
       const pod = now.pods.get(entity)
-      const isOver = pod === undefined || nodeOf(pod) !== ""
-      if (isOver && failed.get(actor)?.attempt.began.event.uid === entity) failed.delete(actor)
+      const isGone = pod === undefined || nodeOf(pod) !== ""
+      if (isGone && failed.get(actor)?.attempt.began.event.uid === entity) failed.delete(actor)
       return droppedEarly(line) ?? result
-    } else if (event.type === "process.crashed" || event.type === "process.stopped") {
-      nominated.forget(event.process)
-      failed.delete(event.process)
-    }
+    } else if (event.type === "process.crashed" || event.type === "process.stopped") failed.delete(event.process)
     return result
   }
 }
 
-export const nominationsEnd: LeadsTo["make"] = ({ now }) => {
-  const nominations = new ByActor<Line>()
-  return {
-    line: (line) => {
-      const { actor, entity, event } = line
-      if (event.type === "podNomination.began") nominations.set(actor, entity, line)
-      else if (event.type === "podNomination.ended") nominations.take(actor, entity)
-      else if (event.type === "process.crashed" || event.type === "process.stopped") nominations.forget(event.process)
-      return Number(event.type === "podNomination.began")
-    },
-    open: function*() {
-      for (const [by, uid, { at_ms, seq }] of nominations) {
-        const over = now.pods.versions(uid).find(({ object }) => object === undefined || nodeOf(object) !== "")
-        if (over === undefined) continue
-        yield { objects: [now.pods.known(uid)],
-          entity: `${uid} of ${by}`, since_ms: Math.max(at_ms, over.at_ms), within_ms: retried_ms, seq, by,
-          reads: ["pods"], detail: "the pod is bound or deleted, but still nominated" }
-      }
-    }
-  }
+const cycleEnds = ["scheduling.placed", "scheduling.failed"] as const
+
+/** True if a cycle for the event's pod has ended in this way at this instant. */
+const hasJustEnded = (
+  { at_ms, entity, last }: EventContext<"podNomination.began" | "podNomination.ended">, type: typeof cycleEnds[number]
+): boolean => {
+  const end = last(type, "cycle")
+  return end?.at_ms === at_ms && end.event.uid === entity
 }
+
+/**
+ * The informer's revision is known only at the start of a cycle, so any version since the scheduler's last one may
+ * cause an update. Source: updatePodInSchedulingQueue in eventhandlers.go, handleSchedulingFailure, v1.36.
+ */
+export const nominationUpdatesHaveCause = always({
+  id: "scheduler.nomination-update-justified",
+  says: "the scheduler changes a nomination only in the pod's own cycle, or to follow a change of the pod",
+  trust: { taken: "a cycle's result: compared with its snapshot, and the snapshot with the committed nodes and pods" },
+  invariants: [67], each: ["podNomination.began", "podNomination.ended"], needs: ["pods"],
+  recalls: ["scheduling.began", ...cycleEnds, "podNomination.began"],
+  check: (event, context) => {
+    const { entity, last, now } = context
+    if (hasJustEnded(context, "scheduling.failed")) return true
+    const observed = last("scheduling.began", "cycle")?.event.revision ?? 0
+    const versions = now.pods.versions(entity).filter(({ revision }) => revision > observed).map(({ object }) => object)
+    if (event.type === "podNomination.began") {
+      return versions.some((pod) => pod !== undefined && nominationOf(pod) === event.node)
+        || `nominated pod ${entity} to ${event.node} without a failed cycle or a new nominatedNodeName`
+    }
+    const node = last("podNomination.began")?.event.node
+    return hasJustEnded(context, "scheduling.placed")
+      || versions.some((pod) => pod === undefined || isOver(pod) || nodeOf(pod) !== "" || nominationOf(pod) !== node)
+      || `ended the nomination of pod ${entity} to ${node}, although the pod has not changed`
+  }
+})
+
+/** A scheduler that has not attempted a pod has no nomination of its own for it (addNominatedPod, v1.36). */
+export const nominationsAreAdopted = always({
+  id: "scheduler.observed-nomination-adopted",
+  says: "until a scheduler has attempted a pod, its nomination for the pod is the nominatedNodeName in its cache",
+  trust: { taken: "the revision of its pod cache: the pods that it counts must agree with its informer's events" },
+  invariants: [67], each: "scheduling.began", needs: ["pods"], uses: [Constraints, Nominees],
+  recalls: ["schedulingQueue.popped"], forgetsAt: ["schedulingQueue.removed"],
+  while: (_, { history }) => history.part(Constraints).highestNominee > -Infinity,
+  check: ({ revision }, { actor, history, last }) => {
+    const nominated = history.part(Nominees).of(actor)
+    const { pods } = history.at(revision)
+    const lacking = [...history.part(Constraints).nominees.values()]
+      .flatMap((uids) => [...uids].flatMap((uid) => pods.get(uid) ?? []))
+      .filter((pod) => isNominee(pod) && history.now.pods.get(pod.metadata.uid) === pod)
+      .filter(({ metadata }) => last("schedulingQueue.popped", metadata.uid) === undefined)
+      .find((pod) => nominated.get(pod.metadata.uid) !== nominationOf(pod))
+    return lacking === undefined
+      || `began a cycle without the nomination of pod ${lacking.metadata.name} to ${nominationOf(lacking)}`
+  }
+})

@@ -1,49 +1,9 @@
 /** The order of a scheduler's events: its Lease, queue and cycles, relative to the committed objects. */
-import type { Line } from "#model/events.ts"
-import type { Pod } from "#model/objects/pod.ts"
-import { objectsAt } from "#properties/framework/event-objects.ts"
 import { committed } from "#properties/framework/history.ts"
 import { ofElectors } from "#properties/leader-election/unelected.ts"
 import { after, atOnce, keyed } from "#properties/framework/order.ts"
-import {
-  anywhere, boundAsCommitted, itself, onNode, processOf, startOf
-} from "#properties/framework/order/keys.ts"
-import { about, always, type Property, satisfied, simulatorOnly } from "#properties/framework/property.ts"
-
-/**
- * Exempt is a pod that left the queue during its cycle, because it was deleted or another scheduler bound it.
- * Source: handleSchedulingFailure, pkg/scheduler/schedule_one.go v1.36: such a pod is not added back.
- */
-const failedAreRequeued = simulatorOnly(always("scheduler.unschedulable-pod-requeued",
-  "a pod that fits on no node returns to the scheduling queue immediately", [], ({ now }) => {
-    const inFlight = new Map<string, string>()
-    const due = new Map<string, Line>()
-    return (line) => {
-      const { actor, at_ms, entity, event, seq } = line
-      if (event.type === "process.crashed" || event.type === "process.stopped") {
-        due.delete(event.process)
-        return undefined
-      }
-      if (event.type === "phase.began") {
-        const unqueued = [...due.values()].find((failed) => failed.at_ms < at_ms)
-        return unqueued === undefined ? undefined
-          : about(objectsAt(now, unqueued),
-            `${unqueued.actor} never requeued the pod that failed at line ${unqueued.seq}`)
-      }
-      const failed = due.get(actor)
-      due.delete(actor)
-      if (failed !== undefined && (event.type !== "schedulingQueue.returned" || failed.at_ms !== at_ms)) {
-        return about(objectsAt(now, failed),
-          `${actor} did not requeue the pod that failed at line ${failed.seq} before line ${seq}`)
-      }
-      if (event.type === "schedulingQueue.popped") inFlight.set(actor, entity)
-      else if (event.type === "schedulingQueue.removed" && inFlight.get(actor) === entity) inFlight.delete(actor)
-      else if (event.type === "scheduling.failed" && inFlight.get(actor) === event.uid) due.set(actor, line)
-      return failed && satisfied
-    }
-  }, ["scheduling.failed", "schedulingQueue.", "phase.began", "process.crashed", "process.stopped"], {
-    trust: { taken: "that the pod has left the queue meanwhile: its reason must be true of the committed pod" }
-  }))
+import { itself, processOf, startOf } from "#properties/framework/order/keys.ts"
+import { alsoKnownAs, always, type Property, satisfied } from "#properties/framework/property.ts"
 
 const leading: ReadonlyArray<Property> = [
   atOnce({ id: "scheduler.starts-as-standby",
@@ -65,54 +25,21 @@ const scheduling: ReadonlyArray<Property> = [
     says: "the scheduler runs its next cycle for the pod that it popped",
     trust: "stated",
     first: keyed("schedulingQueue.popped"), second: keyed("scheduling.began", ({ uid }) => uid) }),
-  atOnce({ id: "scheduler.placed-pod-assumed",
+  alsoKnownAs(["scheduler.assumed-once"], atOnce({ id: "scheduler.placed-pod-assumed",
     says: "the scheduler assumes a pod exactly when it has chosen a node for it",
     trust: "stated",
     first: keyed("scheduling.placed", ({ node, uid }) => `${uid} ${node}`),
-    second: keyed("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`) }),
+    second: keyed("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`) })),
   atOnce({ id: "scheduler.assumed-before-binding",
     says: "the scheduler begins a binding exactly when it assumes a pod, and to the same node",
     trust: "stated",
     first: keyed("schedulerCache.assumed", ({ node }, { entity }) => `${entity} ${node}`),
     second: keyed("podBinding.began", ({ node }, { entity }) => `${entity} ${node}`) }),
-  failedAreRequeued,
-  atOnce({ id: "scheduler.bound-pod-dequeued",
-    says: "the scheduler removes a pod from its queue as bound only when it observes the binding", onlyBack: true,
-    trust: "stated",
-    first: { ...keyed("schedulerCache.confirmed"), ...keyed("schedulerCache.corrected"),
-      ...keyed("podBinding.succeeded") },
-    second: keyed("schedulingQueue.removed", ({ reason }, { entity }) => reason === "bound" ? entity : undefined) }),
   after({ id: "scheduler.requeue-needs-failure",
     says: "a pod returns to the scheduling queue only after a failed attempt, once per failure", spends: true,
     trust: "stated",
     first: { ...keyed("scheduling.failed", ({ uid }) => uid), ...keyed("podBinding.failed") },
     second: keyed("schedulingQueue.returned") })
-]
-
-const caching: ReadonlyArray<Property> = [
-  after({ id: "scheduler.queued-pod-exists", says: "a pod enters the scheduling queue only after it was created",
-    trust: "stated",
-    home: anywhere, stays: true,
-    first: keyed("object.created", ({ resource }, { entity }) => resource === "pods" ? entity : undefined),
-    second: keyed("schedulingQueue.added") }),
-  after({ id: "scheduler.cached-pod-bound",
-    says: "the scheduler's cache counts a pod as bound to a node only if it is bound there",
-    renewals: "none",
-    trust: "stated",
-    home: anywhere, stays: true,
-    first: boundAsCommitted,
-    second: { ...keyed("schedulerCache.confirmed", onNode), ...keyed("schedulerCache.corrected", onNode),
-      ...keyed("podBinding.succeeded", onNode) } }),
-  after({ id: "scheduler.cached-pod-removal-justified",
-    says: "the scheduler's cache removes a pod only if it is terminal or deleted", home: anywhere, stays: true,
-    renewals: "none",
-    trust: "stated",
-    first: { ...keyed("object.deleted"), ...keyed("object.updated", ({ object, resource }, { entity }) => {
-      if (resource !== "pods") return undefined
-      const { phase } = (object as Pod).status
-      return phase === "Succeeded" || phase === "Failed" ? entity : undefined
-    }) },
-    second: keyed("schedulerCache.removed") })
 ]
 
 /**
@@ -151,4 +78,4 @@ const bindsSamePod = always("scheduler.binding-targets-same-pod",
   })
 
 export const order: ReadonlyArray<Property> = [
-  bindsSamePod, ...leading, ...scheduling, ...caching]
+  bindsSamePod, ...leading, ...scheduling]

@@ -4,7 +4,6 @@
  * the binding fails. Source: assumeAndReserve and handleBindingCycleError in schedule_one.go, v1.36.
  */
 import type { Line } from "#model/events.ts"
-import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { nodeOf } from "#model/scheduler/fit.ts"
 import { onNode, type Unconfirmed } from "#model/scheduler/view.ts"
@@ -13,6 +12,7 @@ import type { Request } from "#properties/framework/history/requests.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import type { Sync } from "#properties/framework/history/syncs.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
+import { type Nominated, Nominees, remembered_ms } from "#properties/scheduler/nominees.ts"
 
 export const schedulingQueue = "scheduler"
 
@@ -31,6 +31,8 @@ interface Placement {
 export interface KnownCycle {
   readonly sync: Sync<Request>
   readonly caches: Stored
+  /** Present if the scheduler records its nominations. */
+  readonly nominated: Nominated | undefined
   /** True if the binding of an earlier cycle is still in flight, so that its node is not known yet. */
   readonly isProvisional: boolean
   /** The pods of earlier cycles that this cycle surely counted, and those that it may have, as of the current event. */
@@ -42,9 +44,6 @@ interface Process {
   readonly bound: Array<Placement>
   readonly uncommitted: Set<Placement>
 }
-
-/** A cycle writes for at most as long as its pod waits for volumes, unless a fault holds it up. */
-const remembered_ms = 2 * bindTimeout_ms
 
 export class Placements implements Part {
   readonly hears = [
@@ -58,6 +57,7 @@ export class Placements implements Part {
   ] as const
   readonly #moment: Moment
   readonly #history: History
+  readonly #nominees: Nominees
   readonly #processes = new Map<string, Process>()
   readonly #byRequest = new WeakMap<Request, Placement>()
   #revision = 0
@@ -65,6 +65,7 @@ export class Placements implements Part {
   constructor(moment: Moment, history: History) {
     this.#moment = moment
     this.#history = history
+    this.#nominees = history.part(Nominees)
   }
 
   onEvent(line: Line): void {
@@ -123,7 +124,8 @@ export class Placements implements Part {
       (placement) => placement.sync.id < sync.id && (placement.failure?.revision ?? Infinity) >= newest
     )
     const isProvisional = earlier.some(({ commit, failure }) => commit === undefined && failure === undefined)
-    return { sync, caches, isProvisional, assumed: () => this.#assumed(sync, caches, earlier) }
+    const nominated = this.#nominees.inCycle(sync)
+    return { sync, caches, nominated, isProvisional, assumed: () => this.#assumed(sync, caches, earlier) }
   }
 
   #assumed(sync: Sync<Request>, caches: Stored, earlier: ReadonlyArray<Placement>): ReturnType<KnownCycle["assumed"]> {

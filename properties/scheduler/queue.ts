@@ -3,9 +3,9 @@ import type { Line } from "#model/events.ts"
 import { priorityOf } from "#model/scheduler/fit.ts"
 import { exponentialBackoff_ms } from "#properties/framework/backoff.ts"
 import type { History } from "#properties/framework/history.ts"
-import { request_ms, retried_ms, slow } from "#properties/framework/history/bounds.ts"
+import { request_ms, slow } from "#properties/framework/history/bounds.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
-import { about, always, leadsTo, type MonitorResult, type Property, satisfied } from "#properties/framework/property.ts"
+import { about, always, type MonitorResult, type Property, satisfied } from "#properties/framework/property.ts"
 import { processEnds } from "#properties/framework/property/declaration.ts"
 import * as limits from "#model/limits/scheduler.ts"
 
@@ -27,8 +27,8 @@ interface Queue {
   readonly pods: Map<string, Queued>
   /** The number of active pods, by priority. */
   readonly active: Map<number, number>
-  /** The pods that may be popped, each with the event since which. A backoff after an error must be waited out. */
-  readonly eligible: Map<string, Line>
+  /** The pods that may be popped. A backoff after an error must be waited out. */
+  readonly eligible: Set<string>
   /** The number of pods that are in backoff or unschedulable. */
   waiting: number
   hasLed: boolean
@@ -43,7 +43,7 @@ class Queues {
   of(actor: string): Queue {
     let queue = this.byActor.get(actor)
     if (queue === undefined) {
-      queue = { pods: new Map(), active: new Map(), eligible: new Map(), waiting: 0, hasLed: false }
+      queue = { pods: new Map(), active: new Map(), eligible: new Set(), waiting: 0, hasLed: false }
       this.byActor.set(actor, queue)
     }
     return queue
@@ -71,7 +71,7 @@ class Queues {
     if (state === "gone") pods.delete(entity)
     else pods.set(entity, { ...attempt, priority, state })
     if (state !== "active" && (state !== "backoff" || attempt.isError)) eligible.delete(entity)
-    else if (!eligible.has(entity)) eligible.set(entity, line)
+    else eligible.add(entity)
   }
 }
 const queueEvents = ["schedulingQueue.", "process.terminating", ...processEnds]
@@ -177,28 +177,6 @@ const unschedulableIsFlushed = always("scheduler.unschedulable-pod-flushed",
 const leads = ({ able }: History, actor: string, { hasLed }: Queue): boolean =>
   hasLed && able.actor("scheduler") === actor
 
-const activePodIsPopped = leadsTo("scheduler.active-pod-popped",
-  "a leading scheduler eventually pops every pod in its active queue", [68], (history) => {
-    const queues = new Queues()
-    return {
-      line: (line) => {
-        queues.line(line)
-        return Number(queues.byActor.get(line.actor)?.eligible.get(line.entity) === line)
-      },
-      open: function*() {
-        for (const [by, queue] of queues.byActor) {
-          for (const [uid, { at_ms: since_ms, seq }] of leads(history, by, queue) ? queue.eligible : []) {
-            yield { objects: [history.now.pods.known(uid)],
-              entity: `${uid} of ${by}`, since_ms, within_ms: retried_ms, seq, by: "scheduler", reads: [],
-              detail: "the pod is eligible, but has not been popped" }
-          }
-        }
-      }
-    }
-  }, ["schedulerProcess.led", ...queueEvents], {
-    trust: { taken: "that it leads, which pods are active, and which had an error: a pod that fits must be bound, "
-      + "whatever the scheduler reports" }, within: retried_ms })
-
 const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops any pod that is eligible", [68],
   (history) => {
     const queues = new Queues()
@@ -225,4 +203,4 @@ const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops 
   })
 
 export const queue: ReadonlyArray<Property> =
-  [popsByPriority, backoffEnds, unschedulableIsFlushed, activePodIsPopped, neverIdle]
+  [popsByPriority, backoffEnds, unschedulableIsFlushed, neverIdle]

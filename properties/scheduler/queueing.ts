@@ -16,6 +16,7 @@ import { committed, type History } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import {
   about,
+  alsoKnownAs,
   always,
   type Exemption,
   type MonitorResult,
@@ -189,12 +190,15 @@ class FirstAttempts {
 export const queueing: ReadonlyArray<Property> = [
   needing(
     ["pods", "faults"],
-    always(
-      "scheduler.gates-respected",
-      "the scheduler sends no request about a pending pod that has scheduling gates or names another scheduler",
-      [37],
-      leavesOthersAlone,
-      ["pods.created", "request.sent"]
+    alsoKnownAs(
+      ["scheduler.gated-pod-not-attempted"],
+      always(
+        "scheduler.gates-respected",
+        "the scheduler sends no request about a pending pod that has scheduling gates or names another scheduler",
+        [37],
+        leavesOthersAlone,
+        ["pods.created", "request.sent"]
+      )
     )
   ),
   decisionRule({

@@ -3,13 +3,13 @@
  * Source: schedule_one.go, backend/queue/scheduling_queue.go, v1.36.
  */
 import { isOver } from "#model/pod/phase.ts"
-import { hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
+import { nodeOf } from "#model/scheduler/fit.ts"
 import { always, type Property } from "#properties/framework/property.ts"
 import { cacheChanges, countedOn } from "#properties/scheduler/assumptions.ts"
 import { attemptAt, Attempts } from "#properties/scheduler/attempts.ts"
 
 const dequeuesWithReason = always({
-  id: "scheduler.dequeue-reason-correct",
+  id: "scheduler.dequeue-reason-correct", aliases: ["scheduler.bound-pod-dequeued"],
   says: "the scheduler removes a pod from its queue, or skips it, only for a reason that is true",
   trust: { taken: "that the pod is already in its cache: only an assumed pod or one committed as bound may be" },
   invariants: [69], each: ["schedulingQueue.removed", "scheduling.skipped"], recalls: cacheChanges, needs: ["pods"],
@@ -22,21 +22,6 @@ const dequeuesWithReason = always({
       : event.reason !== "gone" && (pod === undefined || pod.metadata.deletionTimestamp !== undefined || isOver(pod))
     return isTrue || `${event.type === "scheduling.skipped" ? "skipped" : "dequeued"} pod ${uid} with reason `
       + `"${event.reason}", which does not apply`
-  }
-})
-
-/** Gates are only ever removed, so a stale cache has at least as many. A schedulerName never changes. */
-const gatedIsNotAttempted = always({
-  id: "scheduler.gated-pod-not-attempted",
-  says: "the scheduler does not attempt a pod that has scheduling gates or names another scheduler",
-  trust: "stated",
-  invariants: [37, 68], each: "schedulingQueue.popped", needs: ["pods"],
-  while: (_, { entity, now }) => now.pods.get(entity) !== undefined,
-  check: (_, { entity, now }) => {
-    const pod = now.pods.get(entity)!
-    const { metadata: { name }, spec: { schedulerName, schedulingGates = [] } } = pod
-    if (!hasDefaultScheduler(pod)) return `popped pod ${name}, whose schedulerName is ${schedulerName}`
-    return schedulingGates.length === 0 || `popped pod ${name}, which has ${schedulingGates.length} scheduling gates`
   }
 })
 
@@ -66,4 +51,4 @@ const returnsWithItsPlugins = always({
 })
 
 export const reasons: ReadonlyArray<Property> =
-  [dequeuesWithReason, gatedIsNotAttempted, terminatingIsSkipped, returnsWithItsPlugins]
+  [dequeuesWithReason, terminatingIsSkipped, returnsWithItsPlugins]

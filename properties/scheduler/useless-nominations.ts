@@ -2,28 +2,15 @@
  * A nomination ends once preemption can no longer help its pod. Invariant 67.
  * Source: Preempt in framework/preemption, v1.36.
  */
-import type { Line } from "#model/events.ts"
-import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import { add, fits, priorityOf, type Sums } from "#model/scheduler/fit.ts"
+import { add, fits, nodeOf, priorityOf, type Sums } from "#model/scheduler/fit.ts"
 import { isPlaced, nominationOf } from "#model/scheduler/view.ts"
-import { committed, type History } from "#properties/framework/history.ts"
+import type { History } from "#properties/framework/history.ts"
 import { retried_ms, slow } from "#properties/framework/history/bounds.ts"
-import { leadsTo, type LeadsTo, needing, type Obligation, type Property } from "#properties/framework/property.ts"
-import { isNominee } from "#properties/framework/obstacles/constraints.ts"
+import { type Context, leadsTo, type Property } from "#properties/framework/property.ts"
+import { Constraints, isNominee } from "#properties/framework/obstacles/constraints.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
-
-/** The waiting pods that are nominated to a node, by uid. */
-class Nominees extends Map<string, Pod> {
-  onEvent(line: Line): void {
-    const change = committed(line, "pods")
-    if (change === undefined) return
-    const pod = change.object
-    if (isNominee(pod) && change.type !== "object.deleted") this.set(line.entity, pod)
-    else this.delete(line.entity)
-  }
-}
 
 /** True if a pod of lower priority is leaving the node, or preempting such pods would make room there. */
 const canStillHelp = ({ now }: History, pod: Pod): boolean => {
@@ -37,44 +24,25 @@ const canStillHelp = ({ now }: History, pod: Pod): boolean => {
   return lower.length > 0 && fits(pod, node, used)
 }
 
-/** Every attempt nominates anew, except for a pod that may not preempt. A lost write waits for the next attempt. */
-const uselessNominationsEnd: LeadsTo["make"] = (history) => {
-  const nominees = new Nominees()
-  const open = new Map<string, Obligation>()
-  return {
-    line: (line) => {
-      nominees.onEvent(line)
-      const before = open.size
-      open.delete(line.entity)
-      for (const [uid, pod] of nominees) {
-        if (pod.spec.preemptionPolicy === "Never" || canStillHelp(history, pod)) open.delete(uid)
-        else if (!open.has(uid)) {
-          open.set(uid, {
-            objects: [pod],
-            entity: `Pod ${keyOf(pod)}`,
-            detail: `it is still nominated to ${nominationOf(pod)}, where preemption cannot help it`,
-            since_ms: line.at_ms,
-            seq: line.seq,
-            within_ms: slow(flush_ms) + retried_ms,
-            by: "scheduler",
-            reads: ["pods", "nodes"]
-          })
-        }
-      }
-      return Math.max(0, open.size - before)
-    },
-    open: () => open.values()
-  }
-}
+const nomineesOn = (node: string, { history, now }: Context): ReadonlyArray<Pod | undefined> =>
+  Array.from(history.part(Constraints).nominees.get(node) ?? [], (uid) => now.pods.get(uid))
 
-export const uselessNominationIsCleared: Property = needing(
-  ["pods", "nodes", "faults"],
-  leadsTo(
-    "scheduler.useless-nomination-cleared",
-    "a pod that is nominated to a node where preemption cannot help it is eventually bound or loses the nomination",
-    [67],
-    uselessNominationsEnd,
-    ["pods.", "nodes."],
-    { within: slow(flush_ms) + retried_ms }
-  )
-)
+/** Every attempt nominates anew, except for a pod that may not preempt. A lost write waits for the next attempt. */
+export const uselessNominationIsCleared: Property = leadsTo({
+  id: "scheduler.useless-nomination-cleared",
+  says: "a pod that is nominated to a node where preemption cannot help it is eventually bound or loses the nomination",
+  invariants: [67],
+  each: "pods",
+  needs: ["faults"],
+  uses: [Constraints],
+  while: (pod, { history }) => isNominee(pod) && pod.spec.preemptionPolicy !== "Never" && !canStillHelp(history, pod),
+  restarts: () => true,
+  related: {
+    pods: (pod, context) => nomineesOn(nodeOf(pod), context),
+    nodes: (node, context) => nomineesOn(node.metadata.name, context)
+  },
+  by: "scheduler",
+  reads: ["pods", "nodes"],
+  within_ms: slow(flush_ms) + retried_ms,
+  detail: (pod) => `it is still nominated to ${nominationOf(pod)}, where preemption cannot help it`
+})

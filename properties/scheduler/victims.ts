@@ -13,6 +13,7 @@ import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { about, type MonitorResult, satisfied } from "#properties/framework/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
+import { Nominees } from "#properties/scheduler/nominees.ts"
 
 /** The scheduler's own patch removed the pod, which had no finalizer and no grace period left. */
 const removedByPatch = { name: "removed-by-patch" }
@@ -103,7 +104,7 @@ interface Preemption {
 export const preemptionIsComplete = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
   const begun = new ByActor<Preemption>()
-  const nominated = new ByActor<string>()
+  const nominees = history.part(Nominees)
   const attempts = history.part(Attempts)
   const began = (line: Line, { node, victims }: Began): void => {
     const { actor, entity: uid } = line
@@ -113,7 +114,7 @@ export const preemptionIsComplete = (history: History): (line: Line) => MonitorR
       const [pod, its] = [pods.get(uid), pods.get(other)]
       return pod !== undefined && its?.status.nominatedNodeName !== undefined && priorityOf(its) < priorityOf(pod)
     }
-    const coming = [...nominated.of(actor)].flatMap(([other, on]) => on === node && isLess(other) ? [other] : [])
+    const coming = [...nominees.of(actor)].flatMap(([other, on]) => on === node && isLess(other) ? [other] : [])
     begun.set(actor, uid, { victims, coming, revision })
   }
   return (line) => {
@@ -121,12 +122,7 @@ export const preemptionIsComplete = (history: History): (line: Line) => MonitorR
     switch (event.type) {
       case "process.crashed":
       case "process.stopped":
-        for (const table of [begun, nominated]) table.forget(event.process)
-        return undefined
-      case "podNomination.began":
-        return void nominated.set(actor, entity, event.node)
-      case "podNomination.ended":
-        return void nominated.take(actor, entity)
+        return void begun.forget(event.process)
       case "preemption.began":
         return void began(line, event)
       case "schedulingQueue.popped":

@@ -1,13 +1,14 @@
 /**
- * The views in which a scheduler made a decision. A cycle that the facts name has one: its informer caches, and the
- * pods that placements.ts computes. Any other decision has each view that its writer could have had.
+ * The views in which a scheduler made a decision. A cycle that the facts name has one: its informer caches, its
+ * nominations, and the pods that placements.ts computes. Any other decision has each view that its writer could have
+ * had.
  */
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { Feasibility } from "#model/scheduler/feasibility.ts"
-import { nodeOf } from "#model/scheduler/fit.ts"
+import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { Cluster, nominationOf, type Storage, type Unconfirmed, type View } from "#model/scheduler/view.ts"
 import type { History } from "#properties/framework/history.ts"
 import { nodeChanges } from "#properties/framework/obstacles/placement-changes.ts"
@@ -85,6 +86,15 @@ export const unconfirmedPlacements = ({ cycle, write }: Decision, hindsight: Hin
   return [...unconfirmed, ...guessed.filter(isUnshown)].filter(({ pod }) => !settled.has(uidOf(pod)))
 }
 
+/** The pods that a known cycle had nominated and that `pod` must leave room for. Undefined if no fact shows them. */
+const recordedNominees = ({ cycle }: Decision, pod: Pod): ReadonlyArray<Unconfirmed> | undefined => {
+  if (cycle?.nominated === undefined) return undefined
+  return [...cycle.nominated].flatMap(([uid, node]) => {
+    const other = cycle.caches.pods.known(uid)
+    return other !== undefined && uid !== uidOf(pod) && priorityOf(other) >= priorityOf(pod) ? { pod: other, node } : []
+  })
+}
+
 /** Returns a function that makes the view of one pod's cycle from the caches. */
 const viewMaker = (history: History, decision: Decision, search: Search, pod: Pod): ((caches: Caches) => View) => {
   const { hindsight, ignored, order } = search
@@ -94,6 +104,7 @@ const viewMaker = (history: History, decision: Decision, search: Search, pod: Po
   for (const other of order?.counted ?? []) uncounted.delete(uidOf(other))
   const sure = decision.cycle?.assumed().sure ?? []
   const storage = storageOf(history, decision.views)
+  const recorded = recordedNominees(decision, pod)
   let budgets: ReturnType<View["budgets"]> | undefined
   let unconfirmed: ReadonlyArray<Unconfirmed> | undefined
   return (caches) => {
@@ -118,15 +129,18 @@ const viewMaker = (history: History, decision: Decision, search: Search, pod: Po
       }),
       get unconfirmed() {
         if (hindsight === undefined) return []
-        unconfirmed ??= [...unconfirmedPlacements(decision, hindsight), ...hindsight.nominatedBefore(pod)].filter(
-          (other) => isOther(other.pod)
-        )
+        unconfirmed ??= [
+          ...unconfirmedPlacements(decision, hindsight),
+          ...(recorded ?? hindsight.nominatedBefore(pod))
+        ].filter((other) => isOther(other.pod))
         return unconfirmed
       },
-      nominatedTo: (node) =>
-        [...(constraints.nominees.get(node) ?? [])]
+      nominatedTo: (node) => {
+        if (recorded !== undefined) return recorded.flatMap((other) => (other.node === node ? other.pod : []))
+        return [...(constraints.nominees.get(node) ?? [])]
           .flatMap((uid) => caches.pods.get(uid) ?? [])
-          .filter((other) => nominationOf(other) === node && isAhead(other)),
+          .filter((other) => nominationOf(other) === node && isAhead(other))
+      },
       budgets: () => (budgets ??= budgetsOf(history, decision))
     }
   }

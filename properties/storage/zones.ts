@@ -61,7 +61,7 @@ const boundInZone = (history: History): (line: Line) => MonitorResult => {
     if (event.type === "podBinding.began") {
       const attempt = attempts.at(line)
       const observed = (resource: string): number => informers.revision(actor, resource, attempt?.began.seq ?? 0)
-      chosen.set(actor, entity, { name: event.node, node: attempt?.chosen?.revision ?? 0,
+      chosen.set(actor, entity, { name: event.node, node: attempt?.nodeRevision ?? 0,
         claims: observed("persistentvolumeclaims"), volumes: observed("persistentvolumes") })
     }
     if (event.type !== "request.sent" || event.subresource !== "binding") return undefined

@@ -71,35 +71,22 @@ export class OwnWrites {
   }
 
   /**
-   * Until when the controller may wait for a creation or deletion that it never observes: a new list shows no change
-   * of a pod that is gone again, and a pod that has lost its owner triggers no handler. Only the latest writes count,
-   * because they replace the expectations. Those are kept by name, so the writes may be for an earlier owner.
+   * Until when a real controller may wait for a creation or deletion that it never observes: a new list shows no
+   * change of a pod that is gone again, and a pod that has lost its owner triggers no handler. Expectations are kept by
+   * name, so the writes may be for an earlier owner.
    * Source: pkg/controller/replicaset/replica_set.go addPod, deletePod, manageReplicas, v1.36.
    */
   awaitedUntil_ms(object: ApiObject): number {
     const inherited_ms = this.#forDeleted_ms.get(keyOf(object))
     if (inherited_ms !== undefined) return inherited_ms + slow(expectationsTimeout_ms)
     const owner = object.metadata.uid
-    const writes = this.of(owner)
-    // A finishing Job deletes its pods whatever it expects, and keeps its expectations (deleteActivePods).
-    // Deviates: A Job's other deletions do replace its expectations. Here none of its deletions does.
-    const replaces = (own: OwnWrite): boolean =>
-      object.kind === "Job" ? own.write.type === "pod.created" : isCounted(own)
-    const last = writes.findLastIndex(replaces)
-    const sync = writes[last]?.request?.sync
-    for (let index = writes.length - 1; index >= 0; index--) {
-      const own = writes[index]!
-      if (!isCounted(own)) continue
-      if (index < last && own.request?.sync !== sync) break
-      if (this.#mayBeMissed(owner, own)) return own.at_ms + slow(expectationsTimeout_ms)
-    }
-    return -Infinity
+    const missed = this.of(owner).findLast((own) => isCounted(own) && this.#mayBeMissed(owner, own))
+    return missed === undefined ? -Infinity : missed.at_ms + slow(expectationsTimeout_ms)
   }
 
-  #mayBeMissed(owner: string, { at_ms, request, revision, write }: OwnWrite): boolean {
-    const { able, informers } = this.#history
+  #mayBeMissed(owner: string, { at_ms, request, write }: OwnWrite): boolean {
+    const { able } = this.#history
     if (controllerOf((write as { readonly pod: Pod }).pod)?.uid !== owner) return true
-    if (request?.sync !== undefined) return informers.observed(request.actor, "pods", revision)?.by === "relist"
     return able.wasDelayed(kindOfProcess(request?.actor ?? "controller-manager"), at_ms, at_ms + viewLag_ms)
   }
 }

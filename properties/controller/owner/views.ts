@@ -18,6 +18,7 @@ import {
   soFarIn
 } from "#properties/controller/owner/own-writes.ts"
 import type { Workloads, Write } from "#properties/controller/owner/writes.ts"
+import { PendingExpectations } from "#properties/controller/waiting.ts"
 import type { History } from "#properties/framework/history.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import type { Commit, PossibleViews } from "#properties/framework/history/possible-views.ts"
@@ -55,7 +56,7 @@ export class ExactSync {
 
   constructor(sources: Sources, sync: Sync<Request>, cached: Cached<Workload>) {
     const { history, ownWrites, workloads } = sources
-    const { namespace, uid } = cached.owner.metadata
+    const { uid } = cached.owner.metadata
     this.#sources = sources
     this.#sync = sync
     this.#cached = cached
@@ -69,8 +70,7 @@ export class ExactSync {
     this.#isBehind = lacking.some(({ write }) => ["pod.created", "pod.adopted", "status.written"].includes(write.type))
     this.#mayAwait =
       this.#unobserved.length > 0 ||
-      isNamespaceTerminating(history, namespace) ||
-      ownWrites.awaitedUntil_ms(cached.owner) > sync.at_ms - requestTimeout_ms
+      history.part(PendingExpectations).wasBlockedAt(`${sync.queue}:${sync.key}`, sync.seq)
   }
 
   readonly #podNamed = (key: string): Pod | undefined =>

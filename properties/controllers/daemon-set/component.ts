@@ -8,7 +8,8 @@ import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { beginsDeletion, isClaimable, keyOfOwner, podSetsOf } from "#properties/controller/decisions.ts"
-import { missedPodsWait } from "#properties/controller/missed.ts"
+import { missedByRelist, missedPodsWait } from "#properties/controller/missed.ts"
+import { PendingExpectations } from "#properties/controller/waiting.ts"
 import { ownCreations, ownDeletions } from "#properties/controller/own-batch.ts"
 import { currentRevisionOf, hashOf, revisionsWithTemplate } from "#properties/controller/revisions.ts"
 import { FailedPods } from "#properties/controllers/daemon-set/failed-pods.ts"
@@ -85,7 +86,11 @@ const waits = (history: History, failedPods: FailedPods, set: DaemonSet, work: s
     return [{ exemption: namespaceTerminating, until_ms: Infinity }]
   }
   if (work === "status" || work === "availability") return []
-  return [missedPodsWait(history, part, set), ...(work === "failure" ? [failedPods.waitOf(set)] : [])]
+  const recorded_ms = history.part(PendingExpectations).blockedUntil_ms(`daemonset:${keyOf(set)}`)
+  const unobserved = history.views.isReal(part)
+    ? missedPodsWait(history, part, set)
+    : { exemption: missedByRelist, until_ms: recorded_ms }
+  return [unobserved, ...(work === "failure" ? [failedPods.waitOf(set)] : [])]
 }
 
 export const daemonSetController: Component<View, Write> = cachedComponent<View, Write>({
@@ -121,6 +126,7 @@ export const daemonSetController: Component<View, Write> = cachedComponent<View,
   }),
   waits: (history) => {
     const failedPods = history.part(FailedPods)
+    history.part(PendingExpectations)
     return (set, work) => waits(history, failedPods, set as DaemonSet, work.name)
   }
 })

@@ -16,7 +16,6 @@ export const startOf = (component: string): EventKeys => keyed("process.started"
 
 /** The kubelet and the container runtime of a node share one home. */
 export const nodeOf = ({ actor }: Line): string => actor.slice(actor.indexOf("/") + 1)
-export const onNode = ({ node }: { readonly node: string }, { entity }: Line): string => `${entity} on ${node}`
 export const onOwnNode = (_event: object, line: Line): string => `${line.entity} on ${nodeOf(line)}`
 
 type Stored = { readonly resource: string; readonly object?: unknown }

@@ -23,8 +23,11 @@ interface Bound<S> extends Declaration {
   readonly within_ms: Given<number, S>
   /** What a `within_ms` that is a function gives, for the exported specification. */
   readonly within?: string
-  /** The deadline is not counted before this simulated time, such as the end of a timer that the object sets. */
-  readonly from_ms?: (subject: S, context: Context) => number
+  /**
+   * The deadline is not counted before this simulated time, such as the end of a timer that the object sets. `since` is
+   * the event that opened the obligation.
+   */
+  readonly from_ms?: (subject: S, context: Context, since: Line) => number
   /** The work queue whose retry backoff extends the deadline, and the key in it (default: the object's). */
   readonly queue?: string
   readonly queueKey?: (subject: S, context: Context) => string
@@ -90,7 +93,7 @@ const obligationOf = <S>(
   const { entity, since, subject } = open
   const exempt = exemptUntil_ms(bound, open, context).map((until_ms, i) => ({ exemption: unless![i]!, until_ms }))
   return {
-    entity, objects, seq: since.seq, since_ms: Math.max(since.at_ms, from_ms?.(subject, context) ?? -Infinity),
+    entity, objects, seq: since.seq, since_ms: Math.max(since.at_ms, from_ms?.(subject, context, since) ?? -Infinity),
     within_ms: valueOf(within_ms, subject, context),
     get detail() {
       return detail?.(subject, context) ?? ""
