@@ -10,7 +10,7 @@ const toggle = (name: string, description: string) =>
 const flags = {
   list: toggle("list", "List the planted bugs with their mechanism and source, without searching"),
   only: Flag.String("only").pipe(Flag.optional,
-    Flag.withDescription("Comma-separated bug ids, or controllers with --classes (default: all)")),
+    Flag.withDescription("Comma-separated bug ids, or components with --classes and --generic (default: all)")),
   seed: Flag.Int("seed").pipe(Flag.withDescription("Seed of the search (default: 1)"), Flag.withDefault(1)),
   findSeconds: Flag.Finite("find-seconds").pipe(Flag.withDefault(120),
     Flag.withDescription("CPU time for finding each bug, summed over all processes, in seconds (default: 120)")),
@@ -24,6 +24,7 @@ const flags = {
   classes: toggle("classes", "Use one defect of each of Sieve's classes per controller instead of the planted bugs"),
   fromOutside: toggle("from-outside",
     "Run the bugs of the scheduler and the controllers on their saved inputs, checked as an external process is"),
+  generic: toggle("generic", "Plant each generic defect in each component, and list which ones its suite catches"),
   hint: toggle("hint", "Search each bug only in runs about its component, instead of with a default campaign"),
   together: toggle("together", "Plant all bugs that replace different parts at once, which is faster"),
   jobs: Flag.Int("jobs").pipe(Flag.withDescription("Number of processes (default: one per core)"), Flag.optional),
@@ -43,6 +44,8 @@ const validate = (given: Given): void => {
     [hint && (together || classes), `--hint and ${together ? "--together" : "--classes"} cannot be combined`],
     [fromOutside && (classes || hint || together || Option.isSome(markdown)),
       "--from-outside does not search; remove --classes, --hint, --together and --markdown"],
+    [given.generic && (classes || fromOutside || hint || together || list || Option.isSome(markdown)),
+      "--generic plays the suites; remove --classes, --from-outside, --hint, --together, --list and --markdown"],
     [Option.exists(jobs, (n) => n < 1), `--jobs ${Option.getOrUndefined(jobs)}: must be at least 1`],
     [findSeconds < 0, `--find-seconds ${findSeconds}: must not be negative`],
     [shrinkSeconds < 0, `--shrink-seconds ${shrinkSeconds}: must not be negative`]
@@ -69,6 +72,8 @@ const run = async (given: Given): Promise<boolean> => {
   }
   if (given.keep) {
     await refresh(options.markdown!, given.json)
+  } else if (given.generic) {
+    return (await import("#properties/harness/cli/commands/bugs/generic.ts")).measureGenericDefects(options)
   } else if (given.classes) {
     const { listClasses, searchClasses } = await import("#properties/harness/cli/commands/bugs/classes.ts")
     if (!given.list) return searchClasses(options)

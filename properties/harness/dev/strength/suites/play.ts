@@ -1,0 +1,94 @@
+/** Plays one run of a suite on the simulator, and notes what the component writes. */
+import { createHash } from "node:crypto"
+import type { Parts } from "#impl/cluster.ts"
+import type { Line } from "#model/events.ts"
+import { hotLoops } from "#properties/cluster/hot-loops.ts"
+import { checksFromOutside } from "#properties/harness/dev/strength/simulated-suite.ts"
+import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import type { Broken } from "#properties/harness/engine/check/violation.ts"
+import { plural } from "#properties/harness/engine/counts.ts"
+import { Run } from "#properties/harness/engine/run.ts"
+import { casesIn } from "#properties/harness/engine/suite.ts"
+import type { Case, Suite } from "#properties/harness/engine/suite/case.ts"
+import { inputOf } from "#properties/harness/engine/suite/input.ts"
+import { caseOf } from "#properties/harness/engine/suite/results.ts"
+import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
+
+/** The cases that share a cluster. */
+export type SuiteRun = ReadonlyArray<Case>
+
+export const runsIn = (suite: Suite): ReadonlyArray<SuiteRun> => runsOf(casesIn(suite), "virtual")
+
+export const nameOfRun = ([first, ...others]: SuiteRun): string =>
+  others.length === 0 ? first!.id : `the run of ${first!.id} and ${plural(others.length, "other case")}`
+
+export interface Played {
+  /** The first violated property, and its case. */
+  readonly violated: string | undefined
+  readonly events: number
+  /** A hash of what the component's process wrote, in any order and at any time. */
+  readonly writes: string
+  /** A hash of the same writes in their order, with their times. */
+  readonly timedWrites: string
+}
+
+const timeOrVersion = /"(\d{4}-\d\d-\d\dT[^"]*|resourceVersion":"\d+)"/g
+
+/** A request, a commit, a call of the cloud or a set of kernel rules. Undefined for any other event. */
+const writeOf = ({ actor, event }: Line, process: string): string | undefined => {
+  if ("writer" in event && "object" in event) {
+    if (event.resource === "leases" || event.writer?.endsWith(process) !== true) return undefined
+    return `${event.type} ${JSON.stringify(event.object).replace(timeOrVersion, "")}`
+  }
+  if (!actor.startsWith(`${process}/`)) return undefined
+  if (event.type === "request.sent") return `${event.verb} ${event.resource} ${event.key}`
+  if (event.type === "cloudCall.sent") return JSON.stringify(event.call)
+  if (event.type === "proxier.synced") return `${actor} ${JSON.stringify(event.rules)}`
+  return undefined
+}
+
+const hashOf = (texts: ReadonlyArray<string>): string => createHash("sha1").update(texts.join("\n")).digest("hex")
+
+export interface PlayOptions {
+  readonly seed: number
+  readonly parts?: Parts
+  /** A run with more events is stopped, and counts as a violation. */
+  readonly events_max?: number
+  /**
+   * Also checks the rate of the process's requests. For an external process that is checked at its relay, which a
+   * hidden component lacks.
+   */
+  readonly findsHotLoops?: boolean
+}
+
+export const play = (suite: Suite, cases: SuiteRun, options: PlayOptions): Played => {
+  const { events_max, findsHotLoops, parts = {}, seed } = options
+  const process = suite.process.split("/")[0]!
+  const writes: Array<string> = []
+  const times: Array<number> = []
+  let events = 0
+  const loops = findsHotLoops === true ? new Monitors(hotLoops) : undefined
+  let loop: Broken | undefined
+  const listen = (line: Line): void => {
+    events++
+    loop ??= loops?.onEvent([line])[0]
+    const write = writeOf(line, process)
+    if (write === undefined) return
+    writes.push(write)
+    times.push(line.at_ms)
+  }
+  const run = new Run(inputOf(cases, seed), { ...checksFromOutside(suite.component), parts, listen })
+  const isEndless = (): boolean => events_max !== undefined && events > events_max
+  while (!isEndless() && run.step()) {
+    /* The run does the work. */
+  }
+  const broken = run.result().broken ?? loop
+  const id = broken?.id ?? (isEndless() ? "endless events" : undefined)
+  const place = (broken && caseOf(broken, cases)?.id) ?? nameOfRun(cases)
+  return {
+    violated: id && `${id} in ${place}`,
+    events,
+    writes: hashOf(writes.toSorted()),
+    timedWrites: hashOf([...writes, times.join()])
+  }
+}
