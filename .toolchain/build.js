@@ -3,15 +3,16 @@
  *
  *   dist/cli/  the command. Effect is bundled into it, since loading its modules one by one is slow.
  *   dist/lib/  the library and plimsoll/model/*: one module and one declaration file per source file. All dependencies
- *              stay external, so that users share their Effect, XState and fast-check with it. It is the
- *              slow part, and is kept while its sources are unchanged.
+ *              stay external, so that users share their Effect, XState and fast-check with it.
  *   dist/viewer/  the applications of the HTML pages; see build-viewer.js.
+ *
+ * Nothing is built again while the sources are unchanged. npm runs this script twice when it installs from a git URL.
  *
  * Usage: node .toolchain/build.js [--cli]
  */
 import { execFileSync } from "node:child_process"
 import { createHash } from "node:crypto"
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs"
 import { dirname, posix } from "node:path"
 import { fileURLToPath } from "node:url"
 import { build } from "rolldown"
@@ -57,26 +58,33 @@ const buildDeclarations = () => {
   }
 }
 
-/** A hash of all that dist/lib/ is built from. */
+/** A hash of all that dist/ is built from. */
 const hashOfSources = () => {
   const hash = createHash("sha256")
-  const files = globSync(["{model,impl,properties,traces}/**/*.{ts,js,json}", ".toolchain/*.{js,json}",
+  const files = globSync(["{model,impl,properties,traces}/**/*.{ts,tsx,js,json,css}", ".toolchain/*.{js,json}",
     "{package,package-lock,tsconfig}.json"], { ignore: "**/*.test.ts" })
   for (const file of files.sort()) hash.update(`${file}\0`).update(readFileSync(file)).update("\0")
   return hash.digest("hex")
 }
+const sources = hashOfSources()
 
-const updateLibrary = async () => {
-  const [stamp, sources] = ["dist/lib/sources.sha256", hashOfSources()]
+/**
+ * Runs the steps unless they have already run on these sources.
+ * @param {string} stamp
+ * @param {ReadonlyArray<() => unknown>} steps
+ */
+const update = async (stamp, steps) => {
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === sources) return
-  rmSync("dist/lib", { recursive: true, force: true })
-  await buildLibrary()
-  buildDeclarations()
+  rmSync(stamp, { force: true })
+  for (const step of steps) await step()
   // Written last, so that an interrupted build is repeated.
   writeFileSync(stamp, sources)
 }
 
-await buildCli()
-await writeSourceNotes()
-await buildViewer()
-if (!process.argv.includes("--cli")) await updateLibrary()
+await update("dist/cli/sources.sha256", [buildCli, writeSourceNotes, buildViewer])
+// The launcher takes a bundle that is older than a source file as out of date.
+utimesSync("dist/cli/main.js", new Date(), new Date())
+if (!process.argv.includes("--cli")) {
+  const clean = () => rmSync("dist/lib", { recursive: true, force: true })
+  await update("dist/lib/sources.sha256", [clean, buildLibrary, buildDeclarations])
+}

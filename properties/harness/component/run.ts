@@ -115,8 +115,9 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
       offsets: code?.offsets,
       olderCommand: older
     }
-    // --minutes does not count a build.
-    const hasBuilt = program.built !== undefined || older !== undefined || flags.confirm
+    // --minutes does not count a build, unless it only finds that an adapter is up to date.
+    const isCompiled = program.adapters === undefined ? program.built !== undefined : program.built!.hasCompiled
+    const hasBuilt = isCompiled || older !== undefined || flags.confirm
     const began_ms = hasBuilt ? performance.now() : context.began_ms
     return { flags, cast, given, code, seed, shard, selected, optional, began_ms, jobs: jobsOf(flags, cast, given) }
   })

@@ -31,6 +31,19 @@ export const adapterFor = (component: Replaceable): Adapter | undefined => {
 
 export type Progress = (done: number, text: string) => void
 
+/** Returns a function that prints the notice at its first call. */
+export const buildNotice = (say: ModeContext["say"]): (() => void) => {
+  let isSaid = false
+  return () => {
+    if (isSaid) return
+    isSaid = true
+    say(
+      "Go must first compile the real component. From empty caches, one component of Kubernetes takes about " +
+        "13 CPU minutes and 3.5 GB of disk. --minutes does not count this, and later commands reuse the result."
+    )
+  }
+}
+
 export const buildAdapter = (
   adapter: Adapter,
   version: Version,
@@ -39,7 +52,7 @@ export const buildAdapter = (
 ): Effect.Effect<Built & { readonly label: string }, BadInput> =>
   Effect.gen(function* () {
     progress(0, `preparing the adapter for ${adapter.directory}`)
-    const { label, path } = yield* adapterPackage(adapter, version)
+    const { label, path } = yield* adapterPackage(adapter, version, options.beforeLongWork)
     const name = adapter.directory === adapter.project.name ? label : `${adapter.directory} of ${label}`
     const built = yield* buildGo(path, progress, {
       ...options,
@@ -55,18 +68,23 @@ export const buildAdapter = (
 export const adapterProgram = (
   replaced: Replaced,
   flags: AdapterFlags & BuildOptions,
-  { progress }: ModeContext
+  { progress, say }: ModeContext
 ): Effect.Effect<Program, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
     if (isNodeAgent(replaced)) yield* requireIsolation(replaced)
     const { coverChangesSince, coverPackages = [] } = flags
     const version = { source: flags.source[0], release: flags.release }
     const isChosen = coverChangesSince !== undefined || coverPackages.length > 0
+    const beforeLongWork = buildNotice(say)
     const programs = yield* Effect.forEach(
       componentsIn(replaced),
       Effect.fnUntraced(function* (component) {
         const adapter = adapterFor(component)!
-        const options = { coverChangesSince, coverPackages: isChosen ? coverPackages : adapter.coverPackages }
+        const options = {
+          beforeLongWork,
+          coverChangesSince,
+          coverPackages: isChosen ? coverPackages : adapter.coverPackages
+        }
         const built = yield* buildAdapter(adapter, version, (done, text) => progress.update(done, text), options)
         return {
           built,
@@ -77,7 +95,7 @@ export const adapterProgram = (
     return {
       command: programs.flatMap(({ command }, index) => (index === 0 ? command : ["--", ...command])),
       whyReal: undefined,
-      built: programs[0]!.built,
+      built: { ...programs[0]!.built, hasCompiled: programs.some(({ built }) => built.hasCompiled) },
       adapters: programs.map(({ built }) => built.label)
     }
   })

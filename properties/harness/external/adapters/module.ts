@@ -109,7 +109,8 @@ const ownFiles = (): Map<string, string> => {
 /** Downloads what another version needs. */
 export const adapterPackage = (
   { directory, project }: Adapter,
-  { release, source }: Version
+  { release, source }: Version,
+  beforeDownload: () => void = () => {}
 ): Effect.Effect<AdapterPackage, BadInput> =>
   Effect.gen(function* () {
     const own = yield* readGoMod(join(ownModule, "go.mod"))
@@ -124,7 +125,12 @@ export const adapterPackage = (
       : checkedOut(project, source, { version, replacements: replacementsIn(own) })
     files.set("go.mod", goModFor(own, project, dependency))
     const module = yield* inCache(() => cachedDirectory("adapters", files))
-    yield* go(module, "list", "-mod=mod", "-deps", `./${directory}`)
+    const invocation = { program: "go", directory: module, variables: yield* ownModuleVariables() }
+    yield* runGo(invocation, ["list", "-mod=mod", "-deps", `./${directory}`], (line) => {
+      const isDownload = line.startsWith("go: downloading ")
+      if (isDownload) beforeDownload()
+      return isDownload
+    })
     const label = source === undefined ? `${project.name} ${dependency.version}` : `a checkout of ${project.name}`
     return { path: join(module, directory), label }
   })

@@ -32,7 +32,10 @@ const requireGo: Effect.Effect<unknown, BadInput> = Effect.mapError(
 )
 
 /** The binaries have the counters that `--without` gives them, so that Go compiles each package once for both. */
-export const buildKubernetes = (progress: Progress): Effect.Effect<Kubernetes, BadInput> =>
+export const buildKubernetes = (
+  progress: Progress,
+  beforeLongWork: () => void = () => {}
+): Effect.Effect<Kubernetes, BadInput> =>
   Effect.gen(function* () {
     yield* requireGo
     yield* requireIsolation("kubelet")
@@ -43,7 +46,10 @@ export const buildKubernetes = (progress: Progress): Effect.Effect<Kubernetes, B
       const kept = join(directory, adapter.directory)
       if (existsSync(kept)) continue
       const show: Progress = (done, text) => progress((index + done) / all.length, text)
-      const { binary } = yield* buildAdapter(adapter, {}, show, { coverPackages: adapter.coverPackages })
+      const { binary } = yield* buildAdapter(adapter, {}, show, {
+        beforeLongWork,
+        coverPackages: adapter.coverPackages
+      })
       yield* inCache(() => {
         mkdirSync(directory, { recursive: true })
         if (!existsSync(kept)) linkSync(binary, kept)

@@ -4,6 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { traceOf } from "#properties/harness/engine/mode/checks.ts"
+import { buildNotice } from "#properties/harness/external/adapter-program.ts"
 import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import type { Kubernetes } from "#properties/harness/external/on-kubernetes/commands.ts"
@@ -52,8 +53,8 @@ export type Prepare = (finding: Finding) => Playable | string
 const seeds_max = 3
 
 /** Call this before the check, so that a missing tool does not cost its time. Rejects with BadInput. */
-export const kubernetesFor = ({ progress }: ModeContext): Promise<Kubernetes> =>
-  Effect.runPromise(buildKubernetes((done, text) => progress.update(done, text)))
+export const kubernetesFor = ({ say, progress }: ModeContext): Promise<Kubernetes> =>
+  Effect.runPromise(buildKubernetes((done, text) => progress.update(done, text), buildNotice(say)))
 
 /** Its objects may include Secrets, so only the owner can read the file. */
 export const writeRealTrace = (

@@ -2,7 +2,7 @@
 import { existsSync, realpathSync, statSync } from "node:fs"
 import { basename, dirname, join, relative, resolve } from "node:path"
 import { Effect } from "effect"
-import { plural } from "#properties/harness/engine/counts.ts"
+import { count, plural } from "#properties/harness/engine/counts.ts"
 import { cachePath, type GoEnvironment, overlayFlag, rootFor } from "#properties/harness/external/go/cache.ts"
 import { type ChangedFile, changesSince } from "#properties/harness/external/go/changed-lines.ts"
 import type { ReplacedFiles } from "#properties/harness/external/go/older-files.ts"
@@ -24,6 +24,8 @@ export interface Built {
   readonly version: string
   /** Why the binary is a plain one, which runs in real time. */
   readonly unsupported: string | undefined
+  /** False if Go had every package in its cache. */
+  readonly hasCompiled: boolean
 }
 
 export interface BuildOptions {
@@ -41,6 +43,8 @@ export interface BuildOptions {
   readonly repository?: string | undefined
   /** For the `go` command. */
   readonly variables?: Invocation["variables"]
+  /** Called when Go begins to download a module, and before it compiles many packages. */
+  readonly beforeLongWork?: () => void
 }
 
 interface Overlay {
@@ -108,6 +112,15 @@ const locate = (target: string): Effect.Effect<{ directory: string; pattern: str
   return Effect.fail(new BadInput({ message: `${target} is no Go package; give a binary after --` }))
 }
 
+const manyPackages = 100 // ASSUMED: they take about a minute.
+
+/** The number of packages that a build with these arguments compiles, because Go's cache lacks them. */
+const staleCount = (go: Invocation, args: ReadonlyArray<string>): Effect.Effect<number, BadInput> =>
+  Effect.map(
+    runGo(go, ["list", "-e", "-deps", "-f", "{{.Stale}}", ...args]),
+    (lines) => lines.filter((line) => line === "true").length
+  )
+
 export const buildGo = (
   target: string,
   progress: (done: number, text: string) => void,
@@ -118,8 +131,10 @@ export const buildGo = (
     const { coverChangesSince, coverPackages = [], name = target, replacedFiles, repository, variables = {} } = options
     const installed: Invocation = { program: "go", directory, variables }
     const isDownload = (line: string): boolean => {
-      if (line.startsWith("go: downloading ")) progress(0, line)
-      return line.startsWith("go: downloading ")
+      if (!line.startsWith("go: downloading ")) return false
+      options.beforeLongWork?.()
+      progress(0, line)
+      return true
     }
     progress(0, `building ${name}`)
     const settings = yield* runGo(installed, ["env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE"], isDownload)
@@ -133,13 +148,6 @@ export const buildGo = (
     const named = yield* checkedPatterns(installed, coverPackages, packages)
     const changes = coverChangesSince === undefined ? undefined : changesSince(coverChangesSince, linked, repository)
     const patterns = [...named, ...(changes ?? []).map(({ importPath }) => importPath)]
-    let compiled = 0
-    const isCompiled = (line: string): boolean => {
-      if (!packages.has(line)) return false
-      compiled++
-      progress(compiled / packages.size, `building ${name}: ${compiled} of ${plural(packages.size, "package")}`)
-      return true
-    }
 
     const root = yield* inCache(() => rootFor(environment))
     const go = {
@@ -152,8 +160,28 @@ export const buildGo = (
     const cover =
       unsupported === undefined || replacedFiles !== undefined ? coverFlags(options, patterns, linked.at(-1)!) : []
     const binary = cachePath("binary", [directory, pattern, cover[0]])
-    const args = ["build", "-v", overlay, ...cover, "-o", binary, pattern]
-    yield* runGo(root === environment.GOROOT ? installed : go, args, isCompiled)
+    const builder = root === environment.GOROOT ? installed : go
+    // Counting takes seconds, which is as long as most later builds.
+    const total = existsSync(binary) ? undefined : yield* staleCount(builder, [overlay, ...cover, pattern])
+    let compiled = 0
+    const isCompiled = (line: string): boolean => {
+      if (!packages.has(line)) return false
+      compiled++
+      if (total === undefined && compiled === manyPackages) options.beforeLongWork?.()
+      if (total === undefined) progress(0, `building ${name}: compiled ${plural(compiled, "package")}`)
+      else progress(compiled / total, `building ${name}: ${count(compiled)} of ${plural(total, "package")}`)
+      return true
+    }
+    if (total !== undefined && total >= manyPackages) options.beforeLongWork?.()
+    yield* runGo(builder, ["build", "-v", overlay, ...cover, "-o", binary, pattern], isCompiled)
     const own = linked.filter(({ isOwn }) => isOwn)
-    return { binary, version: environment.GOVERSION, unsupported, packages: own, changes, go }
+    return {
+      binary,
+      version: environment.GOVERSION,
+      unsupported,
+      packages: own,
+      changes,
+      go,
+      hasCompiled: compiled > 0
+    }
   })
