@@ -96,7 +96,9 @@ export interface Progress {
 /** One variation follows every this many generated runs. The number is odd, so that two workers share them. */
 const variationEvery = 19 // ASSUMED: about one run in twenty.
 /** A variation of a kept input follows every this many of a worker's generated runs. */
-const keptEvery = 4 // ASSUMED
+const keptEvery = 12 // ASSUMED: most generated runs are short, so these take about a tenth of the time.
+/** The first one follows this many, so that a short campaign has one too. */
+const firstKept = 4 // ASSUMED
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
 const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
@@ -116,7 +118,8 @@ export const plannedRuns = (
   const variations = Array.from({ length: corpus === 0 ? 0 : variationEvery }, (_, count) => count)
     .filter((count) => (first + count * every + 1) % variationEvery === 0)
     .reduce((sum, count) => sum + Math.max(0, Math.ceil((share(runs) - count) / variationEvery)), 0)
-  return share(runs) + share(corpus) + variations + (keeps ? Math.floor(share(runs) / keptEvery) : 0)
+  const ofKept = keeps ? Math.floor((share(runs) + keptEvery - firstKept) / keptEvery) : 0
+  return share(runs) + share(corpus) + variations + ofKept
 }
 
 class Campaign {
@@ -176,7 +179,7 @@ class Campaign {
       if (givenInputs === undefined && count % (this.#options.epoch_runs ?? epoch_runs) === 0) this.#beginEpoch(index)
       if (!(await this.#runNumbered(index, next?.value))) break
       if (!this.#isDue("variation")) continue
-      if ((count + 1) % keptEvery === 0) await this.#varyKept(index)
+      if ((count + 1) % keptEvery === firstKept) await this.#varyKept(index)
       const variationIndex = (index + 1) / variationEvery - 1
       const entry =
         corpusEntries.length === 0 || !Number.isInteger(variationIndex)

@@ -47,6 +47,16 @@ it("gives a component more work for new transitions, and no more for expensive r
   expect(shares(1_000, 5)["storage"]).toBeGreaterThan(1.5 * usual)
 })
 
+it("makes one run in eight of the whole cluster, even if those are expensive", () => {
+  const division = new WorkDivision(1, 0)
+  const sources = Array.from({ length: 160 }, () => {
+    const source = division.next()
+    division.add(source === undefined ? { ...empty, lines: 100_000 } : { ...empty, component: source.component })
+    return source
+  })
+  expect(sources.filter((source) => source === undefined)).toHaveLength(20)
+})
+
 it("has runs for every value of --about", () => {
   expect([...componentNames, ...focusAreaNames].filter((topic) => sourcesAbout(topic).length === 0)).toEqual([])
 })

@@ -11,6 +11,8 @@ import { focusAreaNames } from "#properties/harness/engine/generators/focus-area
 const shares = { example: 0.07, variation: 0.07, wholeCluster: 0.3 }
 /** Without feedback, one run in this many is of the whole cluster. */
 const wholeClusterEvery = 12 // ASSUMED
+/** With feedback, at least one run in this many is. */
+const wholeClusterEvery_max = 8 // ASSUMED: about what its share gives, however much a short campaign's runs vary.
 /** A source that reaches new transitions in every run gets up to this many times its share. */
 const bonus_max = 2 // ASSUMED
 /** A source waits for its first run as if it had made a part of one, so that a short campaign keeps the shares too. */
@@ -26,6 +28,7 @@ export class WorkDivision {
   readonly #seed: number
   readonly #accounts: ReadonlyArray<Account>
   readonly #hasWholeCluster: boolean
+  readonly #runs = { generated: 0, wholeCluster: 0 }
   readonly #spent = { numbered: 0, example: 0, variation: 0, components: 0 }
 
   /** `worker` varies the order of the first runs, so that a short campaign's workers cover different components. */
@@ -48,8 +51,9 @@ export class WorkDivision {
   next(): RunSource | undefined {
     const { example, numbered } = this.#spent
     const ofCorpus = Math.min(example, shares.example * this.#total)
-    if (this.#hasWholeCluster && numbered + ofCorpus < (shares.wholeCluster - shares.variation) * this.#total)
-      return undefined
+    const lacksWork = numbered + ofCorpus < (shares.wholeCluster - shares.variation) * this.#total
+    const lacksRuns = this.#runs.wholeCluster < Math.floor((this.#runs.generated + 1) / wholeClusterEvery_max)
+    if (this.#hasWholeCluster && (lacksWork || lacksRuns)) return undefined
     return this.#accounts.reduce((least, account) => (account.charged < least.charged ? account : least)).source
   }
 
@@ -61,6 +65,9 @@ export class WorkDivision {
 
   add(ran: Ran): void {
     this.#spent[ran.component === undefined ? ran.kind : "components"] += costOf(ran)
+    if (ran.kind !== "numbered") return
+    this.#runs.generated++
+    if (ran.component === undefined) this.#runs.wholeCluster++
   }
 
   /** `novelty`: the number of chart transitions that the run was the first to take. */

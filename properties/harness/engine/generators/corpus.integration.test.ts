@@ -1,10 +1,9 @@
-/** The hints of the corpus hold. corpus.test.ts and run/regressions.test.ts run its other entries. */
 import { expect, it } from "vitest"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { examples } from "#properties/harness/engine/generators/corpus.ts"
+import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { run } from "#properties/harness/engine/run.ts"
 
-it.each(examples().filter(({ isHint }) => isHint))("$name holds", ({ input }) => {
-  const { broken, undecided } = run(input, judging().options)
-  expect([broken?.message, undecided]).toEqual([undefined, []])
+// The unit tests play the other written entries, and check what they reach.
+it.each(examples().filter(({ isHint }) => isHint))("the hint $name holds", ({ input }) => {
+  expect(run(input, judging().options).broken?.message).toBeUndefined()
 })

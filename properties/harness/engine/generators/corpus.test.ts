@@ -21,11 +21,9 @@ describe("the corpus", () => {
     const names = wholeCorpus().map(({ name }) => name)
     expect(new Set(names).size).toBe(names.length)
   })
-  it("has every written entry in a campaign of any length, and more distilled ones in a longer campaign", () => {
-    const [short, long] = [1, 50].map((runs) => wholeCorpus(runs).map(({ name }) => name))
-    expect(short).toEqual(expect.arrayContaining(examples().map(({ name }) => name)))
-    expect(short.length).toBeLessThanOrEqual(examples().length + 2)
-    expect(long.length).toBeGreaterThan(short.length + 50)
+  it("gives a campaign a share in proportion to its runs, up to every entry", () => {
+    expect([1, 160, 320].map((runs) => wholeCorpus(runs).length)).toEqual([1, 10, 20])
+    expect(wholeCorpus(1e6).map(({ name }) => name)).toEqual(expect.arrayContaining(examples().map(({ name }) => name)))
   })
   it("decodes every distilled input, and the first ones hold", () => {
     const inputs = wholeCorpus().map(({ input }) => input)

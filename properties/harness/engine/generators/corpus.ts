@@ -41,8 +41,8 @@ export const examples = (): ReadonlyArray<Example> => [
 
 export const distilledFile = (): string => packageFile("properties/harness/engine/generators/distilled.ndjson.gz")
 
-/** A campaign of a few runs should stay short, so it takes only this many distilled inputs for each. */
-const distilledPerRun = 2 // ASSUMED
+/** A campaign with a number of runs takes one entry for this many generated runs. */
+const runsPerEntry = 16 // ASSUMED: the entries then take about a tenth of its time.
 
 /** An entry of distilled.ndjson.gz is decoded when it is used, because a short campaign uses few. */
 const distilledOf = ({ input, name }: StoredEntry): Example => {
@@ -54,10 +54,11 @@ const distilledOf = ({ input, name }: StoredEntry): Example => {
  * The corpus of a campaign with this many generated runs, starting with the entries that reach the most per event. The
  * order is fixed, because workers and shards divide the corpus by index.
  */
-export const wholeCorpus = (runs = Infinity): ReadonlyArray<Example> => {
+export const wholeCorpus = (runs?: number): ReadonlyArray<Example> => {
   const written = new Map(examples().map((example) => [example.name, example]))
   const ordered = gunzipSync(readFileSync(distilledFile())).toString().split("\n").slice(0, -1)
-    .slice(0, runs * distilledPerRun).map((line) => JSON.parse(line) as StoredEntry)
+    .map((line) => JSON.parse(line) as StoredEntry)
     .flatMap((entry) => entry.input === undefined ? written.get(entry.name!) ?? [] : [distilledOf(entry)])
-  return [...new Set([...ordered, ...written.values()])]
+  const all = [...new Set([...ordered, ...written.values()])]
+  return runs === undefined ? all : all.slice(0, Math.ceil(runs / runsPerEntry))
 }

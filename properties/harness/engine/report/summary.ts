@@ -82,9 +82,17 @@ const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyAr
   return limited(lines, rows_max, isVerbose)
 }
 
-const defectLine = ({ count: times, name, says, source }: MetDefect, isVerbose: boolean): string => {
+const defectLine = ({ count: times, name, says, source }: MetDefect): string => {
   const line = `${name ?? source}, ${plural(times, "time")}: ${says}`
-  return isVerbose && name !== undefined ? `${line} (${source})` : line
+  return name === undefined ? line : `${line} (${source})`
+}
+
+/** Without --verbose, one line names the most frequent defects. */
+const defectLines = (defects: ReadonlyArray<MetDefect>, isVerbose: boolean): ReadonlyArray<string> => {
+  if (isVerbose || defects.length === 0) return defects.map(defectLine)
+  const names = defects.toSorted((a, b) => b.count - a.count).map(({ name, source }) => name ?? source)
+  const others = names.length > named_max ? ` and ${count(names.length - named_max)} more` : ""
+  return [`${names.slice(0, named_max).join(", ")}${others} (--verbose explains)`]
 }
 
 const waivedLine = ({ objects: [object], property, waiver }: Finding): string =>
@@ -116,10 +124,7 @@ export const summaryRows = (
       ...notChecked
     ]),
     ...listed("Not reached", isVerbose ? idleLines(situations, isVerbose) : []),
-    ...listed(
-      "Known defect",
-      knownDefects.map((met) => defectLine(met, isVerbose))
-    ),
+    ...listed("Known defect", defectLines(knownDefects, isVerbose)),
     ...listed("Allowed", limited(waived.map(waivedLine), rows_max, isVerbose)),
     ...listed("Warning", limited(warningLines, rows_max, isVerbose)),
     ...listed("Inconclusive", limited(reasons, rows_max, isVerbose))

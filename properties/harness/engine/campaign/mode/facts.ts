@@ -38,20 +38,19 @@ export const runFacts = (summary: Summary, isVerbose: boolean): ReadonlyArray<Fa
     `${count(wholeClusterRuns)} of the whole cluster, ${count(runs - wholeClusterRuns - rigRuns)} about one ` +
     `component, ${count(rigRuns)} in a component's rig`
   const others = rested === runs ? "" : `; ${count(runs - rested)} hit ${obstacle} first`
+  const generated = plural(runs, isOnlyGenerated ? "run" : "generated run")
+  const quiescence = `reached in ${count(rested)} of ${generated}${others}`
   return [
     ["Runs", `${count(runs + examples + variations)} (seed ${seed})${isOnlyGenerated ? "" : sorts}`],
     ...listed("Generated", wholeClusterRuns === runs ? [] : [scopes]),
     ...listed("Stopped", isAborted ? ["by a signal"] : []),
-    [
-      "Quiescence",
-      `reached in ${count(rested)} of ${plural(runs, isOnlyGenerated ? "run" : "generated run")}${others}`
-    ],
+    ...listed("Quiescence", isVerbose || rested < runs ? [quiescence] : []),
     [
       "Simulated",
       `${duration(virtual_ms)} in ${duration(wall_ms)} of worker time (${count(Math.round(speed(summary)))}x real time)`
     ],
     ...listed("Work", isVerbose ? workShares(summary) : []),
-    ["Operations", ...largest("by outcome", operations, isVerbose)],
+    ...listed("Operations", isVerbose ? largest("by outcome", operations, isVerbose) : []),
     ["Faults", ...largest(`${count(total(faults))} injected`, faults, isVerbose)]
   ]
 }
@@ -78,9 +77,9 @@ export const coverageFacts = (coverage: Coverage, isVerbose: boolean): ReadonlyA
 const lackOf = { true: "never true for a write", decisive: "never the only unmet one" } as const
 
 export const conditionFacts = (coverage: ConditionCoverage | undefined, isVerbose: boolean): ReadonlyArray<Fact> => {
-  if (coverage === undefined || coverage.total === 0) return []
+  if (!isVerbose || coverage === undefined || coverage.total === 0) return []
   const { missing, seenBothWays, total: conditions } = coverage
   const lines = missing.map(({ condition, lacks }) => `  ${condition}: ${lacks.map((side) => lackOf[side]).join(", ")}`)
   const seen = `${seenBothWays} of the rules' ${conditions} were both met and the only reason against a write`
-  return [["Conditions", seen, ...(isVerbose ? lines : [])]]
+  return [["Conditions", seen, ...lines]]
 }
