@@ -80,6 +80,7 @@ export interface Topology {
   readonly nodeHeartbeat_s?: number
   /** Whether the network storage driver is installed. Without it no component handles PersistentVolumeClaims. */
   readonly hasStorage?: boolean
+  readonly hasFastPulls?: boolean
   /** False if the driver installs none of its own StorageClasses. */
   readonly hasStorageClasses?: boolean
   /** The resources that the cluster serves besides the default ones, as kube-apiserver's --runtime-config. */
@@ -261,7 +262,8 @@ export const build = (
   { topology, parts = {}, serviceWebhooks, webhookPort, controllers = [], agentRelay, ...options }: Options
 ): Cluster => {
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
-  const world = new World({ ...options, groundTruth, ...hardware, hasEveryImage: topology.programs !== undefined,
+  const world = new World({ ...options, groundTruth, ...hardware, hasFastPulls: topology.hasFastPulls,
+    hasEveryImage: topology.programs !== undefined,
     program: parts.program, epoch_ms: topology.epoch_ms, assumedServices: serviceWebhooks?.assumed })
   world.chance.causesFailures = topology.nodeLimits?.isReliable !== true
   addControlPlane(world, topology, parts, { serviceWebhooks, webhookPort })

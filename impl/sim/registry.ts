@@ -10,7 +10,9 @@ export class Registry {
   isDown = false
   readonly #chance: Chance
   readonly #has: (image: string) => boolean
-  constructor(chance: Chance, hasEveryImage = false) {
+  readonly #isFast: boolean
+  constructor(chance: Chance, hasEveryImage = false, isFast = false) {
+    this.#isFast = isFast
     this.#has = hasEveryImage ? (image) => !isMissing(image) : isKnownImage
     this.#chance = chance
   }
@@ -24,7 +26,7 @@ export class Registry {
   ): Effect.Effect<void, ImagePullFailed> {
     return Effect.suspend(() => {
       if (this.isDown || !this.#has(image)) return this.#reject(image, owner)
-      const u = isCached ? 0 : this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
+      const u = isCached || this.#isFast ? 0 : this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
       const pull_ms = limits.pull_ms_min + Math.floor((limits.pull_ms_max - limits.pull_ms_min) * u * u)
       return Effect.flatMap(owner.sleep(pull_ms), () =>
         // A registry that went down meanwhile breaks the transfer.

@@ -45,6 +45,7 @@ export interface WorldOptions {
   readonly hardware?: Partial<HardwareParts>
   /** Replaces the program of each process, for planted bugs. */
   readonly program?: ((process: string, program: Program) => Program) | undefined
+  readonly hasFastPulls?: boolean | undefined
   /** The registry has every image except those under `missing/`, instead of only the built-in ones. */
   readonly hasEveryImage?: boolean
   /** The Services whose pods are not simulated, and are assumed to answer. */
@@ -104,7 +105,7 @@ export class World {
     const lines = new Lines(kernel, options.listen, options.groundTruth)
     this.#surroundings = {
       kernel, chance, draws, network, lines,
-      registry: new Registry(chance, options.hasEveryImage), cloud: this.cloud,
+      registry: new Registry(chance, options.hasEveryImage, options.hasFastPulls), cloud: this.cloud,
       fabric: new Fabric({ kernel, chance, network, lines, cloud: this.cloud }),
       storage: new SimStorage({ kernel, chance, lines }),
       panicked: (process, error) => {

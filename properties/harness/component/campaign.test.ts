@@ -4,6 +4,7 @@ import { compare, compareAll } from "#properties/harness/component/comparison.ts
 import { Inputs } from "#properties/harness/component/inputs.ts"
 import type { Play } from "#properties/harness/component/player.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
+import { Tally } from "#properties/harness/component/tally.ts"
 
 const held = { violations: [], undecided: [], cases: {}, replacedCases: {}, charts: [], reached: { readings: [] } }
 const broken = { id: "broken", kind: "safety", at_ms: 10 }
@@ -22,7 +23,7 @@ const campaignOf = (play: Play, cast: object = {}): ComponentCampaign => {
   }
   const context = { signal: new AbortController().signal, say: () => {}, progress: { update: () => {} } }
   const inputs = new Inputs({ seed: 1, shard: plan.shard, areas: ["nodes"], code: undefined })
-  return new ComponentCampaign(plan, inputs, play, context)
+  return new ComponentCampaign(plan, inputs, { play, context, tally: new Tally(), failedFast: new AbortController() })
 }
 
 const stallingIn = (stalled: number): ComponentCampaign =>

@@ -5,12 +5,13 @@ import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { saveInput } from "#properties/harness/engine/campaign/mode/inconclusive.ts"
 import type { Code } from "#properties/harness/component/code.ts"
-import { compareAll, type Comparison, isAllowed } from "#properties/harness/component/comparison.ts"
+import { comparedWithOlder, type Comparison, isAllowed } from "#properties/harness/component/comparison.ts"
 import type { ComponentFlags } from "#properties/harness/component/flags.ts"
 import type { GivenRun } from "#properties/harness/component/given.ts"
 import type { Finished, Inputs } from "#properties/harness/component/inputs.ts"
 import type { Cast, Outcome, Play, Task } from "#properties/harness/component/player.ts"
-import { type RunOrigin, Tally } from "#properties/harness/component/tally.ts"
+import type { SuiteChoice } from "#properties/harness/component/suite-choice.ts"
+import type { RunOrigin, Tally } from "#properties/harness/component/tally.ts"
 import { refuseInvalid } from "#properties/harness/manifests/sources.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { unfinished } from "#properties/harness/manifests/run-scenario/play.ts"
@@ -25,6 +26,7 @@ export interface Plan {
   readonly given: GivenRun | undefined
   /** Undefined for programs without counters, and in real time. */
   readonly code: Code | undefined
+  readonly suite: SuiteChoice
   readonly seed: number
   readonly shard: Shard
   readonly jobs: number
@@ -36,9 +38,18 @@ export interface Plan {
   readonly began_ms: number
 }
 
-const defaultRuns = { virtual: 30, real: 3 }
+/** What the suite and the runs after it share. */
+export interface Session {
+  readonly play: Play
+  readonly context: ModeContext
+  readonly tally: Tally
+  /** Aborted at the first violation with --fail-fast. */
+  readonly failedFast: AbortController
+}
+
+export const defaultRuns = { virtual: 30, real: 3 }
 /** No further run in real time begins with less time left. */
-const run_min_ms = 30_000
+export const run_min_ms = 30_000
 /** Runs that begin together in real time would make each other's processes slow to start. */
 const stagger_ms = 5_000
 /** A run in real time is planned to end this long before the time limit. Any run is stopped this long after it. */
@@ -49,6 +60,8 @@ const savedInputs_max = 5
 const runsOf = ({ cast, flags, given }: Plan): number => {
   if (flags.runs !== undefined) return flags.runs
   if (flags.minutes !== undefined) return Infinity
+  // A generated run may use any feature.
+  if (flags.case.length + flags.skipGroup.length > 0) return 0
   return given === undefined ? defaultRuns[cast.clock] : 1
 }
 
@@ -58,13 +71,16 @@ export class ComponentCampaign {
   readonly #context: ModeContext
   readonly #inputs: Inputs
   readonly #tally: Tally
-  readonly #failedFast = new AbortController()
+  readonly #failedFast: AbortController
+  /** In real time a violation is shown while its run goes on, and not again at the end. */
+  readonly #announced = new Set<string>()
   readonly #limit_ms: number
   readonly #runs_max: number
 
-  constructor(plan: Plan, inputs: Inputs, play: Play, context: ModeContext) {
+  constructor(plan: Plan, inputs: Inputs, { context, failedFast, play, tally }: Session) {
     this.#inputs = inputs
-    this.#tally = new Tally(plan.code)
+    this.#tally = tally
+    this.#failedFast = failedFast
     this.#plan = plan
     this.#play = play
     this.#context = context
@@ -96,8 +112,9 @@ export class ComponentCampaign {
     const isReal = cast.clock === "real"
     const limit = withTimeLimit(this.#context.signal, this.#left_ms + margin_ms)
     const stop = AbortSignal.any([limit, this.#failedFast.signal])
+    const isFirstOfAll = (count: number): boolean => count === 0 && this.#tally.suiteRuns.length === 0
     const mayBegin = (count: number): boolean =>
-      !stop.aborted && (count === 0 || this.#left_ms >= (isReal ? run_min_ms : 0))
+      !stop.aborted && (isFirstOfAll(count) || this.#left_ms >= (isReal ? run_min_ms : 0))
     for (let count = 0; mayBegin(count); count++) {
       if (indexAt(shard, count) >= this.#runs_max) return
       const delay = Effect.timeoutOption(whenAborted(stop), isReal && count < jobs ? count * stagger_ms : 0)
@@ -146,29 +163,28 @@ export class ComponentCampaign {
     // The wait for earlier runs may have outlasted the campaign.
     if (signal.aborted && position > 0) return undefined
     const task = this.#taskOf(index, source)
-    const played = await this.#play(task, signal).catch((error: unknown) => this.#noteStall(index, error))
+    const onViolation = (broken: Broken): void => {
+      if (broken.kind === "crash" || this.#plan.selected.has(broken.id)) this.#announce(index, broken, undefined)
+    }
+    const listener = this.#plan.cast.clock === "real" ? { onViolation } : {}
+    const played = await this.#play(task, signal, listener).catch((error: unknown) => this.#noteStall(index, error))
     if (played === undefined) return undefined
     const outcome = this.#completed(played)
     this.#saveIfInconclusive(index, outcome)
-    for (const { broken, comparison } of this.#tally.add(origin, outcome, await this.#compared(outcome))) {
+    const { input, isInterrupted, reached, violations } = outcome
+    const compared = await comparedWithOlder(violations, input, this.#plan, this.#play, this.#context.signal)
+    for (const { broken, comparison } of this.#tally.add(origin, outcome, compared)) {
       this.#announce(index, broken, comparison)
     }
-    const { input, isInterrupted, reached, violations } = outcome
     const hasViolation = violations.some(({ id }) => !this.#plan.optional.has(id))
     return isInterrupted ? undefined : { input, reached, hasViolation }
   }
 
-  /** --minutes does not cut the older version's runs short, because the verdict depends on it. */
-  async #compared({ input, violations }: Outcome): Promise<ReadonlyMap<Broken, Comparison>> {
-    const { cast, optional } = this.#plan
-    const counted = violations.filter(({ id, kind }) => kind !== "crash" && !optional.has(id))
-    if (cast.olderCommand === undefined || counted.length === 0) return new Map()
-    return compareAll(counted, input, this.#play, this.#context.signal)
-  }
-
   #announce(index: number, { id }: Broken, comparison: Comparison | undefined): void {
     const { flags, optional } = this.#plan
-    if (optional.has(id)) return
+    const news = `${id} ${comparison}`
+    if (optional.has(id) || this.#announced.has(news)) return
+    this.#announced.add(news)
     this.#context.say(`run ${index} violated ${id}${comparison === undefined ? "" : ` (${comparison})`}`)
     if (flags.failFast && !isAllowed(comparison, flags)) this.#failedFast.abort()
   }
@@ -183,7 +199,8 @@ export class ComponentCampaign {
 
   /** A stall in the first run means that the program needs real time. A later one must not discard the other runs. */
   #noteStall(index: number, error: unknown): undefined {
-    if (!(error instanceof Stalled) || index < this.#plan.shard.count) throw error
+    const isFirst = index < this.#plan.shard.count && this.#tally.suiteRuns.length === 0
+    if (!(error instanceof Stalled) || isFirst) throw error
     this.#tally.stalls.set(index, error.message)
     this.#context.say(`run ${index} was given up, because the process ${error.message}`)
   }

@@ -23,7 +23,8 @@ export const coverageOf = ({ code }: Plan, tally: Tally, out: OutputDirectory): 
   return codeCoverage(blocks, code.changes, out)
 }
 
-export const codeFacts = (coverage: CodeCoverage, { runs }: Tally, isVerbose: boolean): ReadonlyArray<Fact> => {
+export const codeFacts = (coverage: CodeCoverage, tally: Tally, isVerbose: boolean): ReadonlyArray<Fact> => {
+  const runs = [...tally.suiteRuns, ...tally.runs]
   const details = [...packageRows(coverage, isVerbose), ...functionRows(coverage, isVerbose), ...profileRows(coverage)]
   const facts: ReadonlyArray<Fact> = [["Coverage", shareText(coverage), ...details]]
   if (coverage.changedLines === undefined) return facts

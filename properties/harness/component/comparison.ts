@@ -2,7 +2,7 @@
 import { type Broken, keyOf } from "#properties/harness/engine/check/violation.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import type { ComponentFlags } from "#properties/harness/component/flags.ts"
-import type { Outcome, Play } from "#properties/harness/component/player.ts"
+import type { Cast, Outcome, Play } from "#properties/harness/component/player.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
 
 /** In the order in which one run rather than another stands for a violated property. */
@@ -54,4 +54,17 @@ export const compareAll = async (
     for (const broken of violations) if (compare(broken, other) === "existing") compared.set(broken, "existing")
   }
   return compared
+}
+
+/** Empty without --from. --minutes does not cut the older version's runs short, because the verdict depends on them. */
+export const comparedWithOlder = async (
+  violations: ReadonlyArray<Broken>,
+  input: RunInput,
+  { cast, optional }: { readonly cast: Cast; readonly optional: ReadonlyMap<string, string> },
+  play: Play,
+  signal: AbortSignal
+): Promise<ReadonlyMap<Broken, Comparison>> => {
+  const counted = violations.filter(({ id, kind }) => kind !== "crash" && !optional.has(id))
+  if (cast.olderCommand === undefined || counted.length === 0) return new Map()
+  return compareAll(counted, input, play, signal)
 }

@@ -7,6 +7,7 @@ import { generatorTag } from "#properties/harness/engine/pages/html.ts"
 import type { MetDefect } from "#properties/harness/engine/report/report.ts"
 import { bullets, type Content, facts, html, joined, prose, sentence } from "#properties/harness/spec/site/markup.ts"
 import type { Counts, Fact } from "#traces/page-data/campaign.ts"
+import { type CaseRow, statusCounts } from "#properties/harness/component/suite-report.ts"
 
 const statuses = ["failed", "not met", "not exercised", "passed"] as const
 
@@ -39,6 +40,8 @@ export interface Conformance {
   readonly verdict: { readonly word: string; readonly sentence: string; readonly reasons: ReadonlyArray<string> }
   readonly command: string
   readonly facts: ReadonlyArray<Fact>
+  /** Empty if no suite was played. */
+  readonly cases: ReadonlyArray<CaseRow>
   readonly rows: ReadonlyArray<Row>
   readonly profiles: ReadonlyArray<{ readonly name: string; readonly says: string; readonly isRequired: boolean }>
   /** Empty for a program without counters. */
@@ -65,6 +68,7 @@ th, td { padding: .4rem .6rem .4rem 0; border-bottom: 1px solid var(--border); t
 th:first-child { width: 7.5rem; } th:last-child { width: 5rem; } th:last-child, td:last-child { text-align: right; }
 .packages th:first-child { width: auto; } .packages th + th { width: 6rem; }
 .packages th + th, .packages td + td { text-align: right; }
+.cases td:first-child { width: 5rem; } .cases td:last-child { text-align: left; }
 td p { margin: .15rem 0 0; overflow-wrap: anywhere; } summary { cursor: pointer; }
 dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: .2rem 1.2rem; } dd { margin: 0; }
 dt, .muted { color: var(--muted); }
@@ -73,7 +77,7 @@ dt, .muted { color: var(--muted); }
 span.status { padding: .1rem .45rem; border-radius: 4px; font-size: 13px; white-space: nowrap; }
 .passed { color: light-dark(#146c35, #72d694); background: light-dark(#e3f6e9, #16311f); }
 .failed, .not-met { color: light-dark(#b81d28, #ff9494); background: light-dark(#fdeaea, #3d1d22); }
-.not-exercised { color: light-dark(#8a4b00, #f3bd63); background: light-dark(#fdf0d7, #382b12); }
+.not-exercised, .skipped { color: light-dark(#8a4b00, #f3bd63); background: light-dark(#fdf0d7, #382b12); }
 .counts .none { color: var(--muted); background: var(--panel); }
 `
 
@@ -253,6 +257,41 @@ const internalSection = (rows: ReadonlyArray<Row>, specUrl: string): Content => 
   )
 }
 
+const caseHtml = ({ id, message, name, property, reason, status }: CaseRow): Content =>
+  html`<tr id="${id}">
+    <td><span class="status ${status}">${status}</span></td>
+    <td>
+      ${name} <code class="muted">${id}</code>
+      ${
+        property !== undefined &&
+        html`<p>
+          <a href="#${property}"><code>${property}</code></a
+          >: ${message?.split("\n")[0]}
+        </p>`
+      }
+      ${reason !== undefined && html`<p class="muted">${sentence(reason)}</p>`}
+    </td>
+  </tr>`
+
+const suiteSection = (cases: ReadonlyArray<CaseRow>): Content => {
+  const hasSeveral = new Set(cases.map(({ component }) => component)).size > 1
+  const groups = groupBy(cases, ({ component, group }) => (hasSeveral ? `${component}: ${group}` : group))
+  const items = Array.from(groups, ([title, rows]) => {
+    const content = html`<summary><b>${title}</b> <span class="muted">${statusCounts(rows)}</span></summary>
+      <table class="cases">
+        ${rows.map(caseHtml)}
+      </table>`
+    const hasFailure = rows.some(({ status }) => status === "failed")
+    return hasFailure ? html`<details open>${content}</details>` : html`<details>${content}</details>`
+  })
+  return (
+    cases.length > 0 &&
+    html`<h2 id="suite">Suite</h2>
+      <p>${plural(cases.length, "case")}: ${statusCounts(cases)}.</p>
+      ${items}`
+  )
+}
+
 export const conformancePage = (conformance: Conformance): string => {
   const { command, component, programs, rows, specUrl, verdict, version } = conformance
   const requirements = rows.filter(({ profile, status }) => profile === undefined && status !== "internal")
@@ -288,7 +327,7 @@ export const conformancePage = (conformance: Conformance): string => {
           ...conformance.facts.map(([label, ...lines]) => [label, prose(lines.join("; "))] as const),
           ["Command", html`<code>${command}</code>`]
         ])}
-        ${requirementsSection(requirements, specUrl)} ${profilesSection(conformance)}
+        ${suiteSection(conformance.cases)} ${requirementsSection(requirements, specUrl)} ${profilesSection(conformance)}
         ${coverageSection(conformance.packages)} ${restSection(conformance)} ${defectsSection(conformance.knownDefects)}
         ${internalSection(internal, specUrl)}
       </main>

@@ -23,13 +23,14 @@ import { properties as builtIn } from "#properties/all.ts"
 import { internalProperties } from "#properties/internal.ts"
 import { profiles } from "#properties/framework/property/traits.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
+import { caseRows } from "#properties/harness/component/suite-report.ts"
 
 const specDirectory = "spec"
 const statuses = { held: "passed", violated: "failed", "not checked": "not exercised" } as const
 const specified: ReadonlySet<string> = new Set([...builtIn, ...recordedOnly].map(({ id }) => id))
 
 /** These rows of the summary have paths of this machine, or sections of their own. */
-const omittedFacts = ["Replay", "Log", "Saved inputs", "Corpus", "Component", "Coverage"]
+const omittedFacts = ["Replay", "Log", "Saved inputs", "Corpus", "Component", "Coverage", "Suite"]
 
 /** The address of a property within the site of `plimsoll spec`. */
 const addressOf = (id: string): string | undefined =>
@@ -87,12 +88,17 @@ const withoutDirectory = (word: string): string => word.replace(/(?<=^|=)(?:\.{0
 const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   const { about, go, only, require, shard, skip } = flags
   const strict = flags.strict || undefined
-  const runs = (tally.runs.findLast(({ isInterrupted }) => !isInterrupted)?.index ?? 0) + 1
+  const runs = (tally.runs.findLast(({ isInterrupted }) => !isInterrupted)?.index ?? -1) + 1
   const files = { filename: flags.filename.map((file) => basename(file)), go: go && withoutDirectory(go) }
   const properties = flags.properties && basename(flags.properties)
   const clock = flags.clock === componentFlags.clock.default ? undefined : flags.clock
   const chosen = { without: cast.replaced, ...files, seed, runs, shard, about, require, only, skip, properties, clock }
-  const inputs = { examples: flags.examples ? undefined : false, corpus: flags.corpus && basename(flags.corpus) }
+  const inputs = {
+    case: flags.case,
+    skipGroup: flags.skipGroup,
+    examples: flags.examples ? undefined : false,
+    corpus: flags.corpus && basename(flags.corpus)
+  }
   const code = {
     source: flags.source.map(withoutDirectory),
     release: flags.release,
@@ -122,6 +128,7 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
     command: commandOf(checked),
     facts: report.facts.filter(([label]) => !omittedFacts.includes(label)),
     packages: checked.coverage?.packages ?? [],
+    cases: caseRows(checked.plan.suite, checked.suite),
     rows,
     profiles: Object.entries(profiles).map(([name, says]) => ({
       name,

@@ -5,7 +5,6 @@ import type { Example } from "#properties/harness/engine/generators/corpus.ts"
 import type { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import { about, type FocusArea, isOwn } from "#properties/harness/engine/generators/focus-areas.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { isOwnTopic } from "#properties/harness/engine/generators/session-tour.ts"
 import { type Code, functionInKey } from "#properties/harness/component/code.ts"
 import { whyUnplayable } from "#properties/harness/external/server/without-input.ts"
 
@@ -13,6 +12,10 @@ export type Entry = Pick<Example, "input" | "name">
 
 /** ASSUMED: an entry belongs to an area that has this share of its operations. */
 const ownShare_min = 0.25
+
+/** A session also belongs to the areas that create objects of its kind. */
+const isOwnTopic = (area: FocusArea, topic: string): boolean =>
+  isOwn(area, topic) || isOwn(area, `${topic.split(".")[0]}.create`)
 
 const isOfArea = (operation: Operation, area: FocusArea): boolean =>
   operation.type === "api.session" ? isOwnTopic(area, operation.topic) : isOwn(area, operation.type)

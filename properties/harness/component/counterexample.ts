@@ -81,7 +81,8 @@ const shrinkAll = (
   const elapsed_ms = (): number => performance.now() - began_ms
   const tasks = failures.map((failure, index) =>
     Effect.promise(async (): Promise<Shrunk> => {
-      const isWorthShrinking = failure.broken.kind !== "crash" && !isAllowed(failure.comparison, flags)
+      const isSmall = failure.run.origin === "suite"
+      const isWorthShrinking = !isSmall && failure.broken.kind !== "crash" && !isAllowed(failure.comparison, flags)
       if (budget_ms === 0 || given?.mayShrink === false || !isWorthShrinking) {
         return { failure, input: failure.input, isMinimal: undefined }
       }
@@ -95,8 +96,8 @@ const shrinkAll = (
   return Effect.runPromise(pool(jobs, tasks))
 }
 
-/** The command that plays the file against the process. It has the flags that change what a run does. */
-const rerunCommand = (file: string, { cast, flags }: Plan): string => {
+/** The command that plays the file or the case against the process. It has the flags that change what a run does. */
+const rerunCommand = (played: object, { cast, flags }: Plan): string => {
   const keys = [
     "go",
     "source",
@@ -111,12 +112,21 @@ const rerunCommand = (file: string, { cast, flags }: Plan): string => {
   ] as const
   const changed = keys.filter((key) => String(flags[key]) !== String(componentFlags[key].default))
   const { command } = flags
-  return commandText(["check"], { without: cast.replaced, filename: file, ...Struct.pick(flags, changed), command })
+  return commandText(["check"], { without: cast.replaced, ...played, ...Struct.pick(flags, changed), command })
 }
 
 const listedRuns_max = 10
 
-const runRow = ({ broken, count, indexes, run }: Failure, { given, seed }: Plan): Fact => {
+const caseRow = ({ count, run }: Failure, plan: Plan): Fact => {
+  const { id, name } = plan.suite.cases[run.index]!
+  const others = count === 1 ? [] : [`${plural(count - 1, "more case or run", "more cases or runs")} violated it too`]
+  return ["Case", `${id}: ${name}`, rerunCommand({ case: [id], seed: plan.seed }, plan), ...others]
+}
+
+const runRow = (failure: Failure, plan: Plan): Fact => {
+  const { broken, count, indexes, run } = failure
+  const { given, seed } = plan
+  if (run.origin === "suite") return caseRow(failure, plan)
   const rest = indexes.filter((index) => index !== run.index)
   const listed = rest.slice(0, listedRuns_max - 1).join(", ") + (count > listedRuns_max ? ", …" : "")
   const others = count === 1 ? "" : `, and ${plural(count - 1, "more run")} (${listed})`
@@ -154,17 +164,17 @@ const recordedFinding = async (shrunk: Shrunk, plan: Plan, player: Player, conte
     choices: [before.choices, after.choices]
   } as const
   const { id } = failure.broken
-  const why = `plimsoll check --without ${plan.cast.replaced} --seed ${plan.seed} found it in run ${failure.run.index}`
+  const { about, index, origin } = failure.run
+  const place = origin === "suite" ? `case ${about}` : `run ${index}`
+  const why = `plimsoll check --without ${plan.cast.replaced} --seed ${plan.seed} found it in ${place}`
   const paths = context.out.pathsFor(id)
   const request = { path: paths.trace, log: paths.log, id, why, shrunk: sizes }
   const lines: Array<Line> = []
   const onEvent = (line: Line): void => void lines.push(line)
   const signal = withGrace(context.signal)
-  const { isInterrupted, log, trace, violations } = await player.play(
-    { source: input, trace: request },
-    signal,
+  const { isInterrupted, log, trace, violations } = await player.play({ source: input, trace: request }, signal, {
     onEvent
-  )
+  })
 
   const broken = sameViolation(violations, failure.broken)
   const upToViolation = broken === undefined ? [] : lines.filter(({ at_ms }) => at_ms <= broken.at_ms)
@@ -190,7 +200,7 @@ const recordedFinding = async (shrunk: Shrunk, plan: Plan, player: Player, conte
       ...optionalRow("Note", broken === undefined && failure.broken.kind !== "crash" ? whyMissing : undefined),
       ...optionalRow("Log", log)
     ],
-    replay: trace && rerunCommand(trace, plan)
+    replay: trace && rerunCommand({ filename: trace }, plan)
   }
 }
 

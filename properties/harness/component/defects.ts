@@ -13,7 +13,7 @@ export interface ShownDefect {
   readonly property: string
   readonly defect: KnownDefect
   readonly cases: number
-  /** The indexes of the runs, in ascending order. */
+  /** The indexes of the runs, in ascending order. Those of the suite have none. */
   readonly runs: ReadonlyArray<number>
 }
 
@@ -25,19 +25,19 @@ export class ShownDefects {
   }
 
   /** In the rest of the cluster, a defect that the simulator has too may be that of a simulated component. */
-  addRun(index: number, { cases, replacedCases }: Pick<Outcome, "cases" | "replacedCases">): void {
+  addRun(index: number | undefined, { cases, replacedCases }: Pick<Outcome, "cases" | "replacedCases">): void {
     this.#add(index, replacedCases, () => true)
     this.#add(index, cases, ({ isSimulated }) => !isSimulated)
   }
 
-  #add(index: number, counts: CaseCounts, isOfProgram: (defect: KnownDefect) => boolean): void {
+  #add(index: number | undefined, counts: CaseCounts, isOfProgram: (defect: KnownDefect) => boolean): void {
     for (const [property, { exempted }] of Object.entries(counts)) {
       for (const defect of defectsOf(property).filter(isOfProgram)) {
         const added = exempted[defect.name] ?? 0
         if (added === 0) continue
         const key = `${property} ${defect.name}`
         const { cases = 0, runs = [] } = this.#byKey.get(key) ?? {}
-        const indexes = [...new Set([...runs, index])].toSorted((a, b) => a - b)
+        const indexes = [...new Set(index === undefined ? runs : [...runs, index])].toSorted((a, b) => a - b)
         this.#byKey.set(key, { property, defect, cases: cases + added, runs: indexes })
       }
     }
@@ -51,11 +51,11 @@ export const strictFinding = ({ cases, defect, runs }: ShownDefect, property: Pr
   const message = `the known defect ${defect.name} occurred in ${plural(cases, "case")}: ${defect.says}`
   return {
     ...findingOf({ id, kind, says, invariants, message, objects: [], expected: says, found: defect.says }),
-    runs: runs.length,
+    runs: Math.max(1, runs.length),
     details: [
       ["Cause", defect.requires],
       ["Upstream", defect.upstream ?? defect.source],
-      ["First run", String(runs[0])],
+      ["First run", runs.length === 0 ? "one of the suite" : String(runs[0])],
       ["Example", packageFile(defect.scenario)]
     ]
   }

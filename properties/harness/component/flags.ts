@@ -23,10 +23,12 @@ export const componentFlags = {
     ...filename(""),
     description: "Play this scenario, trace or saved input instead of generated runs"
   },
-  runs: integer("Number of runs (default without --minutes: 30; in real time 3; with -f 1)", 1),
-  jobs: integer("Number of runs at a time (default: 1 per core; in real time 1)", 1),
-  shard: text("Run shard I/N of the runs, which gives its own verdict (default: 1/1)"),
-  examples: toggle("On virtual time, also run the corpus and variations; --no-examples disables it", true),
+  runs: integer("Number of runs after the suite (default without --minutes: 30; in real time 3; with -f 1)", 0),
+  case: list("Play only this case of the suite, or this group of cases"),
+  skipGroup: list("Skip this group of the suite, for a feature that the program lacks, such as preemption"),
+  jobs: integer("Number of runs at a time (default: 1 per core; in real time 24 of the suite)", 1),
+  shard: text("Run shard I/N of the suite and the runs, which gives its own verdict (default: 1/1)"),
+  examples: toggle("Play the suite, and on virtual time the corpus and variations; --no-examples omits them", true),
   corpus: text("Directory that carries the inputs that reach new statements from one campaign to the next"),
   coverPackages: list(
     "Count the statements of these packages (default: the component's; with --from, the changed packages)"

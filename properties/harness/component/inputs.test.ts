@@ -9,6 +9,8 @@ import { KeptRuns } from "#properties/harness/component/kept-runs.ts"
 import { withExternalProcesses } from "#properties/harness/external/server/without-input.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
+import { casesOf } from "#properties/harness/engine/suite.ts"
+import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 
 const areas = ["jobs", "services", "quotas", "owners", "volumes", "nodes"]
 const input = withExternalProcesses(smallRun([]), "controller-manager", "virtual")
@@ -57,11 +59,11 @@ it("chooses the same inputs whichever runs end first", async () => {
   expect(await Promise.all(parallel)).toEqual(await inOrder(inputsWith(options), 40))
 })
 
-it("gives every fifth run to a tour, if the component has sessions", async () => {
-  const toursWith = async (topics: ReadonlyArray<string>): Promise<number> =>
-    (await inOrder(inputsWith({ topics }), 20)).filter(({ entry }) => entry?.name === "sessions").length
-  expect(await toursWith(["job.workQueue"])).toBe(4)
-  expect(await toursWith([])).toBe(0)
+it("gives every fifth run to varied cases, if the component has a suite", async () => {
+  const variedWith = async (cases): Promise<number> =>
+    (await inOrder(inputsWith({ cases }), 20)).filter(({ entry }) => entry?.name === "cases of the suite").length
+  expect(await variedWith(runsOf(casesOf("endpointslice-controller"), "virtual"))).toBe(4)
+  expect(await variedWith([])).toBe(0)
 })
 
 it("keeps and varies the inputs that reach new blocks, but none with a violation", async () => {

@@ -1,6 +1,6 @@
 /**
- * Chooses the input of each run: a generated one, a tour of sessions, an entry of the corpus, or a variation of a kept
- * input.
+ * Chooses the input of each run: a generated one, varied cases of the suite, an entry of the corpus, or a
+ * variation of a kept input.
  *
  * A choice depends on the outcomes of a fixed number of the shard's first runs, and waits for them. So one seed is one
  * campaign, whatever --jobs is and whichever run ends first.
@@ -8,16 +8,17 @@
 import { type KeptInput, keyOf } from "#properties/harness/engine/campaign/kept-inputs.ts"
 import { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import type { FocusArea } from "#properties/harness/engine/generators/focus-areas.ts"
-import { podStatesTour } from "#properties/harness/engine/generators/pod-states-tour.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { sessionTour } from "#properties/harness/engine/generators/session-tour.ts"
 import { AreaChoice } from "#properties/harness/component/area-choice.ts"
 import type { Code } from "#properties/harness/component/code.ts"
 import { CorpusEntries, type Entry } from "#properties/harness/component/corpus-entries.ts"
 import { KeptRuns } from "#properties/harness/component/kept-runs.ts"
 import type { Reached } from "#properties/harness/component/player.ts"
-import { Tours } from "#properties/harness/component/tours.ts"
 import { indexAt, type Shard } from "#properties/harness/engine/mode/shard.ts"
+import type { Case } from "#properties/harness/engine/suite/case.ts"
+import { variedInput } from "#properties/harness/engine/suite/variation.ts"
+import { Struct } from "effect"
+import { areasOf } from "#properties/harness/engine/generators/component-runs.ts"
 
 export type Origin = "generated" | "corpus" | "variation"
 
@@ -37,10 +38,8 @@ export interface InputOptions {
   readonly shard: Shard
   readonly areas: ReadonlyArray<FocusArea>
   readonly code: Code | undefined
-  /** The sessions that tours play. */
-  readonly topics?: ReadonlyArray<string>
-  /** If true, every second tour is one of the states of pods. */
-  readonly toursPodStates?: boolean
+  /** The cases of the suite, as they can share clusters. */
+  readonly cases?: ReadonlyArray<ReadonlyArray<Case>>
   /** Whether an entry of the corpus may have a cloud. */
   readonly allowsCloud?: boolean
   /** Without it, all runs are generated. */
@@ -52,8 +51,8 @@ export interface InputOptions {
   }
 }
 
-/** ASSUMED: only generated runs and tours bring new objects, so they get most of the runs. */
-const cycle = ["generated", "tour", "corpus", "generated", "variation"] as const
+/** ASSUMED: only generated runs and cases bring new objects, so they get most of the runs. */
+const cycle = ["generated", "cases", "corpus", "generated", "variation"] as const
 const lag_min = 4
 
 /** The number of runs whose outcomes the run at this position knows. The others may run beside it. */
@@ -70,7 +69,6 @@ export class Inputs {
   readonly #areas: AreaChoice
   readonly #entries: CorpusEntries
   readonly #kept: KeptRuns
-  readonly #tours: Tours
   /** The keys of what the loaded entries reached when they were saved. */
   readonly #saved: ReadonlySet<string>
   /** By position, which counts the runs of this shard. */
@@ -87,7 +85,6 @@ export class Inputs {
     this.#areas = new AreaChoice(areas, code)
     this.#entries = new CorpusEntries(ofShard(corpus?.shipped), ofShard(corpus?.loaded), code, allowsCloud)
     this.#kept = new KeptRuns(seed, code)
-    this.#tours = new Tours(options.topics ?? [])
     this.#saved = new Set(corpus?.loaded?.flatMap(({ pairs }) => pairs.map(keyOf)))
   }
 
@@ -114,6 +111,11 @@ export class Inputs {
     slot.resolve()
   }
 
+  /** Keeps a run of the suite for variations, if it has reached something new. Call it before the first choice. */
+  addSuiteRun({ input, reached }: Pick<Finished, "input" | "reached">): void {
+    this.#kept.add("cases of the suite", Struct.omit(input, ["isSuite"]), reached)
+  }
+
   /** Saves what the last runs reached. */
   close(): void {
     this.#learnUpTo(this.#chosen.length)
@@ -136,14 +138,10 @@ export class Inputs {
   }
 
   #learn(position: number, { hasViolation, input, reached }: Finished): void {
-    const { code, corpus, seed, shard } = this.#options
+    const { corpus, seed, shard } = this.#options
     const chosen = this.#chosen[position]!
     const blocks = reached.readings.flatMap((reading) => reading.blocks)
     if (chosen.area !== undefined) this.#areas.add(chosen.area, blocks)
-    const changed_ms = reached.readings.flatMap(({ at_ms, blocks: first }) =>
-      first.filter((block) => code?.targets.get(block)?.distance === "line").map(() => at_ms)
-    )
-    this.#tours.learn(input, reached.began.operations, changed_ms)
     if (corpus === undefined || hasViolation) return
     const name = chosen.origin === "corpus" ? chosen.entry.name : `run ${indexAt(shard, position)} of seed ${seed}`
     const entry = this.#kept.add(name, input, reached)
@@ -156,9 +154,9 @@ export class Inputs {
     const index = indexAt(shard, position)
     const random = new Random(seed, `input ${index}`)
     const turn = cycle[position % cycle.length]!
-    const tour = turn === "tour" ? this.#tour(random, Math.floor(position / cycle.length)) : undefined
-    if (tour !== undefined) return tour
-    const origin = corpus === undefined || turn === "tour" ? "generated" : turn
+    const cases = turn === "cases" ? this.#variedCases(random) : undefined
+    if (cases !== undefined) return cases
+    const origin = corpus === undefined || turn === "cases" ? "generated" : turn
     const variation = (): Chosen | undefined => {
       const entry = this.#kept.variation(index, random)
       return entry && { origin: "variation", entry }
@@ -177,13 +175,15 @@ export class Inputs {
     return variation() ?? { origin: "generated", area }
   }
 
-  #tour(random: Random, number: number): Chosen | undefined {
-    if (this.#options.toursPodStates === true && number % 2 === 0) {
-      return { origin: "generated", entry: { name: "states of pods", input: podStatesTour(random) } }
-    }
-    const topics = this.#tours.take(random, this.#areas.promising(random) ?? this.#areas.likeliest)
-    if (topics.length === 0) return undefined
-    return { origin: "generated", entry: { name: "sessions", input: sessionTour(topics, random) } }
+  /** Cases of the area that is likeliest to reach the change, if there are any. */
+  #variedCases(random: Random): Chosen | undefined {
+    const { cases: all = [] } = this.#options
+    if (all.length === 0) return undefined
+    const area = this.#areas.promising(random) ?? this.#areas.likeliest
+    const isNear = ({ component }: Case): boolean => area !== undefined && areasOf(component).includes(area)
+    const near = all.map((cases) => cases.filter(isNear)).filter(({ length }) => length > 0)
+    const cases = random.weighted(near.length > 0 ? near : all, ({ length }) => length)
+    return { origin: "variation", entry: { name: "cases of the suite", input: variedInput(cases, random) } }
   }
 
   #nextInTurn(): FocusArea {

@@ -2,7 +2,6 @@
 import type { KeptInput } from "#properties/harness/engine/campaign/kept-inputs.ts"
 import { areasOf, usesCloud } from "#properties/harness/engine/generators/component-runs.ts"
 import { wholeCorpus } from "#properties/harness/engine/generators/corpus.ts"
-import { isOwnTopic } from "#properties/harness/engine/generators/session-tour.ts"
 import {
   corpusNote,
   loadCorpus,
@@ -11,8 +10,8 @@ import {
 } from "#properties/harness/engine/campaign/mode/corpus-directory.ts"
 import type { Plan } from "#properties/harness/component/campaign.ts"
 import { Inputs } from "#properties/harness/component/inputs.ts"
-import { topicsOf } from "#properties/harness/component/tours.ts"
 import { warn, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
+import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 
 export interface OpenInputs {
   readonly inputs: Inputs
@@ -20,14 +19,11 @@ export interface OpenInputs {
   readonly describeCorpus?: () => string
 }
 
-/** Tours and the corpus have runs of many minutes, so real time has none of them. Throws BadInput. */
-export const openInputs = ({ cast, code, flags, given, seed, shard }: Plan): OpenInputs => {
+/** Variations and the corpus have runs of many minutes, so real time has none of them. Throws BadInput. */
+export const openInputs = ({ cast, code, flags, given, seed, shard, suite }: Plan): OpenInputs => {
   const areas = flags.about === undefined ? areasOf(cast.replaced) : [flags.about]
-  const ofComponent = cast.clock === "virtual" ? topicsOf(cast.replaced, areas) : []
-  const { about } = flags
-  const topics = about === undefined ? ofComponent : ofComponent.filter((topic) => isOwnTopic(about, topic))
-  const toursPodStates = cast.replaced === "kubelet" && about === undefined
-  const options = { seed, shard, areas, code, topics, toursPodStates, allowsCloud: usesCloud(cast.replaced) }
+  const cases = cast.clock === "virtual" ? runsOf(suite.cases, cast.clock) : []
+  const options = { seed, shard, areas, code, cases, allowsCloud: usesCloud(cast.replaced) }
   const hasCorpus = cast.clock === "virtual" && given === undefined && (flags.examples || flags.corpus !== undefined)
   if (!hasCorpus || cast.replaced === "etcd") return { inputs: new Inputs(options) }
   const shipped = flags.examples ? wholeCorpus() : []

@@ -28,6 +28,9 @@ import { type ExternalClock, withExternalProcesses } from "#properties/harness/e
 import { type Profile, profiles } from "#properties/framework/property/traits.ts"
 import { encodeLine, type Header } from "#traces/format.ts"
 import type { Counts } from "#traces/page-data/campaign.ts"
+import { noWatch } from "#properties/framework/history/clients.ts"
+import { noProgress, noteProgress, type Progress } from "#properties/harness/engine/suite/results.ts"
+import { stalled } from "#properties/harness/external/server/live-cluster.ts"
 
 /** What all runs of a campaign share. */
 export interface Cast extends Pick<ComponentOptions, "commands" | "isConfined" | "turn_max_ms"> {
@@ -71,6 +74,11 @@ export interface Outcome {
   readonly input: RunInput
   readonly isQuiescent: boolean
   readonly isInterrupted: boolean
+  /** True if the host fell so far behind real time that the process was not held to its deadlines. */
+  readonly hasStalled: boolean
+  /** When the process opened its first watch. */
+  readonly started_ms: number | undefined
+  readonly progress: Progress
   readonly undecided: ReadonlyArray<string>
   readonly requests: number
   readonly lines: number
@@ -91,7 +99,15 @@ export interface Outcome {
   readonly charts: Report["claims"]
 }
 
-export type Play = (task: Task, signal: AbortSignal) => Promise<Outcome | undefined>
+/** Follows a run while it goes on. A run in a worker process calls none of these. */
+export interface Listener {
+  readonly onEvent?: (line: Line) => void
+  /** The process has opened its first watch. */
+  readonly onStarted?: () => void
+  readonly onViolation?: (broken: Broken, hasStalled: boolean) => void
+}
+
+export type Play = (task: Task, signal: AbortSignal, listener?: Listener) => Promise<Outcome | undefined>
 
 export const loadProperties = async (modules: ReadonlyArray<string>): Promise<Choice> => {
   const loaded = await Promise.all(modules.map((properties) => loadChoice({ properties })))
@@ -115,8 +131,8 @@ export class Player {
   }
 
   /** Rejects with BadInput or Stalled. */
-  async play(task: Task, signal: AbortSignal, onEvent?: (line: Line) => void): Promise<Outcome> {
-    if (task.selfCheck !== true) return this.#playOnce(task, signal, onEvent)
+  async play(task: Task, signal: AbortSignal, listener: Listener = {}): Promise<Outcome> {
+    if (task.selfCheck !== true) return this.#playOnce(task, signal, listener)
     const first = await this.#recorded(task, signal)
     const second = await this.#recorded({ source: first.outcome.input }, signal)
     if (signal.aborted) return { ...first.outcome, isInterrupted: true }
@@ -128,7 +144,7 @@ export class Player {
 
   async #recorded(task: Task, signal: AbortSignal): Promise<{ outcome: Outcome; events: ReadonlyArray<string> }> {
     const events: Array<string> = []
-    const outcome = await this.#playOnce(task, signal, (line) => void events.push(encodeLine(line)))
+    const outcome = await this.#playOnce(task, signal, { onEvent: (line) => void events.push(encodeLine(line)) })
     return { outcome, events }
   }
 
@@ -138,7 +154,7 @@ export class Player {
     return generatedRun({ limit_ms: Infinity, ...source, replaced, clock })
   }
 
-  async #playOnce(task: Task, signal: AbortSignal, onEvent?: (line: Line) => void): Promise<Outcome> {
+  async #playOnce(task: Task, signal: AbortSignal, listener: Listener): Promise<Outcome> {
     const { clock, isConfined, offsets, olderCommand, replaced, turn_max_ms } = this.#cast
     const commands = task.isOlder === true ? [olderCommand!] : this.#cast.commands
     const { director, input } = this.#planned(task)
@@ -149,7 +165,10 @@ export class Player {
     const pairs = new Pairs()
     const log = trace && new ProcessLog(trace.log)
     const prefixes = componentsIn(replaced).map((name) => (commands.length === 1 ? "" : `${name}: `))
+    const progress = noProgress()
     let processFaults = 0
+    let started_ms: number | undefined
+    let hasStalled = false
     const run = (replaced === "etcd" ? etcdRun : componentRun)(input, {
       commands,
       isConfined,
@@ -161,12 +180,20 @@ export class Player {
       checks: { ...checks, profiles: profileNames, ...(director && { director }) },
       openFiles:
         trace && ((started) => new SessionFiles(dirname(trace.path), basename(trace.path, ".ndjson"), started, warn)),
+      onViolation: (broken) => listener.onViolation?.(broken, hasStalled),
       onEvent: (line) => {
         const { chart, event } = line
         if (chart === "run.step" || event.type === "phase.began") milestones.push(line)
         if (event.type === "fault.injected" && isOfProcess(event.fault, replaced)) processFaults++
         pairs.onEvent(line)
-        onEvent?.(line)
+        noteProgress(progress, line)
+        if (event.type === "operator.continued" && event.cause === noWatch && started_ms === undefined) {
+          started_ms = line.at_ms
+          listener.onStarted?.()
+        }
+        // A stall before the first watch only delays the start.
+        if (event.type === "operator.continued" && event.cause === stalled) hasStalled ||= started_ms !== undefined
+        listener.onEvent?.(line)
       }
     })
     const played = await run.pipe(
@@ -180,6 +207,9 @@ export class Player {
       input: withExternalProcesses(played.input, replaced, clock),
       isQuiescent: result.rested,
       isInterrupted: played.input.stop_ms !== undefined,
+      hasStalled,
+      started_ms,
+      progress,
       undecided: result.undecided,
       requests: played.requests,
       lines: counts.lines,

@@ -27,11 +27,14 @@ import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.t
 import type { Property } from "#properties/framework/property.ts"
 import { externalOnly } from "#properties/replaced.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import type { SuiteOutcome } from "#properties/harness/component/suite-campaign.ts"
+import { caseRows, skippedRemark, suiteFacts, suiteUndecided } from "#properties/harness/component/suite-report.ts"
 
 export interface Checked {
   readonly plan: Plan
   readonly program: Program
   readonly tally: Tally
+  readonly suite: SuiteOutcome
   readonly findings: ReadonlyArray<Finding>
   /** All that the runs checked, whether selected or not. */
   readonly properties: ReadonlyArray<Property>
@@ -46,14 +49,17 @@ export interface Checked {
 
 const undecidedExamples_max = 5
 
-const runsText = ({ plan, tally, wall_ms }: Checked, runs: ReadonlyArray<RunRecord>): string => {
+const runsText = ({ plan, suite, tally, wall_ms }: Checked): string => {
+  const { runs } = tally
+  if (runs.length + tally.stalls.size === 0) return `none after the suite (seed ${plan.seed})`
   const { given, seed, shard } = plan
   const interrupted = runs.filter((run) => run.isInterrupted).length
   const ofFile = given === undefined ? "" : ` of ${given.file}`
   const ofShard = shard.count === 1 ? "" : `, shard ${shard.index}/${shard.count}`
   const cutShort = interrupted === 0 ? "" : `; ${interrupted} interrupted`
   const givenUp = tally.stalls.size === 0 ? "" : `; ${tally.stalls.size} more given up, because the process stalled`
-  return `${count(runs.length)}${ofFile} (seed ${seed}${ofShard}) in ${duration(wall_ms)}${cutShort}${givenUp}`
+  const took = duration(wall_ms - suite.wall_ms)
+  return `${count(runs.length)}${ofFile} (seed ${seed}${ofShard}) in ${took}${cutShort}${givenUp}`
 }
 
 const originsText = (runs: ReadonlyArray<RunRecord>): string | undefined => {
@@ -77,15 +83,21 @@ const clockFact = ({ plan, program }: Checked, runs: ReadonlyArray<RunRecord>): 
   return ["Clock", `virtual: ${duration(sumOf(runs, (run) => run.simulated_ms))} simulated${repeated}`]
 }
 
-const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArray<Fact> => {
+const factsOf = (
+  checked: Checked,
+  runs: ReadonlyArray<RunRecord>,
+  ofSuite: ReadonlyArray<Fact>
+): ReadonlyArray<Fact> => {
   const { cast, flags } = checked.plan
   const processFaults = sumOf(runs, (run) => run.processFaults)
   const clusterFaults = sumOf(runs, (run) => total(run.faults)) - processFaults
   const processes = cast.commands.length === 1 ? "the process" : "the processes"
-  const trace = runs[0]?.trace
+  const [first] = checked.tally.runs
+  const trace = first?.trace
   return [
     ...optionalRow("Program", checked.program.adapters?.join(", and ")),
-    ["Runs", runsText(checked, runs)],
+    ...ofSuite,
+    ["Runs", runsText(checked)],
     ...optionalRow("Inputs", originsText(runs)),
     ...optionalRow("Corpus", checked.corpusNote),
     clockFact(checked, runs),
@@ -97,7 +109,7 @@ const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArra
     ["Requests", `${count(sumOf(runs, (run) => run.requests))} of ${processes}`],
     ["Faults", `${count(clusterFaults)} in the cluster; ${count(processFaults)} aimed at ${processes}`],
     ...optionalRow("Replay", trace && commandText(["replay", trace], { properties: flags.properties })),
-    ...optionalRow("Log", runs[0]?.log),
+    ...optionalRow("Log", first?.log),
     ...listed(
       "Saved inputs",
       Array.from(checked.tally.savedInputs, ([index, file]) => `run ${index}: -f ${file}`)
@@ -105,15 +117,17 @@ const factsOf = (checked: Checked, runs: ReadonlyArray<RunRecord>): ReadonlyArra
   ]
 }
 
-const undecidedOf = ({ runs, stalls }: Tally, { signal }: ModeContext): ReadonlyArray<string> => {
+const undecidedOf = ({ suite, tally: { runs, stalls } }: Checked, { signal }: ModeContext): ReadonlyArray<string> => {
   const complete = runs.filter(({ isInterrupted }) => !isInterrupted)
-  if (complete.length === 0) return ["stopped before a run was complete"]
+  const hasCase = [...suite.results.values()].some(({ status }) => status !== "skipped")
+  if (complete.length === 0 && !hasCase) return [...suiteUndecided(suite), "stopped before a run was complete"]
   const stalled = [...stalls].map(([index, how]) => ({ index, undecided: [`on virtual time the process ${how}`] }))
   const reasons = [...stalled, ...complete]
     .toSorted((a, b) => a.index - b.index)
     .flatMap(({ index, undecided }) => undecided.map((reason) => `${reason} (run ${index})`))
   const others = reasons.length - undecidedExamples_max
   return [
+    ...suiteUndecided(suite),
     ...reasons.slice(0, undecidedExamples_max),
     ...(others > 0 ? [`${plural(others, "more run")} could not be checked completely`] : []),
     ...(signal.aborted ? ["the campaign was interrupted"] : [])
@@ -136,12 +150,13 @@ const strictFindings = (checked: Checked): ReadonlyArray<Finding> => {
   return requiredDefects(checked).map((shown) => strictFinding(shown, propertyOf(shown)))
 }
 
-const heldSentence = (checked: Checked, doubt: string | undefined): string => {
+const heldSentence = (checked: Checked, doubts: ReadonlyArray<string | undefined>): string => {
   const hasExisting = checked.findings.some(({ isExisting }) => isExisting)
   const claim = hasExisting ? "no violation is new" : "no property was violated"
   const remark = defectsRemark(requiredDefects(checked))
   const held = remark === undefined ? claim : `${claim}, ${remark}`
-  return doubt === undefined ? held : `${held}, but ${doubt}`
+  const limits = doubts.filter((doubt) => doubt !== undefined)
+  return limits.length === 0 ? held : `${held}, but ${limits.join(", and ")}`
 }
 
 const runJson = ({ faults, violations, ...run }: RunRecord): object => ({
@@ -154,7 +169,8 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
   const { choice, coverage, plan, tally, wall_ms } = checked
   const findings = [...checked.findings, ...strictFindings(checked)]
   const { cast, given, seed, selected } = plan
-  const { runs } = tally
+  const runs = [...tally.suiteRuns, ...tally.runs]
+  const suite = caseRows(plan.suite, checked.suite)
   const cases = tally.cases.counts()
   const replacedCases = tally.replacedCases.counts()
   const violated = new Set(findings.map(({ property }) => property))
@@ -173,13 +189,13 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     only: choice.only,
     findings,
     knownDefects: knownDefectsIn(addedCases([replacedCases, cases])),
-    undecided: [...undecidedOf(tally, context), ...notCompared(checked), ...changesUndecided(coverage), ...undecided],
+    undecided: [...undecidedOf(checked, context), ...notCompared(checked), ...changesUndecided(coverage), ...undecided],
     facts: [
-      ...factsOf(checked, runs),
+      ...factsOf(checked, runs, suiteFacts(suite, checked.suite.wall_ms, context.isVerbose)),
       ...facts,
       ...(coverage === undefined ? [] : codeFacts(coverage, tally, context.isVerbose))
     ],
-    sentences: { held: heldSentence(checked, doubt?.message) },
+    sentences: { held: heldSentence(checked, [doubt?.message, skippedRemark(suite, plan.flags.skipGroup)]) },
     statistics: {
       runs: runs.length,
       events: sumOf(runs, (run) => run.lines),
@@ -190,6 +206,15 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     input: given?.file,
     warnings: [...secretWarnings(!knownSecrets.isEmpty), ...(doubt === undefined ? [] : [doubt])],
     junit: { suite: `plimsoll check --without ${cast.replaced} --seed ${seed}`, conclusive: campaignCase },
-    json: () => ({ seed, wall_ms, clock: cast.clock, runs: runs.map(runJson), replaced, otherProperties, coverage })
+    json: () => ({
+      seed,
+      wall_ms,
+      clock: cast.clock,
+      suite,
+      runs: tally.runs.map(runJson),
+      replaced,
+      otherProperties,
+      coverage
+    })
   }
 }

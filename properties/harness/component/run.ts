@@ -9,7 +9,7 @@ import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { type Choice, select } from "#properties/harness/engine/check/selection.ts"
 import type { BuildOptions } from "#properties/harness/external/go/build.ts"
 import { hasSource } from "#properties/harness/external/go/changed-lines.ts"
-import { ComponentCampaign, type Plan } from "#properties/harness/component/campaign.ts"
+import { ComponentCampaign, defaultRuns, type Plan } from "#properties/harness/component/campaign.ts"
 import { codeOf } from "#properties/harness/component/code.ts"
 import { coverageOf } from "#properties/harness/component/code-report.ts"
 import { withConformancePage } from "#properties/harness/component/conformance.ts"
@@ -39,6 +39,9 @@ import type { Report } from "#properties/harness/engine/report/report.ts"
 import { componentNamed } from "#properties/harness/external/server/without.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { externalOnly } from "#properties/replaced.ts"
+import { SuiteCampaign } from "#properties/harness/component/suite-campaign.ts"
+import { chooseCases } from "#properties/harness/component/suite-choice.ts"
+import { Tally } from "#properties/harness/component/tally.ts"
 
 /** With the source of an older version, the changed packages get counters instead of the whole module. */
 const buildOptionsOf = ({ clock, from: [from] }: ComponentFlags): BuildOptions => {
@@ -53,17 +56,18 @@ const propertiesFor = (given: GivenRun | undefined, own: Choice): ReadonlyArray<
   return [...ofRun, ...externalOnly]
 }
 
-const jobsOf = ({ jobs, minutes, runs }: ComponentFlags, { clock }: Cast, given: GivenRun | undefined): number => {
+const jobsOf = ({ flags, given, suite }: Setup, { clock }: Cast): number => {
+  const { jobs, minutes, runs = Infinity } = flags
   if (jobs !== undefined) return jobs
-  const isSingleRun = given !== undefined && runs === undefined && minutes === undefined
-  return clock === "real" || isSingleRun ? 1 : Math.min(availableParallelism(), runs ?? Infinity)
+  const isSingleRun = given !== undefined && flags.runs === undefined && minutes === undefined
+  return clock === "real" || isSingleRun ? 1 : Math.min(availableParallelism(), Math.max(runs, suite.cases.length))
 }
 
 /** What is known before the program is built. */
 /** `kubernetes` is present with --confirm. */
 interface Setup
   extends
-    Pick<Plan, "flags" | "given" | "optional" | "seed" | "selected" | "shard">,
+    Pick<Plan, "flags" | "given" | "optional" | "seed" | "selected" | "shard" | "suite">,
     Pick<Cast, "modules" | "replaced"> {
   readonly kubernetes: Kubernetes | undefined
   /** The user's properties. */
@@ -94,7 +98,7 @@ const listing = (
 /** Builds the older version, and lists the blocks of the newer one. */
 const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.Effect<Plan, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
-    const { flags, given, modules, optional, replaced, seed, selected, shard } = setup
+    const { flags, given, modules, optional, replaced, seed, selected, shard, suite } = setup
     const clock = clockOf(program)
     if (flags.selfCheck && clock === "real") warn("--self-check has no effect in real time")
     if (program.whyReal !== undefined) refuseRealTime(flags, program.whyReal)
@@ -119,7 +123,8 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
     const isCompiled = program.adapters === undefined ? program.built !== undefined : program.built!.hasCompiled
     const hasBuilt = isCompiled || older !== undefined || flags.confirm
     const began_ms = hasBuilt ? performance.now() : context.began_ms
-    return { flags, cast, given, code, seed, shard, selected, optional, began_ms, jobs: jobsOf(flags, cast, given) }
+    const jobs = jobsOf(setup, cast)
+    return { flags, cast, given, code, suite, seed, shard, selected, optional, began_ms, jobs }
   })
 
 /** The program under test keeps its place, and every other component is real. */
@@ -142,7 +147,13 @@ const checkProgram = (setup: Setup, program: Program, context: ModeContext): Pro
     const plan = yield* planFor(setup, program, context)
     const { describeCorpus, inputs } = openInputs(plan)
     const play = yield* playerFor(plan.cast, own, plan.jobs)
-    const tally = yield* Effect.promise(() => new ComponentCampaign(plan, inputs, play, context).run())
+    const tally = new Tally(plan.code)
+    const session = { play, context, tally, failedFast: new AbortController() }
+    const suite = yield* Effect.promise(() => new SuiteCampaign(plan, session).run())
+    for (const outcome of suite.passed) inputs.addSuiteRun(outcome)
+    const isParallel = plan.cast.clock === "real" && suite.wasSideBySide && plan.flags.jobs === undefined
+    const jobs = isParallel ? defaultRuns.real : plan.jobs
+    yield* Effect.promise(() => new ComponentCampaign({ ...plan, jobs }, inputs, session).run())
     const wall_ms = Math.round(performance.now() - plan.began_ms)
     const { failures } = tally
     blameUser(
@@ -154,7 +165,7 @@ const checkProgram = (setup: Setup, program: Program, context: ModeContext): Pro
     const choice = { ...filter, ...own }
     const coverage = coverageOf(plan, tally, context.out)
     const corpusNote = describeCorpus?.()
-    const checked = { plan, program, tally, findings, properties, choice, coverage, corpusNote, wall_ms }
+    const checked = { plan, program, tally, suite, findings, properties, choice, coverage, corpusNote, wall_ms }
     const report = withConformancePage(componentReport(checked, context), checked, context)
     return yield* Effect.promise(() => confirmed(report, setup, plan, context))
   }).pipe(Effect.scoped, Effect.runPromise)
@@ -165,6 +176,7 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
   checkFlags(flags, replaced)
   const shard = shardOf(flags.shard)
   const given = readGivenRun(flags, replaced)
+  const suite = chooseCases(flags, replaced)
   const seed = flags.seed ?? given?.input.seed ?? randomSeed()
   const modules = given?.scenario?.modules ?? (flags.properties === undefined ? [] : [flags.properties])
   const own = await loadProperties(modules)
@@ -185,6 +197,7 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
     kubernetes,
     flags,
     given,
+    suite,
     replaced,
     seed,
     shard,

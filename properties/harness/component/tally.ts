@@ -2,6 +2,7 @@
  * Adds up the runs of a campaign. It keeps an input for one violation of each property: the first, or with --from the
  * first new one.
  */
+import { Struct } from "effect"
 import { Cases } from "#properties/harness/engine/check/cases.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
@@ -14,15 +15,16 @@ import type { Claim } from "#properties/harness/engine/report/report.ts"
 
 /** Where a run's input came from. */
 export interface RunOrigin {
+  /** For a case, its place in the suite. */
   readonly index: number
-  readonly origin: Origin | "file"
-  /** The focus area, the name of the corpus entry or variation, or the file. */
+  readonly origin: Origin | "file" | "suite"
+  /** The focus area, the name of the corpus entry or variation, the file, or the id of the case. */
   readonly about: string
 }
 
-type Unrecorded = "cases" | "charts" | "input" | "milestones" | "reached" | "replacedCases"
+const unrecorded = ["cases", "charts", "input", "milestones", "progress", "reached", "replacedCases"] as const
 
-export interface RunRecord extends RunOrigin, Omit<Outcome, Unrecorded> {
+export interface RunRecord extends RunOrigin, Omit<Outcome, (typeof unrecorded)[number]> {
   /** The number of blocks with changed lines that it reached. */
   readonly changedBlocks: number
 }
@@ -31,9 +33,9 @@ export interface Failure {
   readonly broken: Broken
   readonly input: RunInput
   readonly run: RunRecord
-  /** The number of runs with this violation. */
+  /** The number of cases and runs with this violation. */
   readonly count: number
-  /** Their indexes, in ascending order. */
+  /** The indexes of those runs, in ascending order. */
   readonly indexes: ReadonlyArray<number>
   /** With --from: of this run. */
   readonly comparison: Comparison | undefined
@@ -45,8 +47,12 @@ type Example = Pick<Failure, "broken" | "comparison" | "input" | "run">
 
 const rankOf = ({ comparison = "new" }: Example): number => comparisons.indexOf(comparison)
 
+/** The cases of the suite come before the runs. */
+const byOrder = (a: RunOrigin, b: RunOrigin): number =>
+  Number(b.origin === "suite") - Number(a.origin === "suite") || a.index - b.index
+
 const isBetter = (example: Example, than: Example): boolean =>
-  (rankOf(example) - rankOf(than) || example.run.index - than.run.index) < 0
+  (rankOf(example) - rankOf(than) || byOrder(example.run, than.run)) < 0
 
 export class Tally {
   readonly replacedCases = new Cases()
@@ -58,6 +64,7 @@ export class Tally {
   readonly savedInputs = new Map<number, string>()
   /** The indexes of the blocks that ran. */
   readonly blocks = new Set<number>()
+  readonly suiteRuns: Array<RunRecord> = []
   readonly #code: Code | undefined
   readonly #runs: Array<RunRecord> = []
   readonly #charts = new Map<string, Claim>()
@@ -81,34 +88,61 @@ export class Tally {
   }
 
   get failures(): ReadonlyArray<Failure> {
-    return [...this.#failures.values()].toSorted((a, b) => a.run.index - b.run.index || a.broken.at_ms - b.broken.at_ms)
+    return [...this.#failures.values()].toSorted((a, b) => byOrder(a.run, b.run) || a.broken.at_ms - b.broken.at_ms)
   }
 
   /** Returns the violations that no earlier run had, or had only as the older version does. */
   add(origin: RunOrigin, outcome: Outcome, compared: ReadonlyMap<Broken, Comparison>): ReadonlyArray<Example> {
-    const { cases, charts, input, milestones: _milestones, reached, replacedCases, ...rest } = outcome
-    const blocks = reached.readings.flatMap((reading) => reading.blocks)
-    const changedBlocks = blocks.filter((block) => this.#code?.targets.get(block)?.distance === "line").length
-    const run = { ...origin, ...rest, changedBlocks }
-    for (const block of blocks) this.blocks.add(block)
+    const run = this.#recordOf(origin, outcome)
     this.#runs.push(run)
+    this.#count(outcome, run.index)
+    const { input } = outcome
+    const examples = run.violations.map((broken) => ({ broken, input, run, comparison: compared.get(broken) }))
+    return examples.filter((example) => this.#addViolation(example))
+  }
+
+  /** Its violations count only through `addCaseFailure`. */
+  addSuiteRun(outcome: Outcome): void {
+    this.suiteRuns.push(this.#recordOf({ index: this.suiteRuns.length, origin: "suite", about: "" }, outcome))
+    this.#count(outcome, undefined)
+  }
+
+  addCaseFailure(origin: RunOrigin, broken: Broken, outcome: Outcome, comparison?: Comparison): void {
+    this.#addViolation({ broken, input: outcome.input, run: this.#recordOf(origin, outcome), comparison })
+  }
+
+  /** True if such a violation would be the one that the report shows for its property. */
+  wouldShow(origin: RunOrigin, { id }: Broken): boolean {
+    const known = this.#failures.get(id)
+    return known === undefined || byOrder(origin, known.run) < 0
+  }
+
+  #recordOf(origin: RunOrigin, outcome: Outcome): RunRecord {
+    const blocks = outcome.reached.readings.flatMap((reading) => reading.blocks)
+    const changedBlocks = blocks.filter((block) => this.#code?.targets.get(block)?.distance === "line").length
+    return { ...origin, ...Struct.omit(outcome, unrecorded), changedBlocks }
+  }
+
+  /** `index` is undefined for a run of the suite. */
+  #count(outcome: Outcome, index: number | undefined): void {
+    const { cases, charts, reached, replacedCases } = outcome
+    for (const block of reached.readings.flatMap((reading) => reading.blocks)) this.blocks.add(block)
     this.cases.add(cases)
-    this.defects.addRun(run.index, outcome)
+    this.defects.addRun(index, outcome)
     this.replacedCases.add(replacedCases)
     for (const chart of charts) {
       this.#charts.set(chart.id, { ...chart, premises: chart.premises! + (this.#charts.get(chart.id)?.premises ?? 0) })
     }
-    const examples = run.violations.map((broken) => ({ broken, input, run, comparison: compared.get(broken) }))
-    return examples.filter((example) => this.#addViolation(example))
   }
 
   /** Returns true if it is news. */
   #addViolation(example: Example): boolean {
     const known = this.#failures.get(example.broken.id)
     const best = known === undefined || isBetter(example, known) ? example : known
-    const indexes = [...(known?.indexes ?? []), example.run.index].toSorted((a, b) => a - b)
+    const { index, origin } = example.run
+    const indexes = [...(known?.indexes ?? []), ...(origin === "suite" ? [] : [index])].toSorted((a, b) => a - b)
     const existing = (known?.existing ?? 0) + Number(example.comparison === "existing")
-    this.#failures.set(example.broken.id, { ...best, count: indexes.length, indexes, existing })
+    this.#failures.set(example.broken.id, { ...best, count: (known?.count ?? 0) + 1, indexes, existing })
     return known === undefined || rankOf(example) < rankOf(known)
   }
 }

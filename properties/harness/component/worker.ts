@@ -19,7 +19,7 @@ export const playerFor = (cast: Cast, choice: Choice, jobs: number): Effect.Effe
   Effect.gen(function* () {
     if (jobs === 1 || cast.clock === "real") {
       const player = new Player(cast, choice)
-      return (task: Task, signal: AbortSignal) => player.play(task, signal)
+      return player.play.bind(player)
     }
     const delegate = yield* taskWorkers<Task, Reply>({
       args: ["check", "--worker", "component"],

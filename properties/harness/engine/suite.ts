@@ -2,11 +2,63 @@
 import { createHash } from "node:crypto"
 import { componentsIn, partsOf, type Replaced } from "#model/events/replaceable.ts"
 import type { Case, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import {
+  garbageCollectorSuite,
+  namespaceSuite,
+  podCollectorSuite
+} from "#properties/harness/engine/suite/components/cleanup.ts"
+import { cloudSuite } from "#properties/harness/engine/suite/components/cloud.ts"
+import { cronJobSuite, ttlSuite } from "#properties/harness/engine/suite/components/cron-job.ts"
+import { daemonSetSuite } from "#properties/harness/engine/suite/components/daemon-set.ts"
+import { deploymentSuite } from "#properties/harness/engine/suite/components/deployment.ts"
 import { endpointSliceSuite } from "#properties/harness/engine/suite/components/endpoint-slice.ts"
-import { casesWithFaults } from "#properties/harness/engine/suite/faults.ts"
+import { jobSuite } from "#properties/harness/engine/suite/components/job.ts"
+import { kubeProxySuite } from "#properties/harness/engine/suite/components/kube-proxy.ts"
+import { kubeletSuite } from "#properties/harness/engine/suite/components/kubelet.ts"
+import { autoscalerSuite, disruptionSuite, quotaSuite } from "#properties/harness/engine/suite/components/limits.ts"
+import { mirroringSuite } from "#properties/harness/engine/suite/components/mirroring.ts"
+import { nodeLifecycleSuite } from "#properties/harness/engine/suite/components/node-lifecycle.ts"
+import { replicaSetSuite, replicationControllerSuite } from "#properties/harness/engine/suite/components/replica-set.ts"
+import { schedulerSuite } from "#properties/harness/engine/suite/components/scheduler.ts"
+import { serviceAccountSuite } from "#properties/harness/engine/suite/components/service-account.ts"
+import { statefulSetSuite } from "#properties/harness/engine/suite/components/stateful-set.ts"
+import {
+  attachDetachSuite,
+  binderSuite,
+  ephemeralVolumeSuite,
+  protectionSuite
+} from "#properties/harness/engine/suite/components/storage.ts"
+import { derivedCases } from "#properties/harness/engine/suite/families.ts"
 import { changeOf_ms } from "#properties/harness/engine/suite/input.ts"
 
-export const suites: ReadonlyArray<Suite> = [endpointSliceSuite]
+export const suites: ReadonlyArray<Suite> = [
+  endpointSliceSuite,
+  schedulerSuite,
+  jobSuite,
+  nodeLifecycleSuite,
+  serviceAccountSuite,
+  replicaSetSuite,
+  replicationControllerSuite,
+  deploymentSuite,
+  statefulSetSuite,
+  daemonSetSuite,
+  cronJobSuite,
+  ttlSuite,
+  cloudSuite,
+  kubeProxySuite,
+  kubeletSuite,
+  garbageCollectorSuite,
+  namespaceSuite,
+  podCollectorSuite,
+  disruptionSuite,
+  quotaSuite,
+  autoscalerSuite,
+  mirroringSuite,
+  binderSuite,
+  attachDetachSuite,
+  protectionSuite,
+  ephemeralVolumeSuite
+]
 
 /** ASSUMED: the pods of `given` are ready, and the component has reacted to that. */
 const usualSettle_ms = 8_000
@@ -29,7 +81,7 @@ export const casesIn = (suite: Suite): ReadonlyArray<Case> => {
   const written = Object.entries(suite.groups).flatMap(([group, situations]) =>
     situations.map((situation) => caseOf(suite, situation, { group, feature: group }))
   )
-  const derived = casesWithFaults(suite).map(({ family, feature, ...situation }) =>
+  const derived = derivedCases(suite).map(({ family, feature, ...situation }) =>
     caseOf(suite, situation, { group: family, feature })
   )
   return [...written, ...derived]

@@ -83,6 +83,8 @@ export const Topology = Schema.Struct({
    * nodeLeaseDurationSeconds is four times that, and --node-monitor-grace-period five times.
    */
   nodeHeartbeat_s: Schema.optionalKey(Schema.Int.check(Schema.isBetween({ minimum: 10, maximum: 60 }))),
+  /** If true, every pull of an image takes the shortest time. */
+  hasFastPulls: Schema.optionalKey(Schema.Boolean),
   /** Whether a CSI driver for network storage is installed. */
   hasStorage: Schema.optionalKey(Schema.Boolean),
   /** False if the driver installs none of its own StorageClasses. */

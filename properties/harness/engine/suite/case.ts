@@ -2,7 +2,7 @@
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import type { Topology, Worker } from "#properties/harness/engine/generators/run-input.ts"
 import type { Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
 
 /**
@@ -44,6 +44,8 @@ export interface Situation {
   readonly writes?: ReadonlyArray<Write>
   /** What differs from the cluster of its suite. */
   readonly cluster?: Partial<Topology>
+  /** Further machines of the cluster. A fault on one of them concerns no other case. */
+  readonly workers?: ReadonlyArray<Worker>
   /** True if it would disturb other cases, or they would disturb it. */
   readonly isAlone?: boolean
   /** The end state on the simulator, by which a test shows that the case has the situation that its name claims. */
@@ -77,7 +79,7 @@ export interface Case extends Situation {
   readonly id: string
   readonly component: Replaceable
   readonly group: string
-  /** For a case with faults, the group of the situation that it is derived from. Otherwise its own group. */
+  /** For a derived case, the group of the situation that it is derived from. Otherwise its own group. */
   readonly feature: string
   /** The time of the change after the first step. It is 0 without a change. */
   readonly change_ms: number

@@ -8,7 +8,7 @@ import { sumOf } from "#properties/harness/engine/counts.ts"
 import { namespace as usual } from "#properties/harness/engine/generators/operations/objects.ts"
 import { decodeRunInput, type RunInput, type Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { create, named, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { type Case, caseId } from "#properties/harness/engine/suite/case.ts"
+import { type Case, type CaseFault, caseId } from "#properties/harness/engine/suite/case.ts"
 
 /** The namespaces exist before a process in real time starts, and have their ServiceAccounts when the cases begin. */
 const namespaces_ms = 4_000
@@ -21,9 +21,9 @@ const healed_ms = 900_000
 /** A case's operations and faults have ids from its position times this. */
 const idsPerCase = 100
 
-const capacity = { cpu: "64", memory: "256Gi", pods: "110" }
+export const capacity = { cpu: "64", memory: "256Gi", pods: "110" }
 
-export const workerNames = ["worker-1", "worker-2", "worker-3"] as const
+const workerNames = ["worker-1", "worker-2", "worker-3"] as const
 
 const usualCluster: Topology = {
   etcds: 1,
@@ -33,6 +33,7 @@ const usualCluster: Topology = {
   workers: workerNames.map((name, index) => ({ name, zone: index === 1 ? "zone-b" : "zone-a", capacity })),
   store: "abstract",
   leaderElect: false,
+  hasFastPulls: true,
   disabled: ["kube-proxy"],
   resources: builtInResources
 }
@@ -88,31 +89,39 @@ const operationsOf = (one: Case, position: number): ReadonlyArray<Operation> => 
   ]
 }
 
-const faultsOf = (one: Case, position: number): ReadonlyArray<Fault> =>
-  timed(one.faults ?? [], one, position * idsPerCase)
-
 /** The position of the case to which the operation or the fault with this id belongs. */
 export const positionOf = (id: number): number => Math.floor(id / idsPerCase)
 
-const isOwn = (fault: object): boolean => "namespace" in fault
+/** True if the fault names the case's namespace or one of its machines, and so reaches no other case. */
+export const isOwnFault = (fault: CaseFault): boolean => JSON.stringify(Struct.omit(fault, ["upon"])).includes(caseId)
 
 /** The faults of a case that reach all cases of its run, at their times in the run. */
-export const sharedFaultsOf = (one: Case): ReadonlyArray<object> =>
-  faultsOf(one, 0)
-    .filter((fault) => !isOwn(fault))
-    .map((fault) => Struct.omit(fault, ["id"]))
+export const sharedFaultsOf = (one: Case): ReadonlyArray<Fault> =>
+  timed(one.faults?.filter((fault) => !isOwnFault(fault)) ?? [], one, 0)
 
-/** The cases must agree in their cluster and their shared faults. */
-export const inputOf = (cases: ReadonlyArray<Case>, seed: number): RunInput =>
-  decodeRunInput({
+/** The first case of a run brings the faults that all share. */
+const faultsOf = (one: Case, position: number): ReadonlyArray<Fault> =>
+  timed(one.faults?.filter((fault) => position === 0 || isOwnFault(fault)) ?? [], one, position * idsPerCase)
+
+const topologyOf = (cases: ReadonlyArray<Case>): Topology => {
+  const topology = { ...usualCluster, ...cases[0]!.cluster }
+  return { ...topology, workers: [...topology.workers, ...cases.flatMap((one) => withId(one.workers ?? [], one))] }
+}
+
+/** The cases must agree in their cluster and their shared faults. They begin `delay_ms` later than usual. */
+export const inputOf = (cases: ReadonlyArray<Case>, seed: number, delay_ms = 0): RunInput => {
+  const delayed = <Step extends Fault | Operation>(step: Step): Step =>
+    step.at_ms === namespaces_ms ? step : { ...step, at_ms: step.at_ms + delay_ms }
+  return decodeRunInput({
     seed,
-    topology: { ...usualCluster, ...cases[0]!.cluster },
+    topology: topologyOf(cases),
     swarm: [],
-    operations: cases.flatMap(operationsOf),
-    faults: cases.flatMap((one, position) => faultsOf(one, position).filter((fault) => position === 0 || isOwn(fault))),
+    operations: cases.flatMap(operationsOf).map(delayed),
+    faults: cases.flatMap(faultsOf).map(delayed),
     choices: [],
-    safety_ms: start_ms + Math.max(...cases.map(lengthOf_ms)),
+    safety_ms: start_ms + delay_ms + Math.max(...cases.map(lengthOf_ms)),
     core_ms: 0,
     healed_ms,
     isSuite: true
   })
+}

@@ -3,18 +3,24 @@ import type { SessionStep } from "#model/events/operations/sessions.ts"
 import type { Program } from "#model/objects/programs.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import {
+  after,
   container,
   create,
   createPod,
   type Fields,
+  kept,
   labelled,
+  list,
   named,
   patch,
   podSpecWith,
   remove,
+  type Steps,
   strategic
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { caseId } from "#properties/harness/engine/suite/case.ts"
+import type { Worker } from "#properties/harness/engine/generators/run-input.ts"
+import { capacity } from "#properties/harness/engine/suite/input.ts"
+import { caseId, type EndState } from "#properties/harness/engine/suite/case.ts"
 
 export const controllerManager = "controller-manager/0"
 
@@ -27,8 +33,11 @@ export const elsewhere = own("other")
 export const running = (program: Program, spec: Fields = {}, main: Fields = {}): Fields =>
   podSpecWith(spec, container(main, program))
 
+/** The image of the program "stubborn" would take long to pull. */
+export const ignoresSigterm: Program = { kind: "server", stop_ms: 3_600_000 }
+
 /** A pod that stays for 15 s after its deletion. */
-export const slowToStop = running({ kind: "stubborn" }, { terminationGracePeriodSeconds: 15 })
+export const slowToStop = running(ignoresSigterm, { terminationGracePeriodSeconds: 15 })
 export const neverReady = podSpecWith({ readinessGates: [{ conditionType: "plimsoll.test/never" }] })
 export const unschedulable = podSpecWith({ nodeSelector: { "plimsoll.test/nowhere": "true" } })
 
@@ -64,7 +73,7 @@ export interface NodeFields {
 }
 
 /** No pod comes to such a Node unless it tolerates this taint. */
-export const reserved = { key: "plimsoll.test/reserved", effect: "NoSchedule" }
+export const reserved = { key: "plimsoll.test/reserved", effect: "NoSchedule" } as const
 
 /** A Node without a kubelet. */
 export const createNode = (name: string, { allocatable, labels, spec }: NodeFields = {}): SessionStep => {
@@ -74,7 +83,59 @@ export const createNode = (name: string, { allocatable, labels, spec }: NodeFiel
   return create("nodes", named(name, { spec: { taints: [reserved], ...spec }, status }, { labels: allLabels }))
 }
 
+export const toleratesReserved = { key: reserved.key, operator: "Exists" }
+
+/** A machine of the case alone, in a zone of the case alone. */
+export const ownWorker = (name: string, rest: Partial<Worker> = {}): Worker => ({
+  name: own(name),
+  zone: caseId,
+  capacity,
+  taints: [reserved],
+  ...rest
+})
+
+/** A pod that no scheduler takes, so that the case can write its status. */
+export const manual = (spec: Fields = {}): Fields => podSpecWith({ schedulerName: "plimsoll-none", ...spec })
+
+/** Lists pods by their labels, so that the next steps can name `nthPod(0)`. */
+export const findPods = (labelSelector: string): SessionStep => kept("pods", list("pods", { labelSelector }))
+
+export const counted = (resource: string, count: number, having?: object): ReadonlyArray<EndState> => [
+  { resource, count, ...(having && { having }) }
+]
+
 /** The longest name that a DNS label allows. */
 export const longName = "n".repeat(63)
 
 export const range = (length: number): ReadonlyArray<number> => Array.from({ length }, (_, index) => index)
+
+export const inNamespace = (namespace: string, step: SessionStep): SessionStep => ({
+  ...step,
+  request: { ...step.request, ...{ namespace } }
+})
+
+export const claimSpec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } }
+
+/** The steps, after a pause. */
+export const later = (after_ms: number, steps: Steps): Steps =>
+  steps.map((step, index) => (index === 0 ? after(after_ms, step) : step))
+
+/** The creation of the same object under another name. */
+export const renamed = (name: string, step: SessionStep): SessionStep => {
+  const { object } = step.request as { readonly object?: { readonly metadata: Fields } }
+  return {
+    ...step,
+    request: { ...step.request, ...{ object: { ...object, metadata: { ...object?.metadata, name } } } }
+  }
+}
+
+/** Each pair of the named settings, with the fields of both. */
+export const pairsOf = (
+  settings: Readonly<Record<string, Fields>>
+): ReadonlyArray<{ readonly says: string; readonly fields: Fields }> =>
+  Object.entries(settings).flatMap(([first, ofFirst], index, all) =>
+    all.slice(index + 1).map(([second, ofSecond]) => ({
+      says: `${first} and ${second}`,
+      fields: { ...ofFirst, ...ofSecond }
+    }))
+  )

@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import type { Case } from "#properties/harness/engine/suite/case.ts"
-import { positionOf } from "#properties/harness/engine/suite/input.ts"
+import { isOwnFault, positionOf } from "#properties/harness/engine/suite/input.ts"
 
 export type CaseResult =
   | { readonly status: "passed" }
@@ -48,7 +48,7 @@ const resultWithoutViolation = ({ faults = [] }: Case, position: number, progres
     return { status: "skipped", reason: `a request of the case ended with ${refusal}`, isOpen: true }
   }
   // The first case of a run has the faults that all of them share.
-  const holder = faults.some((fault) => "namespace" in fault) ? position : 0
+  const holder = faults.some(isOwnFault) ? position : 0
   if (faults.length === 0 || progress.faulted.includes(holder)) return { status: "passed" }
   return { status: "skipped", reason: "the program sent no request that the case's fault applies to", isOpen: false }
 }

@@ -23,10 +23,10 @@ const fieldsOf = (patch: object): string =>
  * A real process takes CPU seconds to start on virtual time, so there only the cases about watches are kept apart. In
  * real time a run mostly waits.
  */
-const changeOf = ({ component, feature, when = [] }: Case, clock: Sharing): string => {
-  if (clock === "virtual" && feature !== "watches") return ""
+const changeOf = ({ component, group, when = [] }: Case, clock: Sharing): string => {
+  if (clock === "virtual" && group !== "watches") return ""
   const changes = when.filter(({ mayFail, request }) => mayFail !== true && !["get", "list"].includes(request.verb))
-  const { request } = changes.at(-1) ?? {}
+  const { request } = group === "at-rest" ? {} : (changes.at(-1) ?? {})
   if (request === undefined) return ""
   const isByField = "patch" in request && (clock === "real" || component === "scheduler")
   return `${request.verb} ${request.resource} ${isByField ? fieldsOf(request.patch as object) : ""}`

@@ -131,7 +131,8 @@ export class ComponentProcess {
 
   get #isSilent(): boolean {
     if (this.requests > 0 || this.#isPaused) return false
-    return this.#options.cluster.elapsed_ms - this.#runsSince_ms > externalStart_ms
+    const { elapsed_ms, stalled_ms } = this.#options.cluster
+    return elapsed_ms - stalled_ms - this.#runsSince_ms > externalStart_ms
   }
 
   #failureOf(what: string): BadInput {

@@ -52,6 +52,8 @@ export interface Played extends Finished {
 /** ASSUMED: a variation acts within this time after a block first ran. Only the safety phase is varied so. */
 const readEvery_ms = { safety: 500, later: 20_000 }
 
+const stalledShare_max = 0.1 // ASSUMED
+
 export const noFiles: LiveOptions["files"] = { addEvent: () => {}, addInput: () => {}, flush: () => {} }
 
 /** Virtual time has one simulation for all processes. In real time each has a port, by which its requests are known. */
@@ -125,7 +127,9 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       if (failure !== undefined) throw failure
       // A run on virtual time may be a shrunk one, which ends before any process has started.
       const silent = processes.filter((each) => each instanceof ComponentProcess).find(({ requests }) => requests === 0)
-      if (silent !== undefined && simulation === undefined) throw silent.silence()
+      // A busy host may have left it no time. Such a run is inconclusive.
+      const hadTime = cluster.stalled_ms < cluster.elapsed_ms * stalledShare_max
+      if (silent !== undefined && simulation === undefined && hadTime) throw silent.silence()
     }
     yield* abortable((interrupted) => follow(interrupted).finally(() => simulation?.clock.stop()))
     const finished = yield* Effect.promise(() => cluster.finish())

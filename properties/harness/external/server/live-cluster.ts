@@ -51,7 +51,7 @@ const catchUp_max_ms = 1_000
 /** With a replaced component. A longer gap means that the host was suspended. */
 const replacedCatchUp_max_ms = 60_000
 const stall_min_ms = 2_000 // ASSUMED: the deadlines allow for shorter ones.
-const stalled = "the host stalled"
+export const stalled = "the host stalled"
 /** Checking costs less in batches, and a violation is reported this much later at most. */
 const checkEvery_ms = 250
 /** For a replaced component on virtual time, where no user waits for a violation. */
@@ -115,6 +115,8 @@ export class LiveCluster implements Backend {
   #checked_ms = 0
   /** For how long the host has recently stalled. */
   #late_ms = 0
+  /** The simulated time that has passed while the host stalled. */
+  stalled_ms = 0
   #reported = 0
   #requests = 0
   #faults = 0
@@ -353,6 +355,7 @@ export class LiveCluster implements Backend {
     // Several shorter stalls in a row delay a request as much as a long one.
     const gap_ms = this.#now_ms - before_ms
     const isLate = gap_ms > 2 * this.#checkEvery_ms
+    if (isLate && !this.clock.isVirtual) this.stalled_ms += gap_ms
     this.#late_ms = Math.max(0, Math.min(this.#late_ms, stall_min_ms) + (isLate ? gap_ms : -gap_ms / 2))
     if (isLate && this.#late_ms > stall_min_ms && this.#isReplaced && this.#isOpen) {
       this.#add({ type: "event", at_ms: before_ms, event: { type: "operator.interrupted", cause: stalled } })

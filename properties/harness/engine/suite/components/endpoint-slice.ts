@@ -25,6 +25,7 @@ import {
   elsewhere,
   exiting,
   gated,
+  inNamespace,
   longName,
   neverReady,
   own,
@@ -94,7 +95,7 @@ const selection: ReadonlyArray<Situation> = [
   {
     name: "A Service and a pod with the same names in another namespace stay apart",
     given: [create("namespaces", named(elsewhere)), ...usual],
-    when: [service(), pod()].map((step) => ({ request: { ...step.request, ...{ namespace: elsewhere } } }))
+    when: [service(), pod()].map((step) => inNamespace(elsewhere, step))
   },
   { name: "Two Services select the same pod", given: [service(), service({}, {}, "web-2"), pod()], ends: listing(2) },
   {
@@ -304,6 +305,10 @@ const ofSlices: ReadonlyArray<Situation> = [
 ]
 
 const update = { verb: "update", resource: slices, does: "updates a slice" } as const
+const managedLabels = {
+  "kubernetes.io/service-name": "web",
+  "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io"
+}
 const otherPod = podOf("other", "other-0")
 
 const watches: ReadonlyArray<Situation> = [
@@ -414,6 +419,27 @@ const watches: ReadonlyArray<Situation> = [
     name: "A user labels a slice with the name of another Service",
     given: usual,
     when: [findSlices, relabel(slices, firstSlice, { "kubernetes.io/service-name": "other" })]
+  },
+  {
+    name: "A user adds a slice that the controller seems to manage",
+    given: usual,
+    when: [
+      create(
+        slices,
+        named("web-copy", { addressType: "IPv4", endpoints: [{ addresses: ["192.0.2.1"] }] }, { labels: managedLabels })
+      )
+    ],
+    ends: listing(0, { addresses: ["192.0.2.1"] })
+  },
+  {
+    name: "A user labels a slice with the name of another Service that exists",
+    given: [...usual, service({ selector: labelled("other") }, {}, "other")],
+    when: [findSlices, relabel(slices, firstSlice, { "kubernetes.io/service-name": "other" })]
+  },
+  {
+    name: "A pod's Node is deleted, and then the Service changes",
+    given: [...usual, createNode(own("node")), ...podWithAddress("web-2", own("node"), "192.0.2.50")],
+    when: [remove("nodes", own("node")), after(12_000, change("services", "web", { publishNotReadyAddresses: true }))]
   },
   {
     name: "A Node is added, and then a pod on it",

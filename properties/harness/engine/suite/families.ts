@@ -1,4 +1,4 @@
-/** Derives the cases with faults from the situations of a suite. Every component gets the same families. */
+/** Derives further cases from the situations of a suite. Every component gets the same families. */
 import { patch, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
 import {
   type CaseFault,
@@ -16,6 +16,7 @@ const touchedAfter_ms = 2_000
 /** ASSUMED: the write has been committed, and a sync has not sent many more. */
 const crashAfter_ms = 10
 const restart_ms = 500
+const rest_ms = 30_000
 
 interface Target {
   readonly resource: string
@@ -75,7 +76,7 @@ const withSecondSync = (suite: Suite, situation: Situation): Situation | undefin
 }
 
 /** The groups of the derived cases. */
-type Family = "failed-writes" | "restarts" | "stale-caches" | "expired-watches"
+type Family = "failed-writes" | "restarts" | "stale-caches" | "expired-watches" | "at-rest"
 type Derived = Situation & { readonly family: Family }
 
 const casesOfWrite = (suite: Suite, situation: Situation, write: Write): ReadonlyArray<Derived> => {
@@ -114,21 +115,29 @@ const casesOfWrite = (suite: Suite, situation: Situation, write: Write): Readonl
   ]
 }
 
-/** The component learns of the deletion, or of the namesake, only by comparing a new list with its cache. */
+/** The component learns of the deletion, the namesake or the new object only by comparing a new list with its cache. */
 const withExpiredWatch = (suite: Suite, situation: Situation): ReadonlyArray<Derived> => {
   const first = situation.when?.find(({ request }) => request.verb !== "list" && request.verb !== "get")
-  if (first?.request.verb !== "delete") return []
+  if (first === undefined || !["create", "delete"].includes(first.request.verb)) return []
   const faults = [{ ...holding(suite, first.request.resource), expires: true }]
   return [{ ...situation, family: "expired-watches", name: `${situation.name}, and the watch expires`, faults }]
 }
 
-/** The situations of the group "watches" get an expired watch. Any situation with `writes` gets the other faults. */
-export const casesWithFaults = (suite: Suite): ReadonlyArray<Derived & { readonly feature: string }> =>
+/** A run usually ends soon after its work is done, which is too early to tell a loop of writes from a few retries. */
+const atRest = (situation: Situation): ReadonlyArray<Derived> => {
+  const { lasts_ms = 0, writes: [write] = [] } = situation
+  if (write === undefined) return []
+  const name = `Nothing more is written after the request that ${write.does}`
+  return [{ ...situation, family: "at-rest", name, lasts_ms: lasts_ms + rest_ms }]
+}
+
+/** The situations of the group "watches" get an expired watch. Any situation with `writes` gets the other families. */
+export const derivedCases = (suite: Suite): ReadonlyArray<Derived & { readonly feature: string }> =>
   Object.entries(suite.groups).flatMap(([feature, situations]) =>
     situations.flatMap((situation) => {
       const ofWrites = situation.writes?.flatMap((write) => casesOfWrite(suite, situation, write)) ?? []
       const expired = feature === "watches" ? withExpiredWatch(suite, situation) : []
       // A fault may change the number of objects that the component makes.
-      return [...ofWrites, ...expired].map(({ ends: _, ...derived }) => ({ ...derived, feature }))
+      return [...ofWrites, ...expired, ...atRest(situation)].map(({ ends: _, ...derived }) => ({ ...derived, feature }))
     })
   )

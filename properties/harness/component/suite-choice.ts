@@ -1,0 +1,60 @@
+/** Chooses the cases of the suite that a check plays. */
+import type { Replaced } from "#model/events/replaceable.ts"
+import type { ComponentFlags } from "#properties/harness/component/flags.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { areasOf } from "#properties/harness/engine/generators/component-runs.ts"
+import type { FocusArea } from "#properties/harness/engine/generators/focus-areas.ts"
+import { casesOf } from "#properties/harness/engine/suite.ts"
+import type { Case } from "#properties/harness/engine/suite/case.ts"
+
+export interface SuiteChoice {
+  /** Empty if the check plays no suite. */
+  readonly cases: ReadonlyArray<Case>
+  /** The other cases of the suite, each with the flag that leaves it out. */
+  readonly leftOut: ReadonlyMap<Case, string>
+}
+
+const isIn = ({ feature, group }: Case, name: string): boolean => group === name || feature === name
+
+/** Throws BadInput for a name that the suite lacks. */
+const checkNames = (flags: ComponentFlags, all: ReadonlyArray<Case>): void => {
+  const groups = [...new Set(all.map(({ group }) => group))]
+  const known = groups.length === 0 ? `${flags.without} has no suite` : `the groups are ${groups.join(", ")}`
+  const group = flags.skipGroup.find((name) => !groups.includes(name))
+  if (group !== undefined) throw new BadInput({ message: `--skip-group ${group}: no such group; ${known}` })
+  const name = flags.case.find((wanted) => !all.some((one) => one.id === wanted || one.group === wanted))
+  if (name !== undefined) throw new BadInput({ message: `--case ${name}: no such case or group; ${known}` })
+}
+
+/** An area that is the name of a group selects that group. Any other selects the suites of the components in it. */
+const isAbout = (one: Case, area: FocusArea, all: ReadonlyArray<Case>): boolean => {
+  const hasGroup = all.some((other) => other.component === one.component && isIn(other, area))
+  return hasGroup ? isIn(one, area) : areasOf(one.component).includes(area)
+}
+
+const whyLeftOut = (one: Case, flags: ComponentFlags, all: ReadonlyArray<Case>): string | undefined => {
+  const skipped = flags.skipGroup.find((name) => isIn(one, name))
+  if (skipped !== undefined) return `--skip-group ${skipped}`
+  if (flags.case.length > 0 && !flags.case.includes(one.id) && !flags.case.includes(one.group)) return "--case"
+  return flags.about === undefined || isAbout(one, flags.about, all) ? undefined : `--about ${flags.about}`
+}
+
+/** Throws BadInput. */
+export const chooseCases = (flags: ComponentFlags, replaced: Replaced): SuiteChoice => {
+  const playsSuite = flags.examples && flags.filename.length === 0
+  if (!playsSuite && flags.case.length + flags.skipGroup.length > 0) {
+    throw new BadInput({ message: "--case and --skip-group choose from the suite, which -f and --no-examples omit" })
+  }
+  const all = playsSuite ? casesOf(replaced) : []
+  checkNames(flags, all)
+  const leftOut = new Map<Case, string>()
+  for (const one of all) {
+    const flag = whyLeftOut(one, flags, all)
+    if (flag !== undefined) leftOut.set(one, flag)
+  }
+  const cases = all.filter((one) => !leftOut.has(one))
+  if (flags.runs === 0 && cases.length === 0) {
+    throw new BadInput({ message: "--runs 0 plays only the suite, and this check has no case of one" })
+  }
+  return { cases, leftOut }
+}

@@ -1,0 +1,82 @@
+/** The parts of a component's report about its suite. */
+import { groupBy } from "#properties/framework/group-by.ts"
+import type { SuiteOutcome } from "#properties/harness/component/suite-campaign.ts"
+import type { SuiteChoice } from "#properties/harness/component/suite-choice.ts"
+import { count, plural } from "#properties/harness/engine/counts.ts"
+import { duration } from "#properties/harness/engine/report/terminal.ts"
+import type { Case } from "#properties/harness/engine/suite/case.ts"
+import type { CaseResult } from "#properties/harness/engine/suite/results.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+
+export interface CaseRow extends Pick<Case, "component" | "group" | "id" | "name"> {
+  readonly status: CaseResult["status"]
+  /** For a failed case: the first property that it violated, and how. */
+  readonly property?: string
+  readonly message?: string
+  /** For a skipped case. */
+  readonly reason?: string
+}
+
+const listedCases_max = 12
+
+const rowOf = ({ component, group, id, name }: Case, result: CaseResult): CaseRow => {
+  const row = { id, component, group, name, status: result.status }
+  if (result.status === "failed") return { ...row, property: result.broken.id, message: result.broken.message }
+  return result.status === "skipped" ? { ...row, reason: result.reason } : row
+}
+
+export const caseRows = ({ leftOut }: SuiteChoice, { results }: SuiteOutcome): ReadonlyArray<CaseRow> => [
+  ...Array.from(results, ([one, result]) => rowOf(one, result)),
+  ...Array.from(leftOut, ([one, flag]) =>
+    rowOf(one, { status: "skipped", reason: `left out by ${flag}`, isOpen: false })
+  )
+]
+
+const withStatus = (rows: ReadonlyArray<CaseRow>, wanted: CaseRow["status"]): ReadonlyArray<CaseRow> =>
+  rows.filter(({ status }) => status === wanted)
+
+/** "90 passed, 4 failed, 2 skipped". */
+export const statusCounts = (rows: ReadonlyArray<CaseRow>): string =>
+  (["passed", "failed", "skipped"] as const)
+    .map((status) => `${count(withStatus(rows, status).length)} ${status}`)
+    .join(", ")
+
+const lineOf = ({ id, name, reason, status }: CaseRow): string =>
+  `${status} ${id}: ${name}${reason === undefined ? "" : ` (${reason})`}`
+
+const shortList = (rows: ReadonlyArray<CaseRow>): ReadonlyArray<string> => {
+  const failed = withStatus(rows, "failed")
+  const more = failed.length - listedCases_max
+  const byReason = groupBy(withStatus(rows, "skipped"), ({ reason }) => reason)
+  return [
+    ...failed.slice(0, listedCases_max).map(lineOf),
+    ...(more > 0 ? [`${count(more)} more failed; --verbose lists every case`] : []),
+    ...Array.from(byReason, ([reason, group]) => `skipped ${plural(group.length, "case")}: ${reason}`)
+  ]
+}
+
+export const suiteFacts = (rows: ReadonlyArray<CaseRow>, wall_ms: number, isVerbose: boolean): ReadonlyArray<Fact> => {
+  if (rows.length === 0) return []
+  const summary = `${plural(rows.length, "case")} in ${duration(wall_ms)}: ${statusCounts(rows)}`
+  return [["Suite", summary, ...(isVerbose ? rows.map(lineOf) : shortList(rows))]]
+}
+
+/** What stands beside "held". Undefined if no case was skipped. */
+export const skippedRemark = (rows: ReadonlyArray<CaseRow>, groups: ReadonlyArray<string>): string | undefined => {
+  const { length } = withStatus(rows, "skipped")
+  if (length === 0) return undefined
+  const among = groups.length === 0 ? "" : `, among them all about ${groups.join(" and ")}`
+  return `the suite skipped ${count(length)} of its ${plural(rows.length, "case")}${among}`
+}
+
+/** The cases that were played and decided nothing, by their reason. */
+export const suiteUndecided = ({ results }: SuiteOutcome): ReadonlyArray<string> => {
+  const open = [...results].flatMap(([{ id }, result]) =>
+    result.status === "skipped" && result.isOpen ? [{ id, reason: result.reason }] : []
+  )
+  return Array.from(
+    groupBy(open, ({ reason }) => reason),
+    ([reason, [first, ...others]]) =>
+      `${reason} (case ${first!.id}${others.length === 0 ? "" : `, and ${count(others.length)} more`})`
+  )
+}

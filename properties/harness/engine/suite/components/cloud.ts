@@ -1,0 +1,150 @@
+/** The cases of the cloud's node, route and service controllers. */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { excludeLabel } from "#model/limits/controllers/service.ts"
+import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import {
+  after,
+  create,
+  type Fields,
+  labelled,
+  named,
+  remove
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { capacity } from "#properties/harness/engine/suite/input.ts"
+import { change, counted, relabel } from "#properties/harness/engine/suite/objects.ts"
+
+const pool = (zone: string, size: number): NonNullable<Topology["cloud"]>["groups"][number] => ({
+  name: zone,
+  zone,
+  capacity,
+  size_min: size,
+  size_max: size
+})
+const cloud = { groups: [pool("zone-a", 2), pool("zone-b", 1)], quota: 3 }
+
+const balanced = (spec: Fields = {}, metadata: Fields = {}): SessionStep =>
+  create(
+    "services",
+    named(
+      "web",
+      { spec: { type: "LoadBalancer", selector: labelled("web"), ports: [{ port: 80 }], ...spec } },
+      metadata
+    )
+  )
+const given = [balanced()]
+const withAddress = (count: number): ReadonlyArray<EndState> =>
+  counted("services", count, { status: { loadBalancer: { ingress: [{}] } } })
+const excluded = (value: string | null, node = "worker-1"): SessionStep =>
+  relabel("nodes", node, { [excludeLabel]: value })
+const alone = (situation: Situation): Situation => ({ ...situation, isAlone: true })
+
+const balancers: ReadonlyArray<Situation> = [
+  {
+    name: "A Service of type NodePort gets no load balancer",
+    given: [balanced({ type: "NodePort" })],
+    ends: withAddress(0)
+  },
+  {
+    name: "A Service with a loadBalancerClass is left alone",
+    given: [balanced({ loadBalancerClass: "example.com/other" })],
+    ends: withAddress(0)
+  },
+  {
+    name: "A load balancer has two ports, and keeps its traffic local",
+    given: [
+      balanced({
+        externalTrafficPolicy: "Local",
+        ports: [
+          { name: "first", port: 1 },
+          { name: "last", port: 65_535 }
+        ]
+      })
+    ],
+    ends: withAddress(1)
+  },
+  {
+    name: "A Service is deleted while its load balancer is being created",
+    given,
+    when: [after(100, remove("services", "web"))],
+    ends: counted("services", 0)
+  },
+  ...(["failing", "throttling", "silent"] as const).map((trouble) => ({
+    name: `The cloud is ${trouble}, and a Service changes during the back-off`,
+    given: [],
+    when: [balanced(), after(3_000, change("services", "web", { ports: [{ port: 81 }] }))],
+    faults: [{ type: "cloud.trouble", trouble, at_ms: -500, duration_ms: 8_000 } as const],
+    ends: withAddress(1)
+  }))
+]
+
+const nodes: ReadonlyArray<Situation> = [
+  {
+    name: "The Node and the route of an instance that is gone are deleted",
+    given,
+    faults: [{ type: "machine.lose", machine: "worker-1", at_ms: 8_000 } as const],
+    lasts_ms: 70_000
+  },
+  {
+    name: "The Node of a stopped instance is tainted until it runs again",
+    given,
+    faults: [
+      { type: "machine.switchOff", machine: "worker-1", heeds: false, at_ms: 8_000, duration_ms: 90_000 } as const
+    ]
+  },
+  {
+    name: "The Node of a running instance stays, although it is not Ready",
+    given,
+    faults: [{ type: "process.pause", process: "kubelet/worker-1", at_ms: 8_000, duration_ms: 90_000 } as const]
+  }
+].map(alone)
+
+const watches: ReadonlyArray<Situation> = [
+  {
+    name: "A Service of type LoadBalancer is added",
+    given: [],
+    when: given,
+    writes: [{ verb: "update", resource: "services/status", does: "updates a Service" }],
+    ends: withAddress(1)
+  },
+  {
+    name: "A Service's type becomes LoadBalancer",
+    given: [balanced({ type: "ClusterIP" })],
+    when: [change("services", "web", { type: "LoadBalancer" })],
+    ends: withAddress(1)
+  },
+  ...Object.entries<Fields>({
+    "type becomes ClusterIP": { type: "ClusterIP" },
+    "type becomes NodePort": { type: "NodePort" },
+    "port changes": { ports: [{ port: 81 }] },
+    "externalTrafficPolicy changes": { externalTrafficPolicy: "Local" }
+  }).map(([says, spec]) => ({ name: `A Service's ${says}`, given, when: [change("services", "web", spec)] })),
+  { name: "A Service is deleted", given, when: [remove("services", "web")], ends: counted("services", 0) },
+  { name: "A Service is replaced by a namesake", given, when: [remove("services", "web"), after(10_000, balanced())] },
+  ...[
+    { name: "A node is excluded from load balancers", given, when: [excluded("")] },
+    {
+      name: "A node is no longer excluded from load balancers",
+      given: [excluded("true"), ...given],
+      when: [excluded(null)]
+    },
+    { name: "A node's exclusion label becomes false", given: [excluded("true"), ...given], when: [excluded("false")] },
+    {
+      name: "A Node is deleted, and its kubelet registers a namesake",
+      given,
+      when: [remove("nodes", "worker-1")],
+      faults: [{ type: "process.restart", process: "kubelet/worker-1", at_ms: 25_000, restart_ms: 1_000 } as const],
+      lasts_ms: 15_000
+    }
+  ].map(alone)
+]
+
+export const cloudSuite: Suite = {
+  component: "cloud-controller-manager",
+  prefix: "cloud",
+  process: "cloud-controller-manager/0",
+  subject: "services",
+  settle_ms: 15_000,
+  cluster: { cloud },
+  groups: { balancers, nodes, watches }
+}

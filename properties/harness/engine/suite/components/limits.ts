@@ -1,0 +1,173 @@
+/** The cases of the controllers that count pods: those of PDBs, quotas and HPAs. */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import {
+  after,
+  container,
+  create,
+  evict,
+  type Fields,
+  labelled,
+  named,
+  podSpecWith,
+  remove
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import type { EndState, Suite } from "#properties/harness/engine/suite/case.ts"
+import { createWorkload, reports, webPod } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import {
+  change,
+  controllerManager,
+  counted,
+  gated,
+  later,
+  manual,
+  podOf,
+  relabel,
+  removeNow,
+  setReady
+} from "#properties/harness/engine/suite/objects.ts"
+
+const budgets = "poddisruptionbudgets"
+const budget = (spec: Fields = { minAvailable: 1 }): SessionStep =>
+  create(budgets, named("web", { spec: { selector: { matchLabels: labelled("web") }, ...spec } }))
+const twoPods = [webPod("first"), webPod("second")]
+const guarded = [budget(), ...twoPods]
+const allowing = (disruptionsAllowed: number): ReadonlyArray<EndState> =>
+  counted(budgets, 1, { status: { disruptionsAllowed } })
+
+export const disruptionSuite: Suite = {
+  component: "disruption-controller",
+  prefix: "budget",
+  process: controllerManager,
+  subject: budgets,
+  groups: {
+    budgets: Object.entries<Fields>({
+      "minAvailable 50%": { minAvailable: "50%" },
+      "maxUnavailable 1": { maxUnavailable: 1 },
+      "maxUnavailable 1%": { maxUnavailable: "1%" }
+    }).map(([says, spec]) => ({
+      name: `A PDB with ${says} guards three pods of a Deployment`,
+      given: [budget(spec), createWorkload("deployments", { replicas: 3 })],
+      lasts_ms: 6_000,
+      ends: allowing(1)
+    })),
+    watches: [
+      { name: "A PDB is added", given: twoPods, when: [budget()], writes: [reports(budgets)], ends: allowing(1) },
+      {
+        name: "A PDB's minimum changes",
+        given: guarded,
+        when: [change(budgets, "web", { minAvailable: 2 })],
+        ends: allowing(0)
+      },
+      {
+        name: "A PDB is replaced by a namesake",
+        given: guarded,
+        when: [remove(budgets, "web"), budget()],
+        ends: allowing(1)
+      },
+      { name: "A pod is added", given: guarded, when: [webPod("third", manual())] },
+      {
+        name: "A pod becomes ready",
+        given: [...guarded, webPod("third", gated())],
+        when: [setReady("third", true)],
+        ends: allowing(2)
+      },
+      {
+        name: "A pod comes under the PDB",
+        given: [...guarded, podOf("other", "third")],
+        when: [relabel("pods", "third", labelled("web"))],
+        ends: allowing(2)
+      },
+      { name: "A pod leaves the PDB", given: guarded, when: [relabel("pods", "first", labelled("other"))] },
+      { name: "A pod is evicted", given: guarded, when: [evict("first")], ends: allowing(0) },
+      { name: "A pod is deleted", given: guarded, when: [removeNow("pods", "first")], ends: allowing(0) }
+    ]
+  }
+}
+
+const quotas = "resourcequotas"
+const quota = create(quotas, named("all", { spec: { hard: { pods: "5", services: "2", "count/configmaps": "5" } } }))
+const limited = [quota, ...later(2_000, twoPods)]
+const using = (used: Fields): ReadonlyArray<EndState> => counted(quotas, 1, { status: { used } })
+const service = create("services", named("web", { spec: { ports: [{ port: 80 }] } }))
+
+export const quotaSuite: Suite = {
+  component: "resourcequota-controller",
+  prefix: "quota",
+  process: controllerManager,
+  subject: quotas,
+  groups: {
+    watches: [
+      {
+        name: "A quota is added",
+        given: twoPods,
+        when: [quota],
+        writes: [reports(quotas)],
+        ends: using({ pods: "2" })
+      },
+      { name: "A quota's limit changes", given: limited, when: [change(quotas, "all", { hard: { pods: "1" } })] },
+      {
+        name: "A quota is replaced by a namesake",
+        given: limited,
+        when: [remove(quotas, "all"), quota],
+        ends: using({ pods: "2" })
+      },
+      {
+        name: "A pod ends",
+        given: limited,
+        when: [change("pods", "first", { activeDeadlineSeconds: 1 })],
+        lasts_ms: 8_000,
+        ends: using({ pods: "1" })
+      },
+      { name: "A pod is deleted", given: limited, when: [removeNow("pods", "first")], ends: using({ pods: "1" }) },
+      {
+        name: "A Service is deleted",
+        given: [...limited, service],
+        when: [remove("services", "web")],
+        ends: using({ services: "0" })
+      }
+    ]
+  }
+}
+
+const autoscalers = "horizontalpodautoscalers"
+const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" }
+const autoscaler = (spec: Fields): SessionStep =>
+  create(autoscalers, named("web", { spec: { scaleTargetRef, ...spec } }))
+const target = createWorkload(
+  "deployments",
+  { replicas: 2 },
+  podSpecWith({}, container({ resources: { requests: { cpu: "100m" } } }))
+)
+const scaledTo = (replicas: number): ReadonlyArray<EndState> => counted("deployments", 1, { spec: { replicas } })
+
+export const autoscalerSuite: Suite = {
+  component: "horizontal-pod-autoscaler-controller",
+  prefix: "hpa",
+  process: controllerManager,
+  subject: autoscalers,
+  groups: {
+    watches: [
+      {
+        name: "An HPA whose minimum exceeds its target's replicas is added",
+        given: [target],
+        when: [autoscaler({ minReplicas: 3, maxReplicas: 3 })],
+        writes: [{ verb: "update", resource: "deployments/scale", does: "scales a Deployment" }],
+        lasts_ms: 20_000,
+        ends: scaledTo(3)
+      },
+      {
+        name: "An HPA's maximum falls below its target's replicas",
+        given: [target, autoscaler({ minReplicas: 2, maxReplicas: 2 })],
+        when: [change(autoscalers, "web", { minReplicas: 1, maxReplicas: 1 })],
+        ends: scaledTo(1)
+      },
+      {
+        name: "An HPA is deleted, and its target is scaled",
+        given: [target, autoscaler({ minReplicas: 2, maxReplicas: 2 })],
+        when: [remove(autoscalers, "web"), after(8_000, change("deployments", "web", { replicas: 3 }))],
+        lasts_ms: 20_000,
+        ends: scaledTo(3)
+      }
+    ]
+  }
+}

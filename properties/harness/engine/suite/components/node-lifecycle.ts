@@ -1,0 +1,249 @@
+/** The cases of the node lifecycle controller and of taint eviction. Each has its own machines. */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import {
+  after,
+  bind,
+  createPod,
+  type Fields,
+  podSpecWith,
+  remove
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import type { CaseFault, EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import {
+  change,
+  controllerManager,
+  counted,
+  createNode,
+  manual,
+  own,
+  ownWorker,
+  removeNow,
+  reserved,
+  toleratesReserved
+} from "#properties/harness/engine/suite/objects.ts"
+
+const node = own("a")
+const one = [ownWorker("a")]
+const forever = ["not-ready", "unreachable"].map((name) => ({
+  key: `node.kubernetes.io/${name}`,
+  operator: "Exists",
+  effect: "NoExecute"
+}))
+
+const podWith = (name: string, tolerations: ReadonlyArray<Fields> = [], nodeName = node): SessionStep =>
+  createPod(name, podSpecWith({ nodeName, tolerations: [toleratesReserved, ...tolerations] }))
+
+const closing = { key: "maintenance", value: "now", effect: "NoExecute" }
+const tolerating = (tolerationSeconds?: number, rest: Fields = {}): Fields => ({
+  ...closing,
+  tolerationSeconds,
+  ...rest
+})
+const setTaints = (...taints: ReadonlyArray<Fields>): SessionStep =>
+  change("nodes", node, { taints: [reserved, ...taints] })
+const remaining = (count: number): ReadonlyArray<EndState> => counted("pods", count)
+
+const tainted = (
+  name: string,
+  tolerations: ReadonlyArray<Fields>,
+  isEvicted: boolean,
+  taints = [closing]
+): Situation => ({
+  name,
+  workers: one,
+  given: [podWith("pod", tolerations)],
+  when: [setTaints(...taints)],
+  ends: remaining(Number(!isEvicted))
+})
+const second = { ...closing, key: "second" }
+
+const eviction: ReadonlyArray<Situation> = [
+  tainted("A NoSchedule taint evicts no pod", [], false, [{ ...closing, effect: "NoSchedule" }]),
+  tainted("A pod that tolerates a taint without a limit stays", [tolerating()], false),
+  tainted("A pod that tolerates every taint stays", [{ operator: "Exists" }], false),
+  tainted("A toleration of another value does not keep a pod", [tolerating(undefined, { value: "later" })], true),
+  tainted(
+    "A toleration of another effect does not keep a pod",
+    [tolerating(undefined, { effect: "NoSchedule" })],
+    true
+  ),
+  tainted("A toleration for 0 seconds ends at once", [tolerating(0)], true),
+  tainted("A toleration for a negative time ends at once", [tolerating(-1)], true),
+  tainted("A pod is evicted when its toleration ends", [tolerating(10)], true),
+  tainted("A pod that tolerates one of two taints is evicted", [tolerating()], true, [closing, second]),
+  tainted("The shortest of two tolerations decides", [tolerating(600), tolerating(8, second)], true, [closing, second]),
+  {
+    name: "Three pods with staggered tolerations are each evicted in time",
+    workers: one,
+    given: [24, 6, 15].map((seconds) => podWith(`pod-${seconds}`, [tolerating(seconds)])),
+    when: [setTaints(closing)],
+    ends: remaining(0)
+  },
+  {
+    name: "A taint is removed before the toleration ends",
+    workers: one,
+    given: [podWith("pod", [tolerating(10)]), after(4_000, setTaints(closing))],
+    when: [after(4_000, setTaints())],
+    lasts_ms: 12_000,
+    ends: remaining(1)
+  },
+  {
+    name: "A taint is removed and returns, and the toleration begins again",
+    workers: one,
+    given: [podWith("pod", [tolerating(16)]), after(4_000, setTaints(closing)), after(4_000, setTaints())],
+    when: [after(6_000, setTaints(closing))],
+    ends: remaining(0)
+  },
+  {
+    name: "A pod is replaced by a namesake that tolerates the taint without a limit",
+    workers: one,
+    given: [podWith("pod", [tolerating(10)]), after(4_000, setTaints(closing))],
+    when: [after(4_000, removeNow("pods", "pod")), podWith("pod", [tolerating()])],
+    lasts_ms: 12_000,
+    ends: remaining(1)
+  },
+  {
+    name: "A taint evicts no pod of another node",
+    workers: [...one, ownWorker("b")],
+    given: [podWith("pod", [], own("b"))],
+    when: [setTaints(closing)],
+    ends: remaining(1)
+  }
+]
+
+const withTaint = (key: string, effect: string, count = 1): ReadonlyArray<EndState> =>
+  counted("nodes", count, { spec: { taints: [{ key: `node.kubernetes.io/${key}`, effect }] } })
+const silent = (name: string, duration_ms: number, at_ms = 0): CaseFault => ({
+  type: "process.pause",
+  process: `kubelet/${own(name)}`,
+  at_ms,
+  duration_ms
+})
+const brief = forever.map((toleration) => ({ ...toleration, tolerationSeconds: 5 }))
+
+/** The grace period of 50 s, a period of the monitor, and the deadline of its writes. */
+const marked_ms = 80_000
+
+const heartbeats: ReadonlyArray<Situation> = [
+  {
+    name: "A node that is silent for less than the grace period stays Ready",
+    workers: one,
+    given: [podWith("pod", brief)],
+    faults: [
+      { type: "network.partition", from: [node], to: ["cp-0"], oneWay: false, at_ms: 4_000, duration_ms: 14_000 }
+    ],
+    ends: remaining(1)
+  },
+  {
+    name: "A silent node is marked Unknown and tainted, its pod is not ready, and all that is undone when it returns",
+    workers: one,
+    given: [podWith("pod", forever)],
+    faults: [silent("a", marked_ms, 4_000)],
+    ends: [...remaining(1), ...withTaint("unreachable", "NoExecute", 0)]
+  },
+  {
+    name: "The pod of a silent node is evicted when its toleration ends",
+    workers: one,
+    given: [podWith("pod", brief)],
+    faults: [silent("a", marked_ms, 4_000)],
+    ends: remaining(0)
+  },
+  {
+    name: "Two nodes of a zone fall silent together, and are tainted one after the other",
+    workers: ["a", "b", "c", "d"].map((name) => ownWorker(name)),
+    given: [podWith("pod", forever)],
+    faults: ["a", "b"].map((name) => silent(name, marked_ms + 10_000, 4_000))
+  },
+  {
+    name: "Three of a small zone's four nodes fall silent, and no pod is evicted",
+    workers: ["a", "b", "c", "d"].map((name) => ownWorker(name)),
+    given: [podWith("pod", brief)],
+    faults: ["a", "b", "c"].map((name) => silent(name, marked_ms, 4_000))
+  },
+  {
+    name: "All nodes of the cluster fall silent, and no pod is evicted",
+    cluster: { workers: [] },
+    workers: one,
+    given: [podWith("pod", brief)],
+    faults: [silent("a", marked_ms, 4_000)],
+    isAlone: true,
+    ends: remaining(1)
+  },
+  {
+    name: "A node whose container runtime is down is tainted as not ready",
+    workers: one,
+    given: [podWith("pod", forever)],
+    faults: [{ type: "process.crash", process: `container-runtime/${node}`, at_ms: 4_000, restart_ms: 60_000 }],
+    lasts_ms: 75_000
+  },
+  {
+    name: "A Node whose kubelet never reports is marked Unknown",
+    given: [createNode(node)],
+    ends: withTaint("unreachable", "NoSchedule")
+  }
+]
+
+const cordon = (isCordoned: boolean): SessionStep => change("nodes", node, { unschedulable: isCordoned })
+const cordonTaint = (count: number): ReadonlyArray<EndState> => withTaint("unschedulable", "NoSchedule", count)
+
+const watches: ReadonlyArray<Situation> = [
+  {
+    name: "A node is cordoned",
+    given: [],
+    when: [cordon(true)],
+    writes: [{ verb: "update", resource: "nodes", name: node, does: "taints a Node" } as const],
+    ends: cordonTaint(1)
+  },
+  { name: "A node is uncordoned", given: [cordon(true)], when: [cordon(false)], ends: cordonTaint(0) },
+  {
+    name: "A user removes the taint of a cordoned node",
+    given: [cordon(true)],
+    when: [setTaints()],
+    ends: cordonTaint(1)
+  },
+  {
+    name: "A user gives a healthy node the taint of memory pressure",
+    given: [],
+    when: [setTaints({ key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" })],
+    ends: withTaint("memory-pressure", "NoSchedule", 0)
+  },
+  {
+    name: "A node gets a NoExecute taint",
+    given: [podWith("pod")],
+    when: [setTaints(closing)],
+    writes: [
+      { verb: "delete", resource: "pods", does: "evicts a pod" } as const,
+      { verb: "update", resource: "pods/status", does: "marks a pod for eviction" } as const
+    ],
+    ends: remaining(0)
+  },
+  { name: "A pod is added to a tainted node", given: [setTaints(closing)], when: [podWith("pod")], ends: remaining(0) },
+  {
+    name: "A pod is bound to a tainted node",
+    given: [setTaints(closing), createPod("pod", manual())],
+    when: [bind("pod", { metadata: { name: "pod" }, target: { name: node } })],
+    ends: remaining(0)
+  },
+  {
+    name: "A pod that waits for its eviction is deleted",
+    given: [podWith("pod", [tolerating(12)]), setTaints(closing)],
+    when: [removeNow("pods", "pod")]
+  },
+  {
+    name: "A Node is deleted while its pod waits for its eviction",
+    given: [
+      createNode(own("b"), { spec: { taints: [closing] } }),
+      podWith("pod", [tolerating(14), ...forever], own("b"))
+    ],
+    when: [remove("nodes", own("b"))],
+    lasts_ms: 10_000
+  }
+].map((situation) => ({ ...situation, workers: one }))
+
+export const nodeLifecycleSuite: Suite = {
+  component: "node-lifecycle",
+  prefix: "node",
+  process: controllerManager,
+  subject: "pods",
+  groups: { eviction, heartbeats, watches }
+}

@@ -1,0 +1,99 @@
+/**
+ * The cluster of a scheduler's case. Its pod has one candidate, the node `a`, so that a filter which is too strict
+ * leaves the pod pending, and one which is too lenient binds it.
+ */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import {
+  after,
+  container,
+  create,
+  createPod,
+  type Fields,
+  labelled,
+  named,
+  podSpecWith,
+  type Steps
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import { caseId, type EndState, type Situation } from "#properties/harness/engine/suite/case.ts"
+import {
+  counted,
+  createNode,
+  elsewhere,
+  inNamespace,
+  type NodeFields,
+  own,
+  reserved
+} from "#properties/harness/engine/suite/objects.ts"
+
+export const a = own("a")
+export const hostname = "kubernetes.io/hostname"
+/** A topology key that the nodes of no other case have. */
+export const rack = `plimsoll.test/${caseId}`
+const ofCase = { "plimsoll.test/case": caseId }
+
+export const required = "requiredDuringSchedulingIgnoredDuringExecution"
+export const preferred = "preferredDuringSchedulingIgnoredDuringExecution"
+
+/** ASSUMED: the scheduler must have observed the nodes and their pods by then. */
+export const observed_ms = 4_000
+
+export interface Layout {
+  /** Of the node `a`. */
+  readonly node?: NodeFields
+  /** They create further nodes, and the pods that are bound already. */
+  readonly others?: Steps
+  /** Of the pod to schedule, and of its container. */
+  readonly spec?: Fields
+  readonly main?: Fields
+  readonly labels?: Fields
+}
+
+export const openNode = (name: string, { allocatable = {}, labels, spec }: NodeFields = {}): SessionStep =>
+  createNode(name, { allocatable, labels: { ...ofCase, [rack]: "r1", ...labels }, spec: { taints: [], ...spec } })
+
+/** A node that counts as a part of its rack, but has a taint that the pod does not tolerate. */
+export const closedNode = (name: string, inRack: string | undefined, labels: Fields = {}): SessionStep =>
+  openNode(own(name), { labels: { [rack]: inRack, ...labels }, spec: { taints: [reserved] } })
+
+/** No kubelet ends such a pod, so it has no grace period. */
+const specOf = (spec: Fields = {}, main: Fields = {}): Fields =>
+  podSpecWith({ terminationGracePeriodSeconds: 0, ...spec }, container(main))
+
+export const newPod = ({ labels = labelled("web"), main, spec = {} }: Layout = {}, name = "pod"): SessionStep => {
+  const nodeSelector = { ...ofCase, ...(spec["nodeSelector"] as Fields | undefined) }
+  return createPod(name, specOf({ ...spec, nodeSelector }, main), { labels })
+}
+
+export const boundPod = (name: string, { labels = labelled("web"), main, spec }: Layout = {}, node = a): SessionStep =>
+  createPod(name, specOf({ ...spec, nodeName: node }, main), { labels })
+
+export const inOtherNamespace = (step: SessionStep): Steps => [
+  create("namespaces", named(elsewhere)),
+  after(1_000, inNamespace(elsewhere, step))
+]
+
+export const priorityOf = (value: number, policy = "PreemptLowerPriority"): Fields => ({
+  priorityClassName: own(`${policy.toLowerCase()}-${value}-class`)
+})
+
+export const priorityClass = (value: number, preemptionPolicy = "PreemptLowerPriority"): SessionStep => {
+  const { priorityClassName } = priorityOf(value, preemptionPolicy)
+  return create("priorityclasses", named(priorityClassName as string, { value, preemptionPolicy }))
+}
+
+export const requesting = (requests: Fields): Fields => ({ resources: { requests } })
+
+export const setUp = ({ node, others = [] }: Layout): Steps => [openNode(a, node), ...others]
+
+export const isBound = (fits: boolean, name = "pod"): ReadonlyArray<EndState> =>
+  counted("pods", Number(fits), { metadata: { name }, spec: { nodeName: a } })
+
+const placed = (name: string, layout: Layout, isFitting: boolean): Situation => ({
+  name,
+  given: setUp(layout),
+  when: [newPod(layout)],
+  ends: isBound(isFitting)
+})
+
+export const fits = (reason: string, layout: Layout): Situation => placed(`A pod is bound ${reason}`, layout, true)
+export const waits = (reason: string, layout: Layout): Situation => placed(`A pod waits ${reason}`, layout, false)
