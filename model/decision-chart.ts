@@ -19,11 +19,25 @@ export type Allowed<View, Write extends AnyWrite> = {
   readonly [Type in Write["type"]]?: Alternatives<View, Write & { readonly type: Type }>
 }
 
+/**
+ * A substate, which says where its subject stands in its life. It allows what its state allows, so the checks do not
+ * compute it. The first one whose `when` holds applies.
+ */
+export interface Phase<View> {
+  readonly when?: { readonly requires: string; readonly holds: (view: View) => boolean }
+  readonly description: string
+  /** By "STATE" or "STATE.PHASE": the usual reason why a later view leads there. A view may lead to any other too. */
+  readonly next?: Readonly<Record<string, string>>
+}
+
+export type Phases<View> = Readonly<Record<string, Phase<View>>>
+
 export interface DecisionState<View, Write extends AnyWrite> {
   /** The last state has none, and takes every other view. */
   readonly when?: { readonly requires: string; readonly holds: (view: View) => boolean }
   readonly description: string
   readonly allows?: Allowed<View, Write>
+  readonly phases?: Phases<View>
 }
 
 /** What the exported specification says beside the rules. It is the chart's `meta`. */
@@ -61,13 +75,17 @@ export const decisionChart = <View, Write extends AnyWrite>(decisions: Decisions
   }
   const choices: Array<object> = []
   const states: Record<string, object> = {}
-  for (const [target, { allows = {}, description, when }] of Object.entries(decisions.states)) {
+  for (const [target, { allows = {}, description, phases = {}, when }] of Object.entries(decisions.states)) {
     choices.push({ ...(when && named(guardNameOf(target), selection(when))), target, actions: "observe" })
     const events = Object.entries(allows as Record<string, Record<string, AnyRule>>).map(([type, alternatives]) => {
       const guarded = Object.entries(alternatives).map(([guard, rule]) => ({ ...named(guard, rule), target }))
       return [type, guarded.length === 0 ? { target } : guarded]
     })
-    states[target] = { description, on: { ...Object.fromEntries(events), "view.dropped": { target: "idle" } } }
+    states[target] = {
+      description,
+      meta: { phases },
+      on: { ...Object.fromEntries(events), "view.dropped": { target: "idle" } }
+    }
   }
   const observe = assignmentOf("Sets the context to event.view.", (_, event: Observed<object>) => event.view)
   const guards = Object.fromEntries([...rules].map(([name, rule]) => [name, guardOf(rule)]))
@@ -79,3 +97,10 @@ export const decisionChart = <View, Write extends AnyWrite>(decisions: Decisions
     states: { idle: { description: "The component is not deciding.", on: { "view.observed": choices } }, ...states }
   } as never) as unknown as AnyStateMachine
 }
+
+export const phasesOf = <View>(chart: AnyStateMachine, state: string): Phases<View> =>
+  (chart.states[state]!.meta as { readonly phases: Phases<View> }).phases
+
+/** The phase of the view within this state. Undefined if the state has no phases. */
+export const phaseFor = <View>(chart: AnyStateMachine, state: string, view: View): string | undefined =>
+  Object.entries(phasesOf<View>(chart, state)).find(([, { when }]) => when?.holds(view) !== false)?.[0]

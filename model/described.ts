@@ -15,13 +15,29 @@ import {
   type PropertyAssigner,
   type ProvidedActor
 } from "xstate"
+import type { Difference } from "#model/difference.ts"
 import type { Args } from "#model/typed.ts"
 
 export interface Condition<Context, Event> {
-  /** Completes "It requires that …". It names each field that `holds` reads, directly or through a term. */
+  /**
+   * Completes "It requires that …". It names each field that `holds` reads, directly or through a term. A line that
+   * begins with "- " is an item of a list.
+   */
   readonly requires: string
   readonly holds: (context: Context, event: Event) => boolean
+  /** The field that keeps it from holding. */
+  readonly difference?: (context: Context, event: Event) => Difference | undefined
 }
+
+/** A condition that holds if `difference` finds none. */
+export const comparing = <Context, Event>(
+  requires: string,
+  difference: (context: Context, event: Event) => Difference | undefined
+): Condition<Context, Event> => ({
+  requires,
+  difference,
+  holds: (context, event) => difference(context, event) === undefined
+})
 
 /**
  * All of its conditions must hold. A condition may rely on those before it. Where a state has several rules for one

@@ -2,8 +2,8 @@
  * hardware: a physical machine: its power and boot chain, its management controller (BMC), and its other components.
  *
  * States: power off, post, halted, boot, kernel, os, serving, shuttingDown, panicked, stuck, gone; in parallel, the
- *         regions supply, bmc, cpu, and those of hardware/components.ts.
- * Time:   each stage of the boot chain lasts between the bounds of limits/hardware.ts; a panicked kernel waits
+ *         regions supply, bmc, cpu, and one for each other component.
+ * Time:   each stage of the boot chain lasts between two limits; a panicked kernel waits
  *         panicTimeout_ms, a watchdog watchdogTimeout_ms. On the machine's own clock.
  * Errors: power loss, a panic and a lost disk are events; process.crashed reports each process that they end.
  * Source: kernel.org admin-guide/sysctl/kernel (panic), systemd-system.conf(5); stage times ASSUMED.

@@ -5,7 +5,8 @@
  * The rules are the guards of a chart that decision-chart.ts builds.
  */
 import type { AnyStateMachine } from "xstate"
-import type { DescribedGuard, Rule } from "#model/described.ts"
+import type { Condition, DescribedGuard, Rule } from "#model/described.ts"
+import type { Difference } from "#model/difference.ts"
 
 export interface Observed<View> {
   readonly type: "view.observed"
@@ -35,6 +36,8 @@ export interface Work<Write extends AnyWrite = AnyWrite> {
   readonly field?: string
   /** What is found, and what is expected. */
   readonly detail: string
+  /** The same as data, if one field shows it. */
+  readonly difference?: Difference | undefined
 }
 
 export interface Duties<View, Write extends AnyWrite> {
@@ -115,12 +118,22 @@ export const unmetBy = <View>(chart: AnyStateMachine, view: View, write: AnyWrit
   ]
 }
 
-/** The names of the conditions that the chart puts to this write in this view. */
-export const conditionsFor = <View>(chart: AnyStateMachine, view: View, write: AnyWrite): ReadonlyArray<string> =>
+const rulesFor = <View>(chart: AnyStateMachine, view: View, write: AnyWrite): ReadonlyArray<Rule<unknown, unknown>> =>
   transitionsOf(chart, stateFor(chart, view), write.type)
     .map((transition) => ruleOf(chart, transition))
     .filter(({ applies }) => applies?.holds(view, write) !== false)
-    .flatMap((rule) => Object.keys(rule))
+
+/** The names of the conditions that the chart puts to this write in this view. */
+export const conditionsFor = <View>(chart: AnyStateMachine, view: View, write: AnyWrite): ReadonlyArray<string> =>
+  rulesFor(chart, view, write).flatMap((rule) => Object.keys(rule))
+
+/** The condition that `unmetBy` has reported under this name. Undefined for one of the state. */
+export const conditionNamed = <View>(
+  chart: AnyStateMachine,
+  view: View,
+  write: AnyWrite,
+  name: string
+): Condition<unknown, unknown> | undefined => rulesFor(chart, view, write)[0]?.[name]
 
 /** The rules of each state, by the type of the event. The chart takes the first transition whose rule holds. */
 export const rulesOf = (

@@ -158,6 +158,17 @@ const refusalNamedIn = (text: string, lines: ReadonlyArray<Line>, from: number):
   return refusedAttempt(subjectsIn(text, objects), objects, lines.slice(from))
 }
 
+/** Adds each change of the objects that the text names, up to the event `until`. */
+const withHistory = (
+  explanation: Explanation, text: string, lines: ReadonlyArray<Line>, until: number
+): Explanation => {
+  const uids = new Set(subjectsIn(text, objectsIn(lines)).map(({ uid }) => uid))
+  const included = new Set(explanation.lines)
+  const isChange = ({ entity, event, seq }: Line): boolean =>
+    seq <= until && uids.has(entity) && event.type.startsWith("object.")
+  return { ...explanation, lines: lines.filter((line) => included.has(line) || isChange(line)) }
+}
+
 type Broke = NonNullable<Header["broke"]>
 type Violation = Pick<Broke, "obligation" | "property" | "seq"> & Partial<Pick<Broke, "kind" | "message">>
 
@@ -173,6 +184,6 @@ export const why = (violation: Violation | undefined, lines: ReadonlyArray<Line>
   const standIn = isAtEnd ? refused?.seq ?? lastChangeNamedIn(message, lines) : undefined
   const explanation = deadline ?? explainEvent(at ?? seq ?? standIn ?? lines.length - 1, lines)
   const isDeadline = (deadline ?? standIn) !== undefined
-  return { ...explanation, refused: refused?.seq,
+  return { ...withHistory(explanation, text, lines, seq ?? lines.length), refused: refused?.seq,
     relevant: relevantEvents({ ...explanation, isDeadline, refused: refused?.seq, text }, lines) }
 }

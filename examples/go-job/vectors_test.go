@@ -61,7 +61,7 @@ func replay(t *testing.T, group string, check func(*testing.T, *View, vector)) {
 	if spec == "" {
 		t.Fatal("set PLIMSOLL_SPEC to the directory that `plimsoll spec` wrote")
 	}
-	data, err := os.ReadFile(filepath.Join(spec, "data", "vectors", "decisions", "job-controller.json"))
+	data, err := os.ReadFile(filepath.Join(spec, "data", "vectors", "decisions", "job.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

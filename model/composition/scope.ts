@@ -79,7 +79,7 @@ export interface RuleScope extends RuleBounds {
   readonly properties: ReadonlyArray<RuleProperty>
 }
 
-/** What the search of the rules leaves out, for reports. The `Deviates:` lines of each steps.ts have the details. */
+/** What the search of the rules leaves out, for reports. The header of each steps.ts has the details. */
 export const abstractions: ReadonlyArray<string> = [
   "the rules see no time pass, and a timer may end at any moment",
   "every container starts and becomes ready, and stays so while its node runs",

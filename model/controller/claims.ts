@@ -5,7 +5,8 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isOwnersChange } from "#model/controller.ts"
 import type { Cached, OwnerView, OwnerWrite, PodChange } from "#model/controller/owner-view.ts"
-import type { Condition, Rule } from "#model/described.ts"
+import { comparing, type Condition, type Rule } from "#model/described.ts"
+import { differenceAt } from "#model/difference.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { Work } from "#model/specification.ts"
@@ -26,15 +27,18 @@ const includes = (pods: ReadonlyArray<Pod>, pod: Pod): boolean =>
 const adoptable = ({ orphans }: Cached<unknown>, { claims }: Claiming): ReadonlyArray<Pod> =>
   orphans.filter((pod) => claims(pod) && !hasDeletionTimestamp(pod))
 
-export const refersToOwner: Condition<View, { readonly pod: Pod }> = {
-  requires: "the controller reference of event.pod names the owner, and sets blockOwnerDeletion",
-  holds: ({ cached: { owner } }, { pod }) => {
-    const reference = controllerOf(pod)
-    if (reference?.uid !== owner.metadata.uid || reference.blockOwnerDeletion !== true) return false
-    if (reference.kind !== owner.kind || reference.apiVersion !== owner.apiVersion) return false
-    return reference.name === owner.metadata.name && pod.metadata.namespace === owner.metadata.namespace
+export const refersToOwner: Condition<View, { readonly pod: Pod }> = comparing(
+  "the controller reference of event.pod names the owner, and sets blockOwnerDeletion",
+  ({ cached: { owner } }, { pod }) => {
+    const { apiVersion, kind, metadata } = owner
+    const { name, namespace, uid } = metadata
+    const expected = { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true }
+    return (
+      differenceAt("metadata.ownerReferences[controller]", controllerOf(pod), expected) ??
+      differenceAt("metadata.namespace", pod.metadata.namespace, namespace)
+    )
   }
-}
+)
 
 const without = (finalizer: string | undefined, pod: Pod): Pod => {
   const finalizers = (pod.metadata.finalizers ?? []).filter((name) => name !== finalizer)

@@ -32,3 +32,10 @@ export const controllerFiles = {
 
 export type ControllerName = keyof typeof controllerFiles
 export const controllerNames = Object.keys(controllerFiles) as ReadonlyArray<ControllerName>
+
+/** The name that the specification and the ids of its properties give a component: "pod-gc". */
+export const specifiedName = (component: string): string => {
+  if (component === "replicationcontroller-controller") return "replication-controller"
+  const file = Object.hasOwn(controllerFiles, component) ? controllerFiles[component as ControllerName] : ""
+  return /^controllers\/([\w-]+)\.ts$/.exec(file)?.[1] ?? component.replace(/-controller$/, "")
+}

@@ -41,7 +41,8 @@ export const ClientEvent = [
   /** `atLeast`: the requested resourceVersion; 0 means a consistent read. */
   Schema.Struct({ type: Schema.tag("reflector.listStarted"), resource: Schema.String, atLeast: Schema.Number }),
   /**
-   * The cache was replaced. `digest`: see objects/digest.ts. `isStreamed`: the list came from a watch, which continues.
+   * The cache was replaced. `digest` is of its content, as the informer's page defines it. `isStreamed`: the list
+   * came from a watch, which continues.
    */
   Schema.Struct({ type: Schema.tag("reflector.listed"), resource: Schema.String, resourceVersion: Schema.Number,
     objects: Schema.Number, digest: Schema.Number, isStreamed: Schema.Boolean }),
@@ -54,7 +55,7 @@ export const ClientEvent = [
   /** A list or a watch failed. `step` is the request that the reflector tries next. */
   Schema.Struct({ type: Schema.tag("reflector.failed"), step: Schema.Literals(["list", "watch"]),
     reason: Schema.String }),
-  /** The cache's content shortly after a change. The reflector records it only for the properties. */
+  /** The cache's size and digest shortly after a change. The reflector records them only for the properties. */
   Schema.Struct({ type: Schema.tag("reflector.reported"), resource: Schema.String, resourceVersion: Schema.Number,
     objects: Schema.Number, digest: Schema.Number }),
 

@@ -37,7 +37,7 @@ export const SchedulerEvent = [
   /** The pod left the queue, because it is bound or deleted. */
   Schema.Struct({ type: Schema.tag("schedulingQueue.removed"), reason: Schema.Literals(["bound", "deleted"]) }),
 
-  // Chart "scheduler.cachePod", entity: pod uid. `requests` in the units of objects/quantity.ts.
+  // Chart "scheduler.cachePod", entity: pod uid. `requests` are thousandths for cpu, and else whole units.
   /** The cache counts the pod on `node` before its binding is confirmed. */
   Schema.Struct({ type: Schema.tag("schedulerCache.assumed"), node: Schema.String, requests: Amounts }),
   /** The informer has observed the pod on the node. */

@@ -98,7 +98,7 @@ export const whole = {
     + "bookmarks", "derived from level-triggered control", "statuses that are written periodically",
     "backoffs that are still running"),
   113: safety("a machine without power runs nothing, and keeps only its disk",
-    "the simulator's own: model/hardware.ts"),
+    "the simulator's own: the chart hardware.machine"),
   114: liveness("requests are answered, and pods start, within the scalability SLOs",
     "kubernetes/community sig-scalability/slos", "the cluster exceeds the scalability thresholds")
 } as const

@@ -2,6 +2,7 @@
  * The filters that a binding must pass, one condition each. A problem completes "The pod was bound to the node, …".
  * Source: pkg/scheduler/framework/plugins; RunFilterPluginsWithNominatedPods in framework/runtime/framework.go, v1.36.
  */
+import { objectText } from "#model/difference.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
@@ -25,6 +26,13 @@ import {
   usesHostPorts
 } from "#model/scheduler/inter-pod-constraints.ts"
 import { spreadSetOf } from "#model/scheduler/preferred-placement.ts"
+import {
+  avoidedPod,
+  missingNeighbour,
+  spreadCounts,
+  unmatchedLabels,
+  untoleratedTaint
+} from "#model/scheduler/rejections.ts"
 import { type Binding, hasAntiAffinity, type Requirement, requirement, type View } from "#model/scheduler/view.ts"
 import { volumeRules } from "#model/scheduler/volume-rules.ts"
 
@@ -39,7 +47,8 @@ const filter = (requires: string, problem: (view: View, node: Node) => string | 
     return node && problem(view, node)
   })
 
-const rejected = (reason: string | undefined): string | undefined => reason && `which kube-scheduler rejects: ${reason}`
+const rejected = (reason: string | undefined, values: () => string): string | undefined =>
+  reason && `which kube-scheduler rejects: ${reason}; ${values()}`
 
 const problemOfCapacity = (pod: Pod, node: Node, used: Sums): string | undefined => {
   const requests = requestsOf(pod.spec)
@@ -64,44 +73,65 @@ export const bindingRules = {
   nodeExists: requirement<Binding>("event.node is a node of the cluster", ({ cluster }, { node }) =>
     cluster.node(node) === undefined ? "which does not exist" : undefined
   ),
-  respectsCordon: filter("event.node is schedulable, or the pod tolerates that it is not", ({ pod }, { spec }) =>
-    spec.unschedulable === true && !toleratesCordon(pod) ? "which is unschedulable" : undefined
+  respectsCordon: filter(
+    `spec.unschedulable of event.node is not true, or the pod tolerates the taint node.kubernetes.io/unschedulable with
+      the effect NoSchedule. No filter reads a node's conditions`,
+    ({ pod }, { spec }) => (spec.unschedulable === true && !toleratesCordon(pod) ? "which is unschedulable" : undefined)
   ),
-  toleratesTaints: filter("the pod tolerates the NoSchedule and NoExecute taints of event.node", ({ pod }, node) =>
-    isTolerated(pod, node) ? undefined : "whose taints it does not tolerate"
+  toleratesTaints: filter("the pod tolerates each NoSchedule and NoExecute taint of event.node", ({ pod }, node) =>
+    isTolerated(pod, node) ? undefined : untoleratedTaint(pod, node)
   ),
-  matchesNodeAffinity: filter("event.node matches the pod's nodeSelector and required node affinity", ({ pod }, node) =>
-    selectsNode(pod, node) ? undefined : "which does not match its nodeSelector or node affinity"
+  matchesNodeAffinity: filter(
+    `event.node has each label of the pod's nodeSelector. If the pod has a required node affinity, the node also matches
+      at least one node selector term of it`,
+    ({ pod }, node) => (selectsNode(pod, node) ? undefined : unmatchedLabels(pod, node))
   ),
   hasCapacity: filter(
-    "the allocatable resources of event.node suffice for the pod and the pods there",
+    `event.node has enough of each resource of which the pod requests more than 0. The requests of the pod and of the
+      pods that count on the node add up to at most status.allocatable. A resource that is absent there is 0`,
     ({ cluster, pod }, node) => problemOfCapacity(pod, node, cluster.usedOn(node.metadata.name))
   ),
-  hasFreePorts: filter("no pod on event.node uses a host port of the pod", ({ cluster, pod }, { metadata }) => {
-    const holder = usesHostPorts(pod) ? cluster.podsOn(metadata.name).find((other) => collide(pod, other)) : undefined
-    return holder && `where pod ${holder.metadata.name} uses one of its host ports`
-  }),
+  hasFreePorts: filter(
+    "no host port of the pod collides with one of a pod that counts on event.node",
+    ({ cluster, pod }, { metadata }) => {
+      const holder = usesHostPorts(pod) ? cluster.podsOn(metadata.name).find((other) => collide(pod, other)) : undefined
+      return holder && `where ${objectText(holder)} uses one of its host ports`
+    }
+  ),
   respectsAntiAffinity: filter(
-    "neither the pod's required anti-affinity nor that of another pod excludes a domain of event.node",
+    `no required anti-affinity excludes event.node, in either direction:
+      - No term of the pod selects a pod that counts in the node's domain for that term.
+      - No pod that counts on a node has a term that selects the pod, if both nodes are in one domain for that term`,
     ({ cluster, pod }, node) => {
       const placed = hasAntiAffinity(pod) ? cluster.placed : cluster.avoiding
-      return rejected(podAntiAffinity(pod, { nodes: [], placed })(node))
+      return rejected(podAntiAffinity(pod, { nodes: [], placed })(node), () => avoidedPod(pod, node, placed))
     }
   ),
   respectsAffinity: filter(
-    "the domains of event.node have the pods of the pod's required affinity, unless it is their first",
-    ({ cluster, pod }, node) =>
-      hasAffinity(pod) ? rejected(podAffinity(pod, { nodes: [], placed: cluster.placed })(node)) : undefined
+    `event.node meets the pod's required pod affinity. Call a pod a match if every one of these terms selects it.
+      - The node has the topologyKey of each term.
+      - For each term, a match counts in the node's domain.
+      - The first pod of a group needs no match. That is a pod that is a match itself, while no match counts on a node
+        that has one of the topologyKeys`,
+    ({ cluster, pod }, node) => {
+      if (!hasAffinity(pod)) return undefined
+      return rejected(podAffinity(pod, { nodes: [], placed: cluster.placed })(node), () => missingNeighbour(pod, node))
+    }
   ),
   respectsSpread: filter(
-    "on event.node the pod stays within the maxSkew of its DoNotSchedule constraints",
+    `event.node meets each topology spread constraint of the pod that has DoNotSchedule:
+      - The node has the topologyKey.
+      - The count of its domain, plus 1 if the constraint's selector matches the pod itself, exceeds the minimum count
+        by at most maxSkew`,
     ({ cluster, pod }, node) => {
       if (!mustSpread(pod)) return undefined
-      return rejected(topologySpread(pod, { nodes: cluster.nodes, placed: cluster.placed })(node))
+      const around = { nodes: cluster.nodes, placed: cluster.placed }
+      return rejected(topologySpread(pod, around)(node), () => spreadCounts(pod, node, around))
     }
   ),
   respectsNominations: filter(
-    "the pod also fits beside the pods of equal or higher priority that are nominated to event.node",
+    `hasCapacity and hasFreePorts also hold if the other pods that are nominated to event.node count on it. Only those
+      whose priority is at least the pod's matter`,
     problemOfNominations
   ),
   ...volumeRules

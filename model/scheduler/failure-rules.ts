@@ -98,8 +98,12 @@ export const deletionRules = {
     ({ pod }, { victim }) => (mayPreempt(pod, victim) ? undefined : `but ${pod.metadata.name} may not preempt it`)
   ),
   isNeeded: requirement<Deletion>(
-    "the pod fits nowhere, fits on the node of event.victim without the pods of lower priority, and does not fit " +
-      "beside event.victim once the less important pods and event.earlierVictims have left",
+    `the pod needs the place of event.victim:
+      - The pod fits on no node.
+      - It would fit on the victim's node without the pods of lower priority.
+      - It would not fit beside the victim, even without event.earlierVictims and the pods of lower priority than the
+        victim that no PodDisruptionBudget covers. If the deletion violates a budget, take the pods of lower priority
+        than the pod instead`,
     problemOfNeed
   ),
   isCheapest: requirement<Deletion>(

@@ -434,7 +434,7 @@ it("a ReplicaSet may count an orphan as it was in the cache only if it has adopt
       .writtenBy("external/manager")
       .check("replica-set.status-matches-recent-pods")
   expect(after(ownedBy("ReplicaSet", "web"))).toBe("held")
-  expect(after({})).toContain("count its pods")
+  expect(after({})).toContain("countsPods requires")
 })
 
 it("a ReplicaSet may get the status of its predecessor, from a cache that lacks the deletion of that one's pod", () => {
@@ -452,7 +452,7 @@ it("a ReplicaSet may get the status of its predecessor, from a cache that lacks 
       .writtenBy("external/manager")
       .check("replica-set.status-matches-recent-pods")
   expect(counting(1)).toBe("held")
-  expect(counting(2)).toContain("count its pods")
+  expect(counting(2)).toContain("countsPods requires")
 })
 
 it("a ReplicaSet must not count an orphan that it adopts only later", () => {
@@ -463,7 +463,7 @@ it("a ReplicaSet must not count an orphan that it adopts only later", () => {
     .put(60_000, "replicasets", set({ replicas: 1, fullyLabeledReplicas: 1, observedGeneration: 1 }))
     .writtenBy("external/manager")
     .put(61_000, "pods", podOf("ReplicaSet", "stray"))
-  expect(outcomes.check("replica-set.status-matches-recent-pods")).toContain("count its pods")
+  expect(outcomes.check("replica-set.status-matches-recent-pods")).toContain("countsPods requires")
 })
 
 it.each([

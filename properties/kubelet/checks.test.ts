@@ -46,12 +46,12 @@ describe("a status", () => {
   })
 
   it.each([
-    ["a running pod that is Pending", "plain", () => ({ phase: "Pending" }), "the phase is that of pod"],
-    ["ContainersReady with an unready container", "plain", container({ ready: false }), "ContainersReady is False"],
+    ["a running pod that is Pending", "plain", () => ({ phase: "Pending" }), "setsPhase requires"],
+    ["ContainersReady with an unready container", "plain", container({ ready: false }), "setsContainersReady requires"],
     ["Ready without its gate", "gated", condition("Ready", { status: "True" }), "Ready equals ContainersReady"],
-    ["no Initialized", "plain", condition("Initialized", { status: "False" }), "Initialized is True"],
+    ["no Initialized", "plain", condition("Initialized", { status: "False" }), "setsInitialized requires"],
     ["a restart that did not happen", "plain", container({ restartCount: 1 }), "restartCount"],
-    ["another's condition", "plain", condition("PodScheduled", { status: "False" }), "its conditions other than"]
+    ["another's condition", "plain", condition("PodScheduled", { status: "False" }), "keepsOtherConditions requires"]
   ])("is not allowed with %s", (_, set, change, requirement) => {
     expect(messageWith(set, change)).toContain(requirement)
   })

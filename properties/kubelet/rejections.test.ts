@@ -5,7 +5,7 @@ import { listed, manifestOf, ofKubelet } from "#properties/testing/kubelet-histo
 import { admission } from "#properties/kubelet/admission.ts"
 
 const property = named(admission, "kubelet.rejection-justified")
-const untrue = "does not meet this: event.reason is"
+const untrue = "hasTrueReason requires that event.reason is"
 const asking = (cpu: string) => ({ nodeName: "n", containers: [{ name: "c", resources: { requests: { cpu } } }] })
 const node = (zone = "a") => {
   const plain = nodeOf("n", "True", {}, { allocatable: { cpu: "2", memory: "1Gi", pods: "110" } })

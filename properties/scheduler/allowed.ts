@@ -16,8 +16,11 @@ import { countsFor, isAvoidedBy, matchesAffinity, usesHostPorts } from "#model/s
 import { hasAntiAffinity, isPlaced, isWaiting, type Requirement, type View, type Write } from "#model/scheduler/view.ts"
 import { stateCondition } from "#model/specification.ts"
 import type { History } from "#properties/framework/history.ts"
+import { refOf } from "#properties/framework/object-ref.ts"
 import type { Exemption, Invariants, Property } from "#properties/framework/property.ts"
+import type { Mismatch } from "#properties/framework/property/violation.ts"
 import type { Need } from "#properties/framework/required-events.ts"
+import { inOneLine } from "#properties/framework/specification/mismatches.ts"
 import {
   besideCounted,
   inSomeOrder,
@@ -46,6 +49,15 @@ interface Rule<Type extends Write["type"]> {
   readonly search: Searcher
 }
 
+const writtenFields: Readonly<Record<Write["type"], string>> = {
+  "pod.bound": "spec.nodeName",
+  "status.written": "status",
+  "victim.deleted": "metadata.deletionTimestamp"
+}
+
+/** The searches pass a problem on as a string, so its end carries the name of the condition. */
+const conditionSuffix = (name: string): string => ` (condition ${name})`
+
 const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Property => {
   const { appliesTo, id, invariants, needs = [], says, search } = rule
   const conditions: ReadonlyArray<string> = rule.conditions
@@ -53,7 +65,16 @@ const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Prop
   const problemIn = (view: View, write: Write): string | undefined => {
     if (conditions.includes(stateCondition) && !isWaiting(view.pod))
       return "was reported on, but does not wait for this scheduler"
-    return conditions.map((name) => requirements[name]?.problem(view, write)).find((problem) => problem !== undefined)
+    for (const name of conditions) {
+      const problem = requirements[name]?.problem(view, write)
+      if (problem !== undefined) return problem + conditionSuffix(name)
+    }
+    return undefined
+  }
+  const mismatchOf = ({ pod, write }: Decision, found: string): Mismatch => {
+    const condition = conditions.find((name) => found.endsWith(conditionSuffix(name))) ?? conditions[0]!
+    const expected = inOneLine(requirements[condition]?.requires ?? says)
+    return { condition, object: refOf(pod), field: writtenFields[write.type], found, expected }
   }
   const bearsOnIt = new Set([...conditions, stateCondition, "hasSubject"])
   const property = decisionRule({
@@ -61,6 +82,7 @@ const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Prop
     says,
     invariants,
     needs,
+    mismatchOf,
     make: (history) => {
       const decisions = history.part(Decisions)
       const watch = watchOf(history, erased(scheduler), `scheduler.${id}`)

@@ -47,7 +47,7 @@ const filters = [
   ["bound-node-feasible", "5000 cpu of 4000", () => cluster().pod("q", { cpu: 4, nodeName: "a" }).pod("p")],
   [
     "host-ports-respected",
-    "pod q uses",
+    "Pod default/q uses",
     () =>
       cluster()
         .pod("q", { ...port, nodeName: "a" })

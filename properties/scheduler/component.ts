@@ -109,6 +109,7 @@ export const scheduler: Component<View, Write> = {
   of: "pods",
   reads: ["pods", "nodes"],
   specification,
+  explainsItself: true,
   // An attempt that finds no node need not make a request, so each pod is allowed the longest back-off.
   reaction_ms: podMaxBackoff_ms + backoffOrderingWindow_ms,
   backoff_ms: (failures) => Math.min(podMaxBackoff_ms, podInitialBackoff_ms * 2 ** (failures - 1)),

@@ -23,6 +23,7 @@ import {
   type Violation
 } from "#properties/framework/property.ts"
 import type { LateDecision } from "#properties/framework/property/violation.ts"
+import type { Mismatch } from "#properties/framework/property/violation.ts"
 import type { Need } from "#properties/framework/required-events.ts"
 import { type Decision, waitingPods } from "#properties/scheduler/decisions.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
@@ -160,6 +161,7 @@ interface DecisionRule {
   readonly invariants: Invariants
   /** What it reads beside pods and nodes. With "faults" it is not checked on recordings. */
   readonly needs: ReadonlyArray<Need>
+  readonly mismatchOf?: (decision: Decision, problem: string) => Mismatch
   readonly make: (history: History) => Judge
 }
 
@@ -179,7 +181,11 @@ const lateDecision = (history: History, judge: Judge["judge"], decision: Decisio
 })
 
 /** A property that checks decisions with hindsight. */
-export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule): Always => {
+export const decisionRule = ({ id, invariants, make, mismatchOf, needs, says }: DecisionRule): Always => {
+  const violationOf = (decision: Decision, problem: string, when: string): Violation => ({
+    ...about([decision.pod], `${when}Pod ${keyOf(decision.pod)} ${problem}`),
+    ...(mismatchOf && { mismatches: [mismatchOf(decision, problem)] })
+  })
   const monitor: Always["make"] = (history, _, exempted) => {
     const requests = history.part(SchedulerRequests)
     const { decisionAt, isFinal = false, judge } = make(history)
@@ -190,8 +196,8 @@ export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule
         const due = doubtful.shift()!
         const result = judge(due, new Hindsight(history, due))
         if (typeof result === "string") {
-          const found = `at ${(due.line.at_ms / 1_000).toFixed(1)} s, Pod ${keyOf(due.pod)} ${result}`
-          return { ...about([due.pod], found), actor: writerOf(due.line), decision: lateDecision(history, judge, due) }
+          const found = violationOf(due, result, `at ${(due.line.at_ms / 1_000).toFixed(1)} s, `)
+          return { ...found, actor: writerOf(due.line), decision: lateDecision(history, judge, due) }
         }
         if (result === true) cases += satisfied
         else if (result !== undefined) exempted?.(result)
@@ -204,7 +210,7 @@ export const decisionRule = ({ id, invariants, make, needs, says }: DecisionRule
       const decision = committed(line, "pods") && decisionAt(line)
       const atOnce = decision && judge(decision, undefined)
       if (isFinal && typeof atOnce === "string") {
-        const found = about([decision!.pod], `Pod ${keyOf(decision!.pod)} ${atOnce}`)
+        const found = violationOf(decision!, atOnce, "")
         return typeof earlier === "number" ? found : { ...earlier, others: [found] }
       }
       if (atOnce !== true && atOnce !== undefined) doubtful.push(decision!)

@@ -100,9 +100,9 @@ export const surgeCreation: Rule<Decision, Creation> = {
   },
   ...anyCreation,
   isWithinMaxSurge: {
-    requires:
-      "if the outdated pod is available, fewer than maxSurge nodes have a second live pod that is a duplicate " +
-      "or not available yet, counting those in context.creations whose outdated pod is available",
+    requires: `the outdated pod is not available, or fewer than maxSurge nodes are surging. These nodes are:
+      - Each node with a second live pod that is a duplicate, or is not available yet.
+      - Each node in context.creations whose outdated pod is available`,
     holds: ({ creations, view }, { node }) =>
       !isServedByOutdatedPod(nodeNamed(view, node)) ||
       creations.filter((other) => isServedByOutdatedPod(nodeNamed(view, other))).length < summaryOf(view).surgeBudget
@@ -223,8 +223,10 @@ export const outdatedDeletion: Rule<Decision, Deletion> = {
     holds: ({ view }) => view.updateStrategy === "RollingUpdate"
   },
   isReplaceable: ofPod(
-    "without maxSurge, the pod is the only live one of its node; with it, it is that on a node that is not " +
-      "eligible, or the only other one is available and not outdated",
+    `the pod may be replaced:
+      - Without maxSurge, it is the only live pod of its node.
+      - With maxSurge, its node has one other live pod, which is available and not outdated. Or it is the only live pod
+        of a node that is not eligible`,
     (_, node, { view }) =>
       summaryOf(view).isSurging
         ? hasSuccessor(node) || (node.live.length === 1 && node.fit !== "eligible")
@@ -232,9 +234,10 @@ export const outdatedDeletion: Rule<Decision, Deletion> = {
   ),
   isChosenOnce,
   isWithinMaxUnavailable: ofPod(
-    "if the pod is available and alone, its deletion and those in context.deletions leave at most " +
-      "maxUnavailable nodes without exactly one live and available pod, among those that are eligible or have a pod; " +
-      "with a positive maxSurge, they leave as many nodes with an available pod as are eligible",
+    `the deletion leaves enough nodes served. This applies only to a pod that is available and alone on its node.
+      Count this deletion and those in context.deletions, and the nodes that are eligible or have a pod.
+      - Without maxSurge, at most maxUnavailable nodes are left without exactly one live and available pod.
+      - With a positive maxSurge, as many nodes keep an available pod as are eligible`,
     (_, node, { deletions, view }) =>
       !isServedByOutdatedPod(node) ||
       deletions.filter((other) => isLimited(view, other)).length < summaryOf(view).deletionBudget

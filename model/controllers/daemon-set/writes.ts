@@ -11,7 +11,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isNamedAfter, isSelected } from "#model/controller.ts"
-import { type Counts, countsOf, due, type Objects, statusTerms, work } from "#model/controllers/daemon-set/due.ts"
+import { countsOf, due, type Objects, statusTerms, work } from "#model/controllers/daemon-set/due.ts"
 import {
   type Creation,
   type Decision,
@@ -19,15 +19,19 @@ import {
   duplicateDeletion,
   finishedDeletion,
   firstCreation,
+  hasOpenStep,
+  managing,
   misplacedDeletion,
   outdatedDeletion,
+  rolling,
   supersededDeletion,
   surgeCreation,
   terms
 } from "#model/controllers/daemon-set/rules.ts"
 import { isUpdated } from "#model/controllers/daemon-set/view.ts"
-import { decisionChart } from "#model/decision-chart.ts"
-import type { Rule } from "#model/described.ts"
+import { decisionChart, type Phases } from "#model/decision-chart.ts"
+import { comparing, type Rule } from "#model/described.ts"
+import { differenceOfCounts } from "#model/difference.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { Specification } from "#model/specification.ts"
 
@@ -64,11 +68,9 @@ const newPod: Rule<View, PodCreation> = {
 }
 
 const statusWrite: Rule<View, StatusWrite> = {
-  countsNodes: {
-    requires: "event.status has the counts",
-    holds: ({ view }, { status }) =>
-      Object.entries(countsOf(view)).every(([field, count]) => (status[field as keyof Counts] ?? 0) === count)
-  },
+  countsNodes: comparing("event.status has the counts", ({ view }, { status }) =>
+    differenceOfCounts(status, countsOf(view))
+  ),
   observesGeneration: {
     requires: "observedGeneration is the DaemonSet's generation, or stays while the sync awaits its earlier writes",
     holds: ({ set }, { previous, status }) =>
@@ -79,6 +81,29 @@ const statusWrite: Rule<View, StatusWrite> = {
 }
 
 const { followsBackOff: _, ...finished } = finishedDeletion
+
+const phases: Phases<View> = {
+  placing: {
+    when: {
+      requires: "a rule other than createsSurgePod and deletesOutdatedPod allows a creation or a deletion",
+      holds: (view) => hasOpenStep(managing, view, Number.MAX_SAFE_INTEGER)
+    },
+    description: "The sync creates the missing pods, and deletes those that do not belong on their nodes.",
+    next: { "managing.waiting": "each eligible node has one pod" }
+  },
+  updating: {
+    when: {
+      requires: "one of those two rules allows a write",
+      holds: (view) => hasOpenStep(rolling, view, Number.MAX_SAFE_INTEGER)
+    },
+    description: "The sync replaces outdated pods, within maxUnavailable or maxSurge.",
+    next: { "managing.placing": "an outdated pod is gone, or has a successor" }
+  },
+  waiting: {
+    description: "The DaemonSet has its pods, or waits for new ones to become available.",
+    next: { "managing.placing": "a node or a pod changes", "managing.updating": "the template changes" }
+  }
+}
 
 const chart = decisionChart<View, Write>({
   view: {
@@ -105,6 +130,7 @@ const chart = decisionChart<View, Write>({
     },
     managing: {
       description: "The sync gives each eligible node one pod, and replaces outdated pods within the update's limits.",
+      phases,
       allows: {
         "pod.created": {
           createsMissingPod: { ...firstCreation, ...newPod },

@@ -10,7 +10,8 @@ import { newSetOf, oldSetsOf, prefix, revisionOf, sum } from "#model/controllers
 import { isOnlyScaled } from "#model/controllers/deployment/sizes.ts"
 import type { StatusWrite, View } from "#model/controllers/deployment/view.ts"
 import type { Alternatives } from "#model/decision-chart.ts"
-import type { Rule } from "#model/described.ts"
+import { comparing, type Rule } from "#model/described.ts"
+import { detailOf, type Difference, differenceAt, differenceOfCounts } from "#model/difference.ts"
 import type { Deployment, DeploymentCondition, DeploymentStatus } from "#model/objects/deployment.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
@@ -63,9 +64,8 @@ export const countsOf = ({ deployment, sets }: View): Counts => {
 
 /** Describes the first count that the status lacks. */
 export const wrongCount = (status: DeploymentStatus, counts: Counts): string | undefined => {
-  const found = (field: string): number => (status as Counts)[field] ?? 0
-  const field = Object.keys(counts).find((name) => found(name) !== counts[name])
-  return field && `it has status.${field} ${found(field)}, expected ${counts[field]}`
+  const difference = differenceOfCounts(status, counts)
+  return difference && detailOf(difference).detail
 }
 
 const without = (conditions: Conditions, type: string): Conditions =>
@@ -121,11 +121,17 @@ export const nextConditions = (view: View, time: string, isLate: boolean): Condi
 }
 
 /** Ignores the order and the messages. */
-export const areSame = (found: Conditions | undefined, expected: Conditions | undefined): boolean => {
+const differenceOfConditions = (
+  found: Conditions | undefined,
+  expected: Conditions | undefined
+): Difference | undefined => {
   const byType = (conditions: Conditions = []): object =>
     Object.fromEntries(conditions.map(({ message: _, ...rest }) => [rest.type, rest]))
-  return equal(byType(found), byType(expected))
+  return differenceAt("status.conditions", byType(found), byType(expected))
 }
+
+export const areSame = (found: Conditions | undefined, expected: Conditions | undefined): boolean =>
+  differenceOfConditions(found, expected) === undefined
 
 const timeOf = ({ after, before }: StatusWrite): string => {
   const changed = ["Progressing", "Available"]
@@ -235,20 +241,16 @@ const counts: Rule<View, StatusWrite> = {
     holds: (view, write) => ![pause, failedCreation, newSet].some((rule) => rule["applies"]!.holds(view, write))
   },
   ...onObservedVersion,
-  hasCounts: {
-    requires: "the status has the counts",
-    holds: (view, { after }) => wrongCount(after.status, countsOf(view)) === undefined
-  },
-  hasConditions: {
-    requires: "the conditions are those of the next status, in any order",
-    holds: (view, write) => {
-      const time = timeOf(write)
-      const mayBeLate = time !== "" && millisOf(time) >= progressDeadline_ms(view.deployment)
-      const isNext = (isLate: boolean): boolean =>
-        areSame(write.after.status.conditions, nextConditions(view, time, isLate))
-      return isNext(false) || (mayBeLate && isNext(true))
-    }
-  },
+  hasCounts: comparing("the status has the counts", (view, { after }) =>
+    differenceOfCounts(after.status, countsOf(view))
+  ),
+  hasConditions: comparing("the conditions are those of the next status, in any order", (view, write) => {
+    const time = timeOf(write)
+    const { conditions } = write.after.status
+    const mayBeLate = time !== "" && millisOf(time) >= progressDeadline_ms(view.deployment)
+    if (mayBeLate && areSame(conditions, nextConditions(view, time, true))) return undefined
+    return differenceOfConditions(conditions, nextConditions(view, time, false))
+  }),
   namesSubject: {
     requires: "a new reason of Progressing has the message of the next status",
     holds: ({ deployment, sets }, write) => {

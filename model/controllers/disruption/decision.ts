@@ -9,9 +9,9 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { conditionOf } from "#model/api-server/status-laws.ts"
 import { decisionChart } from "#model/decision-chart.ts"
-import type { Condition, Rule } from "#model/described.ts"
+import { comparing, type Condition, type Rule } from "#model/described.ts"
+import { detailOf, type Difference, differenceAt, differenceOfCounts } from "#model/difference.ts"
 import { deletion_ms } from "#model/limits/controllers/disruption.ts"
-import { equal } from "#model/objects/equality.ts"
 import { scaled } from "#model/objects/int-or-string.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { PodDisruptionBudget as Budget } from "#model/objects/pod-disruption-budget.ts"
@@ -71,17 +71,16 @@ export const countsOf = (view: View): Counts => {
   return { observedGeneration, expectedPods, currentHealthy, desiredHealthy, disruptionsAllowed }
 }
 
-const wrongCount = (view: View, { status }: Budget): string | undefined => {
-  const found = (field: string): number => (status as unknown as Counts)[field] ?? 0
-  const wrong = Object.entries(countsOf(view)).find(([field, count]) => found(field) !== count)
-  return wrong && `it has ${wrong[0]} ${found(wrong[0])}, expected ${wrong[1]}`
+const wrongCount = (view: View, { status }: Budget): Difference | undefined =>
+  differenceOfCounts(status, countsOf(view))
+
+const wrongEntries = (view: View, { status }: Budget): Difference | undefined =>
+  differenceAt("status.disruptedPods", status.disruptedPods ?? {}, pendingEntries(view))
+
+const wrongReason = (budget: Budget): Difference | undefined => {
+  const expected = budget.status.disruptionsAllowed > 0 ? "SufficientPods" : "InsufficientPods"
+  return differenceAt("status.conditions[DisruptionAllowed].reason", reasonOf(budget), expected)
 }
-
-const hasPendingEntries = (view: View, { status }: Budget): boolean =>
-  equal(status.disruptedPods ?? {}, pendingEntries(view))
-
-const hasFittingReason = (budget: Budget): boolean =>
-  reasonOf(budget) === (budget.status.disruptionsAllowed > 0 ? "SufficientPods" : "InsufficientPods")
 
 const isUncountable = ({ budget, scale }: View): boolean => needsScale(budget) && scale === null
 
@@ -93,18 +92,14 @@ const isOnObservedVersion: Condition<View, Write> = {
 const counting: Rule<View, Write> = {
   applies: { requires: "the reason is not SyncFailed", holds: (_, { after }) => !hasFailed(after) },
   isOnObservedVersion,
-  keepsPendingEntries: {
-    requires: "disruptedPods has exactly the pending entries",
-    holds: (view, { after }) => hasPendingEntries(view, after)
-  },
-  hasCounts: {
-    requires: "the status has the counts",
-    holds: (view, { after }) => wrongCount(view, after) === undefined
-  },
-  hasReason: {
-    requires: "the reason is SufficientPods if disruptionsAllowed is positive, and else InsufficientPods",
-    holds: (_, { after }) => hasFittingReason(after)
-  }
+  keepsPendingEntries: comparing("disruptedPods has exactly the pending entries", (view, { after }) =>
+    wrongEntries(view, after)
+  ),
+  hasCounts: comparing("the status has the counts", (view, { after }) => wrongCount(view, after)),
+  hasReason: comparing(
+    "the reason is SufficientPods if disruptionsAllowed is positive, and else InsufficientPods",
+    (_, { after }) => wrongReason(after)
+  )
 }
 
 const failure: Rule<View, Write> = {
@@ -114,11 +109,15 @@ const failure: Rule<View, Write> = {
     requires: "hasFailedRequest is true, or the budget needs the scale and that is null",
     holds: (view) => view.hasFailedRequest || isUncountable(view)
   },
-  allowsNone: {
-    requires: "disruptionsAllowed becomes 0, and the other counts and disruptedPods stay",
-    holds: (_, { after, before }) =>
-      equal({ ...after.status, conditions: [] }, { ...before.status, conditions: [], disruptionsAllowed: 0 })
-  }
+  allowsNone: comparing(
+    "disruptionsAllowed becomes 0, and the other counts and disruptedPods stay",
+    (_, { after, before }) =>
+      differenceAt(
+        "status",
+        { ...after.status, conditions: [] },
+        { ...before.status, conditions: [], disruptionsAllowed: 0 }
+      )
+  )
 }
 
 const due = (current: View): ReadonlyArray<Work<Write>> => {
@@ -127,10 +126,8 @@ const due = (current: View): ReadonlyArray<Work<Write>> => {
   const write = "status.written"
   const status = (detail: string): ReadonlyArray<Work<Write>> => [{ name: "status", write, detail }]
   if (isUncountable(view)) return hasFailed(budget) ? [] : status("it does not report that a pod has no scale")
-  const wrong = wrongCount(view, budget)
-  if (wrong !== undefined) return status(wrong)
-  if (!hasPendingEntries(view, budget)) return status("its disruptedPods has a pod that is terminating or gone")
-  if (!hasFittingReason(budget)) return status(`its condition DisruptionAllowed has the reason ${reasonOf(budget)}`)
+  const wrong = wrongCount(view, budget) ?? wrongEntries(view, budget) ?? wrongReason(budget)
+  if (wrong !== undefined) return [{ name: "status", write, ...detailOf(wrong) }]
   const from_ms = Math.min(...expiriesOf(view))
   return from_ms === Infinity
     ? []

@@ -21,9 +21,10 @@ import {
   portsWanted
 } from "#model/controllers/endpoint-slice/endpoints.ts"
 import {
-  contradiction,
+  differenceFromPod,
+  differenceOfLabels,
+  differenceOfOwner,
   due,
-  hasLabels,
   isListable,
   isOwn,
   podOf,
@@ -32,7 +33,8 @@ import {
   type Write
 } from "#model/controllers/endpoint-slice/view.ts"
 import { decisionChart } from "#model/decision-chart.ts"
-import type { Condition, Rule } from "#model/described.ts"
+import { comparing, type Condition, type Rule } from "#model/described.ts"
+import { type Difference, differenceAt, valueText } from "#model/difference.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -79,40 +81,63 @@ const hasObservedOwnWrites: Condition<View, Write> = {
   holds: ({ isBehindOwnWrites }) => !isBehindOwnWrites
 }
 
+/** The first difference that `of` finds in an endpoint of the slice. */
+const inEndpoints = (
+  slice: EndpointSlice,
+  of: (endpoint: Endpoint, index: number) => Difference | undefined
+): Difference | undefined => {
+  for (const [index, endpoint] of endpointsOf(slice).entries()) {
+    const difference = of(endpoint, index)
+    if (difference !== undefined) return difference
+  }
+  return undefined
+}
+
+const duplicateIn = (view: View, write: Write): Difference | undefined => {
+  const { slice } = write
+  const before = cachedSlice(view, write)
+  const others = othersThan(view, slice).filter((other) => isAlike(other, slice))
+  const earlier = new Set<string>()
+  return inEndpoints(slice, (endpoint, index) => {
+    const isAdded = before === undefined || !lists(before, endpoint)
+    const other = isAdded ? others.find((candidate) => lists(candidate, endpoint)) : undefined
+    const holder = earlier.has(identityOf(endpoint)) ? slice : other
+    earlier.add(identityOf(endpoint))
+    if (holder === undefined) return undefined
+    const found = `a duplicate of one in ${holder.metadata.name}`
+    return { field: `endpoints[${index}]`, found, expected: "one endpoint", cause: podOf(view, endpoint) }
+  })
+}
+
 const content: Rule<View, Write> = {
-  isOwned: {
-    requires: "the controller reference of event.slice has the uid of the Service",
-    holds: (view, { slice }) => isOwn(view, slice)
-  },
-  describesPods: {
-    requires: "each endpoint describes a pod, and the slice has the pod's ports",
-    holds: (view, { slice }) =>
-      endpointsOf(slice).every((endpoint) => contradiction(view, slice, endpoint) === undefined)
-  },
-  hasZones: {
-    requires:
-      "the zone of each endpoint is that of its Node in context.zones, and is absent if that is empty or absent",
-    holds: ({ zones }, { slice }) =>
-      endpointsOf(slice).every(({ nodeName = "", zone = "" }) => (ownValue(zones, nodeName) ?? "") === zone)
-  },
-  addsNoDuplicate: {
-    requires:
-      "no endpoint occurs twice in event.slice, and no other own slice has the same endpoint as one that it adds",
-    holds: (view, write) => {
-      const { slice } = write
-      const before = cachedSlice(view, write)
-      const others = othersThan(view, slice).filter((other) => isAlike(other, slice))
-      const added = endpointsOf(slice).filter((endpoint) => before === undefined || !lists(before, endpoint))
-      const isDistinct = new Set(endpointsOf(slice).map(identityOf)).size === endpointsOf(slice).length
-      return isDistinct && !added.some((endpoint) => others.some((other) => lists(other, endpoint)))
+  isOwned: comparing("the controller reference of event.slice has the uid of the Service", (view, { slice }) =>
+    differenceOfOwner(view, slice)
+  ),
+  describesPods: comparing("each endpoint describes a pod, and the slice has the pod's ports", (view, { slice }) =>
+    inEndpoints(slice, (endpoint) => differenceFromPod(view, slice, endpoint))
+  ),
+  hasZones: comparing(
+    "the zone of each endpoint is that of its Node in context.zones, and is absent if that is empty or absent",
+    (view, { slice }) =>
+      inEndpoints(slice, (endpoint, index) => {
+        const zone = ownValue(view.zones, endpoint.nodeName ?? "")
+        const difference = differenceAt(`endpoints[${index}].zone`, endpoint.zone || undefined, zone || undefined)
+        return difference && { ...difference, cause: podOf(view, endpoint) }
+      })
+  ),
+  addsNoDuplicate: comparing(
+    "no endpoint occurs twice in event.slice, and no other own slice has the same endpoint as one that it adds",
+    duplicateIn
+  ),
+  isWithinLimit: comparing(
+    "event.slice has no more endpoints than context.endpoints_max, or than the cached slice",
+    (view, write) => {
+      if (view.endpoints_max === undefined) return undefined
+      const most = Math.max(view.endpoints_max, cachedSlice(view, write)?.endpoints?.length ?? 0)
+      const { length } = endpointsOf(write.slice)
+      return length > most ? { field: "endpoints", found: `${length} long`, expected: `at most ${most}` } : undefined
     }
-  },
-  isWithinLimit: {
-    requires: "event.slice has no more endpoints than context.endpoints_max, or than the cached slice",
-    holds: (view, write) =>
-      endpointsOf(write.slice).length <=
-      Math.max(view.endpoints_max ?? Infinity, cachedSlice(view, write)?.endpoints?.length ?? 0)
-  },
+  ),
   hasTrueTriggerTime: {
     requires: `the annotation ${triggerTime} is absent, or is the Service's creationTimestamp, or the
       lastTransitionTime of the condition Ready of one of context.pods`,
@@ -125,18 +150,21 @@ const content: Rule<View, Write> = {
   hasObservedOwnWrites
 }
 
-const dropsNoEndpoint: Condition<View, Write> = {
-  requires: `if the cached slice is an own slice, each listable pod that it lists with the pod's ports, addresses and
-    hostname stays in it, or another own slice has the same endpoint`,
-  holds: (view, write) => {
+const dropsNoEndpoint: Condition<View, Write> = comparing(
+  `no kept endpoint is lost. If the cached slice is an own slice, the same endpoint as each of its kept ones is in
+    event.slice or in another own slice. A deleted event.slice does not count`,
+  (view, write) => {
     const before = cachedSlice(view, write)
-    if (before === undefined || !isOwn(view, before)) return true
+    if (before === undefined || !isOwn(view, before)) return undefined
     const remaining = [...othersThan(view, before), ...(write.verb === "delete" ? [] : [write.slice])]
-    return keptIn(view, before).every((endpoint) =>
-      remaining.some((other) => isAlike(other, before) && lists(other, endpoint))
+    const lost = keptIn(view, before).find(
+      (endpoint) => !remaining.some((other) => isAlike(other, before) && lists(other, endpoint))
     )
+    if (lost === undefined) return undefined
+    const found = `without ${lost.addresses.join()}`
+    return { field: "endpoints", found, expected: "that endpoint", cause: podOf(view, lost) }
   }
-}
+)
 
 const isCached: Condition<View, Write> = {
   requires: "the cached slice exists",
@@ -146,15 +174,22 @@ const isCached: Condition<View, Write> = {
 const creation: Rule<View, Write> = {
   applies: hasVerb("create"),
   isLive: { requires: "the Service has no deletionTimestamp", holds: ({ service }) => !hasDeletionTimestamp(service) },
-  isLabelled: {
-    requires: "event.slice has the Service's labels, and its name begins with the Service's name and a hyphen",
-    holds: ({ service }, { slice }) =>
-      equal(slice.metadata.labels, labelsWanted(service)) && isNamedAfter(service, slice)
-  },
+  isLabelled: comparing(
+    "event.slice has the Service's labels, and its name begins with the Service's name and a hyphen",
+    ({ service }, { slice }) => {
+      if (isNamedAfter(service, slice))
+        return differenceAt("metadata.labels", slice.metadata.labels, labelsWanted(service))
+      const expected = `the prefix "${service.metadata.name}-"`
+      return { field: "metadata.name", found: valueText(slice.metadata.name), expected }
+    }
+  ),
   ...content,
   isNeeded: {
-    requires: `a placeholder is created only without an own slice of its addressType. Another slice is created only if
-      no own slice with its ports that keeps an endpoint has room for all listable pods that these slices lack`,
+    requires: `the new slice is needed:
+      - A placeholder is needed only if the Service has no own slice of that addressType.
+      - Any other slice is not needed if one own slice with the same ports has a kept endpoint, and has room under
+        context.endpoints_max for all the listable pods with these ports that have no kept endpoint.
+      - It is always allowed while two such slices have the same kept endpoint`,
     holds: (view, { slice }) => {
       const others = othersThan(view, slice).filter(({ addressType }) => addressType === slice.addressType)
       if (endpointsOf(slice).length === 0) return others.length === 0
@@ -174,7 +209,7 @@ const creation: Rule<View, Write> = {
 const update: Rule<View, Write> = {
   applies: hasVerb("update"),
   isCached,
-  isLabelled: { requires: "event.slice has the Service's labels", holds: (view, { slice }) => hasLabels(view, slice) },
+  isLabelled: comparing("event.slice has the Service's labels", (view, { slice }) => differenceOfLabels(view, slice)),
   ...content,
   dropsNoEndpoint,
   isChange: {

@@ -5,6 +5,7 @@
  *         publishNotReadyAddresses); invariants 98 to 100. Written from the documentation, not from the code.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { type Difference, differenceAt, differenceText, valueText } from "#model/difference.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -44,25 +45,42 @@ const addressesOf = ({ status: { podIP, podIPs } }: Pod): ReadonlyArray<string> 
 export const isWanted = (service: Service, pod: Pod): boolean =>
   selects(service, pod) && !isOver(pod) && addressesOf(pod).length > 0
 
-/** Invariant 98. Says how the endpoint contradicts its pod; undefined if it does not. */
-export const wrongEndpoint = (
-  { addresses, conditions, hostname, nodeName, targetRef }: Endpoint, service: Service, pod: Pod
-): string | undefined => {
+/** What an endpoint must say about its pod, apart from the addresses and the zone. Invariant 98. */
+export const descriptionOf = (service: Service, pod: Pod): Omit<Endpoint, "addresses"> => {
   const { metadata, spec } = pod
-  const isTaking = service.spec.publishNotReadyAddresses === true || (isReady(pod) && !hasDeletionTimestamp(pod))
-  const named = spec.subdomain === service.metadata.name ? spec.hostname ?? "" : ""
-  if (!selects(service, pod)) return "which the Service does not select"
-  if (isOver(pod)) return "which has ended"
-  if (conditions?.serving !== isReady(pod)) return `serving ${conditions?.serving}`
-  if (conditions.terminating !== hasDeletionTimestamp(pod)) return `terminating ${conditions.terminating}`
-  if (conditions.ready !== isTaking) return `ready ${conditions.ready}`
-  if ((hostname ?? "") !== named) return `hostname ${hostname}`
-  if (nodeName !== spec.nodeName) return `node ${nodeName}`
-  if (targetRef?.kind !== "Pod" || targetRef.name !== metadata.name || targetRef.namespace !== metadata.namespace) {
-    return `reference ${JSON.stringify(targetRef)}`
+  const serving = isReady(pod)
+  const terminating = hasDeletionTimestamp(pod)
+  const ready = service.spec.publishNotReadyAddresses === true || (serving && !terminating)
+  return {
+    conditions: { serving, terminating, ready },
+    ...(spec.subdomain === service.metadata.name && spec.hostname && { hostname: spec.hostname }),
+    ...(spec.nodeName !== undefined && { nodeName: spec.nodeName }),
+    targetRef: { kind: "Pod", namespace: metadata.namespace, name: metadata.name, uid: metadata.uid }
   }
-  return addresses.length > 0 && addresses.every((address) => addressesOf(pod).includes(address)) ? undefined
-    : `address ${addresses.join()}`
+}
+
+/** The first field of the endpoint that contradicts its pod. */
+export const differenceOfEndpoint = (endpoint: Endpoint, service: Service, pod: Pod): Difference | undefined => {
+  const { addresses, conditions, hostname, nodeName, targetRef } = endpoint
+  if (!selects(service, pod)) return { field: "targetRef", found: "a pod that is not selected", expected: "none" }
+  if (isOver(pod)) return { field: "targetRef", found: `a pod that has ${pod.status.phase}`, expected: "none" }
+  const wanted = descriptionOf(service, pod)
+  const hasOwnAddresses = addresses.length > 0 && addresses.every((address) => addressesOf(pod).includes(address))
+  if (!hasOwnAddresses) {
+    return { field: "addresses", found: valueText(addresses), expected: valueText(addressesOf(pod)) }
+  }
+  return differenceAt("conditions", conditions, wanted.conditions)
+    ?? differenceAt("hostname", hostname || undefined, wanted.hostname)
+    ?? differenceAt("nodeName", nodeName, wanted.nodeName)
+    ?? differenceAt("targetRef.kind", targetRef?.kind, "Pod")
+    ?? differenceAt("targetRef.name", targetRef?.name, pod.metadata.name)
+    ?? differenceAt("targetRef.namespace", targetRef?.namespace, pod.metadata.namespace)
+}
+
+/** Says how the endpoint contradicts its pod; undefined if it does not. */
+export const wrongEndpoint = (endpoint: Endpoint, service: Service, pod: Pod): string | undefined => {
+  const difference = differenceOfEndpoint(endpoint, service, pod)
+  return difference && differenceText(difference)
 }
 /** The endpoint has its Node's zone, or none if the Node has no zone or is unknown. */
 export const isInZone = ({ zone }: Endpoint, node: Node | undefined): boolean =>
@@ -81,6 +99,13 @@ const numberIn = ({ spec: { containers, initContainers = [] } }: Pod, port: Serv
 }
 const suffixOf = (appProtocol: string | undefined): string => appProtocol === undefined ? "" : `/${appProtocol}`
 const portTexts = (ports: ReadonlyArray<string>): string => ports.toSorted().join(", ")
+/** The same ports as `portsWanted`, as a slice has them. */
+export const slicePortsOf = ({ spec: { ports = [] } }: Service, pod: Pod): NonNullable<EndpointSlice["ports"]> =>
+  ports.flatMap((servicePort) => {
+    const { appProtocol, name = "", protocol } = servicePort
+    const port = numberIn(pod, servicePort)
+    return port === undefined ? [] : { name, port, protocol, ...(appProtocol !== undefined && { appProtocol }) }
+  })
 /** The ports that the pod's slice must have. */
 export const portsWanted = ({ spec: { ports = [] } }: Service, pod: Pod): string =>
   portTexts(ports.map((port) => [port, numberIn(pod, port)] as const).filter(([, number]) => number !== undefined)

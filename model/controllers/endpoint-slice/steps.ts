@@ -2,34 +2,15 @@
  * The EndpointSlice controller in the exhaustive search.
  * Deviates: A Service of the search has one EndpointSlice, and only ports with a numeric targetPort.
  */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isBehind, type Mover, moverOf } from "#model/composition/mover.ts"
 import { metadataOf, referenceTo } from "#model/internal/new-objects.ts"
 import { specification } from "#model/controllers/endpoint-slice/decision.ts"
 import { labelsWanted } from "#model/controllers/endpoint-slice/endpoints.ts"
-import { isListable, type View, viewIn, type Write } from "#model/controllers/endpoint-slice/view.ts"
-import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
-import type { Pod } from "#model/objects/pod.ts"
+import { endpointOf, isListable, type View, viewIn, type Write } from "#model/controllers/endpoint-slice/view.ts"
+import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import type { Service } from "#model/objects/service.ts"
-import { isReady } from "#model/pod/phase.ts"
 
 const name = "the EndpointSlice controller"
-
-const endpointOf = ({ service, zones }: View, pod: Pod): Endpoint => {
-  const { metadata, spec, status } = pod
-  const serving = isReady(pod)
-  const terminating = hasDeletionTimestamp(pod)
-  const ready = service.spec.publishNotReadyAddresses === true || (serving && !terminating)
-  const zone = zones[spec.nodeName!]
-  return {
-    addresses: status.podIPs!.map(({ ip }) => ip),
-    conditions: { ready, serving, terminating },
-    nodeName: spec.nodeName!,
-    ...(zone && { zone }),
-    ...(spec.subdomain === service.metadata.name && spec.hostname && { hostname: spec.hostname }),
-    targetRef: { kind: "Pod", namespace: metadata.namespace, name: metadata.name, uid: metadata.uid }
-  }
-}
 
 const sliceOf = (view: View): EndpointSlice => {
   const { metadata, spec } = view.service

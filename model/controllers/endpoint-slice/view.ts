@@ -3,6 +3,8 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Caches } from "#model/caches.ts"
 import { controllerOf } from "#model/controller.ts"
 import {
+  descriptionOf,
+  differenceOfEndpoint,
   endpointsOf,
   headlessLabel,
   isManaged,
@@ -12,13 +14,12 @@ import {
   portsListed,
   portsWanted,
   selects,
-  serviceKeyOf,
-  wrongEndpoint
+  serviceKeyOf
 } from "#model/controllers/endpoint-slice/endpoints.ts"
 import type { Words } from "#model/decision-chart.ts"
+import { type Difference, differenceAt, differenceText, valueText } from "#model/difference.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
-import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -53,29 +54,38 @@ export const words: Words<View, Write> = {
   },
   writes: { "slice.written": "Creates, updates or deletes event.slice, as event.verb says." },
   work: {
-    slices: `The state is managed, and the Service has no deletionTimestamp. It has no slice; or a slice that is no
-      placeholder has another controller or lacks the Service's labels; or a listable pod is not listed; or an endpoint
-      occurs twice, or does not describe a pod with the ports of its slice. A Node's change makes nothing due. An
-      endpoint that is not serving may stay after its pod has Succeeded or Failed, as long as the pod has that address
-      and no deletionTimestamp.`
+    slices: `The state is managed, the Service has no deletionTimestamp, and one of these is true:
+      - The Service has no slice.
+      - A slice that is no placeholder has another controller, or lacks the Service's labels.
+      - A listable pod has no endpoint, or a pod has two.
+      - An endpoint does not describe a pod, or its slice lacks the pod's ports.
+
+      A Node's change makes nothing due. An endpoint that is not serving may stay after its pod has Succeeded or Failed,
+      as long as the pod has that address and no deletionTimestamp.`
   },
   terms: {
     "own slice": "One of context.slices whose controller reference has the uid of the Service.",
     "the cached slice": "The one of context.slices with the name of event.slice.",
-    placeholder: "A slice without endpoints.",
+    placeholder: "A slice without endpoints. The API server returns its field endpoints as null.",
     listable: `One of context.pods that has an IP, and has neither Succeeded nor Failed. Its Node is in context.zones,
       unless the Service has publishNotReadyAddresses.`,
-    "describes a pod": `targetRef has the kind, namespace, name and uid of one of context.pods that has neither
-      Succeeded nor Failed. addresses are among its podIPs, and nodeName is its node. hostname is its spec.hostname if
-      its subdomain is the Service's name, and otherwise absent. serving is its condition Ready. terminating is whether
-      it has a deletionTimestamp. ready is true if it is serving and not terminating, or with
-      publishNotReadyAddresses.`,
+    "describes a pod": `An endpoint describes one of context.pods that has neither Succeeded nor Failed, if:
+      - targetRef has the kind Pod, and the pod's namespace, name and uid.
+      - addresses is not empty, and has only the pod's IPs.
+      - nodeName is the pod's node.
+      - hostname is the pod's spec.hostname if its spec.subdomain is the Service's name. Otherwise it is absent.
+      - conditions.serving says whether the pod's condition Ready is True.
+      - conditions.terminating says whether the pod has a deletionTimestamp.
+      - conditions.ready is true if it is serving and not terminating, or if the Service has publishNotReadyAddresses.`,
     "the pod's ports": `For each port of the Service: its name, protocol and appProtocol, and the number of its
       targetPort. A named targetPort is looked up, with the protocol, in the pod's containers and then its sidecars, and
       the port is left out if none has it.`,
     "the Service's labels": `Its own, with the two of context.slices, and with ${headlessLabel} exactly if it has no
       cluster IP. Only a new slice must be right about the last.`,
-    "same endpoint": "One with the same addresses, hostname and pod name, in a slice with the same ports."
+    "same endpoint": `Two endpoints are the same if they have the same addresses, hostname and targetRef.name, and their
+      slices have the same addressType and ports.`,
+    kept: `An endpoint of a cached slice is kept if its targetRef.uid is that of a listable pod. It must also have that
+      pod's addresses and hostname, and its slice the pod's ports. Its other fields may be out of date.`
   }
 }
 
@@ -111,24 +121,50 @@ export const isListable = ({ service, zones }: View, pod: Pod): boolean =>
   isWanted(service, pod) &&
   (service.spec.publishNotReadyAddresses === true || ownValue(zones, pod.spec.nodeName ?? "") !== undefined)
 
-/** Says how the endpoint of this slice contradicts its pod. Undefined if it does not. */
-export const contradiction = (view: View, slice: EndpointSlice, endpoint: Endpoint): string | undefined => {
-  const pod = podOf(view, endpoint)
-  if (pod === undefined) return "which does not exist or is not selected"
-  const ports = portsWanted(view.service, pod)
-  const wrong = wrongEndpoint(endpoint, view.service, pod)
-  return wrong ?? (portsListed(slice) === ports ? undefined : `ports ${portsListed(slice)}, expected ${ports}`)
+/** The endpoint that a listable pod must have. */
+export const endpointOf = ({ service, zones }: View, pod: Pod): Endpoint => {
+  const zone = ownValue(zones, pod.spec.nodeName ?? "")
+  return { addresses: pod.status.podIPs!.map(({ ip }) => ip), ...descriptionOf(service, pod), ...(zone && { zone }) }
 }
 
-export const hasLabels = ({ service }: View, { metadata }: EndpointSlice): boolean =>
-  equal({ ...metadata.labels, [headlessLabel]: "" }, { ...labelsWanted(service), [headlessLabel]: "" })
+/** How an endpoint of this slice, or the slice's ports, contradict the endpoint's pod. */
+export const differenceFromPod = (view: View, slice: EndpointSlice, endpoint: Endpoint): Difference | undefined => {
+  const pod = podOf(view, endpoint)
+  const inEndpoint = (field: string): string => `endpoints[${endpointsOf(slice).indexOf(endpoint)}].${field}`
+  if (pod === undefined) {
+    const { name = "", namespace } = endpoint.targetRef ?? {}
+    const cause = { kind: "Pod", metadata: { name, namespace } }
+    const found = valueText(endpoint.targetRef?.uid)
+    return { field: inEndpoint("targetRef.uid"), found, expected: "the uid of a selected pod, or no endpoint", cause }
+  }
+  const wrong = differenceOfEndpoint(endpoint, view.service, pod)
+  if (wrong !== undefined) return { ...wrong, field: inEndpoint(wrong.field), cause: pod }
+  const ports = differenceAt("ports", portsListed(slice), portsWanted(view.service, pod))
+  return ports && { ...ports, cause: pod }
+}
+
+/** Says how the endpoint of this slice contradicts its pod. Undefined if it does not. */
+export const contradiction = (view: View, slice: EndpointSlice, endpoint: Endpoint): string | undefined => {
+  const difference = differenceFromPod(view, slice, endpoint)
+  return difference && differenceText(difference)
+}
+
+export const differenceOfLabels = ({ service }: View, { metadata }: EndpointSlice): Difference | undefined =>
+  differenceAt(
+    "metadata.labels",
+    { ...metadata.labels, [headlessLabel]: "" },
+    { ...labelsWanted(service), [headlessLabel]: "" }
+  )
+
+export const hasLabels = (view: View, slice: EndpointSlice): boolean => differenceOfLabels(view, slice) === undefined
+
+export const differenceOfOwner = ({ service }: View, slice: EndpointSlice): Difference | undefined =>
+  differenceAt("metadata.ownerReferences[controller].uid", controllerOf(slice)?.uid, service.metadata.uid)
 
 /** Removing an owner reference triggers no sync, and Kubernetes keeps the placeholder of an earlier Service. */
-const wrongSlice = (view: View, slice: EndpointSlice): string | undefined => {
-  const { name } = slice.metadata
+const differenceOfSlice = (view: View, slice: EndpointSlice): Difference | undefined => {
   if (endpointsOf(slice).length === 0) return undefined
-  if (controllerOf(slice) !== undefined && !isOwn(view, slice)) return `it has ${name}, which has another owner`
-  return hasLabels(view, slice) ? undefined : `${name} lacks its labels`
+  return (controllerOf(slice) && differenceOfOwner(view, slice)) ?? differenceOfLabels(view, slice)
 }
 
 /**
@@ -142,28 +178,38 @@ const hasEndedUnnoticed = (pod: Pod | undefined, { addresses, conditions }: Endp
 }
 
 /** Invariant 99. */
-const mismatch = (view: View): string | undefined => {
-  if (view.slices.length === 0) return "it has no EndpointSlice"
+const firstDifference = (view: View): Difference | undefined => {
   const listed = new Set<string>()
   for (const slice of view.slices) {
-    const wrong = wrongSlice(view, slice)
-    if (wrong !== undefined) return wrong
-    for (const endpoint of endpointsOf(slice)) {
-      const { name, uid } = endpoint.targetRef ?? {}
-      if (listed.has(`${slice.addressType} ${uid}`)) return `it lists pod ${name} twice`
-      listed.add(`${slice.addressType} ${uid}`)
-      if (hasEndedUnnoticed(podOf(view, endpoint), endpoint)) continue
-      const found = contradiction(view, slice, endpoint)
-      if (found !== undefined) return `it has an endpoint that does not match pod ${name} (${found})`
+    const wrong = differenceOfSlice(view, slice)
+    if (wrong !== undefined) return { ...wrong, object: slice }
+    for (const [index, endpoint] of endpointsOf(slice).entries()) {
+      const key = `${slice.addressType} ${endpoint.targetRef?.uid}`
+      const pod = podOf(view, endpoint)
+      if (listed.has(key)) {
+        return {
+          object: slice,
+          field: `endpoints[${index}]`,
+          found: "a duplicate",
+          expected: "one endpoint",
+          cause: pod
+        }
+      }
+      listed.add(key)
+      const found = hasEndedUnnoticed(pod, endpoint) ? undefined : differenceFromPod(view, slice, endpoint)
+      if (found !== undefined) return { ...found, object: slice }
     }
   }
   const isListed = ({ metadata }: Pod): boolean =>
     view.slices.some(({ addressType }) => listed.has(`${addressType} ${metadata.uid}`))
-  const unlisted = view.pods.find((pod) => isListable(view, pod) && !isListed(pod))
-  return unlisted && `it does not list pod ${unlisted.metadata.name}`
+  const cause = view.pods.find((pod) => isListable(view, pod) && !isListed(pod))
+  return cause && { object: view.slices[0], field: "endpoints", found: "incomplete", expected: "an endpoint", cause }
 }
 
 export const due = (view: View): ReadonlyArray<Work<Write>> => {
-  const detail = needsSlices(view.service) && !hasDeletionTimestamp(view.service) ? mismatch(view) : undefined
-  return detail === undefined ? [] : [{ name: "slices", write: "slice.written", detail }]
+  if (!needsSlices(view.service) || hasDeletionTimestamp(view.service)) return []
+  const work = { name: "slices", write: "slice.written" } as const
+  if (view.slices.length === 0) return [{ ...work, detail: "it has no EndpointSlice" }]
+  const difference = firstDifference(view)
+  return difference === undefined ? [] : [{ ...work, detail: differenceText(difference), difference }]
 }

@@ -143,8 +143,10 @@ const chart = decisionChart<View, Write>({
       no object has its kind, name and uid, in the object's namespace or at cluster scope. Otherwise "waiting" or
       "staying".`,
     waiting: "An object is waiting if it has a deletionTimestamp and the finalizer foregroundDeletion.",
-    held: `A dependent is held if it has an unknown owner; or if it has a deletionTimestamp, and a grace period, a
-      finalizer of another controller, or foregroundDeletion and a held blocking dependent.`
+    held: `A dependent is held if it has an unknown owner. So is one with a deletionTimestamp and any of these:
+      - A grace period.
+      - A finalizer of another controller.
+      - The finalizer foregroundDeletion, and a held blocking dependent.`
   },
   states: {
     unresolved: {

@@ -13,6 +13,7 @@ import { adoption, release as disowning } from "#model/controller/claims.ts"
 import { due } from "#model/controllers/job/due.ts"
 import { isFinished } from "#model/controllers/job/laws.ts"
 import { decidedOutcome } from "#model/controllers/job/outcome.ts"
+import { finishingPhases, runningPhases } from "#model/controllers/job/phases.ts"
 import {
   creation,
   release,
@@ -54,6 +55,7 @@ const chart = decisionChart<View, Write>({
         holds: ({ cached, now_ms }) => decidedOutcome(cached, now_ms) !== undefined
       },
       description: "The outcome is decided. The sync deletes the active pods, and counts all pods.",
+      phases: finishingPhases,
       allows: {
         ...claims,
         "pod.deleted": { deletesActivePod: termination },
@@ -68,6 +70,7 @@ const chart = decisionChart<View, Write>({
     },
     running: {
       description: "The sync gives the Job the pods that it wants, which are none while it is suspended.",
+      phases: runningPhases,
       allows: {
         ...claims,
         "pod.created": { createsMissingPod: creation },

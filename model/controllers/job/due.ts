@@ -12,6 +12,7 @@ import { deadlineOf_ms, decidedOutcome, outcomeWithoutPods, recordedOutcome } fr
 import { isDone } from "#model/controllers/job/pod-rules.ts"
 import { isExternallyManaged, isTracked, uncountedOf } from "#model/controllers/job/pods.ts"
 import { claiming, mayCreateFrom_ms, type View, type Write } from "#model/controllers/job/view.ts"
+import { detailOf, differenceOfCounts } from "#model/difference.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/pod/phase.ts"
 import type { Work } from "#model/specification.ts"
@@ -61,17 +62,16 @@ function* whileFinishing(view: View, type: string): Owed {
   }
 }
 
-const wrongCounts = (view: View): string | undefined => {
+const wrongCounts = (view: View): Pick<Work, "detail" | "difference"> | undefined => {
   const { owner: job, pods } = view.cached
   const { active, terminating } = censusOf(view)
   const counts = { active: active.length, ready: active.filter(isReady).length, terminating: terminating.length }
-  for (const field of ["active", "ready", "terminating"] as const) {
-    const reported = job.status[field] ?? 0
-    if (reported !== counts[field]) return `it has status.${field} ${reported}, expected ${counts[field]}`
-  }
+  const difference = differenceOfCounts(job.status, counts)
+  if (difference !== undefined) return detailOf(difference)
   const tracked = new Set(pods.filter(isTracked).map(({ metadata }) => metadata.uid))
   const listed = [...uncountedOf(job, "failed"), ...uncountedOf(job, "succeeded")]
-  return listed.every((uid) => tracked.has(uid)) ? undefined : "it has not counted a pod that has lost its finalizer"
+  const uid = listed.find((other) => !tracked.has(other))
+  return uid === undefined ? undefined : { detail: `it has not counted a pod that has lost its finalizer (${uid})` }
 }
 
 const whileManaged = "The state is running or finishing, the Job has no deletionTimestamp"
@@ -87,12 +87,16 @@ export const work = {
     condition Complete and a completionTime, or the condition Failed.`,
   suspension: `The state is running, and whether the condition Suspended is True differs from spec.suspend, or the Job
     is not suspended and has no startTime. The new startTime is now_ms.`,
-  status: `${whileManaged}, and status.active, ready or terminating does not count its pods, or a pod that
-    uncountedTerminatedPods lists is no longer tracked.`,
-  abandonment: `Outside any Job's sync, a tracked pod loses its finalizer if it has no controller, even if a Job is
-    about to adopt it. So does one that has a deletionTimestamp, if its controller is a Job and no Job has that uid, or
-    that Job is Complete or Failed and has no other manager. If only the cache lacks the Job, the controller first reads
-    it from the API server. The property job.orphan-finalizer-removed has the deadline.`
+  status: `${whileManaged}, and one of these is true:
+    - status.active, ready or terminating does not count its pods.
+    - A pod that uncountedTerminatedPods lists is no longer tracked.`,
+  abandonment: `Outside any Job's sync, a tracked pod loses its finalizer in these cases:
+    - It has no controller, even if a Job is about to adopt it.
+    - It has a deletionTimestamp, and its controller is a Job that no longer exists. If only the cache lacks the Job,
+      the controller first reads it from the API server.
+    - It has a deletionTimestamp, and its Job is Complete or Failed and has no other manager.
+
+    The property job.orphan-finalizer-removed has the deadline.`
 }
 
 export function* due(view: View): Owed {
@@ -110,7 +114,7 @@ export function* due(view: View): Owed {
   const outcome = decidedOutcome(cached, beforeDeadline_ms)
   yield* outcome === undefined ? whileRunning(view) : whileFinishing(view, outcome.type)
   const counts = wrongCounts(view)
-  if (counts !== undefined) yield { ...statusWork("status", counts), field: "status" }
+  if (counts !== undefined) yield { name: "status", write: "status.written", field: "status", ...counts }
 }
 
 /**

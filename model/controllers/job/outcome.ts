@@ -97,18 +97,23 @@ export const messages: Readonly<Record<string, RegExp>> = {
 
 export const outcomeTerms = {
   outcome: `The true condition SuccessCriteriaMet or FailureTarget, if the status has one. Otherwise the first of these
-    reasons that is true. FailureTarget: PodFailurePolicy, if a failed pod has the action FailJob. BackoffLimitExceeded,
-    if the failures exceed spec.backoffLimit, or if restartPolicy is OnFailure and the restartCounts of all containers
-    and init containers of the Pending and Running pods add up to that limit and to at least 1. DeadlineExceeded, if the
-    Job is not suspended and now_ms has reached startTime plus spec.activeDeadlineSeconds; without a startTime only if
-    those are 0. MaxFailedIndexesExceeded, if the failed indexes exceed spec.maxFailedIndexes. FailedIndexes, if there
-    is one, and with the completed indexes they reach spec.completions. SuccessCriteriaMet: SuccessPolicy, if for a rule
-    of spec.successPolicy the completed indexes, among succeededIndexes if given, are at least one, and number at least
-    succeededCount or are all of succeededIndexes. CompletionsReached, if no pod is active and the successes reach
-    spec.completions, or 1 without it. For a status, the active pods are those that it counts.`,
+    reasons that is true. The last two give SuccessCriteriaMet, and the others FailureTarget.
+    - PodFailurePolicy: a failed pod has the action FailJob.
+    - BackoffLimitExceeded: the failures exceed spec.backoffLimit. Or restartPolicy is OnFailure, and the restarts reach
+      that limit and are at least 1. They are the restartCounts of all containers and init containers of the Pending and
+      Running pods.
+    - DeadlineExceeded: the Job is not suspended, and now_ms has reached startTime plus spec.activeDeadlineSeconds.
+      Without a startTime, only a deadline of 0 has passed.
+    - MaxFailedIndexesExceeded: the failed indexes exceed spec.maxFailedIndexes.
+    - FailedIndexes: an index has failed, and the failed and completed indexes together reach spec.completions.
+    - SuccessPolicy: a rule of spec.successPolicy is met. A rule counts the completed indexes, or with succeededIndexes
+      those among them. It needs at least one, and either succeededCount of them or all of succeededIndexes.
+    - CompletionsReached: no pod is active, and the successes reach spec.completions, or 1 without it.
+
+    For a status, the active pods are those that it counts.`,
   "Kubernetes' reason and message": `A new condition is Suspended, FailureTarget, SuccessCriteriaMet, Failed or
     Complete. Suspended has the reason JobSuspended if True, and JobResumed if False. The others have the outcome's
-    reason. The message matches the regular expression of its reason: ${Object.entries(messages)
-      .map(([reason, { source }]) => `${reason} "${source}"`)
-      .join("; ")}.`
+    reason. The message matches the regular expression of its reason:${Object.entries(messages)
+      .map(([reason, { source }]) => `\n- ${reason}: "${source}"`)
+      .join("")}`
 }

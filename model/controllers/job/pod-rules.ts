@@ -4,11 +4,10 @@
  * canRemoveFinalizer; indexed_job_utils.go, v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { isNamedAfter } from "#model/controller.ts"
 import { refersToOwner } from "#model/controller/claims.ts"
 import { expected, hasObservedOwnWrites, meetsExpectations } from "#model/controller/expectations.ts"
 import { cachedPod, type PodChange, type PodCreation } from "#model/controller/owner-view.ts"
-import { contains, followsTemplate } from "#model/controller/template.ts"
+import { contains, differenceFromTemplate, differenceOfName } from "#model/controller/template.ts"
 import { censusOf, missingPods, pendingIndexes, surplusOf } from "#model/controllers/job/census.ts"
 import { isIndexed, type Job } from "#model/controllers/job/laws.ts"
 import { recordedOutcome } from "#model/controllers/job/outcome.ts"
@@ -29,8 +28,10 @@ import {
 } from "#model/controllers/job/pods.ts"
 import { mayCreateFrom_ms, type View } from "#model/controllers/job/view.ts"
 import { alone, deletionsImplied } from "#model/controllers/replica-set/ranking.ts"
-import type { Condition, Rule } from "#model/described.ts"
+import { comparing, type Condition, type Rule } from "#model/described.ts"
+import { type Difference, differenceAt, valueText } from "#model/difference.ts"
 import { burst_max } from "#model/limits/controllers/job.ts"
+import { trackingFinalizer } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 type OfPod = PodChange<string>
@@ -47,10 +48,14 @@ const hasIndexVariable = ({ spec: { template } }: Job, { spec }: Pod): boolean =
     return contains([...spec.containers, ...(spec.initContainers ?? [])], [{ name, env: [indexVariable] }])
   })
 
-const isMadeFor = (job: Job, pod: Pod): boolean => {
+const differenceOfPod = (job: Job, pod: Pod): Difference | undefined => {
+  if (!isTracked(pod)) {
+    const found = valueText(pod.metadata.finalizers)
+    return { field: "metadata.finalizers", found, expected: `the item "${trackingFinalizer}"` }
+  }
   const { template } = job.spec
   const index = numberIn(pod, indexAnnotation)
-  if (!isIndexed(job)) return isNamedAfter(job, pod) && followsTemplate(pod, template)
+  if (!isIndexed(job)) return differenceOfName(job, pod) ?? differenceFromTemplate(pod, template)
   const { name } = job.metadata
   const labels = { ...template.metadata.labels, [indexAnnotation]: `${index}` }
   const indexed = {
@@ -58,7 +63,11 @@ const isMadeFor = (job: Job, pod: Pod): boolean => {
     spec: { ...template.spec, hostname: `${name}-${index}` }
   }
   const isNamed = pod.metadata.name.startsWith(name.slice(0, 40)) && pod.metadata.name.includes(`-${index}-`)
-  return isNamed && followsTemplate(pod, indexed) && hasIndexVariable(job, pod)
+  if (!isNamed) {
+    return { field: "metadata.name", found: valueText(pod.metadata.name), expected: `the prefix "${name}-${index}-"` }
+  }
+  if (hasIndexVariable(job, pod)) return differenceFromTemplate(pod, indexed)
+  return { field: "spec.containers[].env", found: "incomplete", expected: `the item ${valueText(indexVariable)}` }
 }
 
 export const creation: Rule<View, PodCreation> = {
@@ -86,25 +95,25 @@ export const creation: Rule<View, PodCreation> = {
       return index !== undefined && !isTaken && pendingIndexes(view).includes(index)
     }
   },
-  carriesIndexFailures: {
-    requires: `with backoffLimitPerIndex, the annotations of event.pod give the failures of its index after the pod that
-      awaits replacement, or none. The counted ones are always given, and the ignored ones unless they are 0`,
-    holds: (view, { pod }) => {
+  carriesIndexFailures: comparing(
+    `with backoffLimitPerIndex, the annotations of event.pod give the failures of its index after the pod that awaits
+      replacement, or none. The counted ones are always given, and the ignored ones unless they are 0`,
+    (view, { pod }) => {
       const job = view.cached.owner
-      if (job.spec.backoffLimitPerIndex === undefined) return true
+      if (job.spec.backoffLimitPerIndex === undefined) return undefined
       const replaced = censusOf(view).awaitingReplacement.get(indexOf(job, pod) ?? -1)
       const { counted, ignored } = failuresAfter(job, replaced)
-      return (
-        numberIn(pod, failuresAnnotation) === counted && numberIn(pod, ignoredAnnotation) === (ignored || undefined)
-      )
+      const differenceOf = (annotation: string, expected: number | undefined): Difference | undefined =>
+        differenceAt(`metadata.annotations.${annotation}`, numberIn(pod, annotation), expected)
+      return differenceOf(failuresAnnotation, counted) ?? differenceOf(ignoredAnnotation, ignored || undefined)
     }
-  },
+  ),
   refersToOwner,
-  followsTemplate: {
-    requires: `event.pod is tracked, and has everything that spec.template has. It is named after the Job, or in an
-      Indexed Job it carries its index`,
-    holds: ({ cached }, { pod }) => isTracked(pod) && isMadeFor(cached.owner, pod)
-  }
+  followsTemplate: comparing(
+    `event.pod is tracked, and has everything that spec.template has. It is named after the Job, or in an Indexed Job it
+      carries its index`,
+    ({ cached }, { pod }) => differenceOfPod(cached.owner, pod)
+  )
 }
 
 const isActivePod = (view: View, pod: Pod): boolean => cachedPod(censusOf(view).active, pod) !== undefined
@@ -113,10 +122,11 @@ const isActivePod = (view: View, pod: Pod): boolean => cachedPod(censusOf(view).
 const withoutCost = (pod: Pod): Pod => ({ ...pod, metadata: { ...pod.metadata, annotations: {} } })
 
 const ranksFirst: Condition<View, OfPod> = {
-  requires: `the pod has an invalid index or shares it with another active pod. Or else the pod, the pods of the
-    expected deletions, and the active pods that rank before one of them in the order of deletion, are together no more
-    than the surplus. They exclude the pods with such an index. It also holds if there is no surplus, or the pod is not
-    active`,
+  requires: `the pod is among the first to delete. One of these is true:
+    - The pod has an invalid index, or shares its index with another active pod.
+    - There is no surplus, or the pod is not active.
+    - The surplus covers the pod, the pods of the expected deletions, and each active pod that ranks before one of them
+      in the order of deletion. Pods with an invalid or shared index do not count here`,
   holds: (view, { pod }) => {
     const { active } = censusOf(view)
     const { count, misplaced } = surplusOf(view)
@@ -188,10 +198,15 @@ export const release: Rule<View, OfPod> = {
     }
   },
   isRecorded: {
-    requires: `that status has recorded the pod: it lists the pod as uncounted failed; or the pod has Succeeded, and it
-      lists the pod as uncounted succeeded, or in an Indexed Job has its index as completed or failed. A pod needs no
-      record if its index is invalid; nor, unless it has Succeeded, if its action is Ignore, or it has not failed and
-      the status lacks FailureTarget. If the cache lacks the pod, this reads event.pod`,
+    requires: `that status has recorded the pod, or the pod needs no record. One of these is true:
+      - The status lists the pod as uncounted failed.
+      - The pod has Succeeded, and the status lists it as uncounted succeeded. An Indexed Job instead has its index as
+        completed or failed.
+      - The pod's index is invalid.
+      - The pod has not Succeeded, and its action is Ignore.
+      - The pod has neither Succeeded nor failed, and the status lacks FailureTarget.
+
+      If the cache lacks the pod, this reads event.pod`,
     holds: ({ cached, sync }, { pod }) => isRecorded(sync.written ?? cached.owner, cachedPod(cached.pods, pod) ?? pod)
   }
 }
@@ -206,8 +221,10 @@ export const removingRelease: Rule<View, OfPod> = {
 }
 
 export const podRuleTerms = {
-  done: `A pod is done if the Job has a deletionTimestamp, or its status has the outcome; if the pod has Succeeded; or
-    if it has failed and is not the one that awaits replacement.`,
+  done: `A pod is done in each of these cases:
+    - The Job has a deletionTimestamp, or its status has the outcome.
+    - The pod has Succeeded.
+    - The pod has failed, and is not the one that awaits replacement.`,
   "carries its index": `The pod has the annotation and the label ${indexAnnotation}, and the hostname NAME-INDEX. Its
     name begins with the first 40 characters of the Job's NAME, and contains "-INDEX-": Kubernetes uses the generateName
     NAME-INDEX-, with NAME shortened to give at most 58 characters. Each container and init

@@ -22,7 +22,8 @@ import {
   uncountedOf
 } from "#model/controllers/job/pods.ts"
 import type { View } from "#model/controllers/job/view.ts"
-import type { Rule } from "#model/described.ts"
+import { comparing, type Rule } from "#model/described.ts"
+import { type Difference, differenceAt, differenceOfRange, valueText } from "#model/difference.ts"
 import { uncounted_max } from "#model/limits/controllers/job.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -33,22 +34,35 @@ import { isOver, isReady } from "#model/pod/phase.ts"
 type Write = StatusWrite<Job>
 
 const results: ReadonlyArray<Result> = ["failed", "succeeded"]
-const isBetween = (least: number, value: number, most: number): boolean => least <= value && value <= most
+
+const firstOf = (
+  some: ReadonlyArray<Result>,
+  differenceOf: (result: Result) => Difference | undefined
+): Difference | undefined => some.map(differenceOf).find((difference) => difference !== undefined)
+
+const podWith = ({ cached }: View, uid: string): Pod | undefined =>
+  cached.pods.find(({ metadata }) => metadata.uid === uid)
 
 /** The pods that the sync has created count as active, and those that it has deleted as terminating. */
-const countsPods = (view: View, { owner: { status } }: Write): boolean => {
+const countsPods = (view: View, { owner: { status } }: Write): Difference | undefined => {
   const { created, deleted } = view.sync
   const { active, terminating } = censusOf(view)
   const surely = active.filter(({ metadata }) => deleted.surely.has(metadata.uid))
   const possibly = active.filter(({ metadata }) => deleted.possibly.has(metadata.uid))
   const deletions = (status.terminating ?? 0) - terminating.length
-  const creations = (status.active ?? 0) - active.length + deletions
-  const readyDeletions = active.filter(isReady).length - (status.ready ?? 0)
-  const readyDeletions_max = Math.min(deletions, possibly.filter(isReady).length)
+  const staying = active.length - deletions
+  const ready = active.filter(isReady).length
+  const ready_min = ready - Math.min(deletions, possibly.filter(isReady).length)
+  const { length } = terminating
   return (
-    isBetween(surely.length, deletions, possibly.length) &&
-    isBetween(created.surely, creations, created.possibly) &&
-    isBetween(surely.filter(isReady).length, readyDeletions, readyDeletions_max)
+    differenceOfRange(
+      "status.terminating",
+      status.terminating ?? 0,
+      length + surely.length,
+      length + possibly.length
+    ) ??
+    differenceOfRange("status.active", status.active ?? 0, staying + created.surely, staying + created.possibly) ??
+    differenceOfRange("status.ready", status.ready ?? 0, ready_min, ready - surely.filter(isReady).length)
   )
 }
 
@@ -83,18 +97,23 @@ const listedResults = (job: Job): ReadonlyArray<Result> => (isIndexed(job) ? ["f
 const delisted = ({ owner, previous }: Write, result: Result): ReadonlyArray<string> =>
   uncountedOf(previous, result).filter((uid) => !uncountedOf(owner, result).includes(uid))
 
-const reportsIndexes = (view: View, { owner: job }: Write): boolean => {
-  if (!isIndexed(job)) return true
+const indexesText = (indexes: Iterable<number>): string => valueText([...indexes].toSorted((a, b) => a - b).join())
+
+const reportsIndexes = (view: View, { owner: job }: Write): Difference | undefined => {
+  if (!isIndexed(job)) return undefined
   const { completedIndexes, failedIndexes } = censusOf(view)
   const completed = new Set(indexesIn(job, job.status.completedIndexes))
-  const failed = indexesIn(job, job.status.failedIndexes)
-  return (
-    (job.status.succeeded ?? 0) === completed.size &&
+  const isRight =
     [...completed].every((index) => completedIndexes.has(index)) &&
-    [...completedIndexes].every((index) => completed.has(index) || failedIndexes.has(index)) &&
-    failed.length === failedIndexes.size &&
-    failed.every((index) => failedIndexes.has(index))
-  )
+    [...completedIndexes].every((index) => completed.has(index) || failedIndexes.has(index))
+  if (!isRight) {
+    return { field: "status.completedIndexes", found: indexesText(completed), expected: indexesText(completedIndexes) }
+  }
+  const failed = indexesIn(job, job.status.failedIndexes)
+  if (failed.length !== failedIndexes.size || !failed.every((index) => failedIndexes.has(index))) {
+    return { field: "status.failedIndexes", found: indexesText(failed), expected: indexesText(failedIndexes) }
+  }
+  return differenceAt("status.succeeded", job.status.succeeded ?? 0, completed.size)
 }
 
 const conditionTypes: ReadonlyArray<string> = ["Suspended", "FailureTarget", "SuccessCriteriaMet", "Complete", "Failed"]
@@ -132,66 +151,94 @@ export const statusTerms = {
 }
 
 export const statusWrite: Rule<View, Write> = {
-  countsPods: {
-    requires: `status.active, ready and terminating count its pods. A pod that the sync has created counts as active,
-      and an active one that it has deleted as terminating and as neither active nor ready`,
-    holds: countsPods
-  },
-  listsOnlyFinishedPods: {
-    requires: `a pod that enters uncountedTerminatedPods is tracked, in neither list of the cached status, done by the
-      new status, and has no invalid index. It enters succeeded if it has Succeeded and the Job is not Indexed. Unless
-      it has Succeeded or its action is Ignore, it enters failed if it has failed or the new status has FailureTarget`,
-    holds: (view, { owner: job }) =>
-      results.every((result) => {
+  countsPods: comparing(
+    `status.active, ready and terminating count its pods. A pod that the sync has created counts as active. An active
+      pod that the sync has deleted counts as terminating, and as neither active nor ready`,
+    countsPods
+  ),
+  listsOnlyFinishedPods: comparing(
+    `each pod that enters uncountedTerminatedPods meets all of these:
+      - It is tracked, is done by the new status, and has no invalid index.
+      - It is in neither list of the cached status.
+      - It enters succeeded only if it has Succeeded and the Job is not Indexed.
+      - It enters failed only if it has failed, or the new status has FailureTarget. A pod that has Succeeded, or whose
+        action is Ignore, never enters failed`,
+    (view, { owner: job }) =>
+      firstOf(results, (result) => {
         const allowed = [...uncountedOf(view.cached.owner, result), ...additions(view, job, result).possibly]
-        return uncountedOf(job, result).every((uid) => allowed.includes(uid))
+        const uid = uncountedOf(job, result).find((listed) => !allowed.includes(listed))
+        if (uid === undefined) return undefined
+        const field = `status.uncountedTerminatedPods.${result}`
+        return { field, found: `a list with ${uid}`, expected: "no entry", cause: podWith(view, uid) }
       })
-  },
-  listsEveryFinishedPod: {
-    requires: `status.failed and the uncounted failed pods together exceed that sum in the cached status by at least the
-      pods that may enter that list. The same holds for succeeded unless the Job is Indexed. If the cached status has
-      the outcome, only the pods count that are done without it. A Job with uncounted_max pods or more may list fewer`,
-    holds: (view, { owner: job }) =>
-      view.cached.pods.length >= uncounted_max ||
-      listedResults(job).every((result) => {
-        const added = totalOf(job, result) - totalOf(view.cached.owner, result)
-        return added >= additions(view, job, result).surely.length
+  ),
+  listsEveryFinishedPod: comparing(
+    `the status records each pod that may enter uncountedTerminatedPods:
+      - status.failed plus the length of the list failed grows, from the cached status, by at least their number.
+      - The same holds for succeeded, unless the Job is Indexed.
+      - If the cached status has the outcome, only the pods that are done without the outcome must be recorded.
+      - A Job with uncounted_max pods or more may record fewer`,
+    (view, { owner: job }) => {
+      if (view.cached.pods.length >= uncounted_max) return undefined
+      return firstOf(listedResults(job), (result) => {
+        const { surely } = additions(view, job, result)
+        const least = totalOf(view.cached.owner, result) + surely.length
+        if (totalOf(job, result) >= least) return undefined
+        const omitted = surely.find((uid) => !uncountedOf(job, result).includes(uid))
+        return {
+          field: `status.uncountedTerminatedPods.${result}`,
+          found: `${valueText(uncountedOf(job, result))} beside status.${result} ${job.status[result] ?? 0}`,
+          expected: `${least} pods in both`,
+          cause: omitted === undefined ? undefined : podWith(view, omitted)
+        }
       })
-  },
-  countsDelistedPods: {
-    requires: `status.failed, and status.succeeded unless the Job is Indexed, grow by the number of pods that leave
-      their list in uncountedTerminatedPods. Both and status.active are absent instead of 0`,
-    holds: (_, write) => {
+    }
+  ),
+  countsDelistedPods: comparing(
+    `status.failed grows by the number of pods that leave its list in uncountedTerminatedPods. So does status.succeeded,
+      unless the Job is Indexed. These two and status.active are absent instead of 0`,
+    (_, write) => {
       const { status } = write.owner
-      if (status.active === 0 || results.some((result) => status[result] === 0)) return false
-      return listedResults(write.owner).every(
-        (result) => (status[result] ?? 0) - (write.previous.status[result] ?? 0) === delisted(write, result).length
+      const zero = (["active", ...results] as const).find((field) => status[field] === 0)
+      if (zero !== undefined) return differenceAt(`status.${zero}`, 0, undefined)
+      return firstOf(listedResults(write.owner), (result) => {
+        const expected = (write.previous.status[result] ?? 0) + delisted(write, result).length
+        return differenceAt(`status.${result}`, status[result] ?? 0, expected)
+      })
+    }
+  ),
+  delistsUntrackedPods: comparing(
+    "a pod that leaves uncountedTerminatedPods is not tracked, or the sync has removed its finalizer",
+    ({ cached, sync }, write) =>
+      firstOf(results, (result) => {
+        const left = new Set(delisted(write, result))
+        const stays = (pod: Pod): boolean => isTracked(pod) && !sync.patched.has(pod.metadata.uid)
+        const cause = cached.pods.find((pod) => left.has(pod.metadata.uid) && stays(pod))
+        const found = valueText(uncountedOf(write.owner, result))
+        return cause && { field: `status.uncountedTerminatedPods.${result}`, found, expected: "an entry", cause }
+      })
+  ),
+  reportsIndexes: comparing(
+    `in an Indexed Job:
+      - status.failedIndexes has exactly the failed indexes.
+      - status.completedIndexes has the completed indexes. It may omit one that has also failed.
+      - status.succeeded is the number of status.completedIndexes`,
+    reportsIndexes
+  ),
+  hasTrueOutcome: comparing(
+    `a status that is the first with FailureTarget or SuccessCriteriaMet has the type and the reason of the outcome, and
+      its status.active is 0`,
+    ({ cached, now_ms }, { owner: job, previous }) => {
+      const written = recordedOutcome(job)
+      if (written === undefined || recordedOutcome(previous) !== undefined) return undefined
+      const outcome = outcomeWithoutPods(cached, now_ms)
+      const expected = outcome && `${outcome.type} (${outcome.reason})`
+      return (
+        differenceAt("status.conditions", `${written.type} (${written.reason})`, expected) ??
+        differenceAt("status.active", job.status.active ?? 0, 0)
       )
     }
-  },
-  delistsUntrackedPods: {
-    requires: "a pod that leaves uncountedTerminatedPods is not tracked, or the sync has removed its finalizer",
-    holds: ({ cached, sync }, write) => {
-      const left = new Set(results.flatMap((result) => delisted(write, result)))
-      const stays = (pod: Pod): boolean => isTracked(pod) && !sync.patched.has(pod.metadata.uid)
-      return !cached.pods.some((pod) => left.has(pod.metadata.uid) && stays(pod))
-    }
-  },
-  reportsIndexes: {
-    requires: `in an Indexed Job, status.failedIndexes has the failed indexes, status.completedIndexes has the completed
-      indexes except perhaps failed ones, and status.succeeded is their number`,
-    holds: reportsIndexes
-  },
-  hasTrueOutcome: {
-    requires: `a status that is the first with FailureTarget or SuccessCriteriaMet has the type and the reason of the
-      outcome, and its status.active is 0`,
-    holds: ({ cached, now_ms }, { owner: job, previous }) => {
-      const written = recordedOutcome(job)
-      if (written === undefined || recordedOutcome(previous) !== undefined) return true
-      const outcome = outcomeWithoutPods(cached, now_ms)
-      return written.type === outcome?.type && written.reason === outcome.reason && (job.status.active ?? 0) === 0
-    }
-  },
+  ),
   reportsOutcome: {
     requires: `a status without active pods has the outcome, if there is one. Only CompletionsReached is required while
       context.mayAwaitWrites is true`,

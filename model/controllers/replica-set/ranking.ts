@@ -53,12 +53,18 @@ const mayBeCircular = (since_ms: number, ages: ReadonlySet<number>, now_ms: numb
   [...ages].some((other_ms) => other_ms !== since_ms &&
     !isMuchOlder(since_ms, other_ms, now_ms) && !isMuchOlder(other_ms, since_ms, now_ms))
 
-export const deletionOrder = `The first of these in which two pods differ decides which ranks first: it has no node; its
-  phase is earlier among Pending, Unknown and Running; it is not ready; its annotation
-  controller.kubernetes.io/pod-deletion-cost is lower; its node has more related pods; it has been ready for less than a
-  quarter as long; a container of it, or else a sidecar, has restarted more often; it is less than a quarter as old. Two
-  pods that became ready at different but closer times tie. So do two that became ready at the same time, if another pod
-  became ready at a close one. A controller may compare all times exactly.`
+export const deletionOrder = `The first of these in which two pods differ decides which ranks first:
+  - It has no node.
+  - Its phase is earlier among Pending, Unknown and Running.
+  - It is not ready.
+  - Its annotation controller.kubernetes.io/pod-deletion-cost is lower.
+  - Its node has more related pods.
+  - It has been ready for less than a quarter as long.
+  - A container of it, or else a sidecar, has restarted more often.
+  - It is less than a quarter as old.
+
+  Two pods that became ready at different but closer times tie. So do two that became ready at the same time, if another
+  pod became ready at a close one. A controller may compare all times exactly.`
 
 /** Says why `spared` should have been deleted before `victim`; undefined if the choice is valid. */
 const betterReason = (

@@ -5,7 +5,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Caches } from "#model/caches.ts"
-import { controllerOf, isNamedAfter, isSelected } from "#model/controller.ts"
+import { controllerOf, isSelected } from "#model/controller.ts"
 import { type Claiming, claimWork, dueClaims, refersToOwner } from "#model/controller/claims.ts"
 import { expected, hasObservedOwnWrites, meetsExpectations } from "#model/controller/expectations.ts"
 import {
@@ -20,7 +20,7 @@ import {
   type PodCreation,
   type StatusWrite
 } from "#model/controller/owner-view.ts"
-import { contains, followsTemplate } from "#model/controller/template.ts"
+import { contains, differenceFromTemplate, differenceOfName } from "#model/controller/template.ts"
 import {
   alone,
   deletionsImplied,
@@ -29,7 +29,8 @@ import {
   readySince_ms
 } from "#model/controllers/replica-set/ranking.ts"
 import type { Words } from "#model/decision-chart.ts"
-import type { Rule } from "#model/described.ts"
+import { comparing, type Rule } from "#model/described.ts"
+import { type Difference, differenceAt, differenceOfCounts, differenceOfRange, detailOf } from "#model/difference.ts"
 import { burstReplicas_max } from "#model/limits/controllers/replica-set.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -120,11 +121,10 @@ export const missingPods = (view: Pick<View, "cached">): number =>
 const perSync = (count: number): number => Math.min(count, burstReplicas_max)
 
 /** The first count of the status that is wrong. A controller without the feature omits terminatingReplicas. */
-const wrongCount = (view: View, { status }: ReplicaSet): keyof Counts | undefined => {
+const wrongCount = (view: View, { status }: ReplicaSet): Difference | undefined => {
   const { counts } = censusOf(view)
-  return (Object.keys(counts) as Array<keyof Counts>).find((field) =>
-    status[field] === undefined ? field !== "terminatingReplicas" && counts[field] > 0 : status[field] !== counts[field]
-  )
+  const { terminatingReplicas: _, ...required } = counts
+  return differenceOfCounts(status, status.terminatingReplicas === undefined ? required : counts)
 }
 
 const failureOf = ({ status }: ReplicaSet): NonNullable<ReplicaSet["status"]["conditions"]>[number] | undefined =>
@@ -142,10 +142,10 @@ export const creation: Rule<View, PodCreation> = {
   meetsExpectations,
   hasObservedOwnWrites,
   refersToOwner,
-  followsTemplate: {
-    requires: "event.pod is named after the owner, and has everything that spec.template has",
-    holds: ({ cached: { owner } }, { pod }) => isNamedAfter(owner, pod) && followsTemplate(pod, owner.spec.template)
-  }
+  followsTemplate: comparing(
+    "event.pod is named after the owner, and has everything that spec.template has",
+    ({ cached: { owner } }, { pod }) => differenceOfName(owner, pod) ?? differenceFromTemplate(pod, owner.spec.template)
+  )
 }
 
 export const deletion: Rule<View, PodChange<"pod.deleted">> = {
@@ -159,8 +159,8 @@ export const deletion: Rule<View, PodChange<"pod.deleted">> = {
     holds: ({ sync }) => sync.deleted.surely.size < burstReplicas_max
   },
   ranksFirst: {
-    requires: `the pod, the pods of the expected deletions, and the active pods that rank before one of them in the
-      order of deletion, are together no more than the sync has to delete`,
+    requires: `the pod is among the first in the order of deletion. Take the pod, the pods of the expected deletions,
+      and each active pod that ranks before one of them. Together they are no more than the sync has to delete`,
     holds: (view, { pod }) => {
       const { active } = censusOf(view)
       const victim = cachedPod(active, pod)
@@ -177,20 +177,20 @@ export const deletion: Rule<View, PodChange<"pod.deleted">> = {
 }
 
 export const statusWrite: Rule<View, StatusWrite<ReplicaSet>> = {
-  countsPods: {
-    requires: "replicas, readyReplicas, fullyLabeledReplicas and terminatingReplicas count its pods",
-    holds: (view, { owner }) => wrongCount(view, owner) === undefined
-  },
-  countsAvailablePods: {
-    requires: "availableReplicas counts its available pods",
-    holds: (view, { owner }) =>
-      (owner.status.availableReplicas ?? 0) ===
-      censusOf(view).availableFrom_ms.filter((from_ms) => from_ms <= view.now_ms).length
-  },
-  observesGeneration: {
-    requires: "observedGeneration is the generation of the owner",
-    holds: ({ cached }, { owner }) => owner.status.observedGeneration === cached.owner.metadata.generation
-  },
+  countsPods: comparing(
+    `the status counts its pods:
+      - replicas counts the active ones, and readyReplicas the ready ones.
+      - fullyLabeledReplicas counts the active ones that have all labels of the template.
+      - terminatingReplicas counts the terminating ones, or is absent`,
+    (view, { owner }) => wrongCount(view, owner)
+  ),
+  countsAvailablePods: comparing("availableReplicas counts its available pods", (view, { owner }) => {
+    const availableReplicas = censusOf(view).availableFrom_ms.filter((from_ms) => from_ms <= view.now_ms).length
+    return differenceOfCounts(owner.status, { availableReplicas })
+  }),
+  observesGeneration: comparing("observedGeneration is the generation of the owner", ({ cached }, { owner }) =>
+    differenceAt("status.observedGeneration", owner.status.observedGeneration, cached.owner.metadata.generation)
+  ),
   reportsFailure: {
     requires:
       "the condition ReplicaFailure is present exactly if a creation or deletion of the sync has failed, with the " +
@@ -210,19 +210,15 @@ export const statusWrite: Rule<View, StatusWrite<ReplicaSet>> = {
 /** The times at which the rules give other results. */
 export const instantsOf = (view: View): ReadonlyArray<number> => censusOf(view).availableFrom_ms
 
-const wrongStatus = (view: View): string | undefined => {
+const wrongStatus = (view: View): Difference | undefined => {
   const { owner } = view.cached
-  const { counts } = censusOf(view)
   const { availableReplicas = 0, observedGeneration } = owner.status
-  if (observedGeneration !== owner.metadata.generation) {
-    return `it has observedGeneration ${observedGeneration ?? "unset"}, expected ${owner.metadata.generation}`
-  }
-  const field = wrongCount(view, owner)
-  if (field !== undefined) return `it has status.${field} ${owner.status[field] ?? 0}, expected ${counts[field]}`
-  if (availableReplicas > counts.readyReplicas)
-    return `it counts ${availableReplicas} available pods that are not ready`
-  if (failureOf(owner) !== undefined && missingPods(view) === 0) return "it has its pods, but reports ReplicaFailure"
-  return undefined
+  const wrong =
+    differenceAt("status.observedGeneration", observedGeneration, owner.metadata.generation) ??
+    wrongCount(view, owner) ??
+    differenceOfRange("status.availableReplicas", availableReplicas, 0, censusOf(view).counts.readyReplicas)
+  if (wrong !== undefined || missingPods(view) !== 0) return wrong
+  return differenceAt("status.conditions[ReplicaFailure].status", failureOf(owner)?.status, undefined)
 }
 
 /** A terminating owner leaves its pods to the garbage collector, whose changes do not all trigger a sync. */
@@ -237,7 +233,7 @@ export function* due(view: View): Generator<Work<Write>> {
   if (missingPods(view) > 0 && hasLabels) yield { name: "creation", write: "pod.created", detail: pods }
   if (missingPods(view) < 0) yield { name: "deletion", write: "pod.deleted", detail: pods }
   const status = wrongStatus(view)
-  if (status !== undefined) yield { name: "status", write: "status.written", field: "status", detail: status }
+  if (status !== undefined) yield { name: "status", write: "status.written", field: "status", ...detailOf(status) }
   const { availableReplicas = 0 } = owner.status
   const from_ms = availableFrom_ms[availableReplicas]
   if (from_ms !== undefined) {

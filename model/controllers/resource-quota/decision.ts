@@ -9,6 +9,8 @@
 import { areAlike } from "#model/controllers/resource-quota.ts"
 import { chargedUntil_ms, countedResource, unitsOf, usageOf } from "#model/controllers/resource-quota/usage.ts"
 import { decisionChart } from "#model/decision-chart.ts"
+import { comparing } from "#model/described.ts"
+import { detailOf, type Difference, valueText } from "#model/difference.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import { ownValue } from "#model/objects/own.ts"
@@ -38,16 +40,15 @@ export const usagesOf = ({ objects, quota }: View, now_ms: number): ReadonlyMap<
   )
 
 /** Describes the first amount that is not a usage at some time between the two. */
-const wrongUsage = (view: View, { status }: ResourceQuota, from_ms: number, to_ms: number): string | undefined => {
+const wrongUsage = (view: View, { status }: ResourceQuota, from_ms: number, to_ms: number): Difference | undefined => {
   const lowest = usagesOf(view, to_ms)
   for (const [name, most] of usagesOf(view, from_ms)) {
     const text = ownValue(status.used, name)
     const least = lowest.get(name)!
     // A scoped quota need not report what it cannot count.
     if (text === undefined && (view.quota.spec.scopes ?? []).length > 0 && most === 0) continue
-    if (text === undefined) return `it reports no usage of ${name}`
-    if (unitsOf(name, text) < least || unitsOf(name, text) > most)
-      return `it reports ${text} of ${name} used, expected ${least}`
+    const isRight = text !== undefined && unitsOf(name, text) >= least && unitsOf(name, text) <= most
+    if (!isRight) return { field: `status.used.${name}`, found: valueText(text), expected: `${least}` }
   }
   return undefined
 }
@@ -63,11 +64,11 @@ const due = (view: View): ReadonlyArray<Work<Write>> => {
     return [{ name: "limits", write, detail: "its status.hard differs from its spec.hard" }]
   }
   const wrong = wrongUsage(view, quota, 0, Number.MAX_VALUE)
-  if (wrong !== undefined) return [{ name: "usage", write, detail: wrong }]
-  const detail = wrongUsage(view, quota, Number.MAX_VALUE, Number.MAX_VALUE)
-  return detail === undefined
+  if (wrong !== undefined) return [{ name: "usage", write, ...detailOf(wrong) }]
+  const expired = wrongUsage(view, quota, Number.MAX_VALUE, Number.MAX_VALUE)
+  return expired === undefined
     ? []
-    : [{ name: "expiry", write, from_ms: Math.max(...expiriesOf(view)) + syncPeriod_ms, detail }]
+    : [{ name: "expiry", write, from_ms: Math.max(...expiriesOf(view)) + syncPeriod_ms, ...detailOf(expired) }]
 }
 
 const chart = decisionChart<View, Write>({
@@ -108,10 +109,10 @@ const chart = decisionChart<View, Write>({
               requires: "status.hard has the amounts of spec.hard",
               holds: ({ quota }, { after }) => areAlike(quota.spec.hard, after.status.hard)
             },
-            hasUsage: {
-              requires: "status.used has the usage of each name of spec.hard whose resource is in objects",
-              holds: (view, { after }) => wrongUsage(view, after, view.now_ms, view.now_ms) === undefined
-            }
+            hasUsage: comparing(
+              "status.used has the usage of each name of spec.hard whose resource is in objects",
+              (view, { after }) => wrongUsage(view, after, view.now_ms, view.now_ms)
+            )
           }
         }
       }

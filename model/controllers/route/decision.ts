@@ -68,8 +68,9 @@ const deletesStaleRoute: Rule<View, Deletion> = {
 
 const reportsRoute: Rule<View, Report> = {
   matchesRoutes: {
-    requires: `event.condition has the status False, the reason ${routed.reason} and the message "${routed.message}" if
-      the Node is routed, and otherwise True, ${unrouted.reason} and "${unrouted.message}"`,
+    requires: `event.condition says whether the Node is routed:
+      - If it is: False, with the reason RouteCreated and the message "RouteController created a route".
+      - If not: True, with the reason NoRouteCreated and the message "RouteController failed to create a route"`,
     holds: (view, { condition: { message, reason, status } }) => {
       const expected = isRouted(view) ? routed : unrouted
       return status === expected.status && reason === expected.reason && message === expected.message

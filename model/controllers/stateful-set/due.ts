@@ -7,6 +7,7 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import { type Decision, openCreations, openDeletions } from "#model/controllers/stateful-set/rules.ts"
 import { revisionOf, viewOf } from "#model/controllers/stateful-set/view.ts"
+import { detailOf, type Difference, differenceAt, differenceOfCounts, differenceOfRange } from "#model/difference.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { isReady } from "#model/pod/phase.ts"
@@ -49,17 +50,15 @@ export const availableFrom_ms = ({ pods, set }: Observed): ReadonlyArray<number>
     : ready.map((pod) => readySince_ms(pod) + wait_ms).sort((a, b) => a - b)
 }
 
-const wrongStatus = ({ pods, set: { spec, status } }: Observed, ready: number): string | undefined => {
+const wrongStatus = ({ pods, set: { spec, status } }: Observed, ready: number): Difference | undefined => {
   const counts = { replicas: pods.length, readyReplicas: ready, ...revisionCounts(pods, status) }
-  for (const [field, count] of Object.entries(counts)) {
-    const reported = status[field as keyof typeof counts] ?? 0
-    if (reported !== count) return `it has status.${field} ${reported}, expected ${count}`
-  }
   const { availableReplicas = 0, currentRevision, updateRevision } = status
-  if (availableReplicas > ready) return `it counts ${availableReplicas} available pods, and has ${ready} ready ones`
+  const wrong =
+    differenceOfCounts(status, counts) ?? differenceOfRange("status.availableReplicas", availableReplicas, 0, ready)
+  if (wrong !== undefined) return wrong
   const isComplete = [pods.length, ready, counts.updatedReplicas].every((count) => count === (spec.replicas ?? 1))
-  if (!isComplete || spec.updateStrategy?.type === "OnDelete" || currentRevision === updateRevision) return undefined
-  return `it has currentRevision ${currentRevision}, expected ${updateRevision}`
+  if (!isComplete || spec.updateStrategy?.type === "OnDelete") return undefined
+  return differenceAt("status.currentRevision", currentRevision, updateRevision)
 }
 
 const stepOf = ({ set }: Observed, decision: Decision): Step | undefined => {
@@ -93,8 +92,8 @@ export function* due(view: Observed): Generator<Step> {
     return yield { name: "generation", write: "status.written", detail }
   }
   const instants_ms = availableFrom_ms(view)
-  const detail = wrongStatus(view, instants_ms.length)
-  if (detail !== undefined) yield { name: "status", write: "status.written", field: "status", detail }
+  const wrong = wrongStatus(view, instants_ms.length)
+  if (wrong !== undefined) yield { name: "status", write: "status.written", field: "status", ...detailOf(wrong) }
   const { availableReplicas = 0 } = status
   const from_ms = instants_ms[availableReplicas]
   if (from_ms !== undefined) {

@@ -15,14 +15,17 @@ import {
   type Deletion,
   finishedDeletion,
   getsUpdate,
+  openCreations,
+  openDeletions,
   outdatedDeletion,
   surplusDeletion,
   terms,
   vacancy
 } from "#model/controllers/stateful-set/rules.ts"
 import { revisionOf, type Revisions } from "#model/controllers/stateful-set/view.ts"
-import { decisionChart } from "#model/decision-chart.ts"
-import type { Rule } from "#model/described.ts"
+import { decisionChart, type Phases } from "#model/decision-chart.ts"
+import { comparing, type Rule } from "#model/described.ts"
+import { differenceAt, differenceOfCounts, differenceOfRange } from "#model/difference.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { Specification } from "#model/specification.ts"
 
@@ -88,28 +91,59 @@ const creation: Rule<View, Creation> = {
 }
 
 const statusWrite: Rule<View, StatusWrite> = {
-  countsPods: {
-    requires: "replicas counts context.pods, and readyReplicas those that are Running and Ready",
-    holds: (view, { status: { readyReplicas = 0, replicas = 0 } }) =>
-      replicas === view.pods.length && readyReplicas === availableFrom_ms(view).length
-  },
-  countsAvailablePods: {
-    requires: "availableReplicas counts the Running pods that have been Ready for minReadySeconds",
-    holds: ({ view }, { status: { availableReplicas = 0 } }) =>
-      availableReplicas === view.pods.filter(({ isAvailable, phase }) => isAvailable && phase === "Running").length
-  },
-  countsRevisions: {
-    requires: `currentReplicas and updatedReplicas count the pods that are not terminating, at the revisions that
-      event.status names. currentReplicas may be 1 less, for the pod that the sync has deleted for its update`,
-    holds: ({ pods }, { status }) => {
-      const { currentReplicas, updatedReplicas } = revisionCounts(pods, status)
-      const missing = currentReplicas - (status.currentReplicas ?? 0)
-      return (status.updatedReplicas ?? 0) === updatedReplicas && (missing === 0 || missing === 1)
+  countsPods: comparing(
+    "replicas counts context.pods, and readyReplicas those that are Running and Ready",
+    (view, { status }) =>
+      differenceOfCounts(status, { replicas: view.pods.length, readyReplicas: availableFrom_ms(view).length })
+  ),
+  countsAvailablePods: comparing(
+    "availableReplicas counts the Running pods that have been Ready for minReadySeconds",
+    ({ view }, { status }) => {
+      const available = view.pods.filter(({ isAvailable, phase }) => isAvailable && phase === "Running")
+      return differenceOfCounts(status, { availableReplicas: available.length })
     }
+  ),
+  countsRevisions: comparing(
+    `currentReplicas and updatedReplicas count the pods that are not terminating, at the revisions that event.status
+      names. currentReplicas may be 1 less, for the pod that the sync has deleted for its update`,
+    ({ pods }, { status }) => {
+      const { currentReplicas, updatedReplicas } = revisionCounts(pods, status)
+      return (
+        differenceOfCounts(status, { updatedReplicas }) ??
+        differenceOfRange("status.currentReplicas", status.currentReplicas ?? 0, currentReplicas - 1, currentReplicas)
+      )
+    }
+  ),
+  observesGeneration: comparing("observedGeneration is the StatefulSet's generation", ({ set }, { status }) =>
+    differenceAt("status.observedGeneration", status.observedGeneration, set.metadata.generation)
+  )
+}
+
+const allowsDeletion = (view: View, rule: typeof surplusDeletion): boolean => openDeletions(view, [rule]).length > 0
+
+const phases: Phases<View> = {
+  creating: {
+    when: { requires: "the rules allow the creation of a pod", holds: (view) => [...openCreations(view)].length > 0 },
+    description: "The sync creates a missing pod, after its claims.",
+    next: { "managing.waiting": "the pod exists" }
   },
-  observesGeneration: {
-    requires: "observedGeneration is the StatefulSet's generation",
-    holds: ({ set }, { status }) => status.observedGeneration === set.metadata.generation
+  scalingDown: {
+    when: { requires: "deletesSurplusPod allows a deletion", holds: (view) => allowsDeletion(view, surplusDeletion) },
+    description: "The sync deletes a pod whose ordinal is no longer desired.",
+    next: { "managing.waiting": "the pod is terminating" }
+  },
+  updating: {
+    when: { requires: "deletesOutdatedPod allows a deletion", holds: (view) => allowsDeletion(view, outdatedDeletion) },
+    description: "The sync deletes an outdated pod, so that a later sync creates it from the new template.",
+    next: { "managing.creating": "the pod is gone" }
+  },
+  waiting: {
+    description: "The StatefulSet has its pods, or waits for one to become available or to end.",
+    next: {
+      "managing.creating": "a pod is missing",
+      "managing.scalingDown": "replicas is lowered",
+      "managing.updating": "the template changes"
+    }
   }
 }
 
@@ -139,6 +173,7 @@ const chart = decisionChart<View, Write>({
     managing: {
       description:
         "The sync gives each desired ordinal a pod, deletes the surplus ones, and then replaces an outdated one.",
+      phases,
       allows: {
         "pod.created": { createsMissingPod: creation },
         "pod.deleted": {

@@ -105,12 +105,15 @@ const rejectsForCause: Rule<View, Rejection> = {
     holds: ({ pod }, { reason }) => reason === undefined || !isOver(pod)
   },
   hasTrueReason: {
-    requires: `event.reason is Evicted and a pressure bars the pod; or OutOfRESOURCE and the pod lacks that resource
-      and is not critical; or UnexpectedAdmissionError and the pod is critical and would lack a resource even beside the
-      critical ones of others alone; or NodeAffinity and node does not match the pod, or is absent while the pod selects
-      nodes; or NodeShutdown and isShuttingDown is true; or NodePorts and one of
-      others has one of the pod's host ports; or TaintToleration and the pod is not static and does not tolerate a
-      NoExecute taint of node. Without event.reason, one of these is true`,
+    requires: `event.reason is true of the pod. Without event.reason, one of these is true:
+      - Evicted: a pressure bars the pod.
+      - OutOfRESOURCE: the pod lacks that resource, and is not critical.
+      - UnexpectedAdmissionError: the pod is critical, and would lack a resource even beside only the critical ones of
+        others.
+      - NodeAffinity: node does not match the pod, or is absent while the pod selects nodes.
+      - NodeShutdown: isShuttingDown is true.
+      - NodePorts: one of others has one of the pod's host ports.
+      - TaintToleration: the pod is not static, and does not tolerate a NoExecute taint of node`,
     holds: (view, { reason }) => reasonsFor(view).some((valid) => valid === (reason ?? valid))
   },
   givesNumbers: {

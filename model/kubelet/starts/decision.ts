@@ -105,10 +105,15 @@ const chart = decisionChart<View, Write>({
     "container.started": "Has the runtime create the container event.name in event.sandbox, and start it."
   },
   work: {
-    start: `While the state is active and isWaiting is false, for a container without any instance, if each init
-      container before it is done in the newest sandbox, and that sandbox is ready or the pod has no instance at all.`,
-    restart: `While the state is active and isWaiting is false, for a container of a pod without init containers whose
-      latest instance has exited, if the restart policy restarts it and the pod's status does not report it as waiting.
+    start: `The state is active, isWaiting is false, and a container meets all of these:
+      - It has no instance.
+      - Each init container before it is done in the newest sandbox.
+      - That sandbox is ready, or the pod has no instance at all.`,
+    restart: `The state is active, isWaiting is false, the pod has no init containers, and a container meets all of
+      these:
+      - Its latest instance has exited, and the restart policy restarts it.
+      - The pod's status does not report it as waiting.
+
       The first instance of a container that was killed for a probe restarts without a wait, unless the policy is
       Never.`
   },

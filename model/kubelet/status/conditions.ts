@@ -148,10 +148,13 @@ const isOwnDisruption = ({ reason, type }: PodCondition): boolean =>
   type === "DisruptionTarget" && reason === "TerminationByKubelet"
 
 export const keepsOtherConditions: Rule<View, Write>[string] = {
-  requires: `its conditions other than PodReadyToStartContainers, Initialized, ContainersReady and Ready are those of
-    pod, except that DisruptionTarget may be one with the reason TerminationByKubelet, and that PodScheduled may be set
-    to True, or be absent from a status without containerStatuses. A status without any
-    conditions is compared with observedConditions instead, because its patch removes the whole list`,
+  requires: `the status keeps the conditions of pod, with these exceptions:
+    - The kubelet sets PodReadyToStartContainers, Initialized, ContainersReady and Ready.
+    - It may set DisruptionTarget, with the reason TerminationByKubelet.
+    - It may set PodScheduled to True, or omit it from a status without containerStatuses.
+
+    A status without any conditions is compared with observedConditions instead, because its patch removes the whole
+    list`,
   holds: ({ observedConditions, pod }, { status }) => {
     const { conditions = [], containerStatuses } = status
     const setsScheduled = hasCondition(status, "PodScheduled") || containerStatuses === undefined
@@ -169,13 +172,16 @@ export const keepsOtherConditions: Rule<View, Write>[string] = {
 
 export const conditionRules: Rule<View, Write> = {
   setsPhase: {
-    requires: `the phase is that of pod if that is Succeeded or Failed and pod is no mirror pod. It may be that of pod
-      if that is one of those two, isStopping is true or a phase is withheld. It may be Failed if the status has a
-      reason. Otherwise it is one of those two only once every regular container is terminated, or waits after an exit
-      if isUndisturbed is false, or the pod has init containers, and then Succeeded exactly if each last exited with 0.
-      It is Pending while a regular container has neither started nor ended, an init container other than a sidecar
-      runs, or the newest sandbox is not yet initialized. After that it is Running while a regular container runs or, in
-      a pod without init containers, will restart`,
+    requires: `the first of these cases that applies allows the phase:
+      - pod has Succeeded or Failed, and is no mirror pod: the phase stays.
+      - The phase stays: that is allowed if it is Succeeded or Failed, if isStopping is true, or if a phase is withheld.
+      - The phase is Failed, and the status has a reason: that is allowed.
+      - The phase is Succeeded or Failed: it is Succeeded exactly if each regular container last exited with 0. In a pod
+        without init containers, each one must be terminated. While isUndisturbed is false, it may also wait after an
+        exit.
+      - A regular container has neither started nor ended, an init container other than a sidecar runs, or the newest
+        sandbox is not yet initialized: the phase is Pending.
+      - A regular container runs, or will restart in a pod without init containers: the phase is Running`,
     holds: hasRightPhase
   },
   endsAfterEveryContainer: {
@@ -195,11 +201,13 @@ export const conditionRules: Rule<View, Write> = {
     }
   },
   setsContainersReady: {
-    requires: `ContainersReady is False with the reason PodCompleted in the phase Succeeded, and PodFailed in the phase
-      Failed, where PodCompleted is also valid if the status has a reason and every container exited with 0. Otherwise
-      it is True if every sidecar and regular container is ready, or else False with the reason ContainersNotReady and
-      the message "containers with unready status: [NAMES]". That is valid in the phase Failed too, if the status has a
-      reason or a container has no containerID. A withheld phase counts as the phase, here and for Initialized`,
+    requires: `ContainersReady follows the phase, or the withheld phase if there is one:
+      - Succeeded: it is False, with the reason PodCompleted.
+      - Failed: it is False, with the reason PodFailed. PodCompleted is valid too if the status has a reason and every
+        container exited with 0. ContainersNotReady is valid if the status has a reason, or a container has no
+        containerID.
+      - Otherwise it is True if every sidecar and regular container is ready. If not, it is False with the reason
+        ContainersNotReady and the message "containers with unready status: [NAMES]"`,
     holds: ({ pod }, { status }) => has(status, "ContainersReady", containersReady(pod.spec, asComputed(status)))
   },
   setsReady: {
@@ -216,10 +224,12 @@ export const conditionRules: Rule<View, Write> = {
     }
   },
   setsInitialized: {
-    requires: `Initialized is True, with the reason PodCompleted in the phase Succeeded, and optionally for a Failed pod
-      with a reason. Only while an init container is not ready, or a sidecar not started, and every regular container is
-      still waiting, it may be False with the reason ContainersNotInitialized and the message "containers with
-      incomplete status: [NAMES]". The last started sidecar with a startup probe may count as not started`,
+    requires: `Initialized is one of these, where a withheld phase counts as the phase:
+      - True with the reason PodCompleted, in the phase Succeeded. That is optional for a Failed pod with a reason.
+      - True without a reason, in any other phase.
+      - False with the reason ContainersNotInitialized and the message "containers with incomplete status: [NAMES]".
+        Every regular container must still be waiting, and an init container not ready or a sidecar not started. The
+        last started sidecar with a startup probe may count as not started`,
     holds: ({ pod }, { status }) =>
       initialized(pod.spec, asComputed(status)).some((verdict) => has(status, "Initialized", verdict))
   },

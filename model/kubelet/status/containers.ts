@@ -140,17 +140,20 @@ export const containerRules: Rule<View, Write> = {
     }
   ),
   reportsExit: forEach(
-    `each terminated state or lastState names an instance of the container, and has the exit code and reason of one of
-      its exits, its signal or none and, if areTimesKnown is true, its times; the reason Unknown may have any startedAt.
-      Or it has no containerID, the exit code 137 and the reason ContainerStatusUnknown; but if isUndisturbed is true
-      and the latest instance has an exit, only in the phase Failed and in a status with a terminated lastState`,
+    `each terminated state or lastState is one of these:
+      - The exit of an instance of the container. It has that exit's code and reason, and its signal or none. If
+        areTimesKnown is true it has its times too, but the reason Unknown may have any startedAt.
+      - A lost container: no containerID, the exit code 137, and the reason ContainerStatusUnknown. If isUndisturbed is
+        true and the latest instance has an exit, this needs the phase Failed and a terminated lastState`,
     (view, status, write) =>
       [status.state.terminated, status.lastState.terminated].every((end) => !end || isTrueEnd(view, status, end, write))
   ),
   ordersRuns: forEach(
-    `the state of a status with a containerID describes that instance, and its lastState an earlier attempt, or a
-      removed instance if restartCount is 0; but if it is waiting, its lastState describes that instance, unless it has
-      no reason or isUndisturbed is false`,
+    `in a container status with a containerID:
+      - A running or terminated state describes that instance. lastState then describes an earlier attempt, or a removed
+        instance if restartCount is 0.
+      - With a waiting state, lastState describes that instance, unless the state has no reason or isUndisturbed is
+        false`,
     ordersRuns
   ),
   reportsImage: forEach(
@@ -164,12 +167,16 @@ export const containerRules: Rule<View, Write> = {
     hasValidReadiness
   ),
   explainsWait: forEach(
-    `a waiting state has one of these reasons: for a container without an instance, ContainerCreating, or
-      PodInitializing if the pod has init containers; CrashLoopBackOff after an exit; ErrImagePull or ImagePullBackOff,
-      or ErrImageNeverPull under the pull policy Never; CreateContainerConfigError if its environment has a reference or
-      it would run as root under runAsNonRoot; InvalidImageName if its image is invalid or may have been;
-      PostStartHookError if it has that hook; CreateContainerError, RunContainerError, ImageInspectError or
-      CreateContainerConfigError unless isUndisturbed is true. It has no reason only if it has a containerID`,
+    `a waiting state has one of these reasons:
+      - ContainerCreating, for a container without an instance. In a pod with init containers it is PodInitializing.
+      - CrashLoopBackOff, after an exit.
+      - ErrImagePull or ImagePullBackOff. Under the pull policy Never it is ErrImageNeverPull.
+      - CreateContainerConfigError, if its environment has a reference, or it would run as root under runAsNonRoot.
+      - InvalidImageName, if its image is invalid or may have been.
+      - PostStartHookError, if it has that hook.
+      - CreateContainerError, RunContainerError, ImageInspectError or CreateContainerConfigError, while isUndisturbed is
+        false.
+      - No reason, if it has a containerID`,
     ({ isUndisturbed, pod }, status) => {
       const { waiting } = status.state
       if (waiting?.reason === undefined && status.containerID !== undefined) return true

@@ -5,7 +5,7 @@ import type { Need } from "#properties/framework/required-events.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Referent } from "#properties/framework/object-ref.ts"
 import type { Traits } from "#properties/framework/property/traits.ts"
-import type { Violation } from "#properties/framework/property/violation.ts"
+import type { Mismatch, Violation } from "#properties/framework/property/violation.ts"
 
 /** Numbers from the catalogue in model/invariants.ts; empty for a property that the catalogue does not list. */
 export type Invariants = ReadonlyArray<InvariantNumber>
@@ -90,6 +90,8 @@ export interface Obligation {
   readonly objects?: ReadonlyArray<Referent | undefined>
   /** What was expected and what is found, for the message of a violation. */
   readonly detail?: string
+  /** The same as data. */
+  readonly mismatches?: ReadonlyArray<Mismatch>
   /** The simulated time at which the premise became true. */
   readonly since_ms: number
   /** The bound, counted from `since_ms` or from the end of the faults, whichever is later. */

@@ -12,6 +12,19 @@ export interface LateDecision {
   readonly isAllowedWith: (pods: ReadonlyArray<Pod>) => boolean
 }
 
+/** A condition of a rule that a write does not meet, or work that is due and not done. */
+export interface Mismatch {
+  readonly condition?: string
+  readonly work?: string
+  readonly object: ObjectRef
+  /** The path of a field of that object, or of the view (`context`) or the write (`event`). */
+  readonly field?: string
+  readonly found: string
+  readonly expected: string
+  /** The object from which the expected value follows. */
+  readonly cause?: ObjectRef
+}
+
 export interface Violation {
   /** What happened, with the values that show it. */
   readonly found: string
@@ -23,6 +36,7 @@ export interface Violation {
   readonly actor?: string | undefined
   /** The path of the field concerned in the first object: "spec.replicas". */
   readonly field?: string | undefined
+  readonly mismatches?: ReadonlyArray<Mismatch> | undefined
   readonly decision?: LateDecision | undefined
   /** Further violations at the same event. Each is reported only if those before it are exempt. */
   readonly others?: ReadonlyArray<Violation> | undefined

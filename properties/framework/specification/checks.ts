@@ -2,6 +2,7 @@
  * The three checks that follow from a component's specification, for simulated and external components alike.
  * A property is one check for some of the conditions or some of the work, so that it can be selected by itself.
  */
+import { differenceText } from "#model/difference.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { type AnyWrite, conditionsOf, stateCondition } from "#model/specification.ts"
@@ -27,10 +28,11 @@ import type { Named } from "#properties/framework/property/kinds.ts"
 import type { Need } from "#properties/framework/required-events.ts"
 import type { AnyComponent, Component } from "#properties/framework/specification/component.ts"
 import type { Deadlines, Item } from "#properties/framework/specification/deadlines.ts"
+import type { Explained } from "#properties/framework/specification/explanation.ts"
+import { inOneLine, mismatchOfWork, mismatchOfWrite } from "#properties/framework/specification/mismatches.ts"
 import { needless } from "#properties/framework/specification/needless-writes.ts"
 import {
   deadlineOf_ms,
-  inOneLine,
   retryBackoff,
   type Verdict,
   type Watch,
@@ -83,13 +85,20 @@ const fieldsOf = ({ type: _, ...fields }: AnyWrite): string => {
   return shown.length === 0 ? "" : ` with ${shown.map(([name, value]) => `${name}=${value}`).join(", ")}`
 }
 
+/** The values come first. They say more than the sentence, which may be long. */
+const unmetText = ({ condition, difference, read, requires }: Explained): string => {
+  const values = difference === undefined ? read : differenceText(difference)
+  const requirement = `${condition} requires that ${inOneLine(requires)}`
+  return values === undefined ? requirement : `${values}. The condition ${requirement}`
+}
+
 const describe = ({ isExact, subject, unmet, write }: Verdict, name: string, line: Line): string => {
   const object = writtenAt(line, subject)
   const target = object.metadata.uid === subject.metadata.uid ? "" : ` (${nameOf(object)})`
   const view = isExact ? "In its view" : "No view that it could have had allows that. In the closest one"
-  const requirements = unmet.map(({ requires }) => inOneLine(requires)).join("; nor this: ")
+  const requirements = unmet.map(unmetText).join(". Also, ")
   const made = `${nameOf(subject)}: ${name} made the write ${write.type}${target}${fieldsOf(write)}`
-  return `${made}. ${view}, the write does not meet this: ${requirements}`
+  return `${made}. ${view}, ${requirements}`
 }
 
 /** Every write must meet these, whatever its rule. */
@@ -129,7 +138,8 @@ export const allowed = <View, Write extends AnyWrite>(
       }
       const object = writtenAt(line, verdict.subject)
       const found = describe({ ...verdict, unmet }, component.name, line)
-      return violation({ found, objects: [object, verdict.subject] })
+      const mismatches = unmet.map((condition) => mismatchOfWrite(condition, object))
+      return violation({ found, objects: [object, verdict.subject], mismatches })
     }
     return Object.assign(check, { isIdle: watch.isIdle })
   }
@@ -225,7 +235,8 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
           const { detail, field } = item.work
           if (exemption === undefined) {
             const objects = [subject, ...(watch.observer.relatedTo?.(subject) ?? [])]
-            return violation({ found: `${nameOf(subject)}: ${inOneLine(detail)}`, objects, field })
+            const mismatches = [mismatchOfWork(item.work, subject)]
+            return violation({ found: `${nameOf(subject)}: ${inOneLine(detail)}`, objects, field, mismatches })
           }
           exempted?.(exemption)
         }

@@ -92,6 +92,8 @@ export interface Component<View, Write extends AnyWrite> {
   readonly liveReads?: ReadonlyArray<Resource> | "any"
   /** Without a chart, only the checks "prompt" and "settled" apply. */
   readonly specification: Duties<View, Write> & Partial<Specification<View, Write>>
+  /** True if its properties check a write again before they report it, and then give their own explanation. */
+  readonly explainsItself?: boolean
   /** The time from a change until the component acts on it, if it has nothing else to do. */
   readonly reaction_ms: number
   /** The delay before it tries again after that many failed attempts in a row. */

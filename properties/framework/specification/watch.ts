@@ -14,6 +14,8 @@ import type { ClockShare, Exemption, Obligation } from "#properties/framework/pr
 import { attemptEvents, Attempts, type Failure } from "#properties/framework/specification/attempts.ts"
 import type { AnyComponent, Decision, Observer, Postponement } from "#properties/framework/specification/component.ts"
 import { Deadlines, type Duty, isListedCommit, type Item } from "#properties/framework/specification/deadlines.ts"
+import { type Explained, explained } from "#properties/framework/specification/explanation.ts"
+import { inOneLine, mismatchOfWork } from "#properties/framework/specification/mismatches.ts"
 import { needless, NeedlessWrites } from "#properties/framework/specification/needless-writes.ts"
 import { ReachedTargets, TargetWatch } from "#properties/framework/specification/targets.ts"
 import { retryAfterUnseenFailures_ms } from "#properties/framework/specification/unseen-failures.ts"
@@ -24,7 +26,7 @@ export interface Verdict {
   readonly subject: ApiObject
   readonly isExact: boolean
   /** Empty if a view allows it. Otherwise the conditions that it does not meet in the view that comes closest. */
-  readonly unmet: ReadonlyArray<Unmet>
+  readonly unmet: ReadonlyArray<Explained>
   /** The conditions that the chart puts to it in that view. */
   readonly applied: ReadonlyArray<string>
   /** By what follows the work: the names of the work that was due and that it does, if that is known. */
@@ -44,9 +46,6 @@ const distanceOf = (unmet: ReadonlyArray<Unmet>): number =>
 /** For the watch event, the request, and the time that a sample may lag. */
 const margin_ms = viewLag_ms + 2_000
 const shareSample_ms = 5_000
-
-/** The model's longer texts are wrapped. */
-export const inOneLine = (text: string): string => (text.includes("\n") ? text.replaceAll(/\s+/g, " ") : text)
 
 /** The time on the running clock within which the component must attempt work that is due. */
 export const deadlineOf_ms = ({ reaction_ms }: Pick<AnyComponent, "reaction_ms">): number =>
@@ -252,16 +251,21 @@ export class Watch implements Part {
     if (chart === undefined) return { applied: [], unmet: [] }
     let applied: ReadonlyArray<string> = []
     let closest: ReadonlyArray<Unmet> | undefined
+    let closestView: unknown
     const isAllowed = someView((view) => {
       const unmet = unmetBy(chart, view, write)
       if (closest === undefined || distanceOf(unmet) < distanceOf(closest)) {
         closest = unmet
+        closestView = view
         applied = conditionsFor(chart, view, write)
       }
       if (unmet.length === 0) this.#targets.noteWrite(view, write, seq)
       return unmet.length === 0
     })
-    return typeof isAllowed === "object" ? isAllowed : { applied, unmet: closest ?? noView }
+    if (typeof isAllowed === "object") return isAllowed
+    if (closest === undefined) return { applied, unmet: noView }
+    const isExplained = closest.length > 0 && this.#component.explainsItself !== true
+    return { applied, unmet: isExplained ? explained(chart, closestView, write, closest) : closest }
   }
 
   settle(): void {
@@ -331,6 +335,7 @@ export class Watch implements Part {
       entity: `${nameOf(subject)} (${work.name})`,
       objects: [subject, ...related],
       detail: inOneLine(work.detail),
+      mismatches: [mismatchOfWork(work, subject)],
       seq: since.line.seq,
       by: process,
       since_ms,

@@ -1,5 +1,7 @@
 /** The components, read from the page of the manual that lists them. */
 import { readFileSync } from "node:fs"
+import { specifiedName } from "#model/controllers/names.ts"
+import { isNodeAgent, replaceable } from "#model/events/replaceable.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import type { ComponentSpec } from "#properties/harness/spec/shape.ts"
 
@@ -35,4 +37,16 @@ export const componentOfFile = (file: string, names: ReadonlyArray<string>): str
   const path = file.slice(file.indexOf("/") + 1)
   const first = path.replace(/^((limits|events|controllers|sim|ports)\/)+/, "").split(/[./]/)[0]!
   return names.includes(first) ? first : others.find(([paths]) => paths.test(path))?.[1] ?? "cluster"
+}
+
+const cloudControllers: ReadonlyArray<string> = ["cloud-node", "cloud-node-lifecycle", "route", "service"]
+
+/** The command that checks an implementation of the component. */
+export const commandOf = (component: string): string => {
+  const name = cloudControllers.includes(component) ? "cloud-controller-manager" : component
+  if (!replaceable.map(specifiedName).includes(name)) return `npx plimsoll judge TRACE.ndjson --only '${name}.*'`
+  if (name === "etcd") return "npx plimsoll check --without etcd -- COMMAND"
+  // These run only in their adapters.
+  const program = isNodeAgent(name) ? "--source KUBERNETES" : "-- COMMAND"
+  return `npx plimsoll check --without ${name} --runs 0 ${program}`
 }

@@ -2,11 +2,14 @@
 import { readFileSync } from "node:fs"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
-import { decisionVectorsText, storedDecisionVectors } from "#properties/harness/spec/decision-vectors.ts"
+import { decisionVectorsText, listOf, storedDecisionVectors } from "#properties/harness/spec/decision-vectors.ts"
+import { outcomeVectors } from "#properties/harness/spec/decision-vectors/outcomes.ts"
+import { deciders } from "#properties/harness/spec/decisions.ts"
 import { machineConfig } from "#properties/harness/spec/machine-config.ts"
 import { ruleVectors } from "#properties/harness/spec/rule-vectors.ts"
 import { schemaFiles } from "#properties/harness/spec/schemas.ts"
-import type { Specification } from "#properties/harness/spec/shape.ts"
+import type { DecisionSpec, Specification } from "#properties/harness/spec/shape.ts"
+import { unwrapped } from "#properties/harness/spec/text.ts"
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`
 
@@ -21,6 +24,23 @@ const readme = (): string =>
     )
     .join("\n")
 
+const namesOf = ({ aliases, name }: DecisionSpec): ReadonlyArray<string> => [name, ...aliases]
+
+function* decisionVectorFiles(): Generator<readonly [path: string, text: string]> {
+  const stored = storedDecisionVectors()
+  for (const decider of deciders()) {
+    const { exportedName, name } = decider
+    const vectors = stored.get(name)!
+    const text = decisionVectorsText({ ...vectors, decisions: exportedName })
+    for (const file of new Set([exportedName, name])) yield [`data/vectors/decisions/${file}.json`, text]
+    const outcomes = outcomeVectors(decider, vectors)
+    if (outcomes === undefined) continue
+    const keys = Object.fromEntries(Object.entries(outcomes.keys).map(([key, meaning]) => [key, unwrapped(meaning)]))
+    const head = `"format": 1,\n  "decisions": "${exportedName}",\n  "keys": ${JSON.stringify(keys)}`
+    yield [`data/vectors/outcomes/${exportedName}.json`, `{\n  ${head},\n  "cases": ${listOf(outcomes.cases)}\n}\n`]
+  }
+}
+
 /** By path from the output directory. */
 export const dataFiles = (specification: Specification): ReadonlyMap<string, string> => {
   const { charts, components, decisions, defects, events, exemptions, invariants, limits, properties } = specification
@@ -29,17 +49,17 @@ export const dataFiles = (specification: Specification): ReadonlyMap<string, str
       ([name, list]) => [`${name}.json`, { [name]: list }] as const
     ),
     ...[...schemaFiles(events)].map(([path, schema]) => [`schemas/${path}`, schema] as const),
-    ...decisions.map((chart) => [`decisions/${chart.name}.json`, chart] as const),
+    ...decisions.flatMap((chart) => namesOf(chart).map((name) => [`decisions/${name}.json`, chart] as const)),
     ...charts.map((chart) => [`charts/${chart.name}.json`, machineConfig(chart, limits)] as const),
     ...charts.map(({ name }) => [`vectors/charts/${name}.json`, chartVectors(name)] as const),
     ...Object.entries(ruleVectors()).map(([rule, vectors]) => [`vectors/rules/${rule}.json`, vectors] as const)
   ]
-  const decisionVectors = [...storedDecisionVectors()].map(
-    ([name, vectors]) => [`data/vectors/decisions/${name}.json`, decisionVectorsText(vectors)] as const
-  )
   return new Map([
     ["data/README.md", readme()],
-    ...decisionVectors,
+    ...decisionVectorFiles(),
+    ...Object.entries(specification.suites).map(
+      ([name, cases]) => [`data/suites/${name}.json`, `{\n  "cases": ${listOf(cases)}\n}\n`] as const
+    ),
     ...documents.map(([path, content]) => [`data/${path}`, jsonText(content)] as const)
   ])
 }

@@ -18,6 +18,8 @@ export interface WriteResult {
 
 export interface WorkResult {
   readonly state: string
+  /** Absent if the state has no phases. */
+  readonly phase?: string
   readonly due: ReadonlyArray<{
     readonly name: string
     readonly write: string
@@ -44,6 +46,8 @@ export interface DecisionVectors {
   readonly work: ReadonlyArray<WorkVector>
   /** The conditions, states and work that have no pair of vectors. */
   readonly missing: ReadonlyArray<string>
+  /** By the name of a condition: the fields that it reads, and that decide none of its pairs. */
+  readonly missingClauses: Readonly<Record<string, ReadonlyArray<string>>>
 }
 
 export interface Stored extends DecisionVectors {
@@ -59,15 +63,23 @@ export const storedDecisionVectors = (): ReadonlyMap<string, Stored> => {
   return new Map(all.map((vectors) => [vectors.decisions, vectors]))
 }
 
-const listOf = (vectors: ReadonlyArray<object>): string =>
+export const listOf = (vectors: ReadonlyArray<object>): string =>
   `[${vectors.map((vector) => `\n    ${JSON.stringify(vector)}`).join(",")}\n  ]`
 
 /** The exported file has one vector on each line, because indented views would be ten times as long. */
-export const decisionVectorsText = ({ decisions, format, missing, work, writes }: DecisionVectors): string =>
+export const decisionVectorsText = ({
+  decisions,
+  format,
+  missing,
+  missingClauses,
+  work,
+  writes
+}: DecisionVectors): string =>
   [
     `{\n  "format": ${format}`,
     `"decisions": ${JSON.stringify(decisions)}`,
     `"missing": ${JSON.stringify(missing)}`,
+    `"missingClauses": ${JSON.stringify(missingClauses)}`,
     `"writes": ${listOf(writes)}`,
     `"work": ${listOf(work)}\n}\n`
   ].join(",\n  ")

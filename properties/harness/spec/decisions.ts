@@ -1,6 +1,6 @@
 /** The decision charts as data: the view, which state it calls for, the writes that each state allows, and the work. */
 import type { AnyStateMachine } from "xstate"
-import type { Words } from "#model/decision-chart.ts"
+import { phasesOf, type Words } from "#model/decision-chart.ts"
 import { rulesOf } from "#model/specification.ts"
 import { properties as allProperties } from "#properties/all.ts"
 import { componentOfFile } from "#properties/harness/spec/components.ts"
@@ -10,14 +10,26 @@ import type { Property } from "#properties/framework/property.ts"
 import type { AnyComponent } from "#properties/framework/specification/component.ts"
 import { deciderName } from "#properties/framework/specification/targets.ts"
 import { deadlineOf_ms } from "#properties/framework/specification/watch.ts"
+import { unwrapped } from "#properties/harness/spec/text.ts"
 
 /** A component that has a decision chart, with the properties that follow from it. */
 export interface Decider {
   /** "job-controller". */
   readonly name: string
+  /** The component of the specification that it belongs to: "job". */
+  readonly owner: string
+  /** Its name in the export, which begins with that of its owner. */
+  readonly exportedName: string
   readonly component: AnyComponent
   readonly chart: AnyStateMachine
   readonly properties: ReadonlyArray<Property>
+}
+
+/** The charts whose exported names do not follow from their owner and from what they decide. */
+const exportedNames: Readonly<Record<string, string>> = {
+  "disruption-controller-budgets": "disruption",
+  "taint-eviction-controller": "node-lifecycle-taint-eviction",
+  "claim-protection-controller": "volume-protection-claims"
 }
 
 export const deciders = (): ReadonlyArray<Decider> => {
@@ -26,13 +38,15 @@ export const deciders = (): ReadonlyArray<Decider> => {
     const { chart } = component.specification
     if (chart === undefined) return []
     const name = deciderName(component)
-    return { name, component, chart, properties: allProperties.filter(({ specified }) => specified === component) }
+    const properties = allProperties.filter(({ specified }) => specified === component)
+    const owner = properties[0]!.id.split(".")[0]!
+    const exportedName = exportedNames[name] ?? deciderName({ ...component, name: owner })
+    return { name, owner, exportedName, component, chart, properties }
   })
 }
 
-const oneLine = (text: string): string => text.replace(/\s+/g, " ")
-const inOneLine = (texts: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
-  Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, oneLine(text)]))
+const allUnwrapped = (texts: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
+  Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, unwrapped(text)]))
 
 const statesOf = ({ chart }: Decider): DecisionSpec["states"] => {
   const all = rulesOf(chart)
@@ -42,9 +56,15 @@ const statesOf = ({ chart }: Decider): DecisionSpec["states"] => {
     const writes = on.filter(({ type }) => !type.startsWith("view."))
     return {
       name: state,
-      description: oneLine(description),
-      when: Object.values(rule).map(({ requires }) => oneLine(requires)),
-      allows: writes.map(({ guard, type }) => ({ write: type, ...(guard !== undefined && { rule: guard }) }))
+      description: unwrapped(description),
+      when: Object.values(rule).map(({ requires }) => unwrapped(requires)),
+      allows: writes.map(({ guard, type }) => ({ write: type, ...(guard !== undefined && { rule: guard }) })),
+      phases: Object.entries(phasesOf(chart, state)).map(([name, phase]) => ({
+        name,
+        description: unwrapped(phase.description),
+        when: phase.when === undefined ? [] : [unwrapped(phase.when.requires)],
+        next: phase.next ?? {}
+      }))
     }
   })
 }
@@ -62,7 +82,7 @@ const writeRulesOf = ({ chart, properties }: Decider): DecisionSpec["rules"] => 
     write: type,
     conditions: Object.entries(rule).map(([condition, { requires }]) => ({
       name: condition,
-      requires: oneLine(requires),
+      requires: unwrapped(requires),
       properties: checking(type, condition)
     }))
   }))
@@ -84,22 +104,21 @@ const fileOf = (component: string, states: DecisionSpec["states"]): string => {
 const retries = 30
 
 export const decisionSpec = (decider: Decider, limitsOf: (component: string) => Iterable<LimitSpec>): DecisionSpec => {
-  const { chart, component, name, properties } = decider
+  const { chart, component, exportedName, name, owner, properties } = decider
   const { terms = {}, view, work, writes } = chart.root.meta as Words
-  const owner = properties[0]!.id.split(".")[0]!
   const states = statesOf(decider)
-  const file = fileOf(owner, states)
+  const file = fileOf(owner === "replication-controller" ? "replica-set" : owner, states)
   const described = {
-    view: inOneLine(view),
-    writes: inOneLine(writes),
+    view: allUnwrapped(view),
+    writes: allUnwrapped(writes),
     states,
     rules: writeRulesOf(decider),
     work: Object.entries(work).map(([kind, due]) => ({
       name: kind,
-      due: oneLine(due),
+      due: unwrapped(due),
       properties: properties.filter((property) => property.work?.includes(kind)).map(({ id }) => id)
     })),
-    terms: inOneLine(terms)
+    terms: allUnwrapped(terms)
   }
   const header = headerOf(sourceNotes().headers[file]!)
   const words = new Set(JSON.stringify([header, described]).match(/\w+/g))
@@ -107,7 +126,8 @@ export const decisionSpec = (decider: Decider, limitsOf: (component: string) => 
     Array.from({ length: retries }, (_, failures) => Math.ceil(component.backoff_ms(failures + 1)))
   )
   return {
-    name,
+    name: exportedName,
+    aliases: name === exportedName ? [] : [name],
     title: component.decides === undefined ? component.name : `${component.name}: ${component.decides}`,
     component: owner,
     file,

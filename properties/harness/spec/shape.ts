@@ -19,6 +19,33 @@ export interface Specification {
   readonly invariants: ReadonlyArray<InvariantSpec>
   readonly exemptions: ReadonlyArray<ExemptionSpec>
   readonly defects: ReadonlyArray<DefectSpec>
+  /** By the name of a component. */
+  readonly suites: Readonly<Record<string, ReadonlyArray<CaseSpec>>>
+}
+
+interface StepSpec {
+  readonly request: JsonObject
+  /** The pause before the request. */
+  readonly after_ms?: number
+}
+
+/** A case of a suite. Its id is also the name of its namespace. */
+export interface CaseSpec {
+  readonly id: string
+  readonly name: string
+  readonly group: string
+  /** The requests that set the situation up. */
+  readonly given: ReadonlyArray<StepSpec>
+  /** The requests that change it, `change_ms` after the first one. */
+  readonly when: ReadonlyArray<StepSpec>
+  readonly change_ms: number
+  /** Their times count from the change. */
+  readonly faults: ReadonlyArray<JsonObject>
+  readonly operations: ReadonlyArray<JsonObject>
+  /** Some of the writes that the component makes. */
+  readonly writes: ReadonlyArray<{ readonly verb: string; readonly resource: string; readonly does: string }>
+  /** The end state with Plimsoll's own component: how many objects of a resource have these fields. */
+  readonly ends: ReadonlyArray<{ readonly resource: string; readonly count: number; readonly having?: JsonObject }>
 }
 
 /** The opening comment of a model file. A label that the comment lacks is "". */
@@ -30,10 +57,36 @@ export interface HeaderSpec {
   readonly source: string
 }
 
+export interface TopicSpec {
+  readonly title: string
+  readonly text: string
+  /** A request or a formula, to be shown as it is. */
+  readonly example?: string
+}
+
+/** What a component is for, and how it works. */
+export interface GuideSpec {
+  readonly purpose: string
+  /** In order. */
+  readonly steps: ReadonlyArray<string>
+  readonly topics?: ReadonlyArray<TopicSpec>
+}
+
+/** A substate of a decision chart. The first whose `when` all hold applies. */
+export interface PhaseSpec {
+  readonly name: string
+  readonly description: string
+  readonly when: ReadonlyArray<string>
+  /** By "STATE" or "STATE.PHASE": the usual reason why a later view leads there. */
+  readonly next: Readonly<Record<string, string>>
+}
+
 /** A decision chart. */
 export interface DecisionSpec {
-  /** "job-controller". */
+  /** The name of its component: "job". If that has several charts, a suffix follows: "kubelet-status". */
   readonly name: string
+  /** Its name in earlier releases, if that was another: "job-controller". Its files exist under both. */
+  readonly aliases: ReadonlyArray<string>
   /** "the Job controller". */
   readonly title: string
   readonly component: string
@@ -53,6 +106,7 @@ export interface DecisionSpec {
     readonly description: string
     readonly when: ReadonlyArray<string>
     readonly allows: ReadonlyArray<{ readonly write: string; readonly rule?: string }>
+    readonly phases: ReadonlyArray<PhaseSpec>
   }>
   readonly rules: ReadonlyArray<{
     readonly name: string
@@ -109,6 +163,9 @@ export interface ComponentSpec {
   readonly group: string
   /** What it covers, in a few words. */
   readonly covers: string
+  readonly guide: GuideSpec
+  /** The command that checks an implementation of it. */
+  readonly command: string
   /** Its model file, from the root of the repository. */
   readonly file: string
   readonly header: HeaderSpec

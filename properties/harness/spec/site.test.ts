@@ -65,6 +65,27 @@ describe("the site", () => {
       .toEqual([])
   })
 
+  it("teaches before it lists, and has the terms before the rules", () => {
+    const page = files.get("components/endpoint-slice.html").split("<main")[1]
+    const places = ["How it works", "A worked case", "--without endpoint-slice", "<h4>Terms", "<h4>Rules"]
+      .map((text) => page.indexOf(text))
+    expect(places).toEqual(places.filter((place) => place > 0).toSorted((a, b) => a - b))
+  })
+
+  it("refers to no source file for a meaning", () => {
+    const { suites: _, ...texts } = spec
+    const withoutOrigins = JSON.stringify(texts, (key, value) => key === "file" ? undefined : value)
+    expect(all(withoutOrigins + files.get("data/README.md"), /(.{0,40}\.ts\b)/g)).toEqual([])
+  })
+
+  it("has phases that lead only to states and phases of their chart", () => {
+    for (const { states } of spec.decisions) {
+      const paths = states.flatMap(({ name, phases }) => [name, ...phases.map((phase) => `${name}.${phase.name}`)])
+      const targets = states.flatMap(({ phases }) => phases.flatMap(({ next }) => Object.keys(next)))
+      expect(targets.filter((target) => !paths.includes(target))).toEqual([])
+    }
+  })
+
   it("begins with a trace that violates a rule and then follows it", () => {
     expect(all(files.get("index.html"), /class="badge \w+">(\w+)</g)).toEqual(["violation", "allowed"])
   })

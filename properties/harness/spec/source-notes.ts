@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import type { DeviationSpec, HeaderSpec, Json } from "#properties/harness/spec/shape.ts"
+import { withoutFileNames } from "#properties/harness/spec/text.ts"
 
 type Texts = Readonly<Record<string, string>>
 
@@ -41,7 +42,7 @@ export const limitId = ({ file, name }: SourceNotes["limits"][number]): string =
 /** Splits an opening comment at its labels. The summary loses the name with which it begins. */
 export const headerOf = (comment: string): HeaderSpec => {
   const [summary = "", ...rest] = comment.split(/^(States|Time|Errors|Source):/m)
-    .map((part) => part.replace(/\s+/g, " ").trim())
+    .map((part) => withoutFileNames(part.replace(/\s+/g, " ").trim()))
   const labelled = (label: string): string => rest.includes(label) ? rest[rest.indexOf(label) + 1]! : ""
   return { summary: capitalized(summary.replace(/^[\w./-]+: /, "")), states: labelled("States"),
     time: labelled("Time"), errors: labelled("Errors"), source: labelled("Source") }

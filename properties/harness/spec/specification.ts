@@ -4,12 +4,14 @@ import { invariants } from "#model/invariants.ts"
 import { properties as allProperties } from "#properties/all.ts"
 import { version } from "#properties/harness/engine/package-files.ts"
 import { chartSpec } from "#properties/harness/spec/charts.ts"
-import { componentOfFile, listedComponents } from "#properties/harness/spec/components.ts"
+import { commandOf, componentOfFile, listedComponents } from "#properties/harness/spec/components.ts"
 import { deciders, decisionSpec } from "#properties/harness/spec/decisions.ts"
 import { eventSpecs } from "#properties/harness/spec/events.ts"
 import { defectSpecs, exemptionSpecs } from "#properties/harness/spec/exemptions.ts"
+import { guideOf } from "#properties/harness/spec/guides.ts"
 import type { InvariantSpec, LimitSpec, PropertySpec, Specification } from "#properties/harness/spec/shape.ts"
 import { headerOf, limitId, type SourceNotes, sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { suiteSpecs } from "#properties/harness/spec/suites.ts"
 import { defectsOf } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
@@ -105,6 +107,8 @@ export const specification = (): Specification => {
     ]
     return {
       ...component,
+      guide: guideOf(component.name),
+      command: commandOf(component.name),
       header: headerOf(notes.headers[component.file]!),
       decisions: ownDecisions.map(({ name }) => name),
       charts: ownCharts,
@@ -131,6 +135,7 @@ export const specification = (): Specification => {
     properties,
     invariants: invariantSpecs(properties),
     exemptions,
-    defects
+    defects,
+    suites: suiteSpecs()
   }
 }

@@ -25,11 +25,25 @@ const changesWithParents = (lines: ReadonlyArray<DiffLine>): ReadonlySet<number>
   return kept
 }
 
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+
+/** Gives the keys of `value` the order of those of `model`. Clients serialize one object in different orders. */
+const orderedLike = (value: unknown, model: unknown): unknown => {
+  if (Array.isArray(value) && Array.isArray(model)) {
+    return value.map((item, index) => orderedLike(item, model[index] ?? model[0]))
+  }
+  if (!isRecord(value) || !isRecord(model)) return value
+  const keys = Object.keys({ ...model, ...value }).filter((key) => Object.hasOwn(value, key))
+  return Object.fromEntries(keys.map((key) => [key, orderedLike(value[key], model[key])]))
+}
+
 /** Either value may be undefined, for an object that does not exist. */
 export const YamlDiff = ({ after, before, isWhole = false }: {
   before: unknown; after: unknown; isWhole?: boolean
 }): JSX.Element => {
-  const lines = diffLines(yamlOf(before), yamlOf(after)).flatMap(({ added, removed, value }) =>
+  const old = orderedLike(before, after)
+  const lines = diffLines(yamlOf(old), yamlOf(after)).flatMap(({ added, removed, value }) =>
     value.replace(/\n$/, "").split("\n").map((text): DiffLine => ({ sign: added ? "+" : removed ? "-" : " ", text })))
   const kept = changesWithParents(lines)
   return (

@@ -143,8 +143,11 @@ const evictsMovingPod: Rule<View, PodEviction> = {
 
 const givesUpForCause: Rule<View, unknown> = {
   hasCause: {
-    requires: `drain.hasFailed is true, a moving pod has no controller, the last eviction was not accepted and the drain
-      is at least 115 s old, or the drain is at least 605 s old`,
+    requires: `one of these is true:
+      - drain.hasFailed is true.
+      - A moving pod has no controller.
+      - The last eviction was not accepted, and the drain is at least 115 s old.
+      - The drain is at least 605 s old`,
     holds: (view) =>
       view.drain?.hasFailed === true ||
       movingPods(view).some((pod) => controllerOf(pod) === undefined) ||
@@ -212,9 +215,11 @@ const chart = decisionChart<View, Write>({
     "drain.abandoned": "Ends the drain, and keeps the machine."
   },
   work: {
-    drain: `While there is no drain, no waiting pod and no Node with the taint, the Node meets the conditions for
-      node.foundUnneeded, and it has no moving pod, or every pod is plain or a DaemonSet's and one other ready Node
-      takes all its moving pods: after 60 s of that.`,
+    drain: `All of these have been true for 60 s:
+      - There is no drain, no waiting pod and no Node with the taint.
+      - The Node meets the conditions for node.foundUnneeded.
+      - It has no moving pod. Or every pod is plain or a DaemonSet's, and one other ready Node takes all its moving
+        pods.`,
     removal: `While the Node is drained: after 125 s, or 725 s if a moving pod is terminating. Abandoning the drain also
       settles it.`,
     untainting: "While the Node has the taint and instance is present, and there is no drain and no waiting pod."

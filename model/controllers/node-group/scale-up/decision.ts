@@ -121,9 +121,10 @@ const growsForWaitingPods: Rule<View, Resize> = {
     holds: (view, { size }) => size - view.group.size + upcoming(view) <= view.pods.filter(isWaiting).length
   },
   isBestGrowth: {
-    requires: `if every group is complete, every pod is plain, and the waiting pods have equal requests and fit no Node:
-      it adds as many machines as they need, up to group.size_max, and no other group that is not backed off would take
-      more of them, or as many with fewer machines`,
+    requires: `the best group grows by the right number. This applies only if every group is complete, every pod is
+      plain, and the waiting pods have equal requests and fit no Node.
+      - The write adds as many machines as the waiting pods need, up to group.size_max.
+      - No other group that is not backed off would take more of them, or as many with fewer machines`,
     holds: isBestGrowth
   }
 }
@@ -188,9 +189,12 @@ const chart = decisionChart<View, Write>({
     "group.backedOff": "Begins a back-off of the group."
   },
   work: {
-    scaleUp: `While the group is below size_max, every group is complete, every pod is plain or a DaemonSet's and has no
-      nominated node, and a waiting pod fits no Node but fits a new machine beside the DaemonSet pods of any Node. If
-      the group is backed off, from the end of the back-off on. A scale-up of another group also settles it.`,
+    scaleUp: `All of these are true:
+      - The group is below size_max, and every group is complete.
+      - Every pod is plain or a DaemonSet's, and has no nominated node.
+      - A waiting pod fits no Node, but fits a new machine beside the DaemonSet pods of any Node.
+
+      If the group is backed off, it is due from the end of the back-off. A scale-up of another group also settles it.`,
     cleanup: `While an instance of the group has failed. Otherwise, if the group is above size_min, from when one of its
       instances is late.`
   },

@@ -79,8 +79,9 @@ const chart = decisionChart<View, Write>({
       toleration, and otherwise from the end of the timer on.`
   },
   terms: {
-    matches: `A toleration matches a taint if its effect is empty or the same, and either its key is empty and its
-      operator is Exists, or its key is the same and its operator is Exists or its value is the same.`,
+    matches: `A toleration matches a taint if its effect is empty or the same, and one of these is true:
+      - Its operator is Exists, and its key is empty or the same.
+      - Its key and its value are the same.`,
     limited: `The stay is limited to 0 s if a taint matches no toleration. Otherwise the first matching toleration
       counts for each taint, and the limit is the least tolerationSeconds among those that have one, but at least 0.`
   },

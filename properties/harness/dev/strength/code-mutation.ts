@@ -9,6 +9,7 @@ import { Stryker } from "@stryker-mutator/core"
 import { reportName } from "#properties/harness/dev/strength/code-mutation/report-name.ts"
 import { Results } from "#properties/harness/dev/strength/code-mutation/results.ts"
 import { measureSearch, parseSearch, searchUsage } from "#properties/harness/dev/strength/code-mutation/search.ts"
+import { measureVectors } from "#properties/harness/dev/strength/code-mutation/vectors.ts"
 
 interface Arguments {
   readonly component: string
@@ -29,7 +30,7 @@ const exitWithUsage = (reason: string): never => {
     "  --again     only the mutants of the last run, or sample, that survived, or were not reached\n" +
     "  --sample N  only the mutants on every N-th line: a quick estimate\n" +
     `  --jobs N    processes (default: 2)\nCOMPONENT is one of ${components}, or a file of one, as in kubelet/images`)
-  console.error(`or: ${searchUsage}`)
+  console.error(`or: ${searchUsage}\nor: npm run mutate -- --vectors [--seed N] [--mutants N]`)
   process.exit(64)
 }
 
@@ -66,6 +67,10 @@ const searchPlan = (): ReturnType<typeof parseSearch> => {
   } catch (error) {
     return exitWithUsage((error as Error).message)
   }
+}
+if (process.argv.includes("--vectors")) {
+  await measureVectors(process.argv.slice(2), console.log)
+  process.exit(0)
 }
 if (process.argv.includes("--search")) {
   await measureSearch(searchPlan(), console.log)

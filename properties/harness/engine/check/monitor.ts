@@ -75,7 +75,7 @@ export const closedOf = ({ open }: Monitor, overdue: ReadonlyArray<Broken>): Rea
 
 export const brokenOf = (kind: Broken["kind"], property: Property, violation: Violation, at_ms: number): Broken => {
   const { id, invariants, name, says } = property
-  const { actor, expected = says, field, found, objects = [] } = violation
+  const { actor, expected = says, field, found, mismatches, objects = [] } = violation
   return {
     kind,
     id,
@@ -85,6 +85,7 @@ export const brokenOf = (kind: Broken["kind"], property: Property, violation: Vi
     objects,
     ...(actor === undefined ? {} : { actor }),
     ...(field === undefined ? {} : { field }),
+    ...(mismatches === undefined ? {} : { mismatches }),
     expected,
     found,
     message: messageOf(violation),

@@ -129,12 +129,12 @@ export class Obligations {
   }
 
   #brokenBy({ property }: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Broken {
-    const { by, ended, entity, field, seq, since_ms } = obligation
+    const { by, ended, entity, field, mismatches, seq, since_ms } = obligation
     const actor = by === undefined ? undefined : (this.#history.able.actor(by) ?? by)
     const objects = refsOf(obligation.objects ?? [subjectInText(this.#history.now, property, entity)])
     const found = overdueMessage(obligation, now_ms, healed_ms)
     return {
-      ...brokenOf("liveness", property, { found, actor, field, objects }, now_ms),
+      ...brokenOf("liveness", property, { found, actor, field, mismatches, objects }, now_ms),
       obligation: {
         entity,
         since_ms,

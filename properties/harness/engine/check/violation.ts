@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import { actorAt, objectOfInstance, objectsAt } from "#properties/framework/event-objects.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import { type ObjectRef, refsOf } from "#properties/framework/object-ref.ts"
+import type { Mismatch } from "#properties/framework/property/violation.ts"
 
 /** An obligation that was not met in time. */
 export interface Owed {
@@ -30,6 +31,8 @@ export interface Broken {
   readonly actor?: string
   /** The path of the field concerned in the first object. */
   readonly field?: string
+  /** For a property that follows from a specification: each unmet condition, or the work that is not done. */
+  readonly mismatches?: ReadonlyArray<Mismatch>
   readonly expected: string
   readonly found: string
   /** For "plimsoll.monitor-threw": the id of the property. `found` is the exception with its stack. */

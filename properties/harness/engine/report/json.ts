@@ -20,20 +20,31 @@ const Claim = Schema.Struct({
   source
 })
 
+const ObjectRef = Schema.Struct({
+  kind: Schema.String,
+  namespace: optional(Schema.String),
+  name: Schema.String,
+  uid: optional(Schema.String)
+})
+
+const Mismatch = Schema.Struct({
+  condition: optional(text("The condition of a rule that a write does not meet")),
+  work: optional(text("The work that is due and not done")),
+  object: ObjectRef,
+  field: optional(text("The path of a field of that object, or of the view (context) or the write (event)")),
+  found: Schema.String,
+  expected: Schema.String,
+  cause: optional(ObjectRef.annotate({ description: "The object from which the expected value follows" }))
+})
+
 const Finding = Schema.Struct({
   property: text("The id of the violated property or chart"),
   kind: Schema.Literals(["safety", "liveness", "conformance", "crash"]),
   says: text("The property as one sentence"),
-  objects: Schema.Array(
-    Schema.Struct({
-      kind: Schema.String,
-      namespace: optional(Schema.String),
-      name: Schema.String,
-      uid: optional(Schema.String)
-    })
-  ),
+  objects: Schema.Array(ObjectRef),
   actor: optional(text("The responsible process")),
   field: optional(text("The path of the field concerned")),
+  mismatches: optional(Schema.Array(Mismatch)),
   expected: Schema.String,
   found: Schema.String,
   message: text("The violation in words; the wording may change"),

@@ -55,6 +55,7 @@ export interface Finding {
   readonly objects: ReadonlyArray<ObjectRef>
   readonly actor?: string | undefined
   readonly field?: string | undefined
+  readonly mismatches?: Broken["mismatches"] | undefined
   readonly expected: string
   readonly found: string
   /** The violation in words, for people. */
@@ -193,7 +194,7 @@ export const optionalRow = (label: string, text: string | undefined): ReadonlyAr
 
 /** A violation as a finding of one run, to which a mode adds its steps and files. */
 export const findingOf = (broken: Omit<Broken, "at_ms" | "property">): Finding => {
-  const { actor, field, id, invariants, kind, message, says } = broken
+  const { actor, field, id, invariants, kind, message, mismatches, says } = broken
   // The stored results of release 0.2.0 and earlier have only the message.
   const { expected = says, found = message, objects = [] } = broken
   return {
@@ -204,6 +205,7 @@ export const findingOf = (broken: Omit<Broken, "at_ms" | "property">): Finding =
     objects,
     actor,
     field,
+    mismatches,
     expected,
     found,
     message,

@@ -1,6 +1,5 @@
 /** The cluster of `--without`: a component is not started, and an external process takes its place. */
-import { basename } from "node:path"
-import { controllerFiles } from "#model/controllers/names.ts"
+import { specifiedName } from "#model/controllers/names.ts"
 import {
   bothReplaced,
   componentsIn,
@@ -19,18 +18,15 @@ const shortName = (name: string): string => name.replace(/^kube-|-controller$/g,
 /** The prefix "kube-", the suffix "controller" and all hyphens are optional. */
 const spelling = (name: string): string => name.replace(/^kube-|(-?controller)+$|-/g, "")
 
-/** The specification names a controller after its file, as "pod-gc" for "pod-garbage-collector-controller". */
-const controllerSpecifiedAs = (name: string): string | undefined =>
-  Object.entries(controllerFiles).find(([, file]) => basename(file, ".ts") === name)?.[0]
-
 /** Takes Kubernetes' name of a component, or the specification's. Throws BadInput. */
 export const componentNamed = (name: string): Replaced => {
   const short = name.split(",").map(shortName).join(",")
   if (short === bothReplaced) return bothReplaced
-  const wanted = spelling(controllerSpecifiedAs(name) ?? name)
-  const found = replaceable.find((component) => spelling(component) === wanted)
+  const found = replaceable.find((component) =>
+    [component, specifiedName(component)].map(spelling).includes(spelling(name))
+  )
   if (found !== undefined) return found
-  const names = replaceable.map((component) => component.replace(/-controller$/, "")).join(", ")
+  const names = replaceable.map(specifiedName).join(", ")
   throw new BadInput({ message: `--without ${name}: expected one of ${names}; or ${bothReplaced} for both` })
 }
 

@@ -14,6 +14,7 @@ import {
 import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { Replacement } from "#properties/harness/engine/check/replacement.ts"
 import { replacedIn, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { UncheckedWrites } from "#properties/harness/judge/check/unchecked-writes.ts"
 import { withCompleteObjects } from "#properties/harness/judge/read/zero-values.ts"
 import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
 import { isSource, type Need, needsOf, sourceOf } from "#properties/framework/required-events.ts"
@@ -123,9 +124,11 @@ export class ExternalChecker implements Sink {
   /** Why one segment ended before another began. */
   readonly gaps: Array<{ readonly at_ms: number; readonly why: string }> = []
   readonly #undecided: Array<{ readonly checked: PropertyCheck; readonly text: string }> = []
+  readonly #uncheckedWrites: UncheckedWrites
 
   constructor(options: Options) {
     this.#options = options
+    this.#uncheckedWrites = new UncheckedWrites(options.properties.filter((property) => shouldRun(property, options)))
     this.#checked = options.properties.filter((property) => shouldRun(property, options))
       .map((property) => checkOf(property, options))
     this.#charts = new Map(Object.keys(options.charts).map((name) => [name, new Findings(name, options.allowances)]))
@@ -213,6 +216,7 @@ export class ExternalChecker implements Sink {
     const line = this.#options.isOwn === true ? given : withCompleteObjects(given)
     this.#runLiveness?.onEvent(line)
     knownSecrets.onEvent(line)
+    this.#uncheckedWrites.onEvent(line)
     this.lines++
     this.#last = line
     this.#step(line, where)
@@ -370,6 +374,7 @@ export class ExternalChecker implements Sink {
   undecided(metNeeds: ReadonlySet<Need>): ReadonlyArray<string> {
     const ofMonitors = this.#undecided.flatMap(({ checked, text }) =>
       checked.needs.every((need) => metNeeds.has(need)) ? [text] : [])
+      .concat(this.#uncheckedWrites.reasons(metNeeds))
     const unsettled = this.#runLiveness?.unsettled
     return unsettled === undefined || this.#hasAllowedLiveness ? ofMonitors : [...ofMonitors, unsettled]
   }

@@ -51,7 +51,7 @@ describe("the sample inputs", () => {
   it.each([
     ["statefulset-ignores-min-ready", "safety", "stateful-set.min-ready-seconds-respected",
       /shop\/db: .* pod.deleted \(Pod shop\/db-0\)/],
-    ["slice-stale-four-kinds", "liveness", "endpoint-slice.converges", /Service shop\/web: .* pod p\b/],
+    ["slice-stale-four-kinds", "liveness", "endpoint-slice.converges", /Service shop\/web: .* Pod shop\/p\b/],
     ["job-failed-with-ready-pod", "conformance", "job.job", /: status\.ready exceeds status\.active; chart context/]
   ])("%s.ndjson: %s", async (name, verdict, id, message) => {
     const result = await judged(sample(`${name}.ndjson`))

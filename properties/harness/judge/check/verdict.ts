@@ -9,7 +9,8 @@ import { resourcesIn, type Stored } from "#properties/framework/history/store.ts
 import { keyOfRef, type ObjectRef } from "#properties/framework/object-ref.ts"
 
 /** One violation. */
-export interface Breach extends Pick<Broken, "objects" | "actor" | "field" | "expected" | "found" | "thrownBy"> {
+export interface Breach
+  extends Pick<Broken, "objects" | "actor" | "field" | "mismatches" | "expected" | "found" | "thrownBy"> {
   readonly kind: "safety" | "liveness" | "conformance" | "crash"
   /** RFC 3339. */
   readonly at: string
@@ -87,6 +88,7 @@ export const breachOf = (broken: Broken, store: Stored, where = ""): Breach => {
   return {
     kind, at: timestampOf(at_ms), ...(line && objectOf(line)), ...subjectOf(broken, store),
     ...(where === "" ? {} : { where }), ...(line && { seq: line.seq }), message, ...(obligation && { obligation }),
-    objects, ...(actor && { actor }), ...(field && { field }), expected, found, ...(thrownBy && { thrownBy })
+    objects, ...(actor && { actor }), ...(field && { field }), expected, found, ...(thrownBy && { thrownBy }),
+    ...(broken.mismatches && { mismatches: broken.mismatches })
   }
 }

@@ -39,7 +39,8 @@ const update = (names: ReadonlyArray<string>, isFresh: boolean): void => {
   writeFileSync(vectorsFile, gzipSync(Buffer.from(text), { level: 9, mtime: 0 }))
 }
 
-const given = process.argv.slice(2).filter((one) => one !== "--fresh")
+const storedName = (name: string): string => deciders().find(({ exportedName }) => exportedName === name)?.name ?? name
+const given = process.argv.slice(2).filter((one) => one !== "--fresh").map(storedName)
 const isFresh = process.argv.includes("--fresh")
 const isChosen = (name: string): boolean => given.length === 0 || given.includes(name)
 const known = [...Object.keys(charts), ...deciders().map(({ name }) => name)]

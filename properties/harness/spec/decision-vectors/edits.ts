@@ -19,7 +19,7 @@ export interface Edit {
   readonly range?: { readonly from: number; readonly to: number; readonly valueOf: (integer: number) => Json }
 }
 
-const valuesPerPlace_max = 6
+const valuesPerPlace_max = 8
 const fixed: ReadonlySet<string | number | undefined> = new Set(["apiVersion", "kind", "resourceVersion"])
 const isTime = (text: string): boolean => /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(text)
 const timeOf = (seconds: number): string => new Date(1_000 * seconds).toISOString().replace(".000", "")
@@ -65,8 +65,9 @@ export class Vocabulary {
     return [...(this.#values.get(origin)?.values() ?? [])]
   }
 
-  *edits(json: Json, path: Path = [], place = "", at = ""): Generator<Edit> {
-    if (fixed.has(path.at(-1)) || place === ".write.type") return
+  /** It enters only the parts that `isRead` accepts. */
+  *edits(json: Json, isRead: (path: Path) => boolean, path: Path = [], place = "", at = ""): Generator<Edit> {
+    if (fixed.has(path.at(-1)) || place === ".write.type" || (path.length > 0 && !isRead(path))) return
     const origin = originOf(json, at)
     if (isObject(json) && typeof json["surely"] === "number") {
       // The two bounds of a count are equal for the component itself.
@@ -76,7 +77,7 @@ export class Vocabulary {
       const names = new Set(json.map(identityOf))
       for (const [index, item] of json.entries()) {
         yield { path: [...path, index], place: `${place}.*`, value: undefined }
-        yield* this.edits(item, [...path, index], `${place}.*`, `${origin}.*`)
+        yield* this.edits(item, isRead, [...path, index], `${place}.*`, `${origin}.*`)
       }
       for (const value of this.#valuesAt(`${origin}.*`).filter((item) => !names.has(identityOf(item)))) {
         yield { path: [...path, json.length], place: `${place}.+`, value }
@@ -85,12 +86,13 @@ export class Vocabulary {
       const { count = 0, keys = new Map<string, number>() } = this.#objects.get(origin) ?? {}
       for (const [key, times] of keys) {
         const field = { path: [...path, key], place: `${place}.${key}` }
+        if (!isRead(field.path)) continue
         if (path.length > 0 && json[key] === undefined) {
           for (const value of this.#valuesAt(`${origin}.${key}`).slice(0, 2)) yield { ...field, value }
         } else if (path.length > 0 && (times < count || /\.(labels|annotations)$/.test(place))) {
           yield { ...field, value: undefined }
         }
-        if (json[key] !== undefined) yield* this.edits(json[key], field.path, field.place, `${origin}.${key}`)
+        if (json[key] !== undefined) yield* this.edits(json[key], isRead, field.path, field.place, `${origin}.${key}`)
       }
     } else for (const change of this.#changes(json, origin)) yield { path, place, ...change }
   }
@@ -114,7 +116,9 @@ const causesOf = (json: Json | undefined): number => {
   if (isList(json)) return json.length - new Set(json.map(identityOf)).size
   if (!isObject(json) || !("metadata" in json)) return 0
   const resource = resourceOfKind(json["apiVersion"] as string, json["kind"] as string)
-  return resource === undefined ? 0 : strategyOf(resource).validate(json as never).length
+  if (resource === undefined) return 0
+  const { defaulted = (object) => object, validate } = strategyOf(resource)
+  return validate(defaulted(json as never) as never).length
 }
 
 /** False if the edit has made an object invalid for the API server, or has repeated an item of a list. */

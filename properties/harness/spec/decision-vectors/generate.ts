@@ -1,174 +1,122 @@
-/**
- * Generates the vectors of a decision chart. It edits one field of a sample at a time, and keeps both versions if they
- * lie on the two sides of one condition, of a state or of some work. A number or a time moves to the exact bound.
- */
-import type { Words } from "#model/decision-chart.ts"
-import { type AnyWrite, rulesOf, stateCondition } from "#model/specification.ts"
-import type { Stored, WorkResult, WriteResult } from "#properties/harness/spec/decision-vectors.ts"
-import { type Edit, edited, staysValid, Vocabulary } from "#properties/harness/spec/decision-vectors/edits.ts"
+/** Generates the vectors of a decision chart: it searches for pairs, and keeps those that show the most clauses. */
+import type { Stored } from "#properties/harness/spec/decision-vectors.ts"
+import { boundariesOf } from "#properties/harness/spec/decision-vectors/boundaries.ts"
+import { branchesOf, clausesOf, kindOf, placeOf } from "#properties/harness/spec/decision-vectors/clauses.ts"
+import { Vocabulary } from "#properties/harness/spec/decision-vectors/edits.ts"
+import { type Evaluator, evaluatorOf } from "#properties/harness/spec/decision-vectors/evaluator.ts"
 import type { Harvest, Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
-import { type Collections, readerOf } from "#properties/harness/spec/decision-vectors/json-form.ts"
-import { plainFormOf } from "#properties/harness/spec/decision-vectors/plain-views.ts"
-import { resultsOf, signatureOf } from "#properties/harness/spec/decision-vectors/results.ts"
+import { type Pair, Search } from "#properties/harness/spec/decision-vectors/search.ts"
 import type { Decider } from "#properties/harness/spec/decisions.ts"
 import type { Json } from "#properties/harness/spec/shape.ts"
 
-type Result = WorkResult | WriteResult
-interface Evaluated {
-  readonly sample: Sample
-  readonly result: Result
+interface Candidate {
+  readonly pair: Pair
+  readonly bytes: number
+  /** What the pair shows, each with its weight. */
+  readonly features: ReadonlyMap<string, number>
+  /** The fields that its condition reads. */
+  readonly clauses: ReadonlySet<string>
 }
 
-interface Pair {
-  readonly edit: Edit
-  readonly sides: readonly [Evaluated, Evaluated]
-}
+/** ASSUMED. A clause that decides a pair counts for more than a branch that the pair only passes. */
+const weights = { boundary: 10_000, bound: 30, clause: 10, branch: 1 }
+/** ASSUMED. They keep the package and the export small. */
+const bytesPerBoundary_max = 36_000
+const foundSamples_max = 250
 
-/** Each pair of a boundary edits another field, so that a condition with several clauses has several pairs. */
-const pairsPerBoundary_max = 4
-/** A place is edited in the first samples that have it, and then ever more rarely. Most deep ones matter to no rule. */
-const isTried = (place: string, samples: number): boolean => {
-  const depth = place.split(".").length - 1
-  return samples <= 3 || depth <= 2 || samples % (depth <= 5 ? 7 : 41) === 0
-}
+/** Several rules may share a condition, and its clauses count once. */
+const conditionOf = ({ boundary }: Pair): string => boundary.replace(/^\w+\./, "")
 
-/** Returns the function that gives the chart's result for a sample. */
-export const evaluatorOf = (decider: Decider, collections: Collections): ((sample: Sample) => Result) => {
-  const { ofWork, ofWrite } = resultsOf(decider)
-  const { toView } = plainFormOf(decider.name)
-  const read = readerOf(collections)
-  return (sample) => {
-    const { view, write } = read(sample as Json) as { readonly view: never; readonly write?: AnyWrite }
-    return write === undefined ? ofWork(toView(view)) : ofWrite(toView(view), write)
+const candidateOf = (evaluator: Evaluator, pair: Pair): Candidate => {
+  const { boundary, edit, sides } = pair
+  const { result } = sides[1]
+  const condition = "unmet" in result && result.rule !== undefined ? result.unmet[0] : undefined
+  const reads = sides.map(({ sample }) => evaluator.readsOf(sample, condition))
+  const clause = `${conditionOf(pair)} ${placeOf(edit.path)}`
+  const features = new Map([
+    [boundary, weights.boundary],
+    [clause, weights.clause]
+  ])
+  if (edit.range === undefined) features.set(`${clause} ${kindOf(edit.value)}`, weights.branch)
+  else features.set(`${clause} bound`, weights.bound)
+  for (const [side, ofSide] of reads.entries()) {
+    for (const branch of branchesOf(ofSide))
+      features.set(`${condition === undefined ? "work" : side} ${branch}`, weights.branch)
   }
+  const clauses = condition === undefined ? new Set<string>() : clausesOf(reads.flat())
+  return { pair, features, clauses, bytes: JSON.stringify(sides).length }
 }
 
-/** The names of all boundaries of a chart: "RULE.CONDITION", "state NAME" and "work NAME". */
-export const boundariesOf = ({ chart }: Decider): ReadonlyArray<string> => {
-  const states = rulesOf(chart).filter(({ state }) => state !== chart.config.initial)
-  const conditions = states.flatMap(({ on }) =>
-    on.flatMap(({ guard, rule }) => Object.keys(rule).flatMap((name) => (name === "applies" ? [] : `${guard}.${name}`)))
-  )
-  const work = Object.keys((chart.root.meta as Words).work).map((name) => `work ${name}`)
-  return [...new Set(conditions), ...(states.length > 1 ? states.map(({ state }) => `state ${state}`) : []), ...work]
-}
-
-/** The boundaries that lie between two results. For writes, the first result is an allowed one. */
-export const crossed = (before: Result, after: Result): ReadonlyArray<string> => {
-  if ("unmet" in after) {
-    const [condition, ...others] = after.unmet
-    if (condition === undefined || others.length > 0) return []
-    return [condition === stateCondition ? `no rule in ${after.state}` : `${after.rule}.${condition}`]
+/** Takes the pair that adds the most for its size, until none adds anything or the budget is spent. */
+const chosen = (candidates: ReadonlyArray<Candidate>, budget_bytes: number): ReadonlyArray<Candidate> => {
+  const covered = new Set<string>()
+  const gainOf = ({ bytes, features }: Candidate): number => {
+    let sum = 0
+    for (const [feature, weight] of features) if (!covered.has(feature)) sum += weight
+    return sum / Math.sqrt(bytes)
   }
-  if (before.state !== after.state) return [`state ${after.state}`, `state ${before.state}`]
-  const [old, now] = [before as WorkResult, after].map(({ due }) => new Set(due.map(({ name }) => name)))
-  return [...old!, ...now!].filter((name) => old!.has(name) !== now!.has(name)).map((name) => `work ${name}`)
-}
-
-class Search {
-  /** By boundary and by the edited place. */
-  readonly pairs = new Map<string, Map<string, Pair>>()
-  /** The first edited sample with each signature. These lead to the states and rules that runs rarely reach. */
-  readonly found: Array<Sample> = []
-  readonly #evaluate: (sample: Sample) => Result
-  readonly #vocabulary: Vocabulary
-  readonly #tries = new Map<string, number>()
-  readonly #signatures = new Map<string, number>()
-
-  constructor(evaluate: (sample: Sample) => Result, vocabulary: Vocabulary) {
-    this.#evaluate = evaluate
-    this.#vocabulary = vocabulary
-  }
-
-  /** Undefined for an edit that has made an object unreadable. */
-  #evaluated(sample: Sample): Evaluated | undefined {
-    try {
-      return { sample, result: this.#evaluate(sample) }
-    } catch {
-      return undefined
+  const queue = candidates.map((candidate) => ({ candidate, gain: gainOf(candidate) }))
+  const taken: Array<Candidate> = []
+  let bytes = 0
+  while (queue.length > 0 && bytes < budget_bytes) {
+    queue.sort((a, b) => a.gain - b.gain)
+    const best = queue.at(-1)!
+    const gain = gainOf(best.candidate)
+    // A gain only falls, so the best entry is right once it is up to date.
+    if (gain < best.gain) best.gain = gain
+    else if (gain === 0) break
+    else {
+      taken.push(queue.pop()!.candidate)
+      bytes += best.candidate.bytes
+      for (const feature of best.candidate.features.keys()) covered.add(feature)
     }
   }
-
-  #with(sample: Sample, { path }: Edit, value: Json | undefined): Evaluated | undefined {
-    return this.#evaluated(edited(sample as Json, path, value) as Sample)
-  }
-
-  /** Bisects a range until two neighbouring values have different signatures. */
-  #pairOf(start: Evaluated, edit: Edit): readonly [Evaluated, Evaluated] | undefined {
-    const isSame = (other: Evaluated): boolean => signatureOf(other.result) === signatureOf(start.result)
-    let [near, far] = [start, this.#with(start.sample, edit, edit.value)]
-    if (far === undefined || isSame(far)) return undefined
-    let { from, to } = edit.range ?? { from: 0, to: 0 }
-    while (Math.abs(to - from) > 1) {
-      const middle = Math.floor((from + to) / 2)
-      const one = this.#with(start.sample, edit, edit.range!.valueOf(middle))
-      if (one === undefined) return undefined
-      if (isSame(one)) [near, from] = [one, middle]
-      else [far, to] = [one, middle]
-    }
-    return staysValid(start.sample as Json, far.sample as Json, edit.path) ? [near, far] : undefined
-  }
-
-  #note({ result, sample }: Evaluated): void {
-    const count = this.#signatures.get(signatureOf(result)) ?? 0
-    this.#signatures.set(signatureOf(result), count + 1)
-    if (count === 0 && !("unmet" in result && result.unmet.length > 0)) this.found.push(sample)
-  }
-
-  explore(sample: Sample): void {
-    const start = this.#evaluated(sample)
-    if (start === undefined || ("unmet" in start.result && start.result.unmet.length > 0)) return
-    const tried = new Set<string>()
-    for (const edit of this.#vocabulary.edits(sample as Json)) {
-      const key = `${start.result.state} ${(start.result as WriteResult).rule} ${edit.place}`
-      if (!tried.has(key)) this.#tries.set(key, (this.#tries.get(key) ?? 0) + 1)
-      tried.add(key)
-      const pair = isTried(edit.place, this.#tries.get(key)!) ? this.#pairOf(start, edit) : undefined
-      if (pair === undefined) continue
-      this.#note(pair[1])
-      for (const boundary of crossed(pair[0].result, pair[1].result)) {
-        const pairs = this.pairs.get(boundary) ?? new Map<string, Pair>()
-        if (!pairs.has(edit.place)) this.pairs.set(boundary, pairs.set(edit.place, { edit, sides: pair }))
-      }
-    }
-  }
+  return taken
 }
 
-/** Prefers the numbers and times, and then takes the other fields evenly from all that were found. */
-const chosen = (pairs: ReadonlyArray<Pair>): ReadonlyArray<Pair> => {
-  const exact = pairs
-    .filter(({ edit }) => edit.range !== undefined)
-    .sort((a, b) => a.edit.path.length - b.edit.path.length)
-    .slice(0, pairsPerBoundary_max / 2)
-  const others = pairs.filter((pair) => !exact.includes(pair))
-  const step = Math.ceil(others.length / (pairsPerBoundary_max - exact.length))
-  return [...exact, ...others.filter((_, index) => index % step === 0)]
+/** By condition: the fields that it reads, and that decide none of its pairs. */
+const missingClauses = (all: ReadonlyArray<Candidate>, taken: ReadonlyArray<Candidate>): Stored["missingClauses"] => {
+  const byCondition = new Map<string, Set<string>>()
+  for (const { clauses, pair } of all.filter((candidate) => candidate.clauses.size > 0)) {
+    byCondition.set(conditionOf(pair), new Set([...(byCondition.get(conditionOf(pair)) ?? []), ...clauses]))
+  }
+  for (const { pair } of taken) byCondition.get(conditionOf(pair))?.delete(placeOf(pair.edit.path))
+  const entries = [...byCondition].filter(([, clauses]) => clauses.size > 0)
+  return Object.fromEntries(entries.map(([condition, clauses]) => [condition, [...clauses].toSorted()]))
+}
+
+const searched = (evaluator: Evaluator, samples: ReadonlyArray<Sample>): ReadonlyArray<Pair> => {
+  const vocabulary = new Vocabulary()
+  for (const sample of samples) vocabulary.add(sample as Json)
+  const search = new Search(evaluator, vocabulary)
+  const texts = [...new Set(samples.map((sample) => JSON.stringify(sample)))].sort((a, b) => a.length - b.length)
+  for (const text of texts) search.explore(JSON.parse(text) as Sample)
+  // The list grows while it is read.
+  for (const [index, sample] of search.found.entries()) if (index < foundSamples_max) search.explore(sample)
+  return [...search.pairs.values()].flat()
 }
 
 export const generate = (decider: Decider, { collections, samples }: Harvest): Stored => {
-  const vocabulary = new Vocabulary()
-  for (const sample of samples) vocabulary.add(sample as Json)
-  const search = new Search(evaluatorOf(decider, collections), vocabulary)
-  const bySize = samples
-    .map((sample) => ({ sample, size: JSON.stringify(sample).length }))
-    .sort((a, b) => a.size - b.size)
-  for (const { sample } of bySize) search.explore(sample)
-  // The list grows while it is read.
-  for (const sample of search.found) search.explore(sample)
-  const vectors = [...search.pairs.keys()].toSorted().flatMap((boundary) =>
-    chosen([...search.pairs.get(boundary)!.values()]).flatMap(({ edit, sides }) =>
-      sides.map(({ result, sample }, side) => ({
-        name: `${boundary}: ${side === 0 ? "before" : "after"} the edit of ${edit.path.join(".")}`,
-        ...result,
-        ...sample
-      }))
-    )
+  const evaluator = evaluatorOf(decider, collections)
+  const boundaries = boundariesOf(decider)
+  const candidates = searched(evaluator, samples).map((pair) => candidateOf(evaluator, pair))
+  const taken = chosen(candidates, bytesPerBoundary_max * boundaries.length)
+  const pairs = taken
+    .map(({ pair }) => pair)
+    .sort((a, b) => Number(a.boundary > b.boundary) - Number(a.boundary < b.boundary))
+  const vectors = pairs.flatMap(({ boundary, edit, sides }, index) =>
+    sides.map(({ result, sample }, side) => ({
+      name: `${boundary}: pair ${index + 1}, ${side === 0 ? "before" : "after"} the edit of ${edit.path.join(".")}`,
+      ...result,
+      ...sample
+    }))
   )
   return {
     format: 1,
     decisions: decider.name,
     collections,
-    missing: boundariesOf(decider).filter((boundary) => !search.pairs.has(boundary)),
+    missing: boundaries.filter((name) => !pairs.some(({ boundary }) => boundary === name)),
+    missingClauses: missingClauses(candidates, taken),
     writes: vectors.filter((vector) => "unmet" in vector) as Stored["writes"],
     work: vectors.filter((vector) => "due" in vector) as Stored["work"]
   }

@@ -1,9 +1,13 @@
-/** Collects views and allowed writes from simulated runs. It keeps those that have a field or a word that is new. */
+/** Collects views and allowed writes from simulated runs. It keeps those with a new field, word or branch. */
 import type { AnyWrite } from "#model/specification.ts"
+import { recordingReads, type Read } from "#properties/framework/specification/reads.ts"
 import { generateWholeRun } from "#properties/harness/engine/generators.ts"
 import { focusAreaNames, onlyAbout } from "#properties/harness/engine/generators/focus-areas.ts"
 import { sessions } from "#properties/harness/engine/generators/sessions.ts"
 import { run } from "#properties/harness/engine/run.ts"
+import { casesIn, suites } from "#properties/harness/engine/suite.ts"
+import { inputOf } from "#properties/harness/engine/suite/input.ts"
+import { branchesOf } from "#properties/harness/spec/decision-vectors/clauses.ts"
 import { type Collections, isList, isObject, toJson } from "#properties/harness/spec/decision-vectors/json-form.ts"
 import { plainFormOf } from "#properties/harness/spec/decision-vectors/plain-views.ts"
 import { type Results, resultsOf, signatureOf } from "#properties/harness/spec/decision-vectors/results.ts"
@@ -70,6 +74,12 @@ class Collector implements Harvest {
     if (JSON.stringify(sample).length > bytes_max) return
     const known = this.#features.size
     addFeatures(sample, signature, this.#features)
+    const reads: Array<Read> = []
+    const recorded = recordingReads({ view: plain, write }, (read) => reads.push(read))
+    const copy = plainFormOf(this.#decider.name).toView(recorded.view as never)
+    if (write === undefined) this.#results.ofWork(copy)
+    else this.#results.ofWrite(copy, recorded.write!)
+    for (const branch of branchesOf(reads)) this.#features.add(branch)
     if (this.#features.size > known) this.samples.push(sample as Sample)
   }
 }
@@ -115,6 +125,10 @@ export const harvest = (
   deciders.forEach((decider, index) => intercept(decider, collectors[index]!))
   const properties = deciders.flatMap((decider) => decider.properties)
   const count = (): number => collectors.reduce((sum, { samples }) => sum + samples.length, 0)
+  for (const suiteCase of suites.flatMap(casesIn).filter(({ feature, group }) => feature === group)) {
+    for (const collector of collectors) collector.beginRun()
+    run(inputOf([suiteCase], 1), { properties })
+  }
   for (const topic of Object.keys(sessions)) {
     for (const collector of collectors) collector.beginRun()
     for (const seed of [1, 2]) run(sessionRun(topic, seed), { properties })

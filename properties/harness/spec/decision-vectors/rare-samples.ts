@@ -1,6 +1,7 @@
 /** Samples that generated runs rarely or never give, each made from one that they do give. */
 import { edited } from "#properties/harness/spec/decision-vectors/edits.ts"
 import type { Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
+import { schedulerViews } from "#properties/harness/spec/decision-vectors/scheduler-views.ts"
 import type { Json, JsonObject } from "#properties/harness/spec/shape.ts"
 
 type Derive = (samples: ReadonlyArray<Sample>) => ReadonlyArray<Sample>
@@ -57,8 +58,35 @@ const staleMark: Derive = (samples) => {
   )
 }
 
+/** Another slice already has the endpoints of a new one. An update may add them too. */
+const duplicateEndpoints: Derive = (samples) => {
+  const creation = samples.find(
+    ({ write }) => write?.["verb"] === "create" && (write["slice"] as JsonObject)["endpoints"]
+  )
+  if (creation === undefined) return []
+  const slice = creation.write!["slice"]!
+  const other = withFields(slice, { "metadata.name": "other" })
+  const empty = withFields(slice, { endpoints: null })
+  return [
+    withFields(creation as Json, { "view.slices": [other], "view.endpoints_max": undefined }),
+    withFields(creation as Json, { "view.slices": [empty, other], "write.verb": "update" })
+  ] as unknown as ReadonlyArray<Sample>
+}
+
+/** Each small cluster, by itself and with the choice of each of its nodes. */
+const smallClusters: Derive = () =>
+  schedulerViews().flatMap(({ name, view }) => {
+    const { nodes } = view["cluster"] as {
+      readonly nodes: ReadonlyArray<{ readonly metadata: { readonly name: string } }>
+    }
+    const type = name.startsWith("scheduler-filter") ? "pod.bound" : "node.preferred"
+    return [{ view }, ...nodes.map(({ metadata }) => ({ view, write: { type, node: metadata.name } }))]
+  })
+
 const derivations: Readonly<Record<string, ReadonlyArray<Derive>>> = {
   "disruption-controller-stale-conditions": [staleMark],
+  "endpointslice-controller": [duplicateEndpoints],
+  scheduler: [smallClusters],
   "job-controller": [claims, changed(undefined, { "view.cached.owner.spec.managedBy": "example.com/queue" })],
   "replicaset-controller": [claims],
   "replication-controller": [claims]

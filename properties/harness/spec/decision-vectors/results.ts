@@ -1,4 +1,5 @@
 /** What a decision chart says about a view, or about a write in a view. */
+import { phaseFor } from "#model/decision-chart.ts"
 import type { Rule } from "#model/described.ts"
 import { type AnyWrite, rulesOf, stateCondition, stateFor } from "#model/specification.ts"
 import type { WorkResult, WriteResult } from "#properties/harness/spec/decision-vectors.ts"
@@ -14,6 +15,11 @@ const unmetOf = (rule: Rule<unknown, unknown>, view: unknown, write: AnyWrite): 
 
 export const resultsOf = ({ chart, component }: Decider): Results => {
   const transitions = new Map(rulesOf(chart).map(({ on, state }) => [state, on]))
+  const placeOf = (view: unknown): Pick<WorkResult, "phase" | "state"> => {
+    const state = stateFor(chart, view)
+    const phase = phaseFor(chart, state, view)
+    return phase === undefined ? { state } : { state, phase }
+  }
   return {
     ofWrite: (view, write) => {
       const state = stateFor(chart, view)
@@ -27,7 +33,7 @@ export const resultsOf = ({ chart, component }: Decider): Results => {
       return { state, ...(result ?? { unmet: [stateCondition] }) }
     },
     ofWork: (view) => ({
-      state: stateFor(chart, view),
+      ...placeOf(view),
       due: Array.from(component.specification.due(view as never), ({ from_ms, name, timer_ms, write }) => ({
         name,
         write,
@@ -41,5 +47,5 @@ export const resultsOf = ({ chart, component }: Decider): Results => {
 /** Two results that are on the same side of every boundary have the same signature. */
 export const signatureOf = (result: WorkResult | WriteResult): string =>
   "due" in result
-    ? `${result.state} ${[...new Set(result.due.map(({ name }) => name))].toSorted().join()}`
+    ? `${result.state} ${result.phase} ${[...new Set(result.due.map(({ name }) => name))].toSorted().join()}`
     : `${result.state} ${result.rule} ${result.unmet.join()}`

@@ -5,6 +5,7 @@ import { limitsOf } from "#properties/harness/spec/site/conditions.ts"
 import { decisionSection } from "#properties/harness/spec/site/decision-section.ts"
 import { defectTable, exemptionTable } from "#properties/harness/spec/site/exemption-sections.ts"
 import { framed, permalink, type Section } from "#properties/harness/spec/site/frame.ts"
+import { guideSections } from "#properties/harness/spec/site/guide-section.ts"
 import { invariantTable } from "#properties/harness/spec/site/invariants-page.ts"
 import { anchors, dataFiles, type Links, pageOf, shortName } from "#properties/harness/spec/site/links.ts"
 import {
@@ -117,19 +118,19 @@ const propertyTable = (links: Links, properties: ReadonlyArray<PropertySpec>): M
 export const componentPage = (links: Links, component: ComponentSpec): string => {
   const { catalogue } = links
   const { charts, defects, deviations, events, exemptions, invariants, limits, properties } = component
-  const { file, header, name } = component
+  const { header, name } = component
   const decisions = catalogue.specification.decisions.filter((one) => component.decisions.includes(one.name))
   const section = (title: string, { length }: ReadonlyArray<unknown>, body: Content): ReadonlyArray<Section> =>
     length === 0 ? [] : [{ id: title.toLowerCase().replace(" ", "-"), title: `${title} (${length})`, body }]
-  const opening = html`<p class="lead">${prose(header.summary)}</p>
-    ${facts([["States", charts.length === 0 && sentence(header.states)], ...headerFacts(header),
-      ["Model", html`<code>${file}</code>`]])}`
+  const opening = html`<p class="lead">${prose(component.guide.purpose)}</p>`
+  const overview = [html`<p>${prose(header.summary)}</p>`, facts(headerFacts(header))]
   const parts = charts.map((chart) => ({ id: anchors.chart(chart), title: shortName(chart) }))
+  const chartSections = charts.map((chart) => chartSection(links, catalogue.charts.get(chart)!))
   return framed(links, name, opening, [
+    ...guideSections(links, component),
     ...section("Decisions", decisions, decisions.map((one) => decisionSection(links, one))).map((one) =>
       ({ ...one, parts: decisions.map((chart) => ({ id: anchors.decisions(chart.name), title: chart.name })) })),
-    ...section("Charts", charts, charts.map((chart) => chartSection(links, catalogue.charts.get(chart)!)))
-      .map((one) => ({ ...one, parts })),
+    ...section("Charts", charts, [overview, chartSections]).map((one) => ({ ...one, parts })),
     ...section("Events", events, eventTable(links, component)),
     ...section("Limits", limits, limitTable(links, component)),
     ...section("Properties", properties, propertyTable(links, properties.map((id) => catalogue.properties.get(id)!))),

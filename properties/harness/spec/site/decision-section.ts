@@ -1,9 +1,10 @@
-/** The section of a decision chart: its view, its states, the rules for each write, the work, and their terms. */
+/** The section of a decision chart: its view and terms, its states, the rules for each write, and the work. */
 import type { DecisionSpec } from "#properties/harness/spec/shape.ts"
 import { headerFacts } from "#properties/harness/spec/site/chart-section.ts"
 import { permalink } from "#properties/harness/spec/site/frame.ts"
-import { anchors, dataFiles, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import { anchors, dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
 import {
+  blocks,
   bullets,
   type Content,
   facts,
@@ -12,10 +13,26 @@ import {
   type Markup,
   prose,
   related,
-  sentence,
   table
 } from "#properties/harness/spec/site/markup.ts"
-import type { ChartDrawing } from "#traces/page-data/chart.ts"
+import type { ChartDrawing, DrawnState, DrawnTransition } from "#traces/page-data/chart.ts"
+
+type StateSpec = DecisionSpec["states"][number]
+
+const drawnStates = ({ description, name, phases }: StateSpec): ReadonlyArray<DrawnState> => [
+  { path: name, kind: phases.length === 0 ? "atomic" : "compound", description, isInitial: false },
+  ...phases.map((phase): DrawnState => ({
+    path: `${name}.${phase.name}`,
+    kind: "atomic",
+    description: phase.description,
+    isInitial: false
+  }))
+]
+
+const phaseArrows = ({ name, phases }: StateSpec): ReadonlyArray<DrawnTransition> =>
+  phases.flatMap((phase) =>
+    Object.entries(phase.next).map(([target, event]) => ({ source: `${name}.${phase.name}`, event, target }))
+  )
 
 /** The place at which the site's script draws the chart. A write stays in its state, so it is drawn inside it. */
 export const decisionDrawing = ({ name, rules, states, terms }: DecisionSpec): Markup => {
@@ -25,12 +42,18 @@ export const decisionDrawing = ({ name, rules, states, terms }: DecisionSpec): M
     isParallel: false,
     states: [
       { path: "idle", kind: "atomic", description: "The component is not deciding.", isInitial: true },
-      ...states.map(({ description, name: path }) => ({ path, kind: "atomic" as const, description, isInitial: false }))
+      ...states.flatMap(drawnStates)
     ],
-    transitions: states.flatMap(({ allows, name: state, when }) => [
-      { source: "idle", event: "view.observed", target: state, ...(when.length > 0 && { guard: guardOf(state) }) },
-      ...allows.map(({ rule, write }) => ({ source: state, event: write, ...(rule !== undefined && { guard: rule }) }))
-    ]),
+    transitions: states
+      .flatMap(({ allows, name: state, when }): ReadonlyArray<DrawnTransition> => [
+        { source: "idle", event: "view.observed", target: state, ...(when.length > 0 && { guard: guardOf(state) }) },
+        ...allows.map(({ rule, write }) => ({
+          source: state,
+          event: write,
+          ...(rule !== undefined && { guard: rule })
+        }))
+      ])
+      .concat(states.flatMap(phaseArrows)),
     guards: Object.fromEntries([
       ...states.map((state) => [guardOf(state.name), state.when.join("; ")]),
       ...rules.map((rule) => [rule.name, rule.conditions.map(({ requires }) => requires).join("; ")])
@@ -46,25 +69,37 @@ const definitions = (title: string, heading: string, texts: Readonly<Record<stri
     ([name, text]) =>
       html`<tr>
         <th scope="row">${title === "Terms" ? name : html`<code>${name}</code>`}</th>
-        <td>${prose(text)}</td>
+        <td>${blocks(text)}</td>
       </tr> `
   )
   return rows.length > 0 && [html`<h4>${title}</h4>`, table("terms", [heading, "Meaning"], rows)]
 }
 
-const stateRow = (chart: string, { allows, description, name, when }: DecisionSpec["states"][number]): Markup => {
+const whenCell = ({ description, when }: Pick<StateSpec, "description" | "when">): Markup =>
+  html`<td>
+    ${when.length === 0 ? html`<p>Otherwise.</p>` : when.map(blocks)}
+    <p class="muted">${prose(description)}</p>
+  </td>`
+
+const stateRow = (chart: string, state: StateSpec): Markup => {
+  const { allows, name, phases } = state
+  const phaseRows = phases.map(
+    (phase) =>
+      html`<tr>
+        <th scope="row">${name}.${phase.name}</th>
+        ${whenCell(phase)}
+      </tr>`
+  )
   const writes = allows.map(({ rule, write }) => [
     html`<code>${write}</code>`,
     rule !== undefined && html` by <a href="#${anchors.rule(chart, rule)}"><code>${rule}</code></a>`
   ])
   return html`<tr>
-    <th scope="row">${name}</th>
-    <td>
-      <p>${when.length === 0 ? "Otherwise." : when.map(sentence)}</p>
-      <p class="muted">${prose(description)}</p>
-    </td>
-    <td>${writes.length === 0 ? "Nothing." : bullets(writes)}</td>
-  </tr> `
+      <th scope="row">${name}</th>
+      ${whenCell(state)}
+      <td rowspan="${phases.length + 1}">${writes.length === 0 ? "Nothing." : bullets(writes)}</td>
+    </tr>
+    ${phaseRows}`
 }
 
 export const conditionRows = (links: Links, { conditions }: DecisionSpec["rules"][number]): ReadonlyArray<Markup> =>
@@ -72,10 +107,7 @@ export const conditionRows = (links: Links, { conditions }: DecisionSpec["rules"
     const checks = properties.map((property) => links.property(property))
     return html`<tr>
       <th scope="row"><code>${name}</code></th>
-      <td>
-        <p>${sentence(requires)}</p>
-        ${related("Checked by", checks)}
-      </td>
+      <td>${blocks(requires)} ${related("Checked by", checks)}</td>
     </tr> `
   })
 
@@ -92,18 +124,14 @@ const workRow = (links: Links, chart: string, { due, name, properties }: Decisio
   const checks = properties.map((property) => links.property(property))
   return html`<tr id="${id}">
     <th scope="row">${permalink(id, html`<code>${name}</code>`)}</th>
-    <td>
-      <p>${prose(due)}</p>
-      ${related("Checked by", checks)}
-    </td>
+    <td>${blocks(due)} ${related("Checked by", checks)}</td>
   </tr> `
 }
 
 const deadlineOf = (links: Links, { deadline_ms, retries_ms }: DecisionSpec): Markup => {
-  const exemptions = links.to(pageOf("cluster"), "exemptions", "exemptions")
   const retries = retries_ms.length > 3 ? [...retries_ms.slice(0, 2), "…", retries_ms.at(-1)] : retries_ms
-  return html`It attempts work within ${deadline_ms} ms on a running clock, apart from the ${exemptions}. After failed
-  attempts it may wait ${joined(retries)} ms more.`
+  return html`${links.to("index.html", anchors.shared, `${deadline_ms} ms`)}. After failed attempts it may wait
+  ${joined(retries)} ms more.`
 }
 
 export const decisionSection = (links: Links, decisions: DecisionSpec): Markup => {
@@ -127,11 +155,10 @@ export const decisionSection = (links: Links, decisions: DecisionSpec): Markup =
       ["Files", joined(files, " · ")]
     ])}
     ${decisionDrawing(decisions)} ${definitions("View", "Field of context", view)}
-    ${definitions("Writes", "Type of event", writes)}
+    ${definitions("Writes", "Type of event", writes)} ${definitions("Terms", "Term", terms)}
     <h4>States</h4>
     ${table("decisions", ["State", "When", "Allows"], stateRows)}
     ${rules.length > 0 && [html`<h4>Rules</h4>`, table("rules", ["Condition", "Requires"], allRules)]}
     ${work.length > 0 && [html`<h4>Work</h4>`, table("rules", ["Work", "Is due if"], workRows)]}
-    ${definitions("Terms", "Term", terms)}
   </section> `
 }

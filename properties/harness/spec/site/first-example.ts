@@ -5,7 +5,7 @@ import { conditionRows, decisionDrawing } from "#properties/harness/spec/site/de
 import { anchors, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
 import { type Content, html, type Markup, prose, table } from "#properties/harness/spec/site/markup.ts"
 
-const name = "ttl-controller"
+const name = "ttl-after-finished"
 
 const row = (event: string, fields: Content, result: Content): Markup =>
   html`<tr>
@@ -31,7 +31,7 @@ const stepsOf = ({ state, unmet, view, write }: WriteVector): Content => {
 export const firstExample = (links: Links): Content => {
   const decisions = links.catalogue.specification.decisions.find((one) => one.name === name)
   if (decisions === undefined) return false
-  const vectors = storedDecisionVectors().get(name)!.writes
+  const vectors = storedDecisionVectors().get(decisions.aliases[0]!)!.writes
   const pair = vectors.filter((vector) => /hasExpired: .* view\.now_ms$/.test(vector.name)).toReversed()
   const [rule] = decisions.rules
   const title = links.to(pageOf(decisions.component), anchors.decisions(name), "The TTL controller")

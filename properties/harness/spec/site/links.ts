@@ -11,6 +11,7 @@ export const invariantsPage = "invariants.html"
 export const shortName = (name: string): string => name.slice(name.indexOf(".") + 1)
 
 export const anchors = {
+  shared: "shared",
   chart: (chart: string): string => `chart-${shortName(chart)}`,
   state: (chart: string, path: string): string => `state-${shortName(chart)}-${path}`,
   transition: (chart: string, index: number): string => `transition-${shortName(chart)}-${index}`,
@@ -30,6 +31,7 @@ export const anchors = {
 
 /** The files that `plimsoll spec` writes beside the site. */
 export const dataFiles = {
+  suite: (component: string): string => `data/suites/${component}.json`,
   chart: (chart: string): string => `data/charts/${chart}.json`,
   vectors: (chart: string): string => `data/vectors/charts/${chart}.json`,
   decisions: (name: string): string => `data/decisions/${name}.json`,

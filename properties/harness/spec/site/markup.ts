@@ -28,6 +28,16 @@ export const sentence = (text: string): Content => text !== "" &&
 export const bullets = (items: ReadonlyArray<Content>): Content =>
   items.length > 0 && html`<ul>${items.map((item) => html`<li>${item}</li>\n`)}</ul>`
 
+/** An item keeps its first letter, since it may begin with the name of a field. */
+const itemOf = (text: string): Content => prose(text.replace(/(?<![."])$/, "."))
+
+/** The paragraphs and lists of a text in the form of text.ts. */
+export const blocks = (text: string): Content =>
+  text.split("\n\n").map((paragraph) => {
+    const [lead = "", ...items] = paragraph.split(/(?:^|\n)- /)
+    return [lead !== "" && html`<p>${sentence(lead)}</p>\n`, bullets(items.map(itemOf))]
+  })
+
 export const table = (kind: string, headings: ReadonlyArray<string>, rows: Content): Markup =>
   html`<table class="${kind}"><thead><tr>${headings.map((one) => html`<th scope="col">${one}</th>`)}</tr></thead>
     <tbody>${rows}</tbody></table>\n`

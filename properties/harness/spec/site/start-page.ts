@@ -11,6 +11,7 @@ import {
   shortName
 } from "#properties/harness/spec/site/links.ts"
 import { facts, html, joined, type Markup, prose, table } from "#properties/harness/spec/site/markup.ts"
+import { sharedSection } from "#properties/harness/spec/site/shared-section.ts"
 
 const example = "leader-election.elector"
 
@@ -96,12 +97,12 @@ const dataTable = (links: Links): Markup => {
         row(`data/schemas/${record}.json`, `The JSON Schema of a trace's ${record}.`)
       ),
       row(
-        dataFiles.decisions("ttl-controller"),
+        dataFiles.decisions("ttl-after-finished"),
         "A decision chart: its view, rules, work, deadline and terms.",
         dataFiles.decisions("NAME")
       ),
       row(
-        dataFiles.decisionVectors("ttl-controller"),
+        dataFiles.decisionVectors("ttl-after-finished"),
         "Views on both sides of each condition, state and kind of work.",
         dataFiles.decisionVectors("NAME")
       ),
@@ -130,6 +131,7 @@ export const startPage = (links: Links): string => {
     </p>`
   return framed(links, "A Kubernetes cluster, specified", opening, [
     { id: "example", title: "A chart, a rule and a trace", body: firstExample(links) },
+    { id: anchors.shared, title: "What all components share", body: sharedSection(links) },
     { id: "components", title: "What is specified", body: componentTable(links) },
     { id: "reading", title: "How to read an event chart", body: howToRead(links) },
     { id: "data", title: "Data files", body: dataTable(links) }

@@ -43,18 +43,15 @@ const keyOf = ({ fileName, location: { end, start }, replacement }: Mutant): str
 
 const shortened = (code: string): string => code.replace(/\s+/g, " ").replace(/^(.{70}).+/, "$1…")
 
-const describe = ({ fileName, location: { end, start }, replacement }: Mutant): string => {
+export const describe = ({ fileName, location: { end, start }, replacement }: Mutant): string => {
   const line = readFileSync(fileName, "utf8").split("\n")[start.line]!
   const original = start.line === end.line ? line.slice(start.column, end.column) : `${line.slice(start.column)}…`
   return `${fileName}:${start.line + 1}:${start.column + 1} ${shortened(original)} → ${shortened(replacement)}`
 }
 
 /** Every mutant is equally likely. */
-const draw = async (component: MutatedComponent, seed: number, count: number): Promise<ReadonlyArray<Mutant>> => {
-  const files = sourcesOf(component).map((file) => ({ ...file, mutate: true }))
-  const withoutPrinter = new Instrumenter(silent, undefined, () => "")
-  const { mutants } = await withoutPrinter.instrument(files, options)
-  return mutants
+export const drawn = (mutants: ReadonlyArray<Mutant>, seed: number, count: number): ReadonlyArray<Mutant> =>
+  mutants
     .map((mutant) => ({
       mutant,
       rank: createHash("sha256")
@@ -65,6 +62,26 @@ const draw = async (component: MutatedComponent, seed: number, count: number): P
     .sort((a, b) => a.rank - b.rank)
     .slice(0, count)
     .map(({ mutant }) => mutant)
+
+const draw = async (component: MutatedComponent, seed: number, count: number): Promise<ReadonlyArray<Mutant>> => {
+  const files = sourcesOf(component).map((file) => ({ ...file, mutate: true }))
+  const withoutPrinter = new Instrumenter(silent, undefined, () => "")
+  return drawn((await withoutPrinter.instrument(files, options)).mutants, seed, count)
+}
+
+/** Must be called before these files are imported. */
+export const loadAsSwitches = async (
+  sources: Parameters<Instrumenter["instrument"]>[0]
+): Promise<ReadonlyArray<Mutant>> => {
+  const { files, mutants } = await new Instrumenter(silent).instrument(sources, options)
+  const codeByUrl = new Map(files.map(({ content, name }) => [pathToFileURL(name).href, content]))
+  registerHooks({
+    load: (url, context, next) => {
+      const source = codeByUrl.get(url)
+      return source === undefined ? next(url, context) : { format: "module-typescript", source, shortCircuit: true }
+    }
+  })
+  return mutants
 }
 
 /** Must be called before impl/ is imported. Only the sampled places are instrumented, so runs keep their speed. */
@@ -73,26 +90,16 @@ export const loadSample = async (
   seed: number,
   count: number
 ): Promise<ReadonlyArray<SampledMutant>> => {
-  const drawn = new Map<Mutant, MutatedComponent>()
+  const sample = new Map<Mutant, MutatedComponent>()
   for (const component of components) {
-    for (const mutant of await draw(component, seed, count)) drawn.set(mutant, component)
+    for (const mutant of await draw(component, seed, count)) sample.set(mutant, component)
   }
   const locationsIn = (name: string): Array<Mutant["location"]> =>
-    [...drawn.keys()].filter(({ fileName }) => fileName === name).map(({ location }) => location)
+    [...sample.keys()].filter(({ fileName }) => fileName === name).map(({ location }) => location)
   const sources = components.flatMap(sourcesOf).map((file) => ({ ...file, mutate: locationsIn(file.name) }))
-  const { files, mutants } = await new Instrumenter(silent).instrument(
-    sources.filter(({ mutate }) => mutate.length > 0),
-    options
-  )
-  const codeByUrl = new Map(files.map(({ content, name }) => [pathToFileURL(name).href, content]))
-  registerHooks({
-    load: (url, context, next) => {
-      const source = codeByUrl.get(url)
-      return source === undefined ? next(url, context) : { format: "module-typescript", source, shortCircuit: true }
-    }
-  })
+  const mutants = await loadAsSwitches(sources.filter(({ mutate }) => mutate.length > 0))
   const ids = new Map(mutants.map((mutant) => [keyOf(mutant), mutant.id]))
-  return [...drawn].map(([mutant, component]) => ({
+  return [...sample].map(([mutant, component]) => ({
     id: ids.get(keyOf(mutant))!,
     component,
     description: describe(mutant)

@@ -27,7 +27,8 @@ export class CampaignProgress {
     if (report.type === "progress") this.#virtual_ms.set(worker, report.virtual_ms)
     else {
       this.#finished++
-      if (report.violated !== undefined) this.#addViolation(report.violated, report.run, report.name)
+      if (report.thrown !== undefined) this.#addException(report.thrown, report.name)
+      else if (report.violated !== undefined) this.#addViolation(report.violated, report.run, report.name)
     }
     const { minutes = Infinity } = this.#plan
     const done = Math.max(this.#finished / (this.#total ?? Infinity),
@@ -41,6 +42,16 @@ export class CampaignProgress {
 
   clear(): void {
     this.#progress.clear()
+  }
+
+  /** A user's property that throws is bad input, so further runs would be wasted. */
+  #addException(thrown: string, name: string): void {
+    if (!this.#violated.has(thrown)) {
+      this.#progress.clear()
+      console.error(`${name}: ${thrown}`)
+    }
+    if (this.#plan.failFast === true || this.#plan.selected?.properties !== undefined) this.lastRun = -1
+    this.#violated.add(thrown)
   }
 
   /** A campaign may go on for hours, so each violated property is named at once. */

@@ -46,7 +46,9 @@ export const work = async (
     progress: ({ virtual_ms }) => report({ type: "progress", virtual_ms }),
     each: (ran, cases) => {
       writer.add(ran, cases)
-      report({ type: "finished", run: ran.run, name: nameOf(ran), violated: ran.broken?.id })
+      const { found, id, thrownBy } = ran.broken ?? {}
+      const thrown = thrownBy && `${thrownBy} threw ${found!.split("\n")[0]!}`
+      report({ type: "finished", run: ran.run, name: nameOf(ran), violated: id, thrown })
     }
   }))
 }

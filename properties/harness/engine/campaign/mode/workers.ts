@@ -40,7 +40,9 @@ export type Report =
   | { readonly type: "progress"; readonly virtual_ms: number }
   /** A line of its results that the worker could not write. */
   | { readonly type: "unwritten"; readonly line: string; readonly problem: string }
-  | { readonly type: "finished"; readonly run: number; readonly name: string; readonly violated: string | undefined }
+  /** `thrown` says which property has thrown which exception. */
+  | { readonly type: "finished"; readonly run: number; readonly name: string; readonly violated: string | undefined
+    readonly thrown?: string | undefined }
 
 export interface Controls {
   readonly signal: AbortSignal

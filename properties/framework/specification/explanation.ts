@@ -1,0 +1,116 @@
+/**
+ * Says why a write does not meet a condition. A condition that compares fields gives the difference itself. For any
+ * other, this notes the fields that it reads, and searches for one whose change would make the write meet it.
+ */
+import type { AnyStateMachine } from "xstate"
+import { type Difference, type NamedObject, valueText } from "#model/difference.ts"
+import { type AnyWrite, conditionNamed, type Unmet, unmetBy } from "#model/specification.ts"
+import { type Path, pathText, type Read, recordingReads } from "#properties/framework/specification/reads.ts"
+
+export interface Explained extends Unmet {
+  readonly difference?: Difference | undefined
+  /** If no single field decides: the last ones that the condition has read. */
+  readonly read?: string
+}
+
+/** The names are those of the exported specification. */
+interface Inputs {
+  readonly context: unknown
+  readonly event: AnyWrite
+}
+
+/** A violation ends its run, but a known defect may repeat it, so the search is small. */
+const fieldsTried_max = 40
+const valuesTried_max = 10
+const fieldsShown_max = 4
+/** A change of these makes another object, of which most conditions require nothing. */
+const identifying: ReadonlySet<unknown> = new Set(["type", "kind", "apiVersion", "length"])
+const opposites: ReadonlyMap<unknown, unknown> = new Map<unknown, unknown>([
+  [true, false],
+  [false, true],
+  ["True", "False"],
+  ["False", "True"]
+])
+
+const withValue = (root: unknown, [key, ...rest]: Path, value: unknown): unknown => {
+  if (key === undefined) return value
+  if (Array.isArray(root)) return root.with(key as number, withValue(root[key as number], rest, value))
+  const { [key]: old, ...others } = root as Readonly<Record<string, unknown>>
+  const inner = withValue(old, rest, value)
+  return inner === undefined ? others : { ...others, [key]: inner }
+}
+
+/** The values that the condition may have compared this one with. */
+const alternativesTo = ({ path, value }: Read, reads: ReadonlyArray<Read>): ReadonlyArray<unknown> => {
+  if (opposites.has(value)) return [opposites.get(value)]
+  const isAlike = (other: Read): boolean => value === undefined || typeof other.value === typeof value
+  const others = reads.filter((other) => other.value !== undefined && other.value !== value && isAlike(other))
+  const namesakes = others.filter((other) => other.path.at(-1) === path.at(-1))
+  const compared = [...namesakes, ...others].map((other) => other.value)
+  if (value === undefined) return [...new Set([...namesakes.map((other) => other.value), true, 1, 2, 3])]
+  const near = typeof value === "number" ? [value + 1, value - 1].filter((number) => number >= 0) : []
+  return [...[...new Set([...near, ...compared])].slice(0, valuesTried_max), undefined]
+}
+
+/** Names the field by the innermost API object that has it. */
+const placeOf = (inputs: Inputs, path: Path): Pick<Difference, "field" | "object"> => {
+  let place: Pick<Difference, "field" | "object"> = { field: pathText(path) }
+  let value: unknown = inputs
+  for (const [index, key] of path.slice(0, -1).entries()) {
+    value = (value as Readonly<Record<string, unknown>>)[key]
+    const { kind, metadata } = value as Partial<NamedObject>
+    if (kind !== undefined && metadata !== undefined) {
+      place = { object: value as NamedObject, field: pathText(path.slice(index + 1)) }
+    }
+  }
+  return place
+}
+
+/** The last one comes first, since it has most often decided. */
+const readsOf = (inputs: Inputs, evaluate: (inputs: Inputs) => unknown): ReadonlyArray<Read> => {
+  const reads: Array<Read> = []
+  evaluate(recordingReads(inputs, (read) => reads.push(read)))
+  const leaves = reads.filter(({ value }) => typeof value !== "object")
+  const relevant = leaves.filter(({ path }) => !identifying.has(path.at(-1)) || path.includes("spec"))
+  return [...new Map(relevant.toReversed().map((read) => [pathText(read.path), read])).values()]
+}
+
+const searched = (chart: AnyStateMachine, inputs: Inputs, unmet: Unmet, all: ReadonlyArray<Unmet>): Explained => {
+  const condition = conditionNamed(chart, inputs.context, inputs.event, unmet.condition)
+  const reads = readsOf(inputs, ({ context, event }) =>
+    condition === undefined ? unmetBy(chart, context, event) : condition.holds(context, event)
+  )
+  const others = new Set(all.filter((other) => other !== unmet).map((other) => other.condition))
+  const isRepair = (path: Path, value: unknown): boolean => {
+    try {
+      const { context, event } = withValue(inputs, path, value) as Inputs
+      return unmetBy(chart, context, event).every((left) => others.has(left.condition))
+    } catch {
+      // The rules may rely on the field.
+      return false
+    }
+  }
+  const ofWrite = reads.filter(({ path }) => path[0] === "event").slice(0, fieldsTried_max)
+  const ofView = reads.filter(({ path }) => path[0] === "context").slice(0, fieldsTried_max)
+  for (const read of [...ofWrite, ...ofView].filter(({ path }) => path.at(-1) !== "length")) {
+    for (const value of alternativesTo(read, reads)) {
+      if (!isRepair(read.path, value)) continue
+      const difference = { ...placeOf(inputs, read.path), found: valueText(read.value), expected: valueText(value) }
+      return { ...unmet, difference }
+    }
+  }
+  const shown = reads.slice(0, fieldsShown_max).map(({ path, value }) => `${pathText(path)} is ${valueText(value)}`)
+  return shown.length === 0 ? unmet : { ...unmet, read: shown.join(", ") }
+}
+
+export const explained = (
+  chart: AnyStateMachine,
+  view: unknown,
+  write: AnyWrite,
+  all: ReadonlyArray<Unmet>
+): ReadonlyArray<Explained> =>
+  all.map((unmet) => {
+    const difference = conditionNamed(chart, view, write, unmet.condition)?.difference?.(view, write)
+    if (difference !== undefined) return { ...unmet, difference }
+    return searched(chart, { context: view, event: write }, unmet, all)
+  })

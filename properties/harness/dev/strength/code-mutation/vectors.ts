@@ -1,0 +1,103 @@
+/**
+ * `npm run mutate -- --vectors [--seed N] [--mutants N]`: how many of a sample of the rules' mutants the exported
+ * vectors kill. The rules are the functions at the top level of the components' model files that some vector enters.
+ */
+import { globSync, readFileSync } from "node:fs"
+import { isDeepStrictEqual, parseArgs } from "node:util"
+import { runInNewContext } from "node:vm"
+import { INSTRUMENTER_CONSTANTS, type InstrumenterContext, type Mutant } from "@stryker-mutator/api/core"
+import { describe, drawn, loadAsSwitches } from "#properties/harness/dev/strength/code-mutation/sample.ts"
+
+const modules = "model/{controller,controllers,scheduler,kubelet,kube-proxy}/**/*.ts"
+/** A mutant in an endless loop counts as killed. */
+const timeout_ms = 20_000 // ASSUMED
+/** A line that begins a declaration, or a condition of a rule. */
+const startOfUnit = /^(export |const |function|class | {2}\w+: )/
+
+/** Returns false if a result differs from that of the original rules. */
+type Test = () => boolean
+
+const unitOf = ({ fileName, location }: Mutant, lines: ReadonlyArray<string>): string =>
+  `${fileName} ${lines.slice(0, location.start.line + 1).findLastIndex((line) => startOfUnit.test(line))}`
+
+/** No vector has the wording of a message. A text with a space or a substitution in a sentence is one. */
+const isWording = ({ location: { end, start }, mutatorName }: Mutant, lines: ReadonlyArray<string>): boolean => {
+  const rest = lines[start.line]!.slice(start.column, start.line === end.line ? end.column : undefined)
+  return mutatorName === "StringLiteral" && /[a-z] [a-z$]/.test(rest)
+}
+
+const testsOf = async (): Promise<ReadonlyArray<Test>> => {
+  const { storedDecisionVectors } = await import("#properties/harness/spec/decision-vectors.ts")
+  const { evaluatorOf } = await import("#properties/harness/spec/decision-vectors/evaluator.ts")
+  const { outcomeVectors } = await import("#properties/harness/spec/decision-vectors/outcomes.ts")
+  const { deciders } = await import("#properties/harness/spec/decisions.ts")
+  const { ruleVectors } = await import("#properties/harness/spec/rule-vectors.ts")
+  const stored = storedDecisionVectors()
+  const unchanged = (compute: () => unknown): Test => {
+    const original = compute()
+    return () => isDeepStrictEqual(compute(), original)
+  }
+  const ofCharts = deciders().flatMap((decider) => {
+    const vectors = stored.get(decider.name)!
+    // A new evaluator makes new objects, for which the rules have remembered nothing.
+    const results = (): unknown => {
+      const { resultOf } = evaluatorOf(decider, vectors.collections)
+      const ofWrites = vectors.writes.map(({ view, write }) => resultOf({ view, write }))
+      return [ofWrites, vectors.work.map(({ view }) => resultOf({ view }))]
+    }
+    return [
+      unchanged(results),
+      unchanged(() => outcomeVectors(decider, vectors)?.cases.map(({ expected }) => expected))
+    ]
+  })
+  return [...ofCharts, unchanged(ruleVectors)]
+}
+
+const passes = (test: Test): boolean => {
+  try {
+    return runInNewContext("test()", { test }, { timeout: timeout_ms }) as boolean
+  } catch {
+    return false
+  }
+}
+
+export const measureVectors = async (args: Array<string>, print: (text: string) => void): Promise<void> => {
+  const { values } = parseArgs({
+    args,
+    options: {
+      vectors: { type: "boolean" },
+      seed: { type: "string", default: "1" },
+      mutants: { type: "string", default: "100" }
+    }
+  })
+  const names = globSync(modules).filter((name) => !name.endsWith(".test.ts"))
+  const files = names.toSorted().map((name) => ({ name, content: readFileSync(name, "utf8"), mutate: true }))
+  const mutants = await loadAsSwitches(files)
+  const tests = await testsOf()
+  const switches = Reflect.get(globalThis, INSTRUMENTER_CONSTANTS.NAMESPACE) as InstrumenterContext
+  const reached = tests.map((test, index) => {
+    switches.currentTestId = `${index}`
+    test()
+    return switches.mutantCoverage!.perTest[index] ?? {}
+  })
+  const lines = new Map(files.map(({ content, name }) => [name, content.split("\n")]))
+  const testsFor = ({ id }: Mutant): ReadonlyArray<Test> => tests.filter((_, index) => id in reached[index]!)
+  const unit = (mutant: Mutant): string => unitOf(mutant, lines.get(mutant.fileName)!)
+  const entered = new Set(mutants.filter((mutant) => testsFor(mutant).length > 0).map(unit))
+  // Code that only runs when its module is loaded cannot be switched later.
+  const isSwitchable = (mutant: Mutant): boolean =>
+    testsFor(mutant).length > 0 || !(mutant.id in switches.mutantCoverage!.static)
+  const ofRules = mutants.filter(
+    (mutant) => entered.has(unit(mutant)) && isSwitchable(mutant) && !isWording(mutant, lines.get(mutant.fileName)!)
+  )
+  const sample = drawn(ofRules, Number(values.seed), Number(values.mutants))
+  const survivors = sample.filter((mutant) => {
+    switches.activeMutant = mutant.id
+    const survives = testsFor(mutant).every(passes)
+    if (survives) print(`  ${testsFor(mutant).length > 0 ? "survived" : "not reached"} ${describe(mutant)}`)
+    return survives
+  })
+  print(
+    `the vectors kill ${sample.length - survivors.length} of ${sample.length} mutants, drawn from ${ofRules.length}`
+  )
+}

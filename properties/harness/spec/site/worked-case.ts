@@ -1,0 +1,46 @@
+/** One case of a component's suite: what the user does, and what must come of it. */
+import { stringify } from "yaml"
+import { plural } from "#properties/harness/engine/report/terminal.ts"
+import type { CaseSpec, JsonObject } from "#properties/harness/spec/shape.ts"
+import { dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
+import { bullets, type Content, html, type Markup, sentence } from "#properties/harness/spec/site/markup.ts"
+
+const yamlOf = (value: unknown): string => stringify(value, { aliasDuplicateObjects: false, lineWidth: 0 })
+
+const stepOf = ({ request }: CaseSpec["given"][number]): Markup => {
+  const { name, namespace: _, resource, subresource, verb, ...content } = request
+  const metadata = (content["object"] as JsonObject | undefined)?.["metadata"] as JsonObject | undefined
+  const path = [resource, name ?? metadata?.["name"], subresource].filter((part) => part !== undefined).join("/")
+  const title = html`${verb as string} <code>${path}</code>`
+  if (Object.keys(content).length === 0) return title
+  return html`<details>
+    <summary>${title}</summary>
+    <pre>${yamlOf(content["object"] ?? content)}</pre>
+  </details>`
+}
+
+const endOf = ({ count, having, resource }: CaseSpec["ends"][number]): Content => [
+  html`${plural(count, "object")} of <code>${resource}</code>`,
+  having !== undefined &&
+    html` with these fields:
+      <pre>${yamlOf(having)}</pre>`
+]
+
+const part = (title: string, items: ReadonlyArray<Content>): Content =>
+  items.length > 0 && [html`<p>${title}</p>`, bullets(items)]
+
+export const workedCase = (links: Links, component: string, cases: ReadonlyArray<CaseSpec>): Content => {
+  const { ends, given, id, name, when, writes } = cases.find((one) => one.ends.length > 0) ?? cases[0]!
+  const all = links.file(dataFiles.suite(component), plural(cases.length, "case"))
+  return [
+    html`<p><b>${sentence(name)}</b></p>`,
+    part("A user sends these requests:", given.map(stepOf)),
+    part("Once the component has reacted, the user sends these:", when.map(stepOf)),
+    part(
+      "The component then:",
+      writes.map(({ does }) => does)
+    ),
+    part("In the end, the case has:", ends.map(endOf)),
+    html`<p>The suite has ${all}. With <code>--case ${id}</code>, the command below plays only this one.</p>`
+  ]
+}

@@ -1,0 +1,30 @@
+/** The cases of the components' suites as data. */
+import { specifiedName } from "#model/controllers/names.ts"
+import { casesIn, suites } from "#properties/harness/engine/suite.ts"
+import { type Case, caseId } from "#properties/harness/engine/suite/case.ts"
+import { stepsOf } from "#properties/harness/engine/suite/input.ts"
+import type { CaseSpec } from "#properties/harness/spec/shape.ts"
+
+const caseSpec = (suiteCase: Case): CaseSpec => {
+  const { change_ms, ends = [], faults = [], given, group, id, name, operations = [], writes = [] } = suiteCase
+  const steps = stepsOf(suiteCase)
+  const parts = {
+    given: steps.slice(0, given.length),
+    when: steps.slice(given.length),
+    faults,
+    operations,
+    writes,
+    ends
+  }
+  return { id, name, group, change_ms, ...JSON.parse(JSON.stringify(parts).replaceAll(caseId, id)) } as CaseSpec
+}
+
+/** By the name of a component. */
+export const suiteSpecs = (): Readonly<Record<string, ReadonlyArray<CaseSpec>>> => {
+  const byComponent: Record<string, ReadonlyArray<CaseSpec>> = {}
+  for (const suite of suites) {
+    const name = specifiedName(suite.component)
+    byComponent[name] = [...(byComponent[name] ?? []), ...casesIn(suite).map(caseSpec)]
+  }
+  return byComponent
+}
