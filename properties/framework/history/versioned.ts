@@ -63,6 +63,8 @@ class Life<T> {
   readonly versions: Array<Version<T>> = []
   /** Its current key in each index. */
   readonly keys: Array<string | undefined> = []
+  /** For each index: the event since which it has had that key. */
+  readonly keyedSince: Array<number> = []
 
   constructor(uid: string, key: string) {
     this.uid = uid
@@ -110,6 +112,7 @@ class Index<T> {
     const is = object === undefined ? undefined : this.#keyOf(object)
     if (was === is) return
     life.keys[this.#place] = is
+    life.keyedSince[this.#place] = life.versions.at(-1)!.seq
     if (was !== undefined) this.#left.push([was, life])
     if (is === undefined) return
     let members = this.#members.get(is)
@@ -151,8 +154,11 @@ class Index<T> {
     if (members === undefined) return none
     const found: Array<T> = []
     const collect = (life: Life<T>): void => {
-      const object = life.at(moment)
-      if (object !== undefined && this.#keyOf(object) === key) found.push(object)
+      const version = life.versions[life.placeAt(moment)]
+      if (version?.object === undefined) return
+      // Reading the key from each object of a large cluster misses the CPU's caches.
+      const isCurrent = version.seq > life.keyedSince[this.#place]!
+      if ((isCurrent ? life.keys[this.#place] : this.#keyOf(version.object)) === key) found.push(version.object)
     }
     members.present.forEach(collect)
     if (moment.revision !== Infinity) members.former.forEach(collect)

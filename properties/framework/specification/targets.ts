@@ -72,6 +72,8 @@ export const conditionNames = (component: AnyComponent): ReadonlyArray<string> =
 export class ReachedTargets implements Part {
   readonly hears = []
   readonly at_ms = new Map<string, number>()
+  /** Finding them takes a twentieth of a run's time and checks nothing, so it is done only on request. */
+  isWanted = false
 
   onEvent(): void {}
 }

@@ -72,6 +72,7 @@ export class Watch implements Part {
   readonly #history: History
   readonly #component: AnyComponent
   readonly #clocks: Clocks
+  readonly #reached: ReachedTargets
   readonly #targets: TargetWatch
   readonly #events: ReadonlySet<string>
   /** Empty for a component that runs on every node. Its observer says what each process waits for. */
@@ -92,7 +93,8 @@ export class Watch implements Part {
     this.#history = history
     this.#component = component
     this.#clocks = history.part(Clocks)
-    const { at_ms: reached_ms } = history.part(ReachedTargets)
+    this.#reached = history.part(ReachedTargets)
+    const { at_ms: reached_ms } = this.#reached
     this.#targets = new TargetWatch(component, (target) => {
       if (!reached_ms.has(target)) reached_ms.set(target, history.at_ms)
     })
@@ -108,7 +110,7 @@ export class Watch implements Part {
       of: component.of,
       owed: (store, subject, changes) => {
         const view = this.observer.viewOf(store, subject, changes)
-        if (this.#isProcessing && store === history.now) this.#targets.noteView(view)
+        if (this.#reached.isWanted && this.#isProcessing && store === history.now) this.#targets.noteView(view)
         return component.specification.due(view)
       },
       obligationOf: (subject, item) => this.obligationOf(subject, item, () => true),
@@ -259,7 +261,7 @@ export class Watch implements Part {
         closestView = view
         applied = conditionsFor(chart, view, write)
       }
-      if (unmet.length === 0) this.#targets.noteWrite(view, write, seq)
+      if (unmet.length === 0 && this.#reached.isWanted) this.#targets.noteWrite(view, write, seq)
       return unmet.length === 0
     })
     if (typeof isAllowed === "object") return isAllowed

@@ -99,6 +99,8 @@ const variationEvery = 19 // ASSUMED: about one run in twenty.
 const keptEvery = 12 // ASSUMED: most generated runs are short, so these take about a tenth of the time.
 /** The first one follows this many, so that a short campaign has one too. */
 const firstKept = 4 // ASSUMED
+/** One run in this many looks for the targets of the rules. */
+export const targetsEvery = 4 // ASSUMED
 const epoch_runs = 25 // ASSUMED: the feedback remembers about two hundred.
 const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
@@ -137,6 +139,7 @@ class Campaign {
   readonly #targets: TargetCounts
   /** What the last run has added to the targets. */
   #gain = { novelty: 0, rarity: 0 }
+  readonly #runsByPart = new Map<string, number>()
   #triples = 0
   readonly #began_ms = performance.now()
   #yielded_ms = performance.now()
@@ -289,18 +292,11 @@ class Campaign {
     const began_ms = performance.now()
     // The variations of kept inputs need a whole cluster.
     const pairs = checkedInRig(given.topology) !== undefined ? undefined : this.#kept && new Pairs()
-    const run = new Run(
-      given,
-      pairs === undefined
-        ? options
-        : {
-            ...options,
-            record: (line) => {
-              pairs.onEvent(line)
-              options.record?.(line)
-            }
-          }
-    )
+    const record: Options["record"] = (line) => {
+      pairs?.onEvent(line)
+      options.record?.(line)
+    }
+    const run = new Run(given, { ...options, record, findsTargets: this.#findsTargets(which.component ?? which.kind) })
     while (run.step()) {
       if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
       await this.#yield(run)
@@ -334,6 +330,13 @@ class Campaign {
     if (pairs !== undefined) this.#keep(input, ran, pairs)
     this.#options.each?.(ran, run.cases())
     return ran
+  }
+
+  /** True for the first run of each part of the campaign, and then for one in `targetsEvery`. */
+  #findsTargets(part: string): boolean {
+    const runs = this.#runsByPart.get(part) ?? 0
+    this.#runsByPart.set(part, runs + 1)
+    return runs % targetsEvery === 0
   }
 
   /** Ends the campaign in the middle of a run. */

@@ -6,10 +6,11 @@ import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
+import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
 const budget_s = 60
+const coverageOfBase_min = 0.95 // ASSUMED: another version generates other runs from the same seed.
 /** The corpus is left out: it is the same fixed cost in a campaign of any length, and would fill much of this one. */
 const flags = ["--seed", "1", "--jobs", "1", "--minutes", "60", "--no-examples", "--shrink-seconds", "0", "--json"]
 /** Runs before the command. It reports the CPU seconds at the interrupt on file descriptor 3. */
@@ -58,8 +59,8 @@ export const campaignBench = (base: string | undefined): ReadonlyArray<Measured>
   return [...rowsOf("this version", ours), ...theirs === undefined ? [] : [
     ...rowsOf("base", theirs),
     { name: "runs per CPU second / those of the base", value: ours.runs_per_s / theirs.runs_per_s, unit: "times",
-      least: 4 },
+      least: 1 / slowdownInTurns_max },
     { name: "transitions covered / those of the base", value: ours.transitions.reached / theirs.transitions.reached,
-      unit: "times", least: 1 }
+      unit: "times", least: coverageOfBase_min }
   ]]
 }

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { Effect } from "effect"
 import { launcherOf } from "#properties/harness/dev/bench/campaign.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
+import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
 import { childrenCpu_s } from "#properties/harness/dev/bench/process.ts"
 import { buildGo } from "#properties/harness/external/go/build.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
@@ -48,9 +48,19 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
   return [
     { name: "a trial of the base", value: theirs.cpu_s, unit: "CPU seconds" },
     { name: "a trial of this version", value: ours.cpu_s, unit: "CPU seconds" },
-    { name: "CPU time of a trial / that of the base", value: ours.cpu_s / theirs.cpu_s, unit: "times", most: 0.5 },
+    {
+      name: "CPU time of a trial / that of the base",
+      value: ours.cpu_s / theirs.cpu_s,
+      unit: "times",
+      most: slowdownInTurns_max
+    },
     { name: "trials a minute at one job", value: 60 / ours.wall_s, unit: "trials" },
-    { name: "trials a minute / those of the base", value: theirs.wall_s / ours.wall_s, unit: "times", least: 3 },
+    {
+      name: "trials a minute / those of the base",
+      value: theirs.wall_s / ours.wall_s,
+      unit: "times",
+      least: 1 / slowdownInTurns_max
+    },
     { name: "a further idle simulated hour", value: idleCpu_s("2h") - idleCpu_s("1h"), unit: "CPU seconds", most: 5 }
   ]
 }

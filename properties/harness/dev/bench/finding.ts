@@ -8,7 +8,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { mainOf } from "#properties/harness/dev/bench/campaign.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
+import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
 const drawnCount = 20
@@ -70,7 +70,7 @@ export const findingBench = async (base: string): Promise<ReadonlyArray<Measured
     search(ours, ids, ["--hint"]).then(async (first) => [first, await search(ours, ids)] as const)])
   return [...rowsOf("base", theirs), ...rowsOf("with --hint", hinted), ...rowsOf("default campaign", blind),
     { name: "CPU time with --hint / that of the base", value: geometricMean_s(hinted) / geometricMean_s(theirs),
-      unit: "ratio", most: 1 / 3 },
+      unit: "ratio", most: slowdownInTurns_max },
     { name: "the same with a default campaign", value: geometricMean_s(blind) / geometricMean_s(theirs),
       unit: "ratio" }]
 }

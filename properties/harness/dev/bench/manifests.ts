@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { launcherOf } from "#properties/harness/dev/bench/campaign.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
+import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
 import { measureProcess } from "#properties/harness/dev/bench/process.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
@@ -72,7 +72,7 @@ const comparison = (file: string, base: string, directory: string): ReadonlyArra
   return [
     costRow("base", theirs),
     costRow("this version", ours),
-    { name: "CPU time of a run / that of the base", value: ratio, unit: "times", most: 0.5 }
+    { name: "CPU time of a run / that of the base", value: ratio, unit: "times", most: slowdownInTurns_max }
   ]
 }
 
@@ -89,7 +89,12 @@ const singleDisruptions = (base: string, directory: string): ReadonlyArray<Measu
   return [
     costRow("a chart of 40 workloads, base", theirs),
     costRow("a chart of 40 workloads, this version", ours),
-    { name: "its single disruptions / those of the base", value: ours.cpu_s / theirs.cpu_s, unit: "times", most: 0.5 }
+    {
+      name: "its single disruptions / those of the base",
+      value: ours.cpu_s / theirs.cpu_s,
+      unit: "times",
+      most: slowdownInTurns_max
+    }
   ]
 }
 

@@ -11,6 +11,12 @@ export interface Measured {
 }
 
 /**
+ * The bound for a comparison with the last release in which the two do not share a core. Equal builds then differ by up
+ * to a third, so it catches only a large loss. paired.ts has the exact comparison.
+ */
+export const slowdownInTurns_max = 4 / 3
+
+/**
  * The CPU time of this thread during `task`, in ms. Unlike wall time it does not depend on other load. It excludes the
  * garbage collector's own threads.
  */

@@ -9,6 +9,12 @@ import type { RunInput } from "#properties/harness/engine/generators/run-input.t
 import type * as Checks from "#properties/harness/engine/mode/checks.ts"
 import type * as Runs from "#properties/harness/engine/run.ts"
 
+export interface Task {
+  readonly input: RunInput
+  /** Release 0.4.0 finds the targets of the rules in every run. */
+  readonly findsTargets: boolean
+}
+
 export interface Cost {
   /** Of all threads, so that it includes compilation and garbage collection. */
   readonly cpu_s: number
@@ -28,9 +34,9 @@ const { judging } = await load<typeof Checks>("engine/mode/checks.ts", "modes/ch
 const { run } = await load<typeof Runs>("engine/run.ts", "run.ts")
 const { options } = judging()
 
-process.on("message", (input: RunInput) => {
+process.on("message", ({ findsTargets, input }: Task) => {
   const began = process.cpuUsage()
-  const { broken, counts } = run(input, options)
+  const { broken, counts } = run(input, { ...options, findsTargets })
   const { system, user } = process.cpuUsage(began)
   process.send!({ cpu_s: (user + system) / 1e6, events: counts.lines, violated: broken?.id } satisfies Cost)
 })

@@ -11,8 +11,9 @@ import { once } from "node:events"
 import { readFileSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
 import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import type { Cost } from "#properties/harness/dev/bench/paired-worker.ts"
+import type { Cost, Task } from "#properties/harness/dev/bench/paired-worker.ts"
 import { inputOf } from "#properties/harness/dev/bench/size.ts"
+import { targetsEvery } from "#properties/harness/engine/campaign.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
@@ -47,10 +48,10 @@ const startWorker = (checkout: string): ChildProcess => {
   })
 }
 
-const costIn = async (worker: ChildProcess, input: RunInput): Promise<Cost> => {
+const costIn = async (worker: ChildProcess, task: Task): Promise<Cost> => {
   const replied = new AbortController()
   const { signal } = replied
-  worker.send(input)
+  worker.send(task)
   const [reply] = await Promise.race([once(worker, "message", { signal }), once(worker, "exit", { signal })])
   replied.abort()
   if (typeof reply !== "object" || reply === null) throw new Error(`the worker of ${worker.spawnargs.at(-1)} ended`)
@@ -76,8 +77,10 @@ export const pairedBench = async (base: string): Promise<ReadonlyArray<Measured>
   const workers = { ours: startWorker(packageFile(".")), base: startWorker(base) }
   const pairsByGroup = new Map<string, ReadonlyArray<Pair>>()
   try {
-    for (const { group, input } of entries()) {
-      const [ours, theirs] = await Promise.all([costIn(workers.ours, input), costIn(workers.base, input)])
+    for (const [index, { group, input }] of entries().entries()) {
+      // As in a campaign.
+      const task = { input, findsTargets: index % targetsEvery === 0 }
+      const [ours, theirs] = await Promise.all([costIn(workers.ours, task), costIn(workers.base, task)])
       const violated = ours.violated ?? theirs.violated
       if (violated !== undefined) process.stderr.write(`${group}, seed ${input.seed}: violated ${violated}\n`)
       pairsByGroup.set(group, [...(pairsByGroup.get(group) ?? []), { ours, base: theirs }])

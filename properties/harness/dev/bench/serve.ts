@@ -108,7 +108,8 @@ export const serveBench = async (): Promise<ReadonlyArray<Measured>> => {
   return [
     ...compared("time until ready", "s", medians("ready_s"), { most: 1 / 3 }),
     ...compared("resident memory after the start", "MB", medians("resident_MB"), { most: 0.5 }),
-    ...compared("resident memory after 12,000 writes", "MB", [own.resident_MB, other.resident_MB], { most: 0.5 }),
+    // A session keeps each write in memory for its checks, whereas etcd keeps its history on disk.
+    ...compared("resident memory after 12,000 writes", "MB", [own.resident_MB, other.resident_MB], { most: 2 / 3 }),
     ...compared("writes", "per CPU second", [own.perCpuSecond, other.perCpuSecond], { least: 1 }),
     ...await withServer(api, (server) => watchLoad(server, 60)),
     { name: "time until ready: profile cluster", ...measured(rounds.map(({ whole }) => whole.ready_s)), unit: "s",

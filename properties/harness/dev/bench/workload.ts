@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { mainOf } from "#properties/harness/dev/bench/campaign.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
+import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
 import { largeBudget_s, measureProcess, type Usage } from "#properties/harness/dev/bench/process.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
@@ -45,10 +45,14 @@ export const workloadBench = (directory: string, base: string | undefined): Read
   const whole = check(ours, directory, [...part, "--whole-cluster"])
   return [...rowsOf("200 nodes", focused), ...rowsOf("with --whole-cluster", whole), ...theirs === undefined ? [] : [
     ...rowsOf("base", theirs),
-    { name: "CPU time / that of the base", value: focused.cpu_s / theirs.cpu_s, unit: "ratio", most: 0.2 },
+    { name: "CPU time / that of the base", value: focused.cpu_s / theirs.cpu_s, unit: "ratio",
+      most: slowdownInTurns_max },
     { name: "the same with --whole-cluster", value: whole.cpu_s / theirs.cpu_s, unit: "ratio" }
   ]]
 }
 
+/** The history keeps the versions of all 8,152 pods, because any of them may still be in a stale cache. */
+const wholeMemory_max_GB = 4
+
 export const wholeWorkloadBench = (directory: string): ReadonlyArray<Measured> =>
-  rowsOf("1,523 nodes", check(ours, directory, []), 3)
+  rowsOf("1,523 nodes", check(ours, directory, []), wholeMemory_max_GB)

@@ -11,7 +11,7 @@ const lacksOf = (condition: string, exitCode: number) => {
   const containers = [{ name: "main", image: "job:1", args: ["--run-ms=1000", `--exit-code=${exitCode}`] }]
   const spec = { backoffLimit: 2, template: { spec: { restartPolicy: "Never", containers } } }
   const operations = [{ type: "job.create", id: 1, at_ms: 20_000, name: "batch-0", spec }]
-  const run = new Run({ ...smallRun([]), operations, safety_ms: 80_000 }, { properties: ofJobs })
+  const run = new Run({ ...smallRun([]), operations, safety_ms: 80_000 }, { properties: ofJobs, findsTargets: true })
   while (run.step());
   const counts = new TargetCounts()
   counts.addRun(run.targets.keys())

@@ -120,6 +120,11 @@ export class Monitors {
     return found.sort((a, b) => a[1].line.seq - b[1].line.seq || a[0] - b[0]).map(([, broken]) => broken)
   }
 
+  /** Call it before the first event. Otherwise `targets` stays empty. */
+  findTargets(): void {
+    this.#history.part(ReachedTargets).isWanted = true
+  }
+
   #leaveOut(ids: ReadonlySet<string>): void {
     this.#history.leftOut = ids
     const isKept = ({ property }: Monitor): boolean => !ids.has(property.id)

@@ -41,6 +41,8 @@ export interface Options {
   readonly listen?: (line: Line) => void
   /** Adds operations and faults during the run. `Run.input` then has them. */
   readonly director?: Director
+  /** Notes in `Run.targets` which conditions of the rules the run sees. */
+  readonly findsTargets?: boolean
   /** Freezes every message between processes. Slow; for tests. */
   readonly freeze?: boolean
   /** Runs every phase to its time limit, and checks no liveness property. */
