@@ -9,7 +9,6 @@ import { SharedParts } from "#impl/controller/shared-parts.ts"
 import { Informers, InformersOverride } from "#impl/informer.ts"
 import { Process } from "#impl/ports.ts"
 import type { Program } from "#impl/sim/world.ts"
-import { controllerNames } from "#model/controllers/names.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import {
   type GenericDefect,
@@ -48,13 +47,16 @@ const inController = <R>(run: Effect.Effect<never, never, R>, switches: Switches
     )
   })
 
-/** A component is a controller of the controller manager, or else all processes of that name. */
+/** The cluster autoscaler runs in the cloud controller manager, but is no part of that component. */
+const isPartOf = (component: Replaceable, process: string, controller: string): boolean =>
+  process === component ? controller !== "node-group-controller" : controller === component
+
 const withSwitches = (component: Replaceable, switches: Switches): Parts => ({
   program: (name, program) => {
-    if (name.startsWith(`${component}/`)) return inProcess(program, switches)
-    if (!name.startsWith("controller-manager/") || !controllerNames.some((known) => known === component)) return program
+    const process = name.split("/")[0]!
+    if (!process.endsWith("controller-manager")) return process === component ? inProcess(program, switches) : program
     return Effect.provideService(program, SharedParts, {
-      runOf: (controller, run) => (controller === component ? inController(run, switches) : run)
+      runOf: (controller, run) => (isPartOf(component, process, controller) ? inController(run, switches) : run)
     })
   }
 })

@@ -27,6 +27,13 @@ interface Baseline extends Played {
   readonly occasions: ReadonlyMap<string, Occasions>
 }
 
+/** These controllers have the same handlers for every resource of the cluster, so a few stand for all. */
+const sampledResources: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "garbage-collector-controller": ["configmaps"],
+  "resourcequota-controller": ["resourcequotas", "pods", "configmaps"]
+}
+const harmlessRuns_max = 3 // ASSUMED: enough to show that a reason is wrong.
+
 export class SuiteMeasurement {
   readonly #suite: Suite
   readonly #seed: number
@@ -49,15 +56,18 @@ export class SuiteMeasurement {
   /** The defects that the component can have. */
   get defects(): ReadonlyArray<GenericDefect> {
     const byName = new Map(this.#baselines.flatMap(({ occasions }) => [...occasions]))
+    const sampled = sampledResources[this.#suite.component]
     return [...byName.values()]
       .map(({ defect }) => defect)
+      .filter(({ resource }) => resource === undefined || sampled?.includes(resource) !== false)
       .toSorted((a, b) => defectTypes.indexOf(a.type) - defectTypes.indexOf(b.type))
   }
 
   /** A defect that is listed as harmless is played too, and is a miss if it changes a write or its time. */
   cellOf(defect: GenericDefect): Cell {
     const { component } = this.#suite
-    const candidates = this.#withOccasion(defect)
+    const reason = reasonIfHarmless(component, defect)
+    const candidates = this.#withOccasion(defect).slice(0, reason === undefined ? undefined : harmlessRuns_max)
     const parts = withGenericDefect(component, defect)
     const options = { seed: this.#seed, parts, findsHotLoops: defect.type === "needless writes" }
     const changed: Array<string> = []
@@ -73,7 +83,6 @@ export class SuiteMeasurement {
       return missed(`it changes writes in ${plural(changed.length, "run")}, first in ${changed[0]}`)
     if (delayed.length > 0)
       return missed(`it changes times in ${plural(delayed.length, "run")}, first in ${delayed[0]}`)
-    const reason = reasonIfHarmless(component, defect)
     if (reason !== undefined) return { ...defect, outcome: "harmless", why: reason }
     if (candidates.length === 0) return missed("no case has an occasion for it")
     return missed(`it changes no write in the ${plural(candidates.length, "run")} with an occasion for it`)

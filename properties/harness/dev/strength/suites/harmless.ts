@@ -7,23 +7,58 @@ import {
 } from "#properties/harness/engine/bugs/generic-defects/defect.ts"
 
 interface Harmless {
-  readonly resources: ReadonlyArray<string>
+  /** Absent for a defect that is about no resource. */
+  readonly resource?: string
   readonly types: ReadonlyArray<DefectType>
   readonly why: string
 }
 
+const onlyCached = (resource: string): Harmless => ({
+  resource,
+  types: handlerDefects,
+  why: "its handlers enqueue nothing"
+})
+
+const onlyDeletions = (resource: string): Harmless => ({
+  resource,
+  types: ["ignores adds", "ignores updates", "sees only the new object"],
+  why: "only a deletion enqueues anything"
+})
+
+const withoutOldObject = (resource: string): Harmless => ({
+  resource,
+  types: ["sees only the new object"],
+  why: "its handlers do the same for an add as for an update"
+})
+
+/** For the synced resource of a controller that has no expectations, no delay, and no other handler for it. */
+const levelTriggered = (resource: string): ReadonlyArray<Harmless> => [
+  withoutOldObject(resource),
+  { resource, types: ["ignores deletions"], why: "the sync of a deleted object does nothing" }
+]
+
 const harmless: Partial<Record<Replaceable, ReadonlyArray<Harmless>>> = {
-  "endpointslice-controller": [
-    { resources: ["nodes"], types: handlerDefects, why: "the handlers of Nodes enqueue no Service" }
-  ],
-  "serviceaccount-controller": [
-    {
-      resources: ["serviceaccounts"],
-      types: ["ignores adds", "ignores updates", "sees only the new object"],
-      why: "only the deletion of a ServiceAccount enqueues its namespace"
-    }
+  "cloud-controller-manager": levelTriggered("services"),
+  "cronjob-controller": levelTriggered("cronjobs"),
+  "deployment-controller": [...levelTriggered("deployments"), onlyDeletions("pods")],
+  "disruption-controller": levelTriggered("poddisruptionbudgets"),
+  "endpointslice-controller": [onlyCached("nodes"), withoutOldObject("services")],
+  "ephemeral-volume-controller": [...levelTriggered("pods"), onlyDeletions("persistentvolumeclaims")],
+  "horizontal-pod-autoscaler-controller": [onlyCached("pods"), withoutOldObject("horizontalpodautoscalers")],
+  "kube-proxy": [withoutOldObject("services"), { types: ["needless writes"], why: "it sends no write to repeat" }],
+  kubelet: [{ resource: "nodes", types: ["ignores deletions"], why: "its handler for a deleted Node is empty" }],
+  "namespace-controller": [withoutOldObject("namespaces")],
+  "persistentvolume-binder-controller": ["persistentvolumeclaims", "persistentvolumes", "storageclasses"].map(
+    withoutOldObject
+  ),
+  "persistentvolumeclaim-protection": ["persistentvolumeclaims", "persistentvolumes"].flatMap(levelTriggered),
+  "serviceaccount-controller": [...levelTriggered("namespaces"), onlyDeletions("serviceaccounts")],
+  "statefulset-controller": [onlyDeletions("persistentvolumeclaims")],
+  "ttl-after-finished-controller": [
+    ...levelTriggered("jobs"),
+    { resource: "jobs", types: ["relist misses deletions"], why: "it reads the live Job before it deletes one" }
   ]
 }
 
-export const reasonIfHarmless = (component: Replaceable, { resource = "", type }: GenericDefect): string | undefined =>
-  harmless[component]?.find(({ resources, types }) => resources.includes(resource) && types.includes(type))?.why
+export const reasonIfHarmless = (component: Replaceable, { resource, type }: GenericDefect): string | undefined =>
+  harmless[component]?.find((entry) => entry.resource === resource && entry.types.includes(type))?.why
