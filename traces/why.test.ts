@@ -165,3 +165,9 @@ it("describes an update by its changed fields", () => {
   expect(changesText(version("Running", "True", { finalizers: ["a"] }), version("Failed", "False", { labels: {} })))
     .toBe("labels set, finalizers removed, status.phase Running → Failed, status.conditions.Ready.status True → False")
 })
+
+it("has the history of an object that the violation names, although that is not in its causal past", () => {
+  const seqs = (message) => why({ property: "", seq: 10, message }, lines).lines.map(({ seq }) => seq)
+  expect(seqs("expected false for Pod default/idle")).toContain(2)
+  expect(seqs("expected false")).not.toContain(2)
+})

@@ -1,4 +1,5 @@
 /** Collects views and allowed writes from simulated runs. It keeps those with a new field, word or branch. */
+import { specifiedName } from "#model/controllers/names.ts"
 import type { AnyWrite } from "#model/specification.ts"
 import { recordingReads, type Read } from "#properties/framework/specification/reads.ts"
 import { generateWholeRun } from "#properties/harness/engine/generators.ts"
@@ -125,7 +126,8 @@ export const harvest = (
   deciders.forEach((decider, index) => intercept(decider, collectors[index]!))
   const properties = deciders.flatMap((decider) => decider.properties)
   const count = (): number => collectors.reduce((sum, { samples }) => sum + samples.length, 0)
-  for (const suiteCase of suites.flatMap(casesIn).filter(({ feature, group }) => feature === group)) {
+  const own = suites.filter(({ component }) => deciders.some(({ owner }) => owner === specifiedName(component)))
+  for (const suiteCase of own.flatMap(casesIn).filter(({ feature, group }) => feature === group)) {
     for (const collector of collectors) collector.beginRun()
     run(inputOf([suiteCase], 1), { properties })
   }
