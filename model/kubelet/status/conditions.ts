@@ -2,7 +2,8 @@
  * The rules for a pod's phase and conditions. They follow from the container statuses of the same write.
  * Source: pkg/kubelet/status/generate.go; getPhase in kubelet_pods.go; mergePodStatus in status_manager.go; v1.36.
  */
-import type { Rule } from "#model/described.ts"
+import { comparing, type Rule } from "#model/described.ts"
+import { type Difference, differenceAt, valueText } from "#model/difference.ts"
 import { isDone, restarts, statusesIn } from "#model/kubelet/runs.ts"
 import { conditionIn, endOf, type View, type Write } from "#model/kubelet/status/view.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
@@ -22,9 +23,10 @@ const falseWith = (reason: string, message?: string): Verdict => ({
   ...(message && { message })
 })
 
-const has = ({ conditions }: Status, type: string, { message, reason, status }: Verdict): boolean => {
+const differenceFrom = ({ conditions }: Status, type: string, verdict: Verdict): Difference | undefined => {
   const found = conditionIn(conditions, type)
-  return found?.status === status && found.reason === reason && found.message === message
+  const field = (["status", "reason", "message"] as const).find((name) => found?.[name] !== verdict[name])
+  return field && differenceAt(`status.conditions[${type}].${field}`, found?.[field], verdict[field])
 }
 
 const namesOf = (all: ReadonlyArray<{ readonly name: string }>): string => `[${all.map(({ name }) => name).join(" ")}]`
@@ -182,7 +184,16 @@ export const conditionRules: Rule<View, Write> = {
       - A regular container has neither started nor ended, an init container other than a sidecar runs, or the newest
         sandbox is not yet initialized: the phase is Pending.
       - A regular container runs, or will restart in a pod without init containers: the phase is Running`,
-    holds: hasRightPhase
+    holds: hasRightPhase,
+    difference: (view, write) => {
+      const phases = ["Pending", "Running", "Succeeded", "Failed"] as const
+      const right = phases.filter((phase) => hasRightPhase(view, { ...write, status: { ...write.status, phase } }))
+      return {
+        field: "status.phase",
+        found: valueText(write.status.phase),
+        expected: right.map(valueText).join(" or ")
+      }
+    }
   },
   endsAfterEveryContainer: {
     requires: `a pod that becomes Succeeded or Failed without a reason, a deletion or a failed init container has an
@@ -200,39 +211,39 @@ export const conditionRules: Rule<View, Write> = {
       return !(isUndisturbed && ends && sandboxes.length === 1) || status.podIP === podIP
     }
   },
-  setsContainersReady: {
-    requires: `ContainersReady follows the phase, or the withheld phase if there is one:
+  setsContainersReady: comparing(
+    `ContainersReady follows the phase, or the withheld phase if there is one:
       - Succeeded: it is False, with the reason PodCompleted.
       - Failed: it is False, with the reason PodFailed. PodCompleted is valid too if the status has a reason and every
         container exited with 0. ContainersNotReady is valid if the status has a reason, or a container has no
         containerID.
       - Otherwise it is True if every sidecar and regular container is ready. If not, it is False with the reason
         ContainersNotReady and the message "containers with unready status: [NAMES]"`,
-    holds: ({ pod }, { status }) => has(status, "ContainersReady", containersReady(pod.spec, asComputed(status)))
-  },
-  setsReady: {
-    requires: `Ready equals ContainersReady if that is False. Otherwise it is True if the condition of each readiness
+    ({ pod }, { status }) => differenceFrom(status, "ContainersReady", containersReady(pod.spec, asComputed(status)))
+  ),
+  setsReady: comparing(
+    `Ready equals ContainersReady if that is False. Otherwise it is True if the condition of each readiness
       gate is True in observedConditions, or else False with the reason ReadinessGatesNotReady and the gates'
       complaints`,
-    holds: ({ observedConditions, pod }, { status }) => {
+    ({ observedConditions, pod }, { status }) => {
       const ofContainers = containersReady(pod.spec, asComputed(status))
-      return has(
-        status,
-        "Ready",
-        ofContainers.status === "False" ? ofContainers : gatesReady(pod.spec, observedConditions)
-      )
+      const verdict = ofContainers.status === "False" ? ofContainers : gatesReady(pod.spec, observedConditions)
+      return differenceFrom(status, "Ready", verdict)
     }
-  },
-  setsInitialized: {
-    requires: `Initialized is one of these, where a withheld phase counts as the phase:
+  ),
+  setsInitialized: comparing(
+    `Initialized is one of these, where a withheld phase counts as the phase:
       - True with the reason PodCompleted, in the phase Succeeded. That is optional for a Failed pod with a reason.
       - True without a reason, in any other phase.
       - False with the reason ContainersNotInitialized and the message "containers with incomplete status: [NAMES]".
         Every regular container must still be waiting, and an init container not ready or a sidecar not started. The
         last started sidecar with a startup probe may count as not started`,
-    holds: ({ pod }, { status }) =>
-      initialized(pod.spec, asComputed(status)).some((verdict) => has(status, "Initialized", verdict))
-  },
+    ({ pod }, { status }) => {
+      const valid = initialized(pod.spec, asComputed(status))
+      const differences = valid.map((verdict) => differenceFrom(status, "Initialized", verdict))
+      return differences.includes(undefined) ? undefined : differences.at(-1)
+    }
+  ),
   awaitsInitContainers: {
     requires: `Initialized becomes True in a pod that is not finished only once each init container has exited with 0,
       or has started if it is a sidecar`,

@@ -40,16 +40,37 @@ const withValue = (root: unknown, [key, ...rest]: Path, value: unknown): unknown
   return inner === undefined ? others : { ...others, [key]: inner }
 }
 
+/** A value to try in a field, with what it stands for. */
+interface Alternative {
+  readonly value: unknown
+  readonly text: string
+}
+
+const exactly = (value: unknown): Alternative => ({ value, text: valueText(value) })
+/** No rule knows this string, so a field that may have it may have any other. */
+const unknownString = "\0"
+
 /** The values that the condition may have compared this one with. */
-const alternativesTo = ({ path, value }: Read, reads: ReadonlyArray<Read>): ReadonlyArray<unknown> => {
-  if (opposites.has(value)) return [opposites.get(value)]
-  const isAlike = (other: Read): boolean => value === undefined || typeof other.value === typeof value
-  const others = reads.filter((other) => other.value !== undefined && other.value !== value && isAlike(other))
+const alternativesTo = ({ path, value }: Read, reads: ReadonlyArray<Read>): ReadonlyArray<Alternative> => {
+  if (opposites.has(value)) return [exactly(opposites.get(value))]
+  const others = reads.filter((other) => other.value !== undefined && other.value !== value)
   const namesakes = others.filter((other) => other.path.at(-1) === path.at(-1))
-  const compared = [...namesakes, ...others].map((other) => other.value)
-  if (value === undefined) return [...new Set([...namesakes.map((other) => other.value), true, 1, 2, 3])]
-  const near = typeof value === "number" ? [value + 1, value - 1].filter((number) => number >= 0) : []
-  return [...[...new Set([...near, ...compared])].slice(0, valuesTried_max), undefined]
+  const exact = (values: ReadonlyArray<unknown>): ReadonlyArray<Alternative> =>
+    [...new Set(values)].slice(0, valuesTried_max).map(exactly)
+  if (value === undefined) {
+    return [{ value: unknownString, text: "a value" }, ...exact([...namesakes.map((other) => other.value), true, 1])]
+  }
+  const compared = [...namesakes, ...others.filter((other) => typeof other.value === typeof value)].map(
+    (other) => other.value
+  )
+  if (typeof value === "number") {
+    const higher = { value: Number.MAX_SAFE_INTEGER, text: "a higher value" }
+    return [...exact([value + 1, Math.max(0, value - 1), ...compared]), higher, { value: 0, text: "a lower value" }]
+  }
+  if (typeof value === "object") return exact([...namesakes.map((other) => other.value), undefined])
+  // Another name makes another object, of which most conditions require nothing.
+  if (path.at(-2) === "metadata" && (path.at(-1) === "name" || path.at(-1) === "uid")) return exact(compared)
+  return [...exact([undefined]), { value: unknownString, text: "another value" }, ...exact(compared)]
 }
 
 /** Names the field by the innermost API object that has it. */
@@ -70,7 +91,8 @@ const placeOf = (inputs: Inputs, path: Path): Pick<Difference, "field" | "object
 const readsOf = (inputs: Inputs, evaluate: (inputs: Inputs) => unknown): ReadonlyArray<Read> => {
   const reads: Array<Read> = []
   evaluate(recordingReads(inputs, (read) => reads.push(read)))
-  const leaves = reads.filter(({ value }) => typeof value !== "object")
+  // A comparison of two objects ends at a field that only one of them has.
+  const leaves = reads.filter(({ value }, index) => typeof value !== "object" || index >= reads.length - 2)
   const relevant = leaves.filter(({ path }) => !identifying.has(path.at(-1)) || path.includes("spec"))
   return [...new Map(relevant.toReversed().map((read) => [pathText(read.path), read])).values()]
 }
@@ -93,13 +115,16 @@ const searched = (chart: AnyStateMachine, inputs: Inputs, unmet: Unmet, all: Rea
   const ofWrite = reads.filter(({ path }) => path[0] === "event").slice(0, fieldsTried_max)
   const ofView = reads.filter(({ path }) => path[0] === "context").slice(0, fieldsTried_max)
   for (const read of [...ofWrite, ...ofView].filter(({ path }) => path.at(-1) !== "length")) {
-    for (const value of alternativesTo(read, reads)) {
+    for (const { text, value } of alternativesTo(read, reads)) {
       if (!isRepair(read.path, value)) continue
-      const difference = { ...placeOf(inputs, read.path), found: valueText(read.value), expected: valueText(value) }
+      const difference = { ...placeOf(inputs, read.path), found: valueText(read.value), expected: text }
       return { ...unmet, difference }
     }
   }
-  const shown = reads.slice(0, fieldsShown_max).map(({ path, value }) => `${pathText(path)} is ${valueText(value)}`)
+  const shown = reads
+    .filter(({ value }) => typeof value !== "object")
+    .slice(0, fieldsShown_max)
+    .map(({ path, value }) => `${pathText(path)} is ${valueText(value)}`)
   return shown.length === 0 ? unmet : { ...unmet, read: shown.join(", ") }
 }
 

@@ -56,11 +56,14 @@ Content-Type: application/strategic-merge-patch+json
 
         - A node is added or deleted, or its labels, taints, \`spec.unschedulable\` or \`status.allocatable\` change.
         - A pod on a node is removed, finishes, begins to terminate, or changes its labels.
-        - Another pod is bound, which may satisfy an affinity or raise the minimum count of a spread constraint.
+        - Another pod is bound, or is created with a node. That may satisfy an affinity, or raise the minimum count of a
+          spread constraint.
         - The pod itself changes its tolerations or labels, or loses its last gate.
         - A Binding fails, which frees the place that its pod held.
+        - A new list, after an expired watch, shows any of these.
 
-        It is allowed to try all waiting pods again after every change.`
+        It is allowed to try all waiting pods again after every change. Know each pod by its uid, since a new pod may
+        have the name of a deleted one.`
     },
     {
       title: "Preemption and volumes",
@@ -70,7 +73,9 @@ Content-Type: application/strategic-merge-patch+json
 
         A pod with PVCs is bound only after they are. For a StorageClass with \`WaitForFirstConsumer\`, the scheduler
         first binds an existing volume, or sets the annotation \`volume.kubernetes.io/selected-node\` on the PVC. A
-        scheduler without volumes must not bind a pod that has PVCs.`
+        scheduler without volumes must not bind a pod that has PVCs.
+
+        A scheduler that lacks these features skips their cases with \`--skip-group preemption --skip-group volumes\`.`
     }
   ]
 }
