@@ -32,7 +32,8 @@ func (s *jobSync) run(ctx context.Context) error {
 		work string
 		do   func(context.Context) error
 	}{{"adoption", s.adopt}, {"release", s.release}, {"deletion", s.delete}} {
-		if s.isDue(step.work) {
+		// Past its deadline, a Job must lose its active pods before it gets its outcome.
+		if s.isDue(step.work) || step.work == "deletion" && s.state() == finishing {
 			if err := step.do(ctx); err != nil {
 				return err
 			}

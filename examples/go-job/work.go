@@ -17,7 +17,10 @@ type Work struct {
 }
 
 func (v *View) due() (due []Work) {
-	state, s, c := v.state(), &v.Job.Status, v.counts()
+	// Work is due in the state that the Job has before its deadline.
+	timeless := *v
+	timeless.Now = 0
+	state, s, c := timeless.state(), &v.Job.Status, v.counts()
 	if state == ignored || state == finished {
 		return nil
 	}
@@ -30,10 +33,10 @@ func (v *View) due() (due []Work) {
 	add("adoption", podAdopted, 0, isLive && len(v.adoptable()) > 0)
 	add("release", podReleased, 0, isLive && len(v.Unselected) > 0)
 	add("tracking", finalizerRemoved, 0, len(v.done(s)) > 0)
-	add("deletion", podDeleted, 0, state == running && v.surplus() > 0 || state == finishing && c.active > 0)
 	if !isLive {
 		return due
 	}
+	add("deletion", podDeleted, 0, state == running && v.surplus() > 0 || state == finishing && c.active > 0)
 	var ends []int64
 	for _, i := range v.missing() {
 		ends = append(ends, v.backOff(i).end())
@@ -42,12 +45,10 @@ func (v *View) due() (due []Work) {
 		add("creation", podCreated, slices.Min(ends), true)
 	}
 	// The outcome is due from the deadline, even a past one, unless the Job has an outcome without the clock.
-	timeless := *v
-	timeless.Now = 0
 	if deadline, ok := v.deadline(); timeless.outcome() != nil && c.active == 0 {
 		add("outcome", statusWritten, 0, !hasOutcome(s))
 	} else {
-		add("outcome", statusWritten, deadline, ok && timeless.state() == running)
+		add("outcome", statusWritten, deadline, ok && state == running)
 	}
 	add("end", statusWritten, 0, hasOutcome(s) && c == counts{})
 	add("suspension", statusWritten, 0, state == running &&

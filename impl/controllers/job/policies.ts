@@ -48,6 +48,8 @@ export const failureOf = ({ spec: { podFailurePolicy } }: Job, pod: Pod): Failur
 
 /** Returns a message that names the first satisfied successPolicy rule, if any. */
 export const successOf = ({ spec }: Job, succeeded: Indexes): string | undefined => {
+  // Even a succeededCount of 0 needs one success. Source: matchSuccessPolicy in success_policy.go, v1.36.
+  if (succeeded.size === 0) return undefined
   const { completions = 0, successPolicy } = spec
   const ruleIndex = (successPolicy?.rules ?? []).findIndex(({ succeededCount = Infinity, succeededIndexes }) => {
     if (succeededIndexes === undefined) return succeeded.size >= succeededCount

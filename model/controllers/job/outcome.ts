@@ -37,7 +37,7 @@ const hasRestartedTooOften = ({ owner: { spec }, pods }: Cached<Job>): boolean =
 
 const meetsSuccessPolicy = (job: Job, { completedIndexes }: Census): boolean =>
   (job.spec.successPolicy?.rules ?? []).some(({ succeededCount = Infinity, succeededIndexes }) => {
-    if (succeededIndexes === undefined) return completedIndexes.size >= succeededCount
+    if (succeededIndexes === undefined) return completedIndexes.size >= Math.max(1, succeededCount)
     const required = indexesIn(job, succeededIndexes)
     const completed = required.filter((index) => completedIndexes.has(index))
     return completed.length > 0 && completed.length >= Math.min(required.length, succeededCount)

@@ -13,10 +13,7 @@ export const boundariesOf = ({ chart }: Decider): ReadonlyArray<string> => {
   )
   const ofStates = states.length > 1 ? states.map(({ state }) => `state ${state}`) : []
   const phases = states.flatMap(({ state }) =>
-    Object.keys(phasesOf(chart, state)).map(
-      (name) => `phase
-    ${state}.${name}`
-    )
+    Object.keys(phasesOf(chart, state)).map((name) => `phase ${state}.${name}`)
   )
   const work = Object.keys((chart.root.meta as Words).work).map((name) => `work ${name}`)
   return [...new Set(conditions), ...ofStates, ...phases, ...work]
@@ -25,12 +22,7 @@ export const boundariesOf = ({ chart }: Decider): ReadonlyArray<string> => {
 const crossedByViews = (before: WorkResult, after: WorkResult): ReadonlyArray<string> => {
   if (before.state !== after.state) return [`state ${after.state}`, `state ${before.state}`]
   const phases =
-    before.phase === after.phase
-      ? []
-      : [before, after].map(
-          ({ phase, state }) => `phase
-    ${state}.${phase}`
-        )
+    before.phase === after.phase ? [] : [before, after].map(({ phase, state }) => `phase ${state}.${phase}`)
   const old = new Set(before.due.map(({ name }) => name))
   const now = new Set(after.due.map(({ name }) => name))
   const work = [...old, ...now].filter((name) => old.has(name) !== now.has(name))

@@ -4,6 +4,7 @@
  */
 import { strategyOf } from "#impl/api-server/registry.ts"
 import { resourceOfKind } from "#model/kinds.ts"
+import { equal } from "#model/objects/equality.ts"
 import { isList, isObject } from "#properties/harness/spec/decision-vectors/json-form.ts"
 import type { Json } from "#properties/harness/spec/shape.ts"
 
@@ -118,7 +119,9 @@ const causesOf = (json: Json | undefined): number => {
   const resource = resourceOfKind(json["apiVersion"] as string, json["kind"] as string)
   if (resource === undefined) return 0
   const { defaulted = (object) => object, validate } = strategyOf(resource)
-  return validate(defaulted(json as never) as never).length
+  const complete = defaulted(json as never)
+  // A stored object lacks no default.
+  return validate(complete as never).length + Number(!equal(complete, json))
 }
 
 /** False if the edit has made an object invalid for the API server, or has repeated an item of a list. */
