@@ -4,10 +4,12 @@ import { setTimeout } from "node:timers/promises"
 /** ASSUMED: in real time the next run starts only while the event loop is idle for this share of the time. */
 const idleShare_min = 0.5
 const sample_ms = 200
+/** A host that is never idle still makes progress. */
+const samples_max = 25
 
 /** Resolves when this process has time for another cluster, so that starting one delays no request for long. */
 const whenIdle = async (signal: AbortSignal): Promise<void> => {
-  while (!signal.aborted) {
+  for (let sample = 0; sample < samples_max && !signal.aborted; sample++) {
     const before = performance.eventLoopUtilization()
     await setTimeout(sample_ms)
     if (performance.eventLoopUtilization(before).utilization <= 1 - idleShare_min) return

@@ -15,11 +15,12 @@ import { inputOf, start_ms } from "#properties/harness/engine/suite/input.ts"
 import { caseOf, type CaseResult, judgeRun } from "#properties/harness/engine/suite/results.ts"
 import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
+import { externalStart_ms } from "#properties/framework/history/bounds.ts"
 
 /** ASSUMED: a run in real time mostly waits, but each has a process of the program. */
 const realTimeWidth = 24
 /** A run is repeated this often if the host stalled during it. */
-const repeats_max = 2
+const repeats_max = 3
 /** ASSUMED: a program that opens its first watch later than this after the first step misses the situation. */
 const lateStart_max_ms = 3_000
 
@@ -148,12 +149,18 @@ export class SuiteCampaign {
     this.#runs.queue.push({ ...turn, repeats: turn.repeats + 1 })
   }
 
-  /** A run says nothing about the program if the host stalled, or if the cases began without the program. */
-  #repeatsIfDisturbed(turn: Turn, { hasStalled, started_ms = 0 }: Outcome, delay_ms: number): boolean {
+  /**
+   * A stall of the host may cause a violation or a refused step. It hides no missed work, because the run waits for
+   * that. A run also says nothing if its cases began without the program.
+   */
+  #repeatsIfDisturbed(turn: Turn, outcome: Outcome, delay_ms: number): boolean {
+    if (this.#plan.cast.clock === "virtual") return false
+    const { hasStalled, progress, started_ms = Infinity, undecided, violations } = outcome
+    const problems = [...violations, ...undecided, ...Object.keys(progress.refusals)]
     const isLate = started_ms - start_ms > delay_ms + lateStart_max_ms
-    if (this.#plan.cast.clock === "virtual" || (!hasStalled && !isLate)) return false
-    if (hasStalled) this.#runs.width = Math.min(this.#runs.width, Math.max(realTimeWidth / 4, this.#runs.width - 1))
-    else this.#delay_ms = Math.max(this.#delay_ms, started_ms - start_ms)
+    if (!isLate && !(hasStalled && problems.length > 0)) return false
+    if (hasStalled) this.#runs.width = Math.ceil(this.#runs.width / 2)
+    if (isLate) this.#delay_ms = Math.max(this.#delay_ms, Math.min(started_ms - start_ms, externalStart_ms))
     if (turn.repeats < repeats_max) this.#runs.queue.push({ ...turn, repeats: turn.repeats + 1 })
     else for (const one of turn.cases) this.#results.set(one, skipped("the host was too busy for real time", true))
     return true
