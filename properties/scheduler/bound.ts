@@ -31,6 +31,8 @@ const attemptsEveryPod = eventually({
     reason: "No scheduler has had the time for a cycle and its write since the pod last changed.",
     when: ({ metadata }, { history, now }) => {
     const changed_ms = now.pods.versions(metadata.uid).at(-1)!.at_ms
+    // A run shows when the process was able to work, and a scheduler there need not use a Lease.
+    if (history.requests.hasFaults) return history.able.time_ms("scheduler", [], changed_ms) < request_ms
     return (history.holders.of("kube-scheduler", changed_ms)?.renewed_ms ?? -Infinity) - changed_ms < request_ms
   } }],
   check: ({ status: { conditions = [] } }) => conditions.some(({ reason, status, type }) =>

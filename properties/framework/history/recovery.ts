@@ -18,6 +18,7 @@ import {
   unable_max_ms
 } from "#properties/framework/history/bounds.ts"
 import { type Interruption, isServer } from "#properties/framework/history/interruptions.ts"
+import { kindOfProcess } from "#properties/framework/history/clients.ts"
 
 /** A process that has started connects, lists, and is ready to serve or to work. */
 export const startUp_ms = sync_ms
@@ -32,12 +33,21 @@ export const backoffAfter_ms = (failing_ms: number): number => Math.min(relist_m
 type Effect =
   /** They only wait for as long as it lasts. Or it ends a process, whose downtime is an interruption of its own. */
   | "none"
+  /** One write of an external process fails, and the process gets the response. */
+  | "failedWrite"
   /** A sync's request fails or has no response, and the informers go on. */
   | "failedSync"
   /** They fail, and their clients back off. */
   | "failures"
   /** A connection may be dead without either end knowing it, or a request may have lost its response. */
   | "silence"
+
+/** True if the fault only answers one write with an error. The checks see that response, and allow its back-off. */
+export const failsOneWrite = (fault: Fault): boolean => {
+  if (fault.type !== "request.fail" || fault.duration_ms !== 0 || fault.resource === "leases") return false
+  const isWrite = ["create", "update", "patch", "delete"].includes(fault.verb ?? "")
+  return isWrite && ["error", "conflict", "timeout"].includes(fault.outcome)
+}
 
 const effectOf = (fault: Fault, lasted_ms: number): Effect => {
   const survives = lasted_ms < http2PingTimeout_ms
@@ -53,6 +63,7 @@ const effectOf = (fault: Fault, lasted_ms: number): Effect => {
       // A server's pause also causes elections and failed health checks.
       return isServer(fault.process) ? "failures" : "none"
     case "request.fail":
+      if (failsOneWrite(fault) && kindOfProcess(fault.process) === "external") return "failedWrite"
       if (![undefined, "list", "watch"].includes(fault.verb) && !isServer(fault.process)) return "failedSync"
       return fault.outcome === "lost" ? "silence" : "failures"
     case "network.partition":
@@ -93,6 +104,7 @@ export const recovery_ms = (
   if (onlyStops === true) return startUp_ms
   const effect = fault === undefined ? "failures" : effectOf(fault, lasted_ms)
   if (effect === "none") return 0
+  if (effect === "failedWrite") return request_ms
   if (effect === "failedSync") return retried_ms
   if (effect === "silence") return caughtUp_ms
   const failing_ms = earlierFailures_ms(interruption, all, from_ms + lasted_ms) + lasted_ms + startUp_ms

@@ -106,7 +106,20 @@ it.each([
 
 it("a campaign plays the corpus and variations, saves what is new, and gives the coverage by package", async () => {
   const corpus = join(directory, "corpus")
-  const flags = ["--seed", "1", "--runs", "10", "--jobs", "1", "--shrink-seconds", "0", "--corpus", corpus]
+  const flags = [
+    "--seed",
+    "1",
+    "--runs",
+    "10",
+    "--case",
+    "counting",
+    "--jobs",
+    "1",
+    "--shrink-seconds",
+    "0",
+    "--corpus",
+    corpus
+  ]
   const program = ["--go", packageFile("examples/go-job"), "--spec-url", "https://example.com/spec"]
   const { conformancePage, coverage, runs } = await check("--without", "job", ...program, ...flags)
   expect(new Set(runs.map(({ origin }) => origin))).toEqual(new Set(["generated", "corpus", "variation"]))

@@ -24,6 +24,7 @@ import { internalProperties } from "#properties/internal.ts"
 import { profiles } from "#properties/framework/property/traits.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { caseRows } from "#properties/harness/component/suite-report.ts"
+import { specifiedName } from "#model/controllers/names.ts"
 
 const specDirectory = "spec"
 const statuses = { held: "passed", violated: "failed", "not checked": "not exercised" } as const
@@ -92,7 +93,19 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   const files = { filename: flags.filename.map((file) => basename(file)), go: go && withoutDirectory(go) }
   const properties = flags.properties && basename(flags.properties)
   const clock = flags.clock === componentFlags.clock.default ? undefined : flags.clock
-  const chosen = { without: cast.replaced, ...files, seed, runs, shard, about, require, only, skip, properties, clock }
+  const chosen = {
+    without: specifiedName(cast.replaced),
+    ...files,
+    seed,
+    runs,
+    shard,
+    about,
+    require,
+    only,
+    skip,
+    properties,
+    clock
+  }
   const inputs = {
     case: flags.case,
     skipGroup: flags.skipGroup,
@@ -120,7 +133,7 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
   const others = report.claims.filter(({ id, kind }) => !isListed(id) && kind !== "sometimes")
   const { reasons, sentence, verdict } = conclude(report)
   return {
-    component: cast.replaced.replace(",", " and "),
+    component: specifiedName(cast.replaced).replace(",", " and "),
     programs: checked.program.adapters ?? ownPrograms,
     version,
     specUrl: specUrl.replace(/\/?$/, "/"),

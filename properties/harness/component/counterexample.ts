@@ -22,6 +22,7 @@ import { writePageBeside } from "#properties/harness/engine/report/write-pages.t
 import { Shrinker } from "#properties/harness/engine/shrink.ts"
 import { failureOf, pinned } from "#properties/harness/engine/shrink/counterexample.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import { specifiedName } from "#model/controllers/names.ts"
 
 interface Shrunk {
   readonly failure: Failure
@@ -112,7 +113,12 @@ const rerunCommand = (played: object, { cast, flags }: Plan): string => {
   ] as const
   const changed = keys.filter((key) => String(flags[key]) !== String(componentFlags[key].default))
   const { command } = flags
-  return commandText(["check"], { without: cast.replaced, ...played, ...Struct.pick(flags, changed), command })
+  return commandText(["check"], {
+    without: specifiedName(cast.replaced),
+    ...played,
+    ...Struct.pick(flags, changed),
+    command
+  })
 }
 
 const listedRuns_max = 10

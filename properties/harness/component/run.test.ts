@@ -30,6 +30,9 @@ it.each([
   [["--without", "etcd", "-f", "examples/scenario/app.yaml"], "-f takes a trace or a saved input"],
   [["--without", "job", "--require", "speed", "--", "true"], "--require speed: expected one of scores"],
   [["--without", "job", "-f", "examples/scenario/app.yaml", "--", "true"], "-f takes a scenario that names them"],
+  [["--without", "job", "--skip-group", "preemption", "--", "true"], "no such group; the groups are counting, "],
+  [["--without", "job", "--case", "job-0", "--", "true"], "--case job-0: no such case or group"],
+  [["--without", "job", "--runs", "0", "--no-examples", "--", "true"], "--runs 0 plays only the suite"],
   [["--without", "job", "--bug", "API-01", "--", "true"], "--bug cannot be combined with --without"],
   [["--without", "kubelet", "--", "./kubelet"], "--without kubelet runs only Plimsoll's adapter"],
   [["--without", "job", "--", "./no-such-program"], "cannot run ./no-such-program"],
@@ -45,7 +48,7 @@ it("an interrupted run ends its process, is inconclusive, and replays with the p
   const [out, stop] = [directory(), new AbortController()]
   const pidFile = join(out, "pid")
   const command = ["sh", "-c", `echo starting; sleep 1; echo $$ > ${pidFile}; exec sleep 100`]
-  const flags = valuesOf(componentFlags, { without: "kube-scheduler", command, seed: 1 })
+  const flags = valuesOf(componentFlags, { without: "kube-scheduler", command, seed: 1, examples: false })
   const report = checkComponent(flags, contextFor(out, stop.signal))
   for (let i = 0; i < 600 && !existsSync(pidFile); i++) await setTimeout(100)
   stop.abort()

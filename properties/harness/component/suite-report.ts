@@ -7,8 +7,10 @@ import { duration } from "#properties/harness/engine/report/terminal.ts"
 import type { Case } from "#properties/harness/engine/suite/case.ts"
 import type { CaseResult } from "#properties/harness/engine/suite/results.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import { specifiedName } from "#model/controllers/names.ts"
 
-export interface CaseRow extends Pick<Case, "component" | "group" | "id" | "name"> {
+export interface CaseRow extends Pick<Case, "group" | "id" | "name"> {
+  readonly component: string
   readonly status: CaseResult["status"]
   /** For a failed case: the first property that it violated, and how. */
   readonly property?: string
@@ -20,7 +22,7 @@ export interface CaseRow extends Pick<Case, "component" | "group" | "id" | "name
 const listedCases_max = 12
 
 const rowOf = ({ component, group, id, name }: Case, result: CaseResult): CaseRow => {
-  const row = { id, component, group, name, status: result.status }
+  const row = { id, component: specifiedName(component), group, name, status: result.status }
   if (result.status === "failed") return { ...row, property: result.broken.id, message: result.broken.message }
   return result.status === "skipped" ? { ...row, reason: result.reason } : row
 }

@@ -107,7 +107,7 @@ it("a violation is shrunk, and its trace repeats with the process and without it
 
 it("a shard repeats its runs exactly, and its page lists a skipped requirement as not exercised", async () => {
   const words = ["--seed", "1", "--runs", "2", "--shard", "2/2", "--jobs", "1", "--self-check", "--shrink-seconds", "0"]
-  const page = ["--only", "operator.keeps-running", "--spec-url", "https://example.com/spec"]
+  const page = ["--no-examples", "--only", "operator.keeps-running", "--spec-url", "https://example.com/spec"]
   const { conformancePage, runs } = await check("generated", "--about", "preemption", ...words, ...page, "--", probe)
   expect(runs).toMatchObject([{ index: 1, violations: [] }])
   const rows = readFileSync(conformancePage, "utf8").split("<tr ")

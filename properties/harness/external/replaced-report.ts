@@ -16,6 +16,7 @@ import { knownDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { isCheckable, propertiesOf, unmetNeeds } from "#properties/replaced.ts"
 import { type Source, sources } from "#properties/framework/required-events.ts"
+import { specifiedName } from "#model/controllers/names.ts"
 
 type Result = ReplacedReport["properties"][number]
 
@@ -94,7 +95,7 @@ export const replacedParts = (
   const share = `${checked.length} of ${plural(properties.length - internal, "property", "properties")}`
   return {
     claims: [...claims, ...others.filter(({ id }) => !declared.has(id))],
-    facts: [["Component", `${component}: ${share} checked, in ${cases}; ${internal} more are internal`]],
-    undecided: idle.map((name) => `no property of ${name} was exercised`)
+    facts: [["Component", `${specifiedName(component)}: ${share} checked, in ${cases}; ${internal} more are internal`]],
+    undecided: idle.map((name) => `no property of ${specifiedName(name)} was exercised`)
   }
 }

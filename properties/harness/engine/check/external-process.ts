@@ -13,6 +13,7 @@ import { componentsIn, electionOf, type Relay, relayOf, relays, type Replaceable
 import { concernsControl } from "#properties/framework/faults.ts"
 import { relist_ms, request_ms, sync_ms } from "#properties/framework/history/bounds.ts"
 import { externalActor, externalProcessOf, noWatch } from "#properties/framework/history/clients.ts"
+import { failsOneWrite } from "#properties/framework/history/recovery.ts"
 
 export { noWatch }
 
@@ -113,7 +114,8 @@ export class ExternalProcess {
       if (isOwn ? event.fault.type.startsWith("process.") : !concernsControl(event.fault)) return
       if (event.type === "fault.ended") this.#controlFaults.delete(event.fault.id)
       else if (lasting.has(event.fault.type)) this.#controlFaults.add(event.fault.id)
-      recoverBy(at_ms + relist_ms)
+      const keepsWatches = isOwn && failsOneWrite(event.fault)
+      recoverBy(at_ms + (keepsWatches ? request_ms : relist_ms))
     }
   }
 

@@ -8,14 +8,22 @@ import type { Monitors } from "#properties/harness/engine/check/monitors.ts"
 
 /** ASSUMED: the simulated components answer a write within this time, unless they wait for a timer. */
 const quiet_ms = 3_000
-/** ASSUMED: without a fault or a write for this long, a property that must hold at quiescence is violated. */
-const atRest_ms = 30_000
+/**
+ * ASSUMED: without a fault or a write for this long, a property that must hold at quiescence is violated. A kubelet,
+ * which runs only on virtual time, may need two of its minutely collections.
+ */
+const atRest_ms = { real: 40_000, simulated: 150_000 }
 
 const hasOpenWork = (monitors: Monitors, now_ms: number, healed_ms: number): boolean =>
   monitors.pending(now_ms, healed_ms, "healed").next().done !== true
 
 /** One check of the healed phase. Returns true if the run can end. */
-export const isSuiteOver = (now_ms: number, liveness: Liveness, checks: LivenessChecks): boolean => {
+export const isSuiteOver = (
+  now_ms: number,
+  liveness: Liveness,
+  checks: LivenessChecks,
+  isRealTime: boolean
+): boolean => {
   const { healed_ms, noted } = liveness
   const { replacements } = checks
   checks.flush()
@@ -29,7 +37,7 @@ export const isSuiteOver = (now_ms: number, liveness: Liveness, checks: Liveness
 
   const unmet = replacements.flatMap(({ monitors }) => monitors.firstViolationAtQuiescence(now_ms) ?? [])
   const recovered_ms = Object.keys(noted.faults).length === 0 ? 0 : healed_ms + caughtUp_ms
-  const isAtRest = now_ms - Math.max(changed_ms, recovered_ms) >= atRest_ms
+  const isAtRest = now_ms - Math.max(changed_ms, recovered_ms) >= atRest_ms[isRealTime ? "real" : "simulated"]
   if (unmet.length > 0 && (!isAtRest || hasOpenWork(checks.monitors, now_ms, healed_ms))) return false
   for (const broken of unmet) checks.add(broken)
   for (const replacement of replacements) replacement.wasQuiescent = true

@@ -77,7 +77,7 @@ export class Phases {
 
   #checkSuite(now_ms: number, isLast: boolean): void {
     if (this.phase !== "healed") return
-    if (isSuiteOver(now_ms, this.liveness, this.#checker)) this.phase = "over"
+    if (isSuiteOver(now_ms, this.liveness, this.#checker, endsInRealTime(this.#input))) this.phase = "over"
     else if (isLast) this.liveness.unsettled = "the component still had work or made writes when the run ended"
   }
 

@@ -38,7 +38,14 @@ it.each([
   ["cloud-controller-manager", "balancers", "route.routes-follow-nodes", "controllers/service"],
   ["kube-proxy", "services", "kube-proxy.rules-match-cache", "pkg/proxy/iptables"]
 ])("a short campaign of the real %s holds, and repeats exactly", async (component, area, property, covered) => {
-  const { conformancePage, coverage, status } = await check(component, "--runs", "1", "--about", area, "--self-check")
+  const { conformancePage, coverage, status } = await check(
+    component,
+    "--runs=1",
+    "--about",
+    area,
+    "--self-check",
+    "--no-examples"
+  )
   expect(status).toBe(0)
   expect(JSON.stringify(coverage)).toContain(covered)
   const rows = readFileSync(conformancePage, "utf8").split("<tr ")

@@ -290,7 +290,7 @@ describe("a controller", () => {
   })
 
   it("is recognised in the place of a component, where a seed repeats the run", async () => {
-    const flags = ["--without=job", "--runs=1", "--seed=1", "--self-check", "--shrink-seconds=0"]
+    const flags = ["--without=job", "--runs=1", "--no-examples", "--seed=1", "--self-check", "--shrink-seconds=0"]
     const output = ["--json", "--out", join(directory, "out"), "--spec-url=https://example.com"]
     const { stdout } = await inProcess("check", ...flags, ...output, "--", probe, "ignore-error", "10s")
     const { clock, runs } = JSON.parse(stdout)
