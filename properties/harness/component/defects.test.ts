@@ -42,6 +42,13 @@ it("the conformance page marks the requirement as not met, and names the defect"
   const rows = [{ id: converges, says: "it converges", status: "not met", cases: 7, exempted: {}, defects: [defect] }]
   const empty = { facts: [], profiles: [], packages: [], knownDefects: [], otherFailures: [], programs: ["mine"] }
   const verdict = { word: "held", sentence: "no property was violated", reasons: [] }
-  const page = conformancePage({ ...empty, rows, verdict, specUrl: "spec/", othersHeld: 0 })
+  const page = conformancePage({
+    cases: [],
+    ...empty,
+    rows,
+    verdict,
+    specUrl: "spec/",
+    othersHeld: 0
+  })
   expect(page).toMatch(/<b>0<\/b>passed[^]*<b>1<\/b>not met[^]*Known defect <code>taint-not-synced/)
 })

@@ -118,3 +118,15 @@ it("a shard repeats its runs exactly, and its page lists a skipped requirement a
   )
   expect(rows.join("")).not.toContain(directory)
 })
+
+it("the suite fails the cases that a scheduler gets wrong, and lists what it skips", async () => {
+  const page = ["--seed=1", "--jobs=1", "--spec-url=spec"]
+  const cases = ["--case=host-ports", "--case=preemption", "--skip-group=preemption"]
+  const { conformancePage, report, runs, status, suite } = await check("suite", ...page, ...cases, "--", probe)
+  const hostPorts = suite.filter(({ group }) => group === "host-ports")
+  expect([status, runs, new Set(hostPorts.map((one) => one.status))]).toEqual([1, [], new Set(["failed"])])
+  expect(suite.find(({ group }) => group === "preemption").reason).toBe("left out by --skip-group preemption")
+  expect((await inProcess("replay", report.findings[0].trace)).stdout).toContain("byte for byte")
+  const rows = readFileSync(conformancePage, "utf8").split("<tr ")
+  expect(rows.find((row) => row.startsWith(`id="${hostPorts[0].id}"`))).toContain(">failed<")
+})

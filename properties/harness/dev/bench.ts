@@ -57,6 +57,8 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   "kube-proxy": async () => (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kube-proxy"),
   cloud: async () =>
     (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("cloud-controller-manager"),
+  suites: async () => (await import("#properties/harness/dev/bench/suite.ts")).suitesBench(),
+  "suite-real-time": async () => (await import("#properties/harness/dev/bench/suite.ts")).realTimeSuiteBench(),
   confirm: async () => (await import("#properties/harness/dev/bench/confirm.ts")).confirmBench(),
   traffic: async () => (await import("#properties/harness/dev/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/dev/bench/size.ts")).sizeBench(500),
@@ -92,7 +94,7 @@ if (typeof unmet === "string") {
 /** These take up to half an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
   : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling"].includes(group)
-    && !["etcd", "kubelet", "kube-proxy", "cloud"].includes(group)
+    && !["etcd", "kubelet", "kube-proxy", "cloud", "suites", "suite-real-time"].includes(group)
     && (group !== "paired" || base !== undefined)
     && (group !== "openb" || openb !== undefined)
 

@@ -62,7 +62,7 @@ export const suites: ReadonlyArray<Suite> = [
 
 /** ASSUMED: the pods of `given` are ready, and the component has reacted to that. */
 const usualSettle_ms = 8_000
-const hashLength = 5
+const hashLength = 6
 
 const caseOf = (suite: Suite, situation: Situation, { feature, group }: Pick<Case, "feature" | "group">): Case => {
   const hash = createHash("sha256").update(situation.name).digest("hex").slice(0, hashLength)

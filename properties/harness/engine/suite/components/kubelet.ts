@@ -260,6 +260,30 @@ const admission: ReadonlyArray<Situation> = [
   }))
 ]
 
+const using = (memory_mib: number, resources: Fields): Fields =>
+  podSpecWith({ restartPolicy: "Never" }, server({ resources }, { memory_mib }))
+const ranks = [
+  pod(using(100, {}), "best-effort"),
+  pod(using(200, { requests: { memory: "100Mi" } }), "over-its-request"),
+  pod(using(100, { limits: { cpu: "100m", memory: "200Mi" } }), "guaranteed")
+]
+
+const evictions: ReadonlyArray<Situation> = [
+  {
+    name: "A container exceeds its memory limit",
+    given: [pod(using(200, { limits: { memory: "100Mi" } }))],
+    lasts_ms: 10_000,
+    ends: inPhase("Failed")
+  },
+  ...(["memory", "disk", "pid"] as const).map((resource) => ({
+    name: `A node with three pods of different classes is short of ${resource}, and a fourth pod arrives`,
+    given: ranks,
+    when: [after(25_000, pod())],
+    faults: [{ type: "machine.pressure", machine: node, resource, at_ms: -15_000, duration_ms: 40_000 } as const],
+    isAlone: true
+  }))
+]
+
 const manifest = (at_ms: number, image: string): CaseOperation => ({
   type: "manifest.write",
   at_ms,
@@ -324,5 +348,15 @@ export const kubeletSuite: Suite = {
   process,
   subject: "pods",
   cluster: { workers: [{ name: node, zone: "zone-a", capacity }] },
-  groups: { lifecycle, termination, probes, admission, volumes, "static-pods": staticPods, watches, restarts }
+  groups: {
+    lifecycle,
+    termination,
+    probes,
+    admission,
+    evictions,
+    volumes,
+    "static-pods": staticPods,
+    watches,
+    restarts
+  }
 }

@@ -1,0 +1,69 @@
+import { expect, it } from "vitest"
+import { casesIn, casesOf, suites } from "#properties/harness/engine/suite.ts"
+import { inputOf } from "#properties/harness/engine/suite/input.ts"
+import { judgeRun, noProgress } from "#properties/harness/engine/suite/results.ts"
+import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
+
+const all = suites.flatMap(casesIn)
+const ofSlices = casesOf("endpointslice-controller")
+const [first, second, third] = ofSlices
+
+it("each case has an id of its own, with which no other id begins", () => {
+  const ids = all.map(({ id }) => id).toSorted()
+  expect(ids.filter((id, index) => ids[index + 1]?.startsWith(id))).toEqual([])
+})
+
+it("the controller manager has the cases of its controllers, and etcd has none", () => {
+  const components = new Set(casesOf("controller-manager").map(({ component }) => component))
+  expect([components.has("job-controller"), components.has("scheduler"), casesOf("etcd")]).toEqual([true, false, []])
+})
+
+it.each(["virtual", "real"])("each case is in one run in %s time, whose cases agree in their cluster", (clock) => {
+  const runs = runsOf(all, clock)
+  expect(runs.flat().toSorted((a, b) => all.indexOf(a) - all.indexOf(b))).toEqual(all)
+  for (const cases of runs) expect(new Set(cases.map(({ cluster }) => JSON.stringify(cluster))).size).toBe(1)
+})
+
+it("a change of a pod and a deletion of a pod never share a cluster", () => {
+  const runOf = (name) => runsOf(ofSlices, "virtual").findIndex((cases) => cases.some((one) => one.name === name))
+  expect(runOf("A pod is deleted at once")).toBe(runOf("The last pod is deleted"))
+  expect(runOf("A pod is deleted at once")).not.toBe(runOf("A pod becomes ready"))
+})
+
+it("a run has each case's own faults, and the shared ones once", () => {
+  const faultsIn = (group) => {
+    const [cases] = runsOf(
+      ofSlices.filter((one) => one.group === group),
+      "virtual"
+    )
+    return { cases: cases.length, faults: inputOf(cases, 1).faults }
+  }
+  const failed = faultsIn("failed-writes")
+  expect(new Set(failed.faults.map(({ namespace }) => namespace)).size).toBe(failed.cases)
+  const expired = faultsIn("expired-watches")
+  expect([expired.cases > 1, expired.faults.length]).toEqual([true, 1])
+})
+
+const played = (fields) => ({ violations: [], undecided: [], progress: noProgress(), ...fields })
+const statuses = ({ results }) => [...results].map(([{ id }, { status }]) => [id, status])
+
+it("a violation fails the case of its object, and the other cases are played again", () => {
+  const violations = [{ objects: [{ name: "worker-1" }, { namespace: `${second.id}-other`, name: "web" }] }]
+  const judged = judgeRun([first, second, third], played({ violations }))
+  expect([statuses(judged), judged.again]).toEqual([[[second.id, "failed"]], [[first, third]]])
+})
+
+it("a violation that names no case splits the run, until a case is alone", () => {
+  const run = played({ violations: [{ objects: [] }] })
+  expect(judgeRun([first, second, third], run)).toMatchObject({ again: [[first, second], [third]] })
+  expect(statuses(judgeRun([third], run))).toEqual([[third.id, "failed"]])
+})
+
+it("a case does not pass if its step was refused, its fault never occurred, or its run was inconclusive", () => {
+  const faulty = ofSlices.find(({ group }) => group === "failed-writes")
+  const statusesWith = (progress) =>
+    statuses(judgeRun([first, faulty], played({ progress }))).map(([, status]) => status)
+  expect(statusesWith({ refusals: {}, faulted: [1] })).toEqual(["passed", "passed"])
+  expect(statusesWith({ refusals: { 0: "NotFound" }, faulted: [0] })).toEqual(["skipped", "skipped"])
+  expect([...judgeRun([first], played({ undecided: ["why"] })).results.values()]).toMatchObject([{ isOpen: true }])
+})
