@@ -56,7 +56,7 @@ const sparing = (name: string, spared: string, others: Steps, layout = urgent): 
 const situations: ReadonlyArray<Situation> = [
   {
     ...fits("after it has preempted a pod of lower priority", { ...urgent, others: full }),
-    writes: [{ verb: "delete", resource: "pods", does: "deletes a victim" }]
+    writes: [{ verb: "delete", resource: "pods", does: "deletes the victim of a preemption" }]
   },
   waits("if the pod on the node has the same priority", { ...ranked(0, "2"), others: full }),
   waits("if the pod on the node has a higher priority", { ...ranked(-1, "2"), others: full }),
