@@ -2,13 +2,15 @@
  * Measures the strength of the properties. Stryker mutates one component's implementation, and the only tests are runs
  * of the cluster, checked by the properties and the charts (code-mutation/). It prints the score, also when
  * interrupted. reports/survivors-COMPONENT.txt lists the surviving mutants, and reports/mutation-COMPONENT.json has all
- * results. With --search it measures the generated runs instead of fixed inputs (code-mutation/search.ts).
+ * results. With --search it measures the generated runs instead of fixed inputs (code-mutation/search.ts),
+ * and with --suites the suites (suites/mutants.ts).
  */
 import { globSync, readFileSync } from "node:fs"
 import { Stryker } from "@stryker-mutator/core"
 import { reportName } from "#properties/harness/dev/strength/code-mutation/report-name.ts"
 import { Results } from "#properties/harness/dev/strength/code-mutation/results.ts"
 import { measureSearch, parseSearch, searchUsage } from "#properties/harness/dev/strength/code-mutation/search.ts"
+import { measureSuites, parseSuites, suitesUsage } from "#properties/harness/dev/strength/suites/mutants.ts"
 import { measureVectors } from "#properties/harness/dev/strength/code-mutation/vectors.ts"
 
 interface Arguments {
@@ -30,7 +32,7 @@ const exitWithUsage = (reason: string): never => {
     "  --again     only the mutants of the last run, or sample, that survived, or were not reached\n" +
     "  --sample N  only the mutants on every N-th line: a quick estimate\n" +
     `  --jobs N    processes (default: 2)\nCOMPONENT is one of ${components}, or a file of one, as in kubelet/images`)
-  console.error(`or: ${searchUsage}\nor: npm run mutate -- --vectors [--seed N] [--mutants N]`)
+  console.error(`or: ${searchUsage}\nor: ${suitesUsage}\nor: npm run mutate -- --vectors [--seed N] [--mutants N]`)
   process.exit(64)
 }
 
@@ -61,9 +63,9 @@ const rangesOf = ({ files, sample }: Arguments): ReadonlyArray<string> => sample
   return Array.from({ length: Math.floor(count / sample) }, (_, i) => `${file}:${(i + 1) * sample}-${(i + 1) * sample}`)
 })
 
-const searchPlan = (): ReturnType<typeof parseSearch> => {
+const planBy = <Plan>(parse: (args: Array<string>) => Plan): Plan => {
   try {
-    return parseSearch(process.argv.slice(2))
+    return parse(process.argv.slice(2))
   } catch (error) {
     return exitWithUsage((error as Error).message)
   }
@@ -73,7 +75,11 @@ if (process.argv.includes("--vectors")) {
   process.exit(0)
 }
 if (process.argv.includes("--search")) {
-  await measureSearch(searchPlan(), console.log)
+  await measureSearch(planBy(parseSearch), console.log)
+  process.exit(0)
+}
+if (process.argv.includes("--suites")) {
+  await measureSuites(planBy(parseSuites), console.log)
   process.exit(0)
 }
 

@@ -1,5 +1,4 @@
 /** What the search did with a mutant, and the score of a sample. */
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 
 export interface Trial {
   readonly events: number
@@ -10,7 +9,6 @@ export interface Trial {
 /** A generated run without a mutant. */
 export interface Baseline extends Trial {
   readonly index: number
-  readonly input: RunInput
   /** By mutant: how often the run executed its place. */
   readonly hits: Readonly<Record<string, number>>
 }
@@ -50,14 +48,14 @@ export const classify = <B extends Baseline>(
   return changed === undefined ? { class: "unchanged" } : confirmed(changed, { class: "unnoticed" })
 }
 
-export const scoreOf = (outcomes: ReadonlyArray<Outcome>): string => {
+export const scoreOf = (outcomes: ReadonlyArray<Outcome>, changed: string = "an event"): string => {
   const countOf = (name: Outcome["class"]): number => outcomes.filter((outcome) => outcome.class === name).length
   const counts = classes
     .filter((name) => countOf(name) > 0)
     .map((name) => `${countOf(name)} ${name}`)
     .join(", ")
   const changing = countOf("killed") + countOf("unnoticed")
-  if (changing === 0) return `${counts}; no mutant changed an event`
+  if (changing === 0) return `${counts}; no mutant changed ${changed}`
   const percent = Math.round((100 * countOf("killed")) / changing)
-  return `${counts}; ${percent}% of the ${changing} that changed an event were killed`
+  return `${counts}; ${percent}% of the ${changing} that changed ${changed} were killed`
 }

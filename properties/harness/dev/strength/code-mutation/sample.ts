@@ -24,7 +24,7 @@ export type MutatedComponent = keyof typeof mutatedModules
 export interface SampledMutant {
   /** The value of Stryker's switch. */
   readonly id: string
-  readonly component: MutatedComponent
+  readonly component: string
   /** "impl/x.ts:12:3 a < b → true" */
   readonly description: string
 }
@@ -32,8 +32,8 @@ export interface SampledMutant {
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, isDebugEnabled: () => false } as unknown as Logger
 const options = { plugins: null, excludedMutations: [], ignorers: [] }
 
-const sourcesOf = (component: MutatedComponent): ReadonlyArray<{ readonly name: string; readonly content: string }> =>
-  globSync(`impl/${mutatedModules[component]}{.ts,/**/*.ts}`)
+const sourcesOf = (modules: string): ReadonlyArray<{ readonly name: string; readonly content: string }> =>
+  globSync(`impl/${modules}{.ts,/**/*.ts}`)
     .filter((name) => !name.endsWith(".test.ts"))
     .toSorted()
     .map((name) => ({ name, content: readFileSync(name, "utf8") }))
@@ -63,8 +63,8 @@ export const drawn = (mutants: ReadonlyArray<Mutant>, seed: number, count: numbe
     .slice(0, count)
     .map(({ mutant }) => mutant)
 
-const draw = async (component: MutatedComponent, seed: number, count: number): Promise<ReadonlyArray<Mutant>> => {
-  const files = sourcesOf(component).map((file) => ({ ...file, mutate: true }))
+const draw = async (modules: string, seed: number, count: number): Promise<ReadonlyArray<Mutant>> => {
+  const files = sourcesOf(modules).map((file) => ({ ...file, mutate: true }))
   const withoutPrinter = new Instrumenter(silent, undefined, () => "")
   return drawn((await withoutPrinter.instrument(files, options)).mutants, seed, count)
 }
@@ -86,17 +86,19 @@ export const loadAsSwitches = async (
 
 /** Must be called before impl/ is imported. Only the sampled places are instrumented, so runs keep their speed. */
 export const loadSample = async (
-  components: ReadonlyArray<MutatedComponent>,
+  modulesByComponent: ReadonlyMap<string, string>,
   seed: number,
   count: number
 ): Promise<ReadonlyArray<SampledMutant>> => {
-  const sample = new Map<Mutant, MutatedComponent>()
-  for (const component of components) {
-    for (const mutant of await draw(component, seed, count)) sample.set(mutant, component)
+  const sample = new Map<Mutant, string>()
+  for (const [component, modules] of modulesByComponent) {
+    for (const mutant of await draw(modules, seed, count)) sample.set(mutant, component)
   }
   const locationsIn = (name: string): Array<Mutant["location"]> =>
     [...sample.keys()].filter(({ fileName }) => fileName === name).map(({ location }) => location)
-  const sources = components.flatMap(sourcesOf).map((file) => ({ ...file, mutate: locationsIn(file.name) }))
+  const sources = [...new Set(modulesByComponent.values())]
+    .flatMap(sourcesOf)
+    .map((file) => ({ ...file, mutate: locationsIn(file.name) }))
   const mutants = await loadAsSwitches(sources.filter(({ mutate }) => mutate.length > 0))
   const ids = new Map(mutants.map((mutant) => [keyOf(mutant), mutant.id]))
   return [...sample].map(([mutant, component]) => ({

@@ -47,10 +47,11 @@ export const parseSearch = (args: Array<string>): SearchPlan => {
 }
 
 /** The sample has this many spare mutants, to replace those that turn out to be static. */
-const spare = 20 // ASSUMED
+export const spare = 20 // ASSUMED
 
 export const measureSearch = async (plan: SearchPlan, print: (text: string) => void): Promise<void> => {
-  const sample = await loadSample(plan.components, plan.seed, plan.mutants + spare)
+  const modules = new Map(plan.components.map((component) => [component, mutatedModules[component]]))
+  const sample = await loadSample(modules, plan.seed, plan.mutants + spare)
   const { baselinesOf, isStatic, testMutant } = await import("#properties/harness/dev/strength/code-mutation/trials.ts")
   const file = `reports/mutation-search-${plan.seed}.json`
   const results: Array<SampledMutant & Outcome> = []

@@ -33,6 +33,7 @@ const evaluatedAtLoad: ReadonlySet<string> = new Set(Object.keys(switches.mutant
 export const isStatic = (id: string): boolean => evaluatedAtLoad.has(id)
 
 interface DirectedBaseline extends Baseline {
+  readonly input: RunInput
   /** Generates the run again. Its director follows a mutant's events, as it would in a campaign. */
   readonly again: () => DirectedRun
 }
@@ -56,6 +57,14 @@ const simulate = ({ director, input }: DirectedRun, events_max = Infinity): Tria
   return { input: run.input, events, digest: hash.digest("hex"), failure: broken && `${broken.kind} ${broken.id}` }
 }
 
+/** Makes a run without a mutant, and counts how often it executes the place of each. `name` must be unique. */
+export const withHits = <Result>(name: string, trial: () => Result): Result & Pick<Baseline, "hits"> => {
+  switches.currentTestId = name
+  const result = trial()
+  delete switches.currentTestId
+  return { ...result, hits: switches.mutantCoverage?.perTest[name] ?? {} }
+}
+
 /** Generates runs without a mutant until they have this many events. */
 export const baselinesOf = (
   component: MutatedComponent,
@@ -68,15 +77,14 @@ export const baselinesOf = (
     const index = baselines.length
     const before = tried.copy()
     const again = (): DirectedRun => componentRun(component, seed, index, before.copy())
-    switches.currentTestId = `${component} ${index}`
-    const trial = simulate(componentRun(component, seed, index, tried))
-    baselines.push({ ...trial, index, again, hits: switches.mutantCoverage?.perTest[switches.currentTestId] ?? {} })
-    delete switches.currentTestId
+    const trial = withHits(`${component} ${index}`, () => simulate(componentRun(component, seed, index, tried)))
+    baselines.push({ ...trial, index, again })
   }
   return baselines
 }
 
-const simulateMutant = (id: string, { again, events, hits }: DirectedBaseline): Trial => {
+/** `trial` gets the most events that the run may have. */
+export const withMutant = (id: string, { events, hits }: Baseline, trial: (events_max: number) => Trial): Trial => {
   switches.activeMutant = id
   switches.hitCount = 0
   switches.hitLimit = Math.max(hits_min, runawayFactor * hits[id]!)
@@ -84,7 +92,7 @@ const simulateMutant = (id: string, { again, events, hits }: DirectedBaseline): 
     // Only a script's timeout can interrupt synchronous code.
     return runInNewContext(
       "trial()",
-      { trial: () => simulate(again(), events + extraEvents_max) },
+      { trial: () => trial(events + extraEvents_max) },
       { timeout: timeout_ms }
     ) as Trial
   } catch (error) {
@@ -96,6 +104,6 @@ const simulateMutant = (id: string, { again, events, hits }: DirectedBaseline): 
 
 export const testMutant = (id: string, baselines: ReadonlyArray<DirectedBaseline>): Outcome =>
   classify(id, baselines, {
-    mutated: (baseline) => simulateMutant(id, baseline),
+    mutated: (baseline) => withMutant(id, baseline, (events_max) => simulate(baseline.again(), events_max)),
     original: ({ again }) => simulate(again())
   })

@@ -32,6 +32,8 @@ const sampledResources: Readonly<Record<string, ReadonlyArray<string>>> = {
   "garbage-collector-controller": ["configmaps"],
   "resourcequota-controller": ["resourcequotas", "pods", "configmaps"]
 }
+/** A defect can keep the cluster busy until the run's time limit. Such a run is stopped, and catches nothing. */
+const extraEvents_max = 40_000 // ASSUMED: the heartbeats of a whole healed phase are fewer.
 const harmlessRuns_max = 3 // ASSUMED: enough to show that a reason is wrong.
 
 export class SuiteMeasurement {
@@ -72,8 +74,8 @@ export class SuiteMeasurement {
     const options = { seed: this.#seed, parts, findsHotLoops: defect.type === "needless writes" }
     const changed: Array<string> = []
     const delayed: Array<string> = []
-    for (const { cases, timedWrites, writes } of candidates) {
-      const played = play(this.#suite, cases, options)
+    for (const { cases, events, timedWrites, writes } of candidates) {
+      const played = play(this.#suite, cases, { ...options, events_max: events + extraEvents_max })
       if (played.violated !== undefined) return { ...defect, outcome: "caught", why: played.violated }
       if (played.writes !== writes) changed.push(nameOfRun(cases))
       else if (played.timedWrites !== timedWrites) delayed.push(nameOfRun(cases))

@@ -31,19 +31,27 @@ const withoutOldObject = (resource: string): Harmless => ({
   why: "its handlers do the same for an add as for an update"
 })
 
+const ofDeletedObject = (resource: string): Harmless => ({
+  resource,
+  types: ["ignores deletions"],
+  why: "the sync of a deleted object does nothing"
+})
+
 /** For the synced resource of a controller that has no expectations, no delay, and no other handler for it. */
 const levelTriggered = (resource: string): ReadonlyArray<Harmless> => [
   withoutOldObject(resource),
-  { resource, types: ["ignores deletions"], why: "the sync of a deleted object does nothing" }
+  ofDeletedObject(resource)
 ]
 
 const harmless: Partial<Record<Replaceable, ReadonlyArray<Harmless>>> = {
   "cloud-controller-manager": levelTriggered("services"),
   "cronjob-controller": levelTriggered("cronjobs"),
+  "daemonset-controller": [withoutOldObject("controllerrevisions")],
+  "endpointslice-mirroring-controller": [withoutOldObject("services")],
   "deployment-controller": [...levelTriggered("deployments"), onlyDeletions("pods")],
   "disruption-controller": levelTriggered("poddisruptionbudgets"),
   "endpointslice-controller": [onlyCached("nodes"), withoutOldObject("services")],
-  "ephemeral-volume-controller": [...levelTriggered("pods"), onlyDeletions("persistentvolumeclaims")],
+  "ephemeral-volume-controller": [ofDeletedObject("pods"), onlyDeletions("persistentvolumeclaims")],
   "horizontal-pod-autoscaler-controller": [onlyCached("pods"), withoutOldObject("horizontalpodautoscalers")],
   "kube-proxy": [withoutOldObject("services"), { types: ["needless writes"], why: "it sends no write to repeat" }],
   kubelet: [{ resource: "nodes", types: ["ignores deletions"], why: "its handler for a deleted Node is empty" }],
@@ -53,7 +61,7 @@ const harmless: Partial<Record<Replaceable, ReadonlyArray<Harmless>>> = {
   ),
   "persistentvolumeclaim-protection": ["persistentvolumeclaims", "persistentvolumes"].flatMap(levelTriggered),
   "serviceaccount-controller": [...levelTriggered("namespaces"), onlyDeletions("serviceaccounts")],
-  "statefulset-controller": [onlyDeletions("persistentvolumeclaims")],
+  "statefulset-controller": [onlyDeletions("persistentvolumeclaims"), withoutOldObject("controllerrevisions")],
   "ttl-after-finished-controller": [
     ...levelTriggered("jobs"),
     { resource: "jobs", types: ["relist misses deletions"], why: "it reads the live Job before it deletes one" }

@@ -26,6 +26,8 @@ export interface Played {
   /** The first violated property, and its case. */
   readonly violated: string | undefined
   readonly events: number
+  /** True if the run was stopped at `events_max`. */
+  readonly isEndless: boolean
   /** A hash of what the component's process wrote, in any order and at any time. */
   readonly writes: string
   /** A hash of the same writes in their order, with their times. */
@@ -52,7 +54,7 @@ const hashOf = (texts: ReadonlyArray<string>): string => createHash("sha1").upda
 export interface PlayOptions {
   readonly seed: number
   readonly parts?: Parts
-  /** A run with more events is stopped, and counts as a violation. */
+  /** A run with more events is stopped. */
   readonly events_max?: number
   /**
    * Also checks the rate of the process's requests. For an external process that is checked at its relay, which a
@@ -82,11 +84,11 @@ export const play = (suite: Suite, cases: SuiteRun, options: PlayOptions): Playe
   while (!isEndless() && run.step()) {
     /* The run does the work. */
   }
-  const broken = run.result().broken ?? loop
-  const id = broken?.id ?? (isEndless() ? "endless events" : undefined)
+  const broken = run.violations()[0] ?? loop
   const place = (broken && caseOf(broken, cases)?.id) ?? nameOfRun(cases)
   return {
-    violated: id && `${id} in ${place}`,
+    violated: broken && `${broken.id} in ${place}`,
+    isEndless: isEndless(),
     events,
     writes: hashOf(writes.toSorted()),
     timedWrites: hashOf([...writes, times.join()])

@@ -85,6 +85,11 @@ export const lifeOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Si
     },
     { name: "A pod is deleted gracefully", given: [creation(slowToStop)], when: [webPods, remove("pods", nthPod(0))] },
     { name: "A pod is deleted at once", given, when: [webPods, removeNow("pods", nthPod(0))] },
+    {
+      name: "A pod loses its owner reference and its labels in one update",
+      given,
+      when: [webPods, patch("pods", nthPod(0), { metadata: { ownerReferences: null, labels: null } })]
+    },
     { name: "A pod becomes ready", given: [creation(gated())], when: [webPods, setReady(nthPod(0), true)] },
     { name: "A pod stops being ready", given: readyFirst, when: [after(4_000, setReady(nthPod(0), false))] },
     {
