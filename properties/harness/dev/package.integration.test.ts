@@ -86,6 +86,11 @@ describe("the tarball", () => {
     expect(files.filter((file) => /^node_modules\/plimsoll\/.*(\.test\.|(?<!\.d)\.ts$)|\/bin\/node$/.test(file)))
       .toEqual([])
   })
+  it("has the inputs of the guides' first commands", () => {
+    const inputs = ["manifests/quota-without-surge/broken.yaml", "spread-deadlock/cluster.yaml", "scenario/app.yaml",
+      "own-trace.ndjson"]
+    expect(Object.keys(fromTarball.files)).toEqual(expect.arrayContaining(inputs.map((file) => `examples/${file}`)))
+  })
   it("runs every command on every Node, and writes the same bytes", () => {
     const inputs = packageFile("traces/fixtures/digest-inputs.ndjson.gz")
     const outputs = Object.entries(nodes).map(([version, env]) => {
