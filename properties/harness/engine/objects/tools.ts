@@ -1,5 +1,5 @@
 /**
- * How kubectl, Helm, Argo CD and Flux deploy an object: one row for each tool. docs/gitops.md has the same table.
+ * How kubectl, Helm, Argo CD and Flux deploy an object: one row for each tool. docs/gitops.md summarizes it.
  * The paths of Argo CD's sources are below gitops-engine/pkg/ in its repository. All sources are those of August 2026.
  */
 import type { ScriptObject } from "#model/events/steps.ts"
