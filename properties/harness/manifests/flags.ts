@@ -34,7 +34,7 @@ export const manifestsFlags = {
       "helmfile (default: the first that runs pods)"
   ),
   allow: text(
-    "A list of dependencies (of charts), downloads (of anything) and commands (the repository's own), or none " +
+    "What Plimsoll may fetch or run: a list of dependencies, downloads and commands, or none " +
       "(default: only the bases and schemas of what -f or -k names)"
   ),
   from: list("The old version, from which to upgrade: as for -f, or a git revision of the same paths"),

@@ -40,7 +40,7 @@ export const campaignFlags = {
     "Also run the corpus, and variations of runs that reach new states; --no-examples disables it",
     true
   ),
-  corpus: text("Directory that carries the inputs that reach new (fault, state) pairs from one campaign to the next")
+  corpus: text("Directory in which inputs that reach new states are saved for the next campaign")
 }
 export type CampaignFlags = ValuesOf<typeof campaignFlags>
 
