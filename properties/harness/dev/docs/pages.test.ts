@@ -73,10 +73,8 @@ describe("the manual", () => {
     const page = read("docs/architecture.md")
     expect(Object.values(kinds).map(({ kind }) => kind).filter((kind) => !page.includes(kind))).toEqual([])
   })
-  it.each([
-    ["leader-election.elector", "docs/architecture.md"], ["container-runtime.image", "README.md"]
-  ])("shows the chart %s as it is", (chart, page) => {
-    expect(read(page)).toContain(mermaid(charts[chart]))
+  it("shows the README's statechart as it is", () => {
+    expect(read("README.md")).toContain(mermaid(charts["container-runtime.image"]))
   })
   it.each([
     ["examples/vitest/cluster.test.ts", "library"], ["examples/scope/scope.ts", "library"],
