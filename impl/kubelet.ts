@@ -2,7 +2,7 @@
  * kubelet: the node agent. Spec: model/kubelet.ts.
  *
  * It registers the Node, maintains its Lease and status, and runs each pod bound to the node on the machine's container
- * runtime. It keeps no state on disk: after a restart it recovers the running pods from the runtime's labels and leaves
+ * runtime. It keeps no pods on disk: after a restart it recovers the running pods from the runtime's labels and leaves
  * running containers alone.
  */
 import { Effect } from "effect"
@@ -18,6 +18,7 @@ import { NodeAgent } from "#impl/kubelet/node-agent.ts"
 import { defaultParts, type Parts as KubeletParts } from "#impl/kubelet/parts.ts"
 import { PodCidr } from "#impl/kubelet/pod-cidr.ts"
 import { PodWorkers } from "#impl/kubelet/pod-workers.ts"
+import { PullIntents } from "#impl/kubelet/pull-intents.ts"
 import { RuntimeClient } from "#impl/kubelet/runtime-client.ts"
 import { Shutdown } from "#impl/kubelet/shutdown.ts"
 import { StaticPods } from "#impl/kubelet/static-pods.ts"
@@ -44,6 +45,15 @@ export interface Parts extends KubeletParts {}
 const byCreation = (a: Pod, b: Pod): number =>
   millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp) ||
     (a.metadata.uid < b.metadata.uid ? -1 : 1)
+
+/**
+ * Deviates: After a restart the kubelet admits running pods first. Kubernetes admits by age alone and may reject a
+ * running pod.
+ */
+const inAdmissionOrder = (pods: Informer<Pod>, workers: PodWorkers): ReadonlyArray<Pod> => {
+  const isAlive = (pod: Pod): number => Number(workers.pods.isAlive(pod.metadata.uid))
+  return [...pods.values()].sort((a, b) => isAlive(b) - isAlive(a) || byCreation(a, b))
+}
 
 const problemOf = (
   process: Process["Service"], runtime: RuntimeClient, isShuttingDown: () => boolean
@@ -124,19 +134,21 @@ const run = (
   const informers = yield* parts.informers
   const node = informers.of("nodes", { fieldSelector: `metadata.name=${machine.name}` })
   const volumes = new VolumeManager({ process, draws, client: api, volumes: nodeVolumes, node, hasExternalAttacher,
-    post: (inUse, version) => agent.post(inUse, version) })
-  const workers = new PodWorkers({
+    post: (inUse, version) => agent.post(inUse, version), untilNextStatus_ms: () => agent.untilNextStatus_ms })
+  const pullIntents = new PullIntents(yield* Disk)
+  yield* pullIntents.load()
+  const workers: PodWorkers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
     node: () => nodeInfoOf(agent.known(parts.knowsNode), evictions.pressures, shutdown.isUnderWay),
-    programs, client: api, refreshNode: agent.refreshNode, admitted: (pod) => staticPods.admitted(pod),
-    forgotten: (uid) => staticPods.ended(uid)
+    programs, client: api, refreshNode: agent.refreshNode, waitingStaticPods: () => staticPods.waiting,
+    pullIntents, forgotten: (uid) => staticPods.ended(uid)
   })
   const staticPods = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
     statuses, parts, hasGone: (mirror) => isObservedGone(pods, mirror), isCached: (mirror) => isCached(pods, mirror) })
   yield* staticPods.load
   const hasRuntime = connect(process, runtime, podCidr, workers, staticPods)
   const nodeChanged = (one: Node): void => (agent.observe(one), podCidr.follow(one))
-  node.addHandlers({ added: (one) => (nodeChanged(one), staticPods.mirrorAll()), updated: (_, after) =>
+  node.addHandlers({ added: (one) => (nodeChanged(one), staticPods.nodeAdded()), updated: (_, after) =>
     nodeChanged(after),
     deleted: () => {} })
   // Registration runs in the background: an already registered node has containers to manage.
@@ -159,10 +171,7 @@ const run = (
   for (const loop of [images.run, images.list, evictions.run(workers)]) yield* Effect.forkChild(loop)
   shutdown.watch(workers)
   isReady = true
-  // Deviates: After a restart the kubelet admits running pods first. Kubernetes admits by age alone and may reject a
-  // running pod.
-  const isAlive = (pod: Pod): number => Number(workers.pods.isAlive(pod.metadata.uid))
-  const initialPods = [...pods.values()].sort((a, b) => isAlive(b) - isAlive(a) || byCreation(a, b))
+  const initialPods = inAdmissionOrder(pods, workers)
   journal.wrote("kubelet.process", machine.name, {
     type: "kubelet.synced", pods: initialPods.length, sandboxes: runtime.sandboxCount()
   }, (agent.isRegistered ? "ready" : "synced") satisfies StateOf<(typeof charts)["kubelet.process"]>)

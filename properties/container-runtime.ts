@@ -15,7 +15,7 @@ import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
 import type { History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import {
-  clockTolerance_ms, isPlain, isProbed, isRealKubelet, kubeletOf, machineOf, policyOf, prompt_ms, using
+  clockTolerance_ms, isPlain, isProbed, kubeletOf, machineOf, policyOf, prompt_ms, using
 } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { givesGracePeriod } from "#properties/kubelet/stops.ts"
@@ -56,7 +56,7 @@ const killsAfterGrace = always("container-runtime.sigkill-after-grace-period",
     return ({ actor, at_ms, clock_ms, entity, event }) => {
       const run = runs.get(entity)
       if (event.type === "container.exited" && event.reason === "killed" && !killed.delete(entity)) {
-        if (run !== undefined && isRealKubelet(history) && hasLostRuntime(history, run)) return failedStop
+        if (run !== undefined && hasLostRuntime(history, run)) return failedStop
         return run !== undefined && isKilledByFault(history, run) ? injectedKill
           : `container ${entity} of pod ${event.pod} was killed without a stop request or a fault`
       }
@@ -110,7 +110,9 @@ const restartsByPolicy = always({
     const isInNewSandbox = initsOf(spec).some(({ name }) => name === event.name)
       && before.created.event.sandbox !== history.part(Runs).get(entity)!.created.event.sandbox
     const failedProbe = wasKilledAlone(history, before) && lastingOf(spec).some(isProbed)
-    if (policy === "Always"
+    // A container with a new image restarts under any policy (computePodActions).
+    const hasNewImage = before.created.event.image !== history.part(Runs).get(entity)!.created.event.image
+    if (policy === "Always" || (hasNewImage && wasKilledAlone(history, before))
       || (policy === "OnFailure" && (exitCode !== 0 || failedProbe || isInNewSandbox))) return true
     // The record went with the disk, or was removed under disk pressure by a kubelet that exited before it reported.
     return (before.gone?.seq ?? Infinity) < (history.processes.get(kubeletOf(actor))?.started ?? 0)

@@ -65,7 +65,8 @@ const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
       const change = committed(line, "pods")
       if (change?.type !== "object.updated") return undefined
       const [was, is] = [change.previous.status.phase, change.object.status.phase]
-      if (was !== is && isMirror(change.object) && views.isExternal("kubelet")) return keptMirror
+      const mayStartAgain = isTerminal(was) || views.isExternal("kubelet")
+      if (was !== is && isMirror(change.object) && mayStartAgain) return keptMirror
       if (was === "Running" && is === "Pending") {
         if (isReinitializing(change.object)) return reinitializingCase
         if (renewed.take(change.object)) return staticPodRenewed
@@ -137,7 +138,7 @@ const kubeletDeletesByUid = always({
     const [, , , namespace, name] = key.split("/")
     const versions = [...history.now.pods.history(`${namespace}/${name}`)]
     const wasMirror = versions.some(({ object }) => object && isMirror(object))
-    return wasMirror && history.views.isExternal("kubelet") ? orphanedMirror
+    return wasMirror ? orphanedMirror
       : `received a kubelet's deletion of ${key} without a UID precondition`
   }
 })

@@ -1,8 +1,8 @@
 /**
  * Computes what to start so that a pod matches its spec (computePodActions). Pure. Init containers and sidecars are
  * handled in init-containers.ts.
- * Deviates: A running container is neither restarted when its image changes nor resized. A regular container's own
- * `restartPolicy` and `restartPolicyRules` are ignored.
+ * Deviates: A running container is not resized. A regular container's own `restartPolicy` and `restartPolicyRules` are
+ * ignored.
  */
 import { type Initialisation, initialisationOf } from "#impl/kubelet/init-containers.ts"
 import type { PodView } from "#impl/kubelet/runtime-client.ts"
@@ -12,7 +12,7 @@ import {
 } from "#impl/kubelet/runs.ts"
 import type { ContainerState, SandboxStatus } from "#impl/ports/runtime.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
-import { containerNamed } from "#model/objects/pod/roles.ts"
+import { containerNamed, lastingOf } from "#model/objects/pod/roles.ts"
 
 export interface Actions {
   /** The sandbox to use; undefined if a new one is needed. */
@@ -66,14 +66,19 @@ export const actionsFor = (pod: Pod, view: PodView, restarts: ShouldRestart, has
   }
 }
 
+/** The running containers and sidecars whose image is no longer that of the spec (containerChanged). */
+export const outdatedRuns = (pod: Pod, view: PodView): ReadonlyArray<ContainerState> =>
+  lastingOf(pod.spec).flatMap(({ image, name }) =>
+    runsOf(view, name).filter((run) => run.state === "running" && run.image !== image))
+
 /**
- * The restart of a container that is killed for a failed probe, regardless of its exit code. Its back-off counts from
- * the previous exit.
+ * The restart of a container that is killed for a failed probe or a new image, regardless of its exit code. Its
+ * back-off counts from the previous exit.
  * Source: computePodActions and doBackOff, which use the status from before the kill.
  */
 export const successorOf = (pod: Pod, view: PodView, run: ContainerState): Start | undefined => {
-  if (policyFor(pod.spec, run.name) === "Never") return undefined
+  const container = containerNamed(pod.spec, run.name)!
+  if (policyFor(pod.spec, run.name) === "Never" && container.image === run.image) return undefined
   const ended = runsOf(view, run.name).find(({ state }) => state === "exited")
-  return { container: containerNamed(pod.spec, run.name)!, attempt: run.attempt + 1, finished_ms: ended?.finished_ms,
-    previousId: run.id }
+  return { container, attempt: run.attempt + 1, finished_ms: ended?.finished_ms, previousId: run.id }
 }

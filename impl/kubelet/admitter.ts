@@ -1,34 +1,40 @@
 /**
- * Decides admission. A pod that fits is admitted at once. A critical pod that does not fit preempts others and is
- * admitted when they have stopped. Spec: model/kubelet/pod-worker.ts.
+ * Decides admission, for one pod at a time. A critical pod that does not fit preempts others, one after the other.
+ * Other pods wait for that, and for a live read of the Node. Spec: model/kubelet/pod-worker.ts.
  * Source: pkg/kubelet/preemption/preemption.go HandleAdmissionFailure, lifecycle/predicate.go generalFilter, v1.36.
- * Deviates: A critical pod is admitted only after the pods that are preempted for it have stopped, and the kubelet does
- * other work meanwhile. Kubernetes blocks while it preempts, and admits the pod even if they have not stopped.
+ * Deviates: A critical pod is admitted only after the pods that are preempted for it have stopped, and admitted pods
+ * get their updates meanwhile. Kubernetes handles no update, and admits the pod after a timeout.
  */
+import { Effect } from "effect"
 import { missingFor, type NodeInfo, type Rejection, unrecoverable } from "#impl/kubelet/admission.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
 import { unreclaimable, victimsFor } from "#impl/kubelet/preemption.ts"
 import type { NodePods } from "#impl/kubelet/node-pods.ts"
+import type { Cell, Process } from "#impl/ports.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isCritical } from "#model/objects/pod/static.ts"
+import { isCritical, isStatic } from "#model/objects/pod/static.ts"
 
 interface Dependencies {
   readonly parts: Parts
   readonly node: () => NodeInfo
   readonly pods: NodePods
-  readonly preempt: (victims: ReadonlyArray<Pod>, preemptor: Pod) => void
-  /** Reads the Node from the API server, then calls `callback`. */
-  readonly refreshNode: (callback: () => void) => void
+  readonly waitingStaticPods: () => ReadonlyArray<Pod>
+  readonly process: Process["Service"]
+  readonly preempt: (victim: Pod, preemptor: Pod) => void
+  /** Reads the Node from the API server. */
+  readonly refreshNode: Effect.Effect<void>
   readonly again: (pod: Pod) => void
 }
 
 export class Admitter {
   readonly #on: Dependencies
-  /** Critical pods that wait for their victims to stop, by UID. */
-  readonly #waiting = new Map<string, Pod>()
-  /** Pods that failed node affinity against possibly stale labels and wait for a live read of the Node, by UID. */
-  readonly #awaitingNode = new Map<string, Pod>()
-  #isNodeFresh = false
+  /** The pods that wait for their turn, by UID and in order. */
+  #queue = new Map<string, Pod>()
+  #isBusy = false
+  /** The victim whose termination the admitter waits for. */
+  #victim: { readonly uid: string; readonly hasStopped: Cell<void> } | undefined
+  /** The UID of the pod for which the Node was last read. */
+  #refreshedFor: string | undefined
 
   constructor(on: Dependencies) {
     this.#on = on
@@ -36,49 +42,65 @@ export class Admitter {
 
   /** Returns undefined if the pod is admitted. */
   decide(pod: Pod): Rejection | "later" | undefined {
-    const { node, parts, preempt, pods } = this.#on
+    const { node, parts, pods, refreshNode } = this.#on
     const { uid } = pod.metadata
-    this.#waiting.delete(uid)
-    const rejection = parts.admit(pod, pods.active(uid), node())
-    if (rejection?.reason === "NodeAffinity" && !pods.isAlive(uid) && !this.#isNodeFresh) {
-      return this.#recheckWithLiveNode(pod)
+    if (this.#isBusy) {
+      this.#queue.set(uid, pod)
+      return "later"
     }
+    const others = [...pods.active(uid), ...isStatic(pod) ? [] : this.#on.waitingStaticPods()]
+    const rejection = parts.admit(pod, others, node())
+    if (rejection?.reason === "NodeAffinity" && !pods.isAlive(uid) && this.#refreshedFor !== uid) {
+      this.#refreshedFor = uid
+      return this.#decideAfter(refreshNode, pod)
+    }
+    this.#refreshedFor = undefined
     if (rejection === undefined || !isCritical(pod) || !rejection.reason.startsWith("OutOf")) return rejection
-    const remainingPods = pods.active(uid).filter((other) => !pods.isLeaving(other.metadata.uid))
-    const missing = missingFor(pod, remainingPods, node())
-    const victims = victimsFor(pod, remainingPods, missing)
-    if (victims === undefined) return unrecoverable(unreclaimable(pod, remainingPods, missing))
-    if (victims.length > 0) preempt(victims, pod)
-    this.#waiting.set(uid, pod)
+    const staying = others.filter((other) => !pods.isLeaving(other.metadata.uid))
+    const missing = missingFor(pod, staying, node())
+    const victims = victimsFor(pod, staying.filter((other) => pods.has(other.metadata.uid)), missing)
+    if (victims === undefined) return unrecoverable(unreclaimable(pod, staying, missing))
+    if (victims.length > 0) return this.#decideAfter(this.#preempt(victims, pod), pod)
+    const leaving = others.find((other) => !staying.includes(other))
+    return leaving === undefined ? rejection : this.#decideAfter(this.#untilStopped(leaving), pod)
+  }
+
+  /** Admits no pod until `work` has ended. */
+  #decideAfter(work: Effect.Effect<unknown>, pod: Pod): "later" {
+    this.#isBusy = true
+    this.#queue.set(pod.metadata.uid, pod)
+    this.#on.process.fork(Effect.map(work, () => {
+      const queued = this.#queue
+      this.#queue = new Map()
+      this.#isBusy = false
+      for (const next of queued.values()) this.#on.again(next)
+    }))
     return "later"
   }
 
-  #recheckWithLiveNode(pod: Pod): "later" {
-    const { uid } = pod.metadata
-    this.#awaitingNode.set(uid, pod)
-    this.#on.refreshNode(() => {
-      const latest = this.#awaitingNode.get(uid)
-      if (latest === undefined) return
-      this.#awaitingNode.delete(uid)
-      this.#isNodeFresh = true
-      this.#on.again(latest)
-      this.#isNodeFresh = false
+  #preempt(victims: ReadonlyArray<Pod>, preemptor: Pod): Effect.Effect<unknown> {
+    return Effect.forEach(victims, (victim) => {
+      if (!this.has(preemptor.metadata.uid) || this.#on.pods.hasStopped(victim.metadata.uid)) return Effect.void
+      this.#on.preempt(victim, preemptor)
+      return this.#untilStopped(victim)
     })
-    return "later"
+  }
+
+  #untilStopped({ metadata: { uid } }: Pod): Effect.Effect<void> {
+    if (this.#on.pods.hasStopped(uid)) return Effect.void
+    this.#victim = { uid, hasStopped: this.#on.process.cell<void>() }
+    return this.#victim.hasStopped.await
   }
 
   /** Whether the pod's admission is deferred ("later"). */
   has(uid: string): boolean {
-    return this.#waiting.has(uid) || this.#awaitingNode.has(uid)
+    return this.#queue.has(uid)
   }
   forget(uid: string): void {
-    this.#waiting.delete(uid)
-    this.#awaitingNode.delete(uid)
+    this.#queue.delete(uid)
   }
-  /** Returns and clears the waiting critical pods, to be admitted again after a pod has stopped. */
-  retry(): ReadonlyArray<Pod> {
-    const all = [...this.#waiting.values()]
-    this.#waiting.clear()
-    return all
+  /** Called when a pod's containers have stopped. */
+  stopped(uid: string): void {
+    if (this.#victim?.uid === uid) this.#victim.hasStopped.succeed(undefined)
   }
 }

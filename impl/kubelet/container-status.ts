@@ -81,7 +81,7 @@ const statusOfRuns = (input: StatusInput, { image, name }: Container): Container
   if (latest?.state === "running") {
     const state = { running: { startedAt: timeOf(latest.started_wall!) } }
     return { ...common, ...last, state, ...input.probeResults(latest), restartCount: latest.attempt,
-      containerID: latest.id }
+      containerID: latest.id, image: latest.image }
   }
   const reason = waiting.get(name) ?? { reason: defaultWaitingReason(pod) }
   if (latest?.state === "exited") {

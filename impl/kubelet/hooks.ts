@@ -1,7 +1,6 @@
 /**
  * The postStart and preStop lifecycle hooks: a sleep, an HTTP request or a command.
- * Deviates: The kubelet waits for an exec hook even if its container has exited. A pod's deletion cancels a running
- * postStart hook; Kubernetes waits for it (kubernetes#113606).
+ * Deviates: The kubelet waits for an exec hook even if its container has exited.
  * Source: startContainer and executePreStopHook in pkg/kubelet/kuberuntime/kuberuntime_container.go,
  * lifecycle/handlers.go, v1.36.
  */
@@ -51,7 +50,8 @@ export class Hooks {
     const process = this.#process
     return Effect.suspend(() => {
       const result = process.cell<boolean, RuntimeFailed>()
-      worker.cancels.push(() => result.fail(cancelled))
+      // The termination of a pod waits for its postStart hook (kubernetes#113606).
+      if (hookName === "preStop") worker.cancels.push(() => result.fail(cancelled))
       const { sleep } = hook
       process.after(Math.min(limit_s, sleep?.seconds ?? limit_s) * 1000, () =>
         result.succeed(sleep !== undefined))

@@ -1,11 +1,11 @@
 /**
  * Ensures that images are present. Pulls are serialized (serializeImagePulls), with a back-off per pod and image.
- * Deviates: A terminating pod stops waiting for its image, and its queued pull is dropped. In Kubernetes the sync, and
- * so the termination, waits for the pull (kubernetes#113606).
+ * The termination of a pod waits for its pull (kubernetes#113606).
  * Source: pkg/kubelet/images/image_manager.go, v1.36.
  */
 import { Effect } from "effect"
 import { BackOff } from "#impl/keyed-backoff.ts"
+import type { PullIntents } from "#impl/kubelet/pull-intents.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import type { Cell, Process } from "#impl/ports.ts"
 import type { Answer } from "#impl/ports/runtime.ts"
@@ -27,30 +27,29 @@ interface Pull {
 export class Images {
   readonly #process: Process["Service"]
   readonly #runtime: RuntimeClient
+  readonly #intents: PullIntents
   readonly #backOff = new BackOff(imagePullBackOff_ms, imagePullBackOff_max_ms, 2 * imagePullBackOff_max_ms)
   readonly #queue: Array<Pull> = []
   #isPulling = false
 
-  constructor(process: Process["Service"], runtime: RuntimeClient) {
+  constructor(process: Process["Service"], runtime: RuntimeClient, intents: PullIntents) {
+    this.#intents = intents
     this.#process = process
     this.#runtime = runtime
   }
 
-  /**
-   * Pulls the container's image if its pull policy requires it. `onCancel` receives a function that cancels the wait.
-   * `onPull` is called if a pull is needed.
-   */
+  /** Pulls the container's image if its pull policy requires it. `onPull` is called if a pull is needed. */
   ensure(
-    uid: string, { image, imagePullPolicy }: Container, onCancel: (stop: () => void) => void, onPull?: () => void
+    uid: string, { image, imagePullPolicy }: Container, onPull?: () => void
   ): Effect.Effect<NoImage | undefined, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
-      if (imagePullPolicy !== "Always" && (yield* this.#isPresent(image))) return undefined
+      const isPresent = imagePullPolicy !== "Always" && (yield* this.#isPresent(image))
+      if (isPresent && (imagePullPolicy === "Never" || !this.#intents.isUnverified(image))) return undefined
       if (imagePullPolicy === "Never") return { reason: "ErrImageNeverPull" } satisfies NoImage
       const key = `${uid}_${image}`
       if (this.#isInBackOff(key)) return { reason: "ImagePullBackOff" } satisfies NoImage
       onPull?.()
       const outcome = this.#process.cell<boolean>()
-      onCancel(() => outcome.succeed(false))
       this.#queue.push({ image, outcome })
       this.#next()
       if (yield* outcome.await) return undefined
@@ -74,11 +73,12 @@ export class Images {
     if (this.#isPulling) return
     const pull = this.#queue.shift()
     if (pull === undefined) return
-    // Skip a request that was cancelled. One whose image has arrived meanwhile is still sent (puller.go).
-    if (pull.outcome.isDone) return this.#next()
+    // A request whose image has arrived meanwhile is still sent (puller.go).
     this.#isPulling = true
     const call = this.#runtime.begin({ verb: "pullImage", image: pull.image }, pullTimeout_ms)
-    this.#process.fork(Effect.match(call.answer, {
+    // The kubelet asks for the image's size before it takes the next pull.
+    const pulled = Effect.andThen(call.answer, Effect.ignore(this.#isPresent(pull.image)))
+    this.#process.fork(Effect.match(this.#intents.during(pull.image, pulled), {
       onSuccess: () => this.#pulled(pull, true),
       onFailure: () => this.#pulled(pull, false)
     }))

@@ -3,8 +3,6 @@
  *
  * Only containers in the newest sandbox count. If the old sandbox is gone, as after a reboot, initialization starts
  * over.
- * Deviates: Only init containers that ran in the newest sandbox count, and older ones are not removed for that purpose.
- * Kubernetes cannot tell in which sandbox they ran, and removes the old ones (`purgeInitContainers`).
  * Deviates: An exited regular container restarts regardless of the sidecars. In Kubernetes, if no regular container is
  * running and the last init container is a sidecar, the restart waits until that sidecar has started again.
  */

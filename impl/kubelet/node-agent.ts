@@ -65,10 +65,12 @@ export class NodeAgent {
   #node: Node | undefined
   #isRegistered = false
   #lease: Lease | undefined
+  #hasHeldLease = false
   /** Undefined: this kubelet has not reported yet. */
   #posted_ms: number | undefined
   /** The time from the last report to the next periodic one. */
   #period_ms = limits.nodeStatusReportFrequency_ms
+  #nextStatus_ms = 0
   /** Serializes status updates (syncNodeStatusMux). */
   readonly #statusLock = Semaphore.makeUnsafe(1)
 
@@ -199,9 +201,13 @@ export class NodeAgent {
     return Effect.gen({ self: this }, function*() {
       for (;;) {
         yield* this.#postIfDue()
+        this.#nextStatus_ms = this.#on.process.monotonic_ms() + limits.nodeStatusUpdateFrequency_ms
         yield* Effect.sleep(limits.nodeStatusUpdateFrequency_ms)
       }
     })
+  }
+  get untilNextStatus_ms(): number {
+    return Math.max(0, this.#nextStatus_ms - this.#on.process.monotonic_ms())
   }
   /** Posts the status with volumesInUse at once. The precondition keeps an older list from overwriting a newer one. */
   post(volumesInUse: ReadonlyArray<string>, resourceVersion: string): Effect.Effect<Node, ApiError> {
@@ -311,12 +317,15 @@ export class NodeAgent {
     })
     const owners = self.#lease !== undefined ? [] : self.isRegistered ? yield* self.#owners : undefined
     if (owners === undefined) return false
+    const isRecreated = self.#lease === undefined && self.#hasHeldLease
     self.#lease = self.#lease === undefined
       ? yield* client.create("leases", {
         apiVersion: "coordination.k8s.io/v1", kind: "Lease", spec,
         metadata: { name: self.name, namespace: leaseNamespace, ownerReferences: owners }
       })
       : yield* client.update("leases", { ...self.#lease, spec }, options)
-    return true
+    self.#hasHeldLease = true
+    // A deleted Lease is created in the middle of a renewal, which then goes on (retryUpdateLease).
+    return isRecreated ? yield* NodeAgent.#renewOnce(self) : true
   })
 }

@@ -57,9 +57,9 @@ export class NodePods {
   containersRunning(uid: string): number {
     return [...this.#runtime.view(uid).containers.values()].filter(({ state }) => state === "running").length
   }
-  /** Whether the pod's containers are meant to run. */
-  shouldRun(uid: string): boolean {
-    return this.#workers.get(uid)?.state === "syncing"
+  hasStopped(uid: string): boolean {
+    const state = this.#workers.get(uid)?.state
+    return state !== "syncing" && state !== "terminating"
   }
   /** Whether the pod is being evicted, preempted or stopped by a shutdown. */
   isLeaving(uid: string): boolean {

@@ -16,10 +16,9 @@ import { isStatic } from "#model/objects/pod/static.ts"
 
 export interface Dependencies extends LoopDependencies {
   readonly node: () => NodeInfo
+  readonly waitingStaticPods: () => ReadonlyArray<Pod>
   /** Refreshes the Node from the API server. */
   readonly refreshNode: Effect.Effect<void>
-  /** Called when a static pod is admitted: at once, after a live read of the Node, or after a preemption. */
-  readonly admitted: (pod: Pod) => void
   /** Called when a pod's worker has been removed. */
   readonly forgotten: (uid: string) => void
 }
@@ -40,8 +39,9 @@ export class PodWorkers {
     this.#on = dependencies
     this.pods = new NodePods(this.#workers, dependencies.runtime)
     this.#admitter = new Admitter({ parts: dependencies.parts, node: dependencies.node, pods: this.pods,
-      preempt: (victims, preemptor) => this.#preempt(victims, preemptor),
-      refreshNode: (callback) => dependencies.process.fork(Effect.map(dependencies.refreshNode, callback)),
+      process: dependencies.process, refreshNode: dependencies.refreshNode,
+      waitingStaticPods: dependencies.waitingStaticPods,
+      preempt: (victim, preemptor) => this.#preempt(victim, preemptor),
       again: (pod) => this.onPod(pod) })
     this.#loop = new WorkerLoop(dependencies, (worker) => this.#terminated(worker))
   }
@@ -120,17 +120,18 @@ export class PodWorkers {
   evict(uid: string, rejection: Rejection, grace_s = Infinity): void {
     const worker = this.#workers.get(uid)
     if (worker === undefined) return
-    worker.rejection = { ...rejection, unlessSucceeded: true }
+    // A termination that has begun keeps its status.
+    if (worker.state === "syncing") worker.rejection = { ...rejection, unlessSucceeded: true }
     requestTermination(worker, "evicted", grace_s)
     this.#loop.wake(worker)
   }
-  #preempt(victims: ReadonlyArray<Pod>, preemptor: Pod): void {
+  #preempt(victim: Pod, preemptor: Pod): void {
     const { name, namespace, uid } = preemptor.metadata
     this.#on.journal.preempted(uid, { type: "podWorker.preempted", namespace, pod: name,
-      victims: victims.map((one) => one.metadata.uid), ...(isStatic(preemptor) ? { isStatic: true } : {}) })
+      victims: [victim.metadata.uid], ...(isStatic(preemptor) ? { isStatic: true } : {}) })
     const rejection = { reason: "Preempting", message: "Preempted in order to admit critical pod",
       disrupts: "Pod was preempted by Kubelet to accommodate a critical pod." }
-    for (const victim of victims) this.evict(victim.metadata.uid, rejection)
+    this.evict(victim.metadata.uid, rejection)
   }
 
   #create(uid: string, pod: Pod | undefined): Worker {
@@ -143,6 +144,7 @@ export class PodWorkers {
     const worker = this.#create(pod.metadata.uid, pod)
     if (!isStatic(pod)) this.#on.statuses.seen(pod)
     const isOver = isTerminal(pod.status.phase)
+    if (isOver || pod.metadata.deletionTimestamp !== undefined) this.#admitter.forget(worker.uid)
     if (pod.metadata.deletionTimestamp !== undefined || (isOver && this.pods.isAlive(worker.uid))) {
       this.#loop.adopt(worker)
       requestTermination(worker, isOver ? "finished" : "deleted")
@@ -157,7 +159,6 @@ export class PodWorkers {
         ...(isStatic(pod) ? { isStatic: true } : {})
       })
       this.#loop.adopt(worker)
-      if (isStatic(pod)) this.#on.admitted(pod)
     }
     this.#loop.wake(worker)
   }
@@ -203,7 +204,7 @@ export class PodWorkers {
     this.#on.journal.worker(worker, { type: "podWorker.terminated" })
     if (hadContainers) this.#loop.report(worker)
     this.#on.volumes.unmount(worker.uid, () => this.#finish(worker))
-    for (const pod of this.#admitter.retry()) this.onPod(pod)
+    this.#admitter.stopped(worker.uid)
   }
   #finish(worker: Worker): void {
     worker.state = "finished"

@@ -2,8 +2,7 @@
  * Graceful node shutdown: stops the pods in order of priority while the machine delays its shutdown. Spec:
  * model/kubelet/shutdown.ts.
  * Source: pkg/kubelet/nodeshutdown/nodeshutdown_manager.go, v1.36.
- * Deviates: Graceful node shutdown does not stop static pods, because a mirror pod cannot leave a terminal phase here.
- * A shutdown cannot be cancelled.
+ * Deviates: A graceful node shutdown cannot be cancelled.
  */
 import { Effect } from "effect"
 import type { Journal, StateOf } from "#impl/journal.ts"
@@ -13,7 +12,6 @@ import type { Event } from "#model/events.ts"
 import type { charts } from "#model/kubelet.ts"
 import { shutdownPeriods, shutdownPoll_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isStatic } from "#model/objects/pod/static.ts"
 
 interface Dependencies {
   readonly process: Process["Service"]
@@ -53,7 +51,7 @@ export class Shutdown {
 
   #stopAll(workers: PodWorkers): Effect.Effect<void> {
     return Effect.gen({ self: this }, function*() {
-      const pods = workers.pods.running().filter((pod) => !isStatic(pod))
+      const pods = workers.pods.running()
       for (const [index, { grace_s, priority }] of shutdownPeriods.entries()) {
         const group = pods.filter((pod) => periodOf(pod) === index).map(({ metadata: { uid } }) => uid)
         if (group.length === 0) continue

@@ -9,6 +9,7 @@ import { BackOff } from "#impl/keyed-backoff.ts"
 import { Environment } from "#impl/kubelet/environment.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
 import { Images, type NoImage } from "#impl/kubelet/images.ts"
+import type { PullIntents } from "#impl/kubelet/pull-intents.ts"
 import { allowanceOf } from "#impl/kubelet/qos.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import type { Start } from "#impl/kubelet/runs.ts"
@@ -45,7 +46,7 @@ export class Starter {
   constructor(
     on: { readonly process: Process["Service"]; readonly machine: Machine["Service"]; readonly runtime: RuntimeClient
       readonly journal: WorkerJournal; readonly volumes: VolumeManager; readonly programs?: ProgramRules | undefined
-      readonly client: Client["Service"] },
+      readonly client: Client["Service"]; readonly pullIntents: PullIntents },
     stopper: Stopper, hooks: Hooks
   ) {
     this.#process = on.process
@@ -56,13 +57,14 @@ export class Starter {
     this.#volumes = on.volumes
     this.#hooks = hooks
     this.#programs = on.programs
-    this.#images = new Images(on.process, on.runtime)
+    this.#images = new Images(on.process, on.runtime, on.pullIntents)
     this.#environment = new Environment(on.process, on.client)
   }
 
   /** The time until which a failed start or the crash loop back-off blocks the start; 0 if there is none. */
   waitsUntil(worker: Worker, start: Start): number {
     const name = start.container.name
+    this.#noteImage(worker, start.container)
     const retry_ms = worker.startRetry.get(name) ?? 0
     if (start.finished_ms === undefined) return retry_ms
     const delay_ms = this.#crashLoop.delay_ms(keyOf(worker, name), start.finished_ms)
@@ -71,9 +73,16 @@ export class Starter {
     return Math.max(retry_ms, until_ms)
   }
 
-  /** Restarts a container that was killed for a failed probe, unless it is in crash loop back-off. */
+  /** Each image of a container has its own back-off (GetBackoffKey). */
+  #noteImage(worker: Worker, { image, name }: Container): void {
+    if (worker.images.get(name) !== image) this.#crashLoop.forget(keyOf(worker, name))
+    worker.images.set(name, image)
+  }
+
+  /** Restarts a container that was killed for a failed probe or a new image, unless it is in crash loop back-off. */
   replace(worker: Worker, { sandbox }: Run, start: Start): Effect.Effect<void, RuntimeFailed> {
     const { container, finished_ms = 0, previousId } = start
+    this.#noteImage(worker, container)
     const until_ms = finished_ms + this.#crashLoop.delay_ms(keyOf(worker, container.name), finished_ms)
     if (until_ms > this.#process.monotonic_ms()) return Effect.void
     worker.condemned.set(container.name, previousId!)
@@ -85,6 +94,7 @@ export class Starter {
     return Effect.gen({ self: this }, function*() {
       yield* this.#volumes.mount(pod, cancelOnTermination(worker))
       yield* abortIfTerminating(worker)
+      if (actions.sandbox === undefined) yield* this.#stopper.purgeInitContainers(pod)
       const sandbox = actions.sandbox ?? (yield* this.#sandbox(pod, actions.attempt))
       for (const start of actions.start) yield* this.#startOne(worker, sandbox.id, start)
     })
@@ -104,7 +114,7 @@ export class Starter {
       const nameProblem = imageNameProblem(container)
       if (nameProblem !== undefined) return this.#refuse(worker, container, "InvalidImageName", nameProblem)
       let pullBegan_ms: number | undefined
-      const missing = yield* this.#images.ensure(worker.uid, container, cancelOnTermination(worker), events && (() => {
+      const missing = yield* this.#images.ensure(worker.uid, container, events && (() => {
         pullBegan_ms = this.#process.monotonic_ms()
         events.pulling(worker.pod!, container)
       }))
@@ -117,12 +127,19 @@ export class Starter {
         yield* abortIfTerminating(worker)
         if (message !== undefined) return this.#refuse(worker, container, "CreateContainerConfigError", message)
       }
+      // The container's configuration needs the image's user from the runtime (generateContainerConfig).
+      if (!runtime.isConnected) {
+        return this.#refuse(worker, container, "CreateContainerConfigError", "the runtime is not connected")
+      }
       const rootProblem = userProblem(worker.pod!, container)
       if (rootProblem !== undefined) return this.#refuse(worker, container, "CreateContainerConfigError", rootProblem)
       worker.startRetry.delete(container.name)
       const program = this.#programs && programIn(this.#programs, worker.pod!, container)
+      // A purged init container continues its count (calcRestartCountByLogDir).
+      const seen = worker.seen.get(container.name)
+      const attempt = seen === undefined ? start.attempt : Math.max(start.attempt, seen.attempt + 1)
       const created = yield* runtime.call({
-        verb: "createContainer", sandbox, name: container.name, attempt: start.attempt, image: container.image,
+        verb: "createContainer", sandbox, name: container.name, attempt, image: container.image,
         args: container.args ?? [], mounts: (container.volumeMounts ?? []).map(({ name }) => name),
         ...allowanceOf(worker.pod!, container, this.#memory_bytes), ...(program === undefined ? {} : { program })
       })
@@ -154,7 +171,7 @@ export class Starter {
     const name = start.container.name
     const now_ms = this.#process.monotonic_ms()
     // A previous instance that the runtime has lost, or that never ran, neither delays nor extends the back-off.
-    const isCounted = start.attempt === 0 || start.finished_ms !== undefined
+    const isCounted = (start.attempt === 0 && !worker.seen.has(name)) || start.finished_ms !== undefined
     worker.decided.set(name, { decided_ms: now_ms, ...(isCounted ? {} : { uncounted: true }) })
     worker.waiting.delete(name)
     if (start.finished_ms !== undefined) this.#crashLoop.next(keyOf(worker, name), start.finished_ms, now_ms)

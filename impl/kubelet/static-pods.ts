@@ -2,13 +2,11 @@
  * Static pods: read from the machine's disk and run like other pods, with or without an API server. Each is represented
  * in the API by a mirror pod. A deleted mirror pod is re-created while the static pod keeps running. Spec:
  * model/kubelet/pod-worker.ts.
- * Deviates: The static pod manifests are one file instead of a directory. When a static pod runs again, a mirror pod in
- * a terminal phase is re-created instead of updated.
+ * Deviates: The static pod manifests are one file instead of a directory.
  * Source: pkg/kubelet/config/file.go, pod/mirror_client.go, kubelet.go tryReconcileMirrorPods, pod_workers.go
  * allowStaticPodStart, v1.36.
  * Deviates: Static pod manifests are not validated, and are read when they change but not also every 20 s. A mirror pod
- * is created as soon as its manifest and the Node are known; after registration, Kubernetes creates it in the pod's
- * sync.
+ * is created as soon as its manifest is known; Kubernetes creates it in the pod's sync.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -17,10 +15,9 @@ import type { Parts } from "#impl/kubelet/parts.ts"
 import type { PodWorkers } from "#impl/kubelet/pod-workers.ts"
 import type { StatusManager } from "#impl/kubelet/status-manager.ts"
 import type { Cell, Disk, Process } from "#impl/ports.ts"
-import { manifestsCheck_ms, manifestsFile, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
+import { manifestsCheck_ms, manifestsFile, podResync_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isTerminal } from "#model/objects/pod/phase.ts"
 import { type Manifest, mirrorKey, staticPod } from "#model/objects/pod/static.ts"
 
 interface Dependencies {
@@ -46,6 +43,7 @@ export class StaticPods {
   readonly #busy = new Set<string>()
   readonly #ended = new Set<string>()
   #hasBegun = false
+  #hasSeenNode = false
   /** True once the mirror pods have been listed from the API server. */
   #areMirrorsListed = false
   /** Completes when the manifests have been read for the first time. */
@@ -84,13 +82,14 @@ export class StaticPods {
     }
     this.mirrorAll()
   }
+  /** The pods that wait for an earlier pod of the same name. They already count against the node's capacity. */
+  get waiting(): ReadonlyArray<Pod> {
+    const { pods } = this.#on.workers
+    return [...this.#desired.values()].filter((pod) => !pods.has(pod.metadata.uid) && pods.hasNamesake(pod))
+  }
   /** Orphans are not stopped before all pods are known, but one may exit on the previous kubelet's request. */
   orphanChanged(): void {
     if (this.#hasBegun && !this.#areMirrorsListed) this.begin()
-  }
-  /** Reconciles the mirror, which may still show an earlier rejection. */
-  admitted({ metadata: { name } }: Pod): void {
-    this.#reconcile(name)
   }
   /** Called when a pod's worker has been removed, which may free its name for a static pod. */
   ended(uid: string): void {
@@ -118,7 +117,12 @@ export class StaticPods {
     this.#areMirrorsListed = true
     this.mirrorAll()
   }
-  /** Reconciles all mirror pods. Also called when the Node appears, since a mirror needs it as its owner. */
+  /** A mirror needs the Node as its owner. Only the first Node gets them before the pods' next sync. */
+  nodeAdded(): void {
+    if (this.#hasSeenNode) this.#on.process.after(podResync_ms, () => this.mirrorAll())
+    else this.mirrorAll()
+    this.#hasSeenNode = true
+  }
   mirrorAll(): void {
     for (const { metadata } of this.#desired.values()) this.#reconcile(metadata.name)
     for (const name of this.#mirrors.keys()) this.#reconcile(name)
@@ -147,10 +151,11 @@ export class StaticPods {
     if (mirror !== undefined) {
       const { deletionTimestamp, namespace, uid } = mirror.metadata
       // A mirror is kept for as long as its pod has a worker or a running sandbox.
-      const isUpToDate = pod === undefined ? workers.pods.isNamed(name)
-        : isMirrorOf(mirror, pod) && !(isTerminal(mirror.status.phase) && workers.pods.shouldRun(pod.metadata.uid))
+      const isUpToDate = pod === undefined ? workers.pods.isNamed(name) : isMirrorOf(mirror, pod)
       if (isUpToDate && deletionTimestamp === undefined) return undefined
-      return Effect.map(client.delete("pods", namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } }),
+      // The mirror of a removed manifest is deleted by its name (HandlePodCleanups).
+      const preconditions = pod === undefined ? {} : { uid }
+      return Effect.map(client.delete("pods", namespace, name, { gracePeriodSeconds: 0, preconditions }),
         () => void this.#mirrors.delete(name))
     }
     const owner = node.get(machine)

@@ -40,6 +40,9 @@ const versionOf = (pod: Pod): number => Number(pod.metadata.resourceVersion)
 const nullFieldsOf = (apiStatus: PodStatus): object =>
   Object.fromEntries(Object.keys(apiStatus).map((key) => [key, null]))
 
+/** A mirror pod leaves its terminal phase when its static pod runs again. */
+const isFinal = (pod: Pod): boolean => isTerminal(pod.status.phase) && !isMirror(pod)
+
 export class StatusManager {
   readonly #process: Process["Service"]
   readonly #client: Client["Service"]
@@ -103,7 +106,7 @@ export class StatusManager {
     const { api, isFinished, generated } = entry
     if (api === undefined) return undefined
     // A terminal phase in the API is final. The worker will observe it and report again.
-    const isLate = isTerminal(api.status.phase) && api.status.phase !== generated?.status.phase
+    const isLate = isFinal(api) && api.status.phase !== generated?.status.phase
     if (generated !== undefined && !isLate && !sameStatus(api.status, generated.status)) {
       return Effect.suspend(() => this.#patch(entry, api, generated))
     }
@@ -141,7 +144,7 @@ export class StatusManager {
       if (entry.api?.metadata.uid !== uid) return
       this.#journal.worker(worker, {
         type: "podStatus.posted", phase: pod.status.phase, ready: hasCondition(status, "Ready"),
-        revision: versionOf(pod), ...(isTerminal(apiStatus.phase) ? { shown: apiStatus.phase } : {}),
+        revision: versionOf(pod), ...(isTerminal(apiStatus.phase) && isFinal(pod) ? { shown: apiStatus.phase } : {}),
         ...(isMirror(pod) ? { mirror: uid } : {})
       })
       this.#updateFromResponse(entry, pod)

@@ -15,7 +15,8 @@ import { stopGrace_ms, abortIfTerminating, type Worker, type WorkerJournal } fro
 import type { Process } from "#impl/ports.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import { runtimeRequestTimeout_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
-import { containerNamed } from "#model/objects/pod/roles.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containerNamed, initsOf } from "#model/objects/pod/roles.ts"
 
 export class Stopper {
   readonly #process: Process["Service"]
@@ -39,9 +40,12 @@ export class Stopper {
       const view = this.#runtime.view(worker.uid)
       const running = [...view.containers.values()].filter(({ state }) => state === "running")
       const order = worker.pod && new TerminationOrder(this.#process, worker.pod.spec, running.map(({ name }) => name))
-      yield* Effect.all(running.map((run) => this.kill(worker, run, worker.grace_s, order)),
-        { concurrency: "unbounded" })
+      const stops = running.map((run) => Effect.exit(this.kill(worker, run, worker.grace_s, order)))
+      const outcomes = yield* Effect.all(stops, { concurrency: "unbounded" })
+      yield* abortIfTerminating(worker)
+      // A sandbox is stopped even if the stop of a container has failed (killPodWithSyncResult).
       for (const id of view.sandboxes.keys()) yield* this.#runtime.call({ verb: "stopSandbox", id })
+      yield* Effect.all(outcomes)
     })
   }
 
@@ -59,8 +63,7 @@ export class Stopper {
         grace_ms + runtimeRequestTimeout_ms)
       worker.cancels.push(call.cancel)
       yield* call.answer
-      order?.ended(run.name)
-    })
+    }).pipe(Effect.ensuring(Effect.sync(() => order?.ended(run.name))))
   }
 
   /**
@@ -85,6 +88,13 @@ export class Stopper {
         yield* runtime.call({ verb: "removeSandbox", id: sandbox.id })
       }
     })
+  }
+
+  /** Removes the init containers' instances, because they run again in a new sandbox (purgeInitContainers). */
+  purgeInitContainers({ metadata, spec }: Pod): Effect.Effect<unknown> {
+    const view = this.#runtime.view(metadata.uid)
+    const runs = initsOf(spec).flatMap(({ name }) => runsOf(view, name).toReversed())
+    return Effect.forEach(runs, ({ id }) => Effect.ignore(this.#runtime.call({ verb: "removeContainer", id })))
   }
 
   /** Removes the sandboxes of a pod that is gone from the API and has stopped. Retries until it succeeds. */

@@ -7,10 +7,9 @@
  * controller does the reverse: it removes a volume from volumesAttached, then reads volumesInUse.
  * Source: pkg/kubelet/volumemanager WaitForAttachAndMount, reconciler; operationexecutor
  * GenerateVerifyControllerAttachedVolumeFunc, v1.36.
- * Deviates: `volumesInUse` is written when it changes instead of with the next node status, and no reconciler runs
+ * Deviates: A volume leaves `volumesInUse` at once instead of with the next node status, and no reconciler runs
  * every 100 ms.
- * Deviates: The kubelet sets up a pod's volumes one after the other; Kubernetes sets them up concurrently and also
- * ignores a claim that no container mounts.
+ * Deviates: The kubelet sets up a pod's volumes one after the other; Kubernetes sets them up concurrently.
  * Deviates: The kubelet mounts no terminating claim; Kubernetes mounts one that still has its protection finalizer. A
  * pod whose volume exceeds the driver's attach limit keeps waiting; Kubernetes rejects it.
  */
@@ -26,6 +25,7 @@ import { attachWait_ms, volumesRetry_ms } from "#model/limits/storage.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
 import {
   attachmentNameOf, claimNameOf, driver, isClaimed, isForeignClaim, uniqueNameOf
 } from "#model/objects/volume-constants.ts"
@@ -36,6 +36,7 @@ export interface Dependencies extends LocalDependencies {
   readonly node: Informer<Node>
   /** Posts the Node's status with this list, conditional on the resourceVersion. */
   readonly post: (volumesInUse: ReadonlyArray<string>, resourceVersion: string) => Effect.Effect<Node, ApiError>
+  readonly untilNextStatus_ms: () => number
 }
 /** A wait for a volume to appear in the Node's status.volumesAttached. */
 interface Waiting {
@@ -51,6 +52,11 @@ const hashedNameOf = ({ spec: { csi } }: PersistentVolume, node: string): string
   `csi-${createHash("sha256").update(csi!.volumeHandle + csi!.driver + node).digest("hex")}`
 /** The Node's status.volumesInUse, sorted. */
 const inUseOf = ({ status: { volumesInUse = [] } }: Node): ReadonlyArray<string> => volumesInUse.toSorted()
+
+/** Source: GetPodVolumeNames in pkg/volume/util, v1.36. */
+const isUsed = ({ spec }: Pod, volume: string): boolean =>
+  containersOf(spec).some(({ volumeDevices = [], volumeMounts = [] }) =>
+    [...volumeMounts, ...volumeDevices].some(({ name }) => name === volume))
 
 export class VolumeManager {
   readonly #on: Dependencies
@@ -93,7 +99,7 @@ export class VolumeManager {
       for (const declared of pod.spec.volumes ?? []) {
         const { name } = declared
         const claim = claimNameOf(pod, declared)
-        if (claim === undefined || mounted.some(({ volume }) => volume === name)) continue
+        if (claim === undefined || !isUsed(pod, name) || mounted.some(({ volume }) => volume === name)) continue
         if (this.#directories.get(uid)?.has(name) === true) continue
         const volume = yield* this.#volumeOf(pod, claim)
         if (volume.spec.csi !== undefined) volumes.push([name, volume])
@@ -103,7 +109,9 @@ export class VolumeManager {
         }
       }
       if (volumes.length === 0) return
-      this.#desired.set(uid, volumes.map(([, one]) => uniqueNameOf(one)!))
+      const names = volumes.map(([, one]) => uniqueNameOf(one)!)
+      if (names.some((name) => !this.#inUse.includes(name))) yield* this.#nextStatus(onCancel)
+      this.#desired.set(uid, names)
       yield* this.#post
       for (const [name, one] of volumes) {
         yield* this.#attached(uniqueNameOf(one)!, onCancel)
@@ -114,6 +122,15 @@ export class VolumeManager {
         yield* lock.withPermits(1)(this.#mountOne(uid, name, one))
       }
     })
+  }
+
+  /** A volume is reported as in use only with the next periodic status of the Node. */
+  #nextStatus(onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
+    const { process, untilNextStatus_ms } = this.#on
+    const due = process.cell<void, RuntimeFailed>()
+    process.after(untilNextStatus_ms(), () => due.succeed(undefined))
+    onCancel(() => due.fail(notReady))
+    return due.await
   }
 
   /** Checks the VolumeAttachment: volumesAttached may miss a pending detach (csi_attacher.go WaitForAttach). */

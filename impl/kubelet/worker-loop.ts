@@ -7,11 +7,12 @@
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
-import { actionsFor, successorOf } from "#impl/kubelet/actions.ts"
+import { actionsFor, outdatedRuns, successorOf } from "#impl/kubelet/actions.ts"
 import { Handlers } from "#impl/kubelet/handlers.ts"
 import { Hooks } from "#impl/kubelet/hooks.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
 import { type ProbeKill, Prober } from "#impl/kubelet/prober.ts"
+import type { PullIntents } from "#impl/kubelet/pull-intents.ts"
 import { Reporter } from "#impl/kubelet/reporter.ts"
 import { runsOf } from "#impl/kubelet/runs.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
@@ -39,6 +40,7 @@ export interface Dependencies {
   readonly journal: WorkerJournal
   readonly parts: Parts
   readonly statuses: StatusManager
+  readonly pullIntents: PullIntents
   readonly volumes: VolumeManager
   readonly programs?: ProgramRules | undefined
 }
@@ -82,7 +84,13 @@ export class WorkerLoop {
     if (worker.hooked !== container.name) this.#prober.observed(worker, container)
   }
 
+  /** Reports the final status. A deadline that passes during an eviction replaces its reason (ShouldEvict). */
   report(worker: Worker): void {
+    const disrupts = worker.rejection?.disrupts
+    const remaining_ms = this.#untilDeadline_ms(worker)
+    if (disrupts !== undefined && remaining_ms !== undefined && remaining_ms <= 0) {
+      worker.rejection = { ...deadlineExceeded, disrupts }
+    }
     this.#reporter.report(worker)
   }
   stopProbes(worker: Worker): void {
@@ -150,15 +158,21 @@ export class WorkerLoop {
     worker.timer = this.#on.process.after(delay_ms, () => this.wake(worker))
   }
 
+  #untilDeadline_ms({ pod, uid }: Worker): number | undefined {
+    const deadline_s = pod?.spec.activeDeadlineSeconds
+    const startTime = this.#on.statuses.current(uid)?.startTime
+    if (deadline_s === undefined || !startTime) return undefined
+    return millisOf(startTime) + deadline_s * 1000 - this.#on.process.wall_ms()
+  }
+
   /**
    * Fails a pod that has been active for its activeDeadlineSeconds, and returns whether it did. Otherwise sets a timer,
    * which is checked again every resync period since the wall clock may jump. Source: active_deadline.go.
    */
-  #enforceDeadline(worker: Worker, { spec: { activeDeadlineSeconds } }: Pod): boolean {
-    if (activeDeadlineSeconds === undefined) return false
-    const { process, statuses } = this.#on
-    const { startTime } = statuses.current(worker.uid)!
-    const deadlineRemaining_ms = millisOf(startTime!) + activeDeadlineSeconds * 1000 - process.wall_ms()
+  #enforceDeadline(worker: Worker): boolean {
+    const { process } = this.#on
+    const deadlineRemaining_ms = this.#untilDeadline_ms(worker)
+    if (deadlineRemaining_ms === undefined) return false
     if (deadlineRemaining_ms > 0) {
       worker.deadline =
         process.after(Math.min(Math.ceil(deadlineRemaining_ms), limits.podResync_ms), () => this.wake(worker))
@@ -173,10 +187,11 @@ export class WorkerLoop {
     // The delay after a failed sync does not hold back an update of the pod (UpdatePod, completeWork).
     if (pod.metadata.generation !== worker.syncedGeneration) worker.startRetry.clear()
     worker.syncedGeneration = pod.metadata.generation
-    if (this.#enforceDeadline(worker, pod)) return this.wake(worker)
-    const kills = this.#prober.containersToKill(worker)
-    if (kills.length > 0) return this.#renew(worker, this.#replace(worker, pod, kills))
+    if (this.#enforceDeadline(worker)) return this.wake(worker)
     const view = this.#on.runtime.view(worker.uid)
+    const outdated = outdatedRuns(pod, view).map((run) => ({ run, grace_s: pod.spec.terminationGracePeriodSeconds }))
+    const kills = outdated.length > 0 ? outdated : this.#prober.containersToKill(worker)
+    if (kills.length > 0) return this.#renew(worker, this.#replace(worker, pod, kills))
     const actions = actionsFor(pod, view, this.#on.parts.shouldRestart,
       (run) => this.#prober.probeResults(worker, run).started)
     this.#on.journal.initialised(worker, actions)
@@ -184,17 +199,15 @@ export class WorkerLoop {
     const until_ms = actions.start.map((start) => this.#starter.waitsUntil(worker, start))
     const due = actions.start.filter((_, i) => until_ms[i]! <= now_ms)
     if (due.length > 0) return this.#renew(worker, this.#starter.start(worker, pod, { ...actions, start: due }))
-    if (until_ms.length > 0) {
-      this.#retryIn(worker, Math.min(...until_ms) - now_ms)
-      this.#reporter.report(worker)
-    }
+    // A sync computes the status before it finds a back-off, so only the next one reports that (SyncPod).
+    if (until_ms.length > 0) this.#retryIn(worker, Math.min(...until_ms) - now_ms)
     if (!actions.isOver) return
     // Every container except the sidecars has terminated permanently.
     requestTermination(worker, "finished")
     this.wake(worker)
   }
 
-  /** Kills and restarts the containers that failed a liveness or startup probe. The rest of the pod keeps running. */
+  /** Kills and restarts the containers that failed a probe or have an old image. The rest of the pod keeps running. */
   #replace(worker: Worker, pod: Pod, kills: ReadonlyArray<ProbeKill>): Effect.Effect<unknown, RuntimeFailed> {
     return Effect.forEach(kills, ({ grace_s, run }) => {
       const next = successorOf(pod, this.#on.runtime.view(worker.uid), run)

@@ -27,8 +27,12 @@ interface SeenRun {
   readonly id: string
   readonly attempt: number
   readonly sandbox: string
+  readonly image: string
   readonly running: boolean
 }
+
+const seenAs = ({ attempt, id, image, sandbox, state }: ContainerState): SeenRun =>
+  ({ id, attempt, sandbox, image, running: state === "running" })
 
 interface Termination {
   readonly reason: "deleted" | "evicted" | "finished" | "removed" | "orphan"
@@ -53,12 +57,14 @@ export interface Worker {
   deadline: Timer | undefined
   /** The container whose postStart hook is running. Its start is not reported yet. */
   hooked: string | undefined
-  /** Functions that cancel the current operation's waits: for an image, a volume, a hook or a stop call. */
+  /** Functions that cancel the current operation's waits: for a volume, a preStop hook or a stop call. */
   cancels: Array<() => void>
   /** The probes of all its containers. */
   probes: ReadonlyArray<Probe>
   /** By container: the instance that was killed for a failed probe and restarted regardless of its exit code. */
   readonly condemned: Map<string, string>
+  /** By container: the image to which its crash loop back-off belongs. */
+  readonly images: Map<string, string>
   /** The number of completed init containers that the journal has recorded. */
   initialised: number | undefined
   /** Why the pod was evicted, rejected while running, or failed at its deadline. */
@@ -75,7 +81,7 @@ export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
   uid, pod, state: "syncing", grace_s: Infinity, pending: undefined, isBusy: false, isGone: false, timer: undefined,
   deadline: undefined, hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined,
   rejection: undefined, waiting: new Map(), startRetry: new Map(), seen: new Map(), decided: new Map(),
-  backedOff: new Map(), syncedGeneration: undefined
+  backedOff: new Map(), images: new Map(), syncedGeneration: undefined
 })
 
 const aborted: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "the pod is terminating" })
@@ -103,6 +109,11 @@ export const requestTermination = (worker: Worker, reason: Termination["reason"]
 
 /** The grace period that is passed to the runtime, which is at least `stopGrace_min_s`. */
 export const stopGrace_ms = (grace_s: number): number => Math.max(stopGrace_min_s, grace_s) * 1000
+
+const restartCause = (worker: Worker, previous: SeenRun, run: ContainerState): { changed?: true; condemned?: true } => {
+  if (previous.image !== run.image) return { changed: true }
+  return worker.condemned.get(run.name) === previous.id ? { condemned: true } : {}
+}
 
 export class WorkerJournal {
   readonly #journal: Journal["Service"]
@@ -135,7 +146,7 @@ export class WorkerJournal {
   found(worker: Worker, run: ContainerState): void {
     if (run.state === "created") return
     const running = run.state === "running"
-    worker.seen.set(run.name, { id: run.id, attempt: run.attempt, sandbox: run.sandbox, running })
+    worker.seen.set(run.name, seenAs(run))
     this.#container(worker, run.name, {
       type: "containerStatus.found", id: run.id, restartCount: run.attempt, running,
       ...(running ? {} : { exitCode: run.exitCode!, finished_ms: run.finished_ms! })
@@ -147,16 +158,16 @@ export class WorkerJournal {
     if (worker.pod === undefined) return
     const seen = worker.seen.get(run.name)
     if (run.state === "running" && seen?.id !== run.id) {
-      worker.seen.set(run.name, { id: run.id, attempt: run.attempt, sandbox: run.sandbox, running: true })
+      worker.seen.set(run.name, seenAs(run))
       this.#container(worker, run.name, {
         type: "containerStatus.started", id: run.id, restartCount: run.attempt,
         policy: policyFor(worker.pod.spec, run.name),
         ...(worker.decided.get(run.name) ?? { decided_ms: this.#process.monotonic_ms() }),
         ...(seen !== undefined && seen.sandbox !== run.sandbox ? { renewed: true } : {}),
-        ...(seen !== undefined && worker.condemned.get(run.name) === seen.id ? { condemned: true } : {})
+        ...(seen !== undefined && restartCause(worker, seen, run))
       }, "running")
     } else if (run.state === "exited" && seen?.id === run.id && seen.running) {
-      worker.seen.set(run.name, { id: run.id, attempt: run.attempt, sandbox: run.sandbox, running: false })
+      worker.seen.set(run.name, seenAs(run))
       this.#container(worker, run.name, {
         type: "containerStatus.exited", id: run.id, exitCode: run.exitCode!, finished_ms: run.finished_ms!
       }, "exited")

@@ -10,6 +10,7 @@ import type { RunInput } from "#properties/harness/engine/generators/run-input.t
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { run } from "#properties/harness/engine/run.ts"
 import type { Property } from "#properties/framework/property.ts"
+import { nextSync_ms } from "#properties/kubelet/facts.ts"
 
 const worker = (name: string) => ({ name, zone: "zone-a", capacity: { cpu: "4", memory: "8Gi", pods: "20" } })
 const input: RunInput = {
@@ -68,7 +69,9 @@ run({ ...input, topology: { ...input.topology, hasStorage: true, resources }, sa
 const says = (property: Property, told: ReadonlyArray<Line>): string | undefined => {
   const monitors = new Monitors([property])
   monitors.onEvent(told)
-  return monitors.firstViolationAtQuiescence(end_ms)?.message
+  // A kubelet may explain a waiting container only in the pod's next sync.
+  const wait_ms = property.id.startsWith("kubelet.") ? nextSync_ms() : 0
+  return monitors.firstViolationAtQuiescence(end_ms + wait_ms)?.message
 }
 
 type Lie = (told: ReadonlyArray<Line>) => ReadonlyArray<Line>

@@ -1,15 +1,20 @@
 /** The order of events on a machine: pod admission, sandbox creation, image pulls and container runs. */
 import type { Line } from "#model/events.ts"
+import { isActive } from "#model/objects/pod/phase.ts"
 import type { History } from "#properties/framework/history.ts"
-import { isRealKubelet, machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { after, keyed } from "#properties/framework/order.ts"
 import { nodeOf } from "#properties/framework/order/keys.ts"
 import { always, satisfied, type Property } from "#properties/framework/property.ts"
 
-/** Kubernetes' kubelet removes the init containers before it runs them in a new sandbox (purgeInitContainers). */
-const isPurged = (history: History, id: string, attempts: Attempts | undefined): boolean =>
-  isRealKubelet(history) && history.part(Runs).get(id)?.attempt === attempts?.last
+/** A kubelet removes a container's last record for a new sandbox (purgeInitContainers), or once its pod has ended. */
+const isPurged = (history: History, id: string, attempts: Attempts | undefined): boolean => {
+  const run = history.part(Runs).get(id)
+  if (run === undefined || run.attempt !== attempts?.last) return false
+  const pod = history.now.pods.known(run.podUid)
+  return pod === undefined || !isActive(pod) || !pod.spec.containers.some(({ name }) => name === run.name)
+}
 
 interface Attempts {
   last: number

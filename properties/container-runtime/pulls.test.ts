@@ -24,9 +24,14 @@ describe("a pull of an image that is present", () => {
     expect(pulledAgain(3_500, starts(3_000, "container-runtime"))).toBeUndefined()
     expect(pulledAgain(9_000, starts(3_000, "container-runtime"))).toContain("already present")
   })
-  it("is invalid after the queue was empty or the kubelet restarted", () => {
+  it("is invalid after the queue was empty", () => {
     expect(pulledAgain(11_000, image(9_000, "pulled", "job"))).toContain("already present")
-    expect(pulledAgain(9_000, starts(3_000, "kubelet"), image(9_000, "pulled", "job"))).toContain("already present")
+  })
+  it("is valid once after the kubelet restarted", () => {
+    const restarted = [starts(3_000, "kubelet"), image(9_000, "pulled", "job")]
+    expect(pulledAgain(9_000, ...restarted)).toBeUndefined()
+    expect(pulledAgain(20_000, ...restarted, image(9_000, "pullBegan", "web"), image(10_000, "pulled", "web")))
+      .toContain("already present")
   })
 })
 

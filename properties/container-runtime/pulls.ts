@@ -6,7 +6,7 @@ import { containersOf } from "#model/objects/pod/roles.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
-import { isRealKubelet, machineOf, memoryLost } from "#properties/kubelet/facts.ts"
+import { machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { pullRace_ms } from "#properties/kubelet/images.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -147,12 +147,12 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
         case "image.pullBegan": {
           const since_ms = present.get(key)
           const kubelet = history.processes.get(`kubelet/${node}`)?.started
-          const isUnverified = isRealKubelet(history) && pulledBy.get(key) !== kubelet
+          const isUnverified = pulledBy.get(key) !== kubelet
           pulledBy.set(key, kubelet)
           const chain = chains.get(node)
           const decided_ms = decidedAt_ms(history, node)
           // Kubernetes' kubelet asks for the size of a pulled image before it takes the next pull from its queue.
-          const sized_ms = isRealKubelet(history) ? history.part(NodeFaults).latency_ms(node, chain?.ended_ms ?? 0) : 0
+          const sized_ms = history.part(NodeFaults).latency_ms(node, chain?.ended_ms ?? 0)
           const began_ms = chain !== undefined && decided_ms - chain.ended_ms <= pullRace_ms + sized_ms
             ? Math.min(chain.began_ms, decided_ms) : decided_ms
           chains.set(node, { began_ms, ended_ms: Infinity, image: entity })

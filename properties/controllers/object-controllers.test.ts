@@ -199,7 +199,12 @@ const cases: ReadonlyArray<readonly [id: string, message: string, valid: () => O
     () => reportsQuota(1_000, "1"),
     () => reportsQuota(30_000, "1")
   ],
-  ["resource-quota.hard-limits-published", "1 of pods used", () => releasesQuota(1_000), () => releasesQuota(30_000)],
+  [
+    "resource-quota.hard-limits-published",
+    'status.used.pods "1", expected 0',
+    () => releasesQuota(1_000),
+    () => releasesQuota(30_000)
+  ],
   [
     "node-ipam.pod-cidr-in-cluster-cidr",
     "within clusterCidr",

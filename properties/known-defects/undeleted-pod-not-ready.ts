@@ -27,7 +27,7 @@ export const undeletedPodNotReady: KnownDefect = {
   scenario: "examples/known-defects/undeleted-pod-not-ready.scenario.yaml",
   isSimulated: false,
   components: ["job-controller"],
-  breaks: ["job.status-matches-recent-pods", "job.status-updated-promptly"],
+  breaks: ["job.status-matches-recent-pods", "job.status-updated-promptly", "job.converges"],
   uses: [FailedWrites],
   cause
 }

@@ -80,8 +80,8 @@ const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArr
     ...heldBeside(history, kubelet, uid),
     ...bound.map(({ metadata }) => metadata),
     ...history.containers.onNode(machine),
-    // Kubernetes' kubelet admits a static pod before its predecessor has ended.
-    ...(isRealKubelet(history) ? [...history.part(Manifests).current.values()] : [])
+    // A kubelet counts a static pod before its predecessor has ended.
+    ...[...history.part(Manifests).current.values()]
       .filter(({ pod }) => pod.spec.nodeName === machine)
       .map(({ pod }) => pod.metadata)
   ]

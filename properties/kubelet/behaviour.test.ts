@@ -1,35 +1,6 @@
 /** Kubelet behaviour from upstream's source, in small runs that also check all charts and properties. */
 import { expect, it } from "vitest"
-import { exemptedOf } from "#properties/harness/engine/check/cases.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { Run } from "#properties/harness/engine/run.ts"
-
-const { options } = judging()
-/**
- * Runs the pods, created at 5 s, on one worker. Returns a function that selects the events of a type. Its `checked`
- * gives the number of cases that a property checked without an exemption.
- */
-const runOf = (
-  pods: Record<string, object>, safety_ms: number, faults: ReadonlyArray<object> = [], later: ReadonlyArray<object> = []
-) => {
-  const lines: Array<any> = []
-  const run = new Run(decodeRunInput({
-    seed: 1, swarm: [], choices: [], safety_ms, core_ms: 0, healed_ms: 0, faults,
-    topology: { etcds: 1, apiServers: 1, schedulers: 1, controllerManagers: 1,
-      workers: [{ name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "16Gi", pods: "110" } }] },
-    operations: [...Object.entries(pods).map(([name, spec]) => ({ at_ms: 5_000, type: "pod.create", name, spec })),
-      ...later].map((operation, id) => ({ id, ...operation }))
-  }), { ...options, record: (line) => lines.push(line) })
-  while (run.step()) { /* The run does the work. */ }
-  expect(run.result().broken?.message).toBeUndefined()
-  const events = (type: string, resource?: string) =>
-    lines.filter(({ event }) => event.type === type && (resource === undefined || event.resource === resource))
-  const cases = run.cases()
-  return Object.assign(events, { checked: (id: string) => cases[id]!.premises - exemptedOf(cases[id]!) })
-}
-const podOf = (image: string, more: object = {}, args: ReadonlyArray<string> = []) =>
-  ({ containers: [{ name: "main", image, args }], ...more })
+import { podOf, runOf } from "#properties/testing/kubelet-run.ts"
 
 it("a pod shows ImagePullBackOff from the first sync after a failed pull until the next pull", () => {
   const events = runOf({ p: podOf("missing/web:1") }, 120_000)

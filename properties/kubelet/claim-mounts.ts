@@ -7,6 +7,7 @@ import { attachWait_ms } from "#model/limits/storage.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { volumeReferences } from "#model/objects/pod/references.ts"
 import { claimNameOf, claimProtection, claimsOf, uniqueNameOf } from "#model/objects/volume-constants.ts"
@@ -17,7 +18,7 @@ import { allowed, prompt } from "#properties/framework/specification/checks.ts"
 import type { Postponement } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { kubeletComponent } from "#properties/kubelet/component.ts"
-import { isRealKubelet, prompt_ms } from "#properties/kubelet/facts.ts"
+import { prompt_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { attachmentOf } from "#properties/storage/attachment-of.ts"
@@ -104,6 +105,10 @@ class MountObserver {
     const isSimple = ({ persistentVolumeClaim, projected }: Declared): boolean =>
       Boolean(persistentVolumeClaim ?? projected)
     if (others.length > 0 || !spec.volumes!.every(isSimple) || volumeReferences(spec).length > 0) return true
+    // A kubelet need not mount a volume that no container uses (GetPodVolumeNames).
+    const used = containersOf(spec).flatMap(({ volumeMounts = [] }) => volumeMounts.map(({ name }) => name))
+    if (spec.volumes!.some(({ name, persistentVolumeClaim }) => persistentVolumeClaim && !used.includes(name)))
+      return true
     const stored = now.persistentvolumeclaims.named(claim)
     if (stored === undefined || hasDeletionTimestamp(stored)) return true
     const handle = handleOf(this.#history, claim)
@@ -177,8 +182,8 @@ class MountObserver {
     const wasClaimBound = history.at(bound.revision).persistentvolumeclaims.named(claim)?.status.phase === "Bound"
     const wasTaken = (this.#unmounted_ms.get(handleOf(history, claim) ?? "") ?? -Infinity) >= bound.at_ms
     const mayBackOff = !wasClaimBound || wasTaken || due_ms - bound.at_ms > attachWait_ms / 2
-    // Kubernetes' kubelet reports a volume as in use only with its next status, and then waits for a back-off.
-    const report_ms = isRealKubelet(history) ? 2 * nodeStatusUpdateFrequency_ms : 0
+    // A kubelet reports a volume as in use only with its next status, and then waits for a back-off.
+    const report_ms = 2 * nodeStatusUpdateFrequency_ms
     return [{ exemption: volumeBackOff, until_ms: due_ms + report_ms + (mayBackOff ? attachWait_ms : 0) }]
   }
 }

@@ -11,7 +11,7 @@ import { timeOf } from "#model/objects/time.ts"
 import type { AnyWrite } from "#model/specification.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
-import { isNodeReady, isRealKubelet, machineOf, syncRetry_ms } from "#properties/kubelet/facts.ts"
+import { isNodeReady, machineOf, syncRetry_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { type Exited, type Run, Runs } from "#properties/kubelet/runs.ts"
 import type { Component, Postponement } from "#properties/framework/specification/component.ts"
@@ -69,7 +69,6 @@ const preemptionInProgress = {
 }
 
 const preemptionWaits = (history: History, { spec }: Pod): ReadonlyArray<Postponement> => {
-  if (!isRealKubelet(history)) return none
   const victims = history.part(Kubelets).workers(`kubelet/${spec.nodeName}`)
   return victims.flatMap(({ evictions, uid }) => {
     const preempted = evictions.find(({ event }) => event.type === "podWorker.preempted")

@@ -10,7 +10,7 @@ import type { NodeObserver } from "#properties/framework/specification/node-comp
 import { kubeletComponent } from "#properties/kubelet/component.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import { dueView, limitView, pressureView } from "#properties/kubelet/eviction-views.ts"
-import { isRealKubelet, ofPostedPods, using } from "#properties/kubelet/facts.ts"
+import { ofPostedPods, using } from "#properties/kubelet/facts.ts"
 import { Kubelets, resourceOf, type Worker } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
@@ -92,7 +92,7 @@ const byRules = sharing<Property>({ trust }, [
   })
 ])
 
-/** Kubernetes' kubelet gives the eviction's reason only to a termination that it has yet to begin. */
+/** A kubelet gives the eviction's reason only to a termination that it has yet to begin. */
 const wasTerminatingAlready = ({ evictions, terminations }: Worker): boolean =>
   (terminations[0]?.seq ?? Infinity) < evictions[0]!.seq
 
@@ -105,7 +105,7 @@ const evictedPodFails = withTraits(
       isOver(pod) &&
       event.shown === undefined &&
       history.part(Kubelets).worker(actor, entity)?.evictions[0]?.event.type === "shortage.evicted" &&
-      !(isRealKubelet(history) && wasTerminatingAlready(history.part(Kubelets).worker(actor, entity)!)),
+      !wasTerminatingAlready(history.part(Kubelets).worker(actor, entity)!),
     check: (pod) =>
       (pod.status.phase === "Succeeded" ? haveSucceeded(pod.status) : pod.status.reason !== undefined) ||
       `with phase ${pod.status.phase} and no reason after its eviction; expected Failed with a reason`

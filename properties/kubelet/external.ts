@@ -14,11 +14,9 @@ export const internalToKubelet: Readonly<Record<string, ReadonlyArray<string>>> 
     "kubelet.initialized-before-main-containers",
     "kubelet.running-container-not-reported-dead"
   ],
-  // Kubernetes' kubelet cancels neither (kubernetes/kubernetes#113606).
-  "how the simulated kubelet cancels a stop or a pull": [
-    "kubelet.shortened-grace-period-enforced",
-    "kubelet.image-pulled-promptly"
-  ],
+  // Kubernetes' kubelet cancels no stop (kubernetes/kubernetes#113606).
+  "how the simulated kubelet cancels a stop": ["kubelet.shortened-grace-period-enforced"],
+  "the kubelet's queue of pulls and their back-offs": ["kubelet.image-pulled-promptly"],
   "the simulated kubelet's conditional patches": [
     "kubelet.status-only-for-own-pods",
     "kubelet.status-patch-targets-same-pod"

@@ -45,8 +45,7 @@ export const nextSync_ms = (backOff_ms = Infinity): number =>
   Math.min(backOff_ms, podResync_ms) * (1 + syncErrorJitter) + prompt_ms
 
 /** Until a status says why a container waits. A failed sync and a failed status update are each retried twice. */
-export const explained_ms = (history: History): number =>
-  2 * (syncRetry_ms + statusFullSync_ms) + (isRealKubelet(history) ? nextSync_ms() : 0)
+export const explained_ms = 2 * (syncRetry_ms + statusFullSync_ms) + nextSync_ms()
 
 /** The statuses of the regular containers, then those of the init containers. */
 export const statusesOf = (pod: Pod | undefined): ReadonlyArray<ContainerStatus> => pod ? statusesIn(pod.status) : []

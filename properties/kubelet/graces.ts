@@ -13,12 +13,13 @@
 import { gracePeriod_s, stopTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
 import { relistWait_ms, runtimeRequestTimeout_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { containersOf, lastingOf } from "#model/objects/pod/roles.ts"
+import { lastingOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { PullTimes } from "#properties/kubelet/pull-times.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { about, always, needing, type Property, simulatorOnly, type Violation } from "#properties/framework/property.ts"
 
@@ -56,19 +57,6 @@ const occupied_ms = (history: History, pod: Pod, from_ms: number): number => {
       .map(({ at_ms, event }) => Math.min(at_ms + event.grace_ms, exits[0]?.at_ms ?? Infinity) - from_ms)))
 }
 
-/** ASSUMED: the longest queue of pulls or postStart hook. */
-const sync_max_ms = 300_000
-
-/** How long after `from_ms` Kubernetes' kubelet was still in a sync that may pull an image or run a postStart hook. */
-export const blocked_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => {
-  if (!isRealKubelet(history)) return 0
-  const mayBlock = containersOf(spec).some(({ imagePullPolicy, lifecycle, name }) =>
-    lifecycle?.postStart !== undefined || imagePullPolicy === "Always"
-    || (history.part(Runs).ofPod(uid, name)[0]?.created.at_ms ?? Infinity) > from_ms)
-  const [terminating] = history.part(Kubelets).worker(`kubelet/${spec.nodeName}`, uid)?.terminations ?? []
-  return mayBlock ? Math.max(0, Math.min(sync_max_ms, (terminating?.at_ms ?? Infinity) - from_ms)) : 0
-}
-
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */
 const checkGracePeriods =
   (history: History, uid: string, machine: string, cancelsStops: boolean): Violation | undefined => {
@@ -100,6 +88,7 @@ const enforced = (id: string, says: string, cancelsStops: boolean): Property =>
       history.part(NodeFaults)
       history.part(Kubelets)
       history.part(Runs)
+      history.part(PullTimes)
       /** The terminating pods that may be running. */
       const terminating = new Set<string>()
       const firstOverdue = (): Violation | undefined => {

@@ -1,6 +1,6 @@
 /**
  * Before any fault, a pod waits for its images no longer than necessary. Images are pulled one at
- * a time and only when a pod needs them. A pod whose images are present starts, and a terminating pod does not wait for
+ * a time and only when a pod needs them. A pod whose images are present starts, and a terminating pod waits only for
  * a pull. A pull counts as failed only if the runtime reports the failure.
  * Source: pkg/kubelet/images/image_manager.go, puller.go serialImagePuller, v1.36.
  */
@@ -13,7 +13,7 @@ import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { beforeAnyFault, type Deadlines, isServing } from "#properties/kubelet/deadlines.ts"
 import { isPlain, machineOf, podUidOf, prompt_ms, syncRetry_ms } from "#properties/kubelet/facts.ts"
-import { Images } from "#properties/kubelet/images.ts"
+import { Images, pullRace_ms } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
@@ -37,7 +37,8 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
     if (!isServing(history, nodeName)) return deadlines.close(uid, "run", "remove")
     if (deletionTimestamp !== undefined) {
       deadlines.close(uid, "run")
-      return finalizers.length > 0 ? deadlines.close(uid, "remove")
+      const isBlocked = images.pulledOn(nodeName) !== undefined && !images.areReadyFor(pod, at_ms)
+      return finalizers.length > 0 || isBlocked ? deadlines.close(uid, "remove")
         : deadlines.open(pod, "remove", "is terminating without containers but is not removed")
     }
     // Other properties cover the other reasons to wait.
@@ -79,13 +80,8 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
 
 interface Demand {
   readonly isAlways: boolean
-  /** A kubelet observes a pod's removal with a delay. */
+  /** A kubelet observes a pod's removal with a delay, and that cancels no queued pull (puller.go). */
   readonly until_ms: number
-  /**
-   * An update replaced the image, which does not cancel a queued pull (processImagePullRequests in puller.go). A
-   * deletion cancels one only in the simulator: see the deviation in impl/kubelet/images.ts.
-   */
-  readonly isReplaced: boolean
 }
 /** The images needed on each machine by the pods bound to it and the static pods that its kubelet has workers for. */
 class Demands {
@@ -106,21 +102,21 @@ class Demands {
     const isGone = event.type === "object.deleted" || event.type === "podWorker.forgotten"
     // The update may have changed an image.
     if (change?.type === "object.updated" && change.previous.spec !== pod.spec) {
-      this.#set(change.previous, at_ms + prompt_ms, true)
+      this.#set(change.previous, at_ms + prompt_ms)
     }
     this.#set(pod, isGone ? at_ms + prompt_ms : Infinity)
   }
-  #set({ metadata: { uid }, spec }: Pod, until_ms: number, isReplaced = false): void {
+  #set({ metadata: { uid }, spec }: Pod, until_ms: number): void {
     for (const { image, imagePullPolicy, name } of containersOf(spec)) {
       this.#all.set(`${spec.nodeName} ${image}`, `${uid}/${name}`,
-        { isAlways: imagePullPolicy === "Always", until_ms, isReplaced })
+        { isAlways: imagePullPolicy === "Always", until_ms })
     }
   }
-  /** The demands for a pull that begins at `at_ms`, and may have been queued since `queued_ms`. */
-  of(machine: string, image: string, at_ms: number, queued_ms: number): ReadonlyArray<Demand> {
+  /** The demands for a pull that may have been queued since `queued_ms`. */
+  of(machine: string, image: string, queued_ms: number): ReadonlyArray<Demand> {
     const key = `${machine} ${image}`
-    for (const [container, { isReplaced, until_ms }] of [...this.#all.of(key)]) {
-      if (until_ms < (isReplaced ? queued_ms : at_ms)) this.#all.take(key, container)
+    for (const [container, { until_ms }] of [...this.#all.of(key)]) {
+      if (until_ms < queued_ms) this.#all.take(key, container)
     }
     return Array.from(this.#all.of(key), ([, demand]) => demand)
   }
@@ -146,8 +142,9 @@ const pullsInTurn = (history: History, deadlines: Deadlines) => {
     if (event.type === "image.pullBegan") {
       const other = images.pulledOn(machine)
       if (other !== undefined) return `${machine} began pulling ${entity} while it was still pulling ${other}`
-      if (lastEnded_ms.get(machine) !== at_ms) busySince_ms.set(machine, at_ms)
-      const all = demands.of(machine, entity, at_ms, busySince_ms.get(machine) ?? at_ms)
+      const ended_ms = lastEnded_ms.get(machine)
+      if (ended_ms === undefined || at_ms - ended_ms > pullRace_ms) busySince_ms.set(machine, at_ms)
+      const all = demands.of(machine, entity, busySince_ms.get(machine) ?? at_ms)
       if (images.has(machine, entity, at_ms) && !all.some(({ isAlways }) => isAlways)) {
         return `${machine} pulled ${entity} although it is already present and no pod has imagePullPolicy Always`
       }

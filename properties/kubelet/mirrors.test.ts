@@ -7,12 +7,12 @@ import { manifestOf } from "#properties/testing/kubelet-history.ts"
 const created_ms = 100_000
 const nodeOf = (uid) => ({ kind: "Node", metadata: { name: "n", uid }, spec: {}, status: {} })
 
-const messageAfter = (wait_ms, { isRecreated, replaced }) => {
+const messageAfter = (wait_ms, { isRecreated }) => {
   const commits = new Commits()
   const { started, written } = manifestOf()
   const earlier = isRecreated ? [commits.put(0, "nodes", nodeOf("old")), commits.drop(0, "nodes", nodeOf("old"))] : []
   return broken(named(properties, "kubelet.mirror-pod-created-promptly"), [
-    [0, "world", { type: "run.started", workers: [], replaced }],
+    [0, "world", { type: "run.started", workers: [] }],
     ...written,
     started,
     ...earlier,
@@ -21,14 +21,13 @@ const messageAfter = (wait_ms, { isRecreated, replaced }) => {
   ])
 }
 
-it("Kubernetes' kubelet may wait for the pod's next sync if the Node was created again", () => {
-  expect(messageAfter(70_000, { isRecreated: true, replaced: "kubelet" })).toBeUndefined()
+it("a kubelet may wait for the pod's next sync if the Node was created again", () => {
+  expect(messageAfter(70_000, { isRecreated: true })).toBeUndefined()
 })
 
 it.each([
-  ["for longer than one sync period", 150_000, { isRecreated: true, replaced: "kubelet" }],
-  ["for its first Node", 70_000, { isRecreated: false, replaced: "kubelet" }],
-  ["if it is the simulated one", 70_000, { isRecreated: true }]
+  ["for longer than one sync period", 150_000, { isRecreated: true }],
+  ["for its first Node", 70_000, { isRecreated: false }]
 ])("a kubelet may not wait %s", (_, wait_ms, situation) => {
   expect(messageAfter(wait_ms, situation)).toContain("without a mirror pod")
 })

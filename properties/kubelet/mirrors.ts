@@ -10,7 +10,7 @@ import { isMirror, mirrorKey, staticNamespace } from "#model/objects/pod/static.
 import { ByActor } from "#properties/framework/by-actor.ts"
 import type { History } from "#properties/framework/history.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
-import { isRealKubelet, nextSync_ms, podKey, using, wasInformed } from "#properties/kubelet/facts.ts"
+import { nextSync_ms, podKey, using, wasInformed } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import {
@@ -80,11 +80,10 @@ const mirroredWithin = (
 })
 
 /**
- * Kubernetes' kubelet creates the mirror pods at once only for the first Node that it sees. If the Node is deleted and
+ * A kubelet creates the mirror pods at once only for the first Node that it sees. If the Node is deleted and
  * created again, each waits for its pod's next sync (tryReconcileMirrorPods in kubelet.go, v1.36).
  */
 const awaitsNextSync = (history: History, { metadata: { name, uid } }: Node): boolean => {
-  if (!isRealKubelet(history)) return false
   const { nodes } = history.now
   const isSuccessor = [...nodes.history(name)].some(({ object }) => object && object.metadata.uid !== uid)
   return isSuccessor && history.at_ms <= nodes.first(uid)!.at_ms + nextSync_ms()

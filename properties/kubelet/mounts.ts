@@ -14,19 +14,20 @@ import { isDirectory } from "#properties/storage/attachments.ts"
 
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
 
-/** The type of the event that a container emits when it reads the volume. */
-const readEventOf = (history: History, pod: Pod, volume: Volume): string => {
+/** The types of event that a container can emit when it reads the volume. */
+const readEventsOf = (history: History, pod: Pod, volume: Volume): ReadonlyArray<string> => {
   const { emptyDir, hostPath } = volume
-  if (!isClaimed(volume)) return emptyDir || hostPath ? "directory.read" : "files.read"
-  return isDirectory(history, pod, volume) ? "directory.read" : "volume.read"
+  if (!isClaimed(volume)) return [emptyDir || hostPath ? "directory.read" : "files.read"]
+  // The claim may have been replaced by one with a CSI volume.
+  return isDirectory(history, pod, volume) ? ["directory.read", "volume.read"] : ["volume.read"]
 }
 
 /** A container's start time and the volumes that it has not read yet. */
 interface PendingReads {
   readonly at_ms: number
   readonly pod: Pod
-  /** By volume name: the expected event type. */
-  readonly volumes: Map<string, string>
+  /** By volume name: the expected event types. */
+  readonly volumes: Map<string, ReadonlyArray<string>>
 }
 
 const mountsAreComplete = (history: History) => {
@@ -48,7 +49,7 @@ const mountsAreComplete = (history: History) => {
     const mounted = (containerNamed(pod.spec, name)?.volumeMounts ?? []).map((one) => one.name)
     const volumes = new Map((pod.spec.volumes ?? [])
       .filter((one) => !isTokenVolume(one) && mounted.includes(one.name))
-      .map((one) => [one.name, readEventOf(history, pod, one)]))
+      .map((one) => [one.name, readEventsOf(history, pod, one)]))
     if (lasting.has(entity) && volumes.size > 0) pendingReads.set(entity, { at_ms, pod, volumes })
     return satisfied
   }
@@ -66,7 +67,7 @@ const mountsAreComplete = (history: History) => {
       if (/^(server|stubborn)$/.test(event.program.kind)) lasting.add(entity)
     } else if (event.type === "directory.read" || event.type === "volume.read" || event.type === "files.read") {
       const found = pendingReads.get(event.type === "files.read" ? entity.split(" ")[0]! : event.container)?.volumes
-      if (found?.get(event.volume) === event.type) found.delete(event.volume)
+      if (found?.get(event.volume)?.includes(event.type)) found.delete(event.volume)
       return event.type === "directory.read" ? checkEmptyDirOwner(entity, event.podUid, event.volume) : undefined
     } else if (event.type === "container.exited") pendingReads.delete(entity)
     else if (event.type === "container.started") {

@@ -13,7 +13,7 @@ import type { Lease } from "#model/objects/lease.ts"
 import type { Node, NodeCondition } from "#model/objects/node.ts"
 import { millisOf } from "#model/objects/time.ts"
 import type { History } from "#properties/framework/history.ts"
-import { isRealKubelet, isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
+import { isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
 import { always, eventually, type Property } from "#properties/framework/property.ts"
 
 type Explanation = readonly [reason: string, message: string]
@@ -127,15 +127,15 @@ const isOnTime = (history: History, { renewTime }: Lease["spec"], previous: Leas
   const since_ms = millisOf(renewTime!) - millisOf(previous.spec.renewTime!)
   const shortest_ms = heartbeats.nodeLeaseRenewInterval_ms
   const longest_ms = shortest_ms * (1 + nodeLeaseJitter) + prompt_ms
-  // Kubernetes' kubelet creates a deleted Lease again in the middle of a renewal, which it then repeats.
-  const isRepeated = isRealKubelet(history) && now.leases.first(previous.metadata.uid)?.object === previous
+  // A kubelet creates a deleted Lease again in the middle of a renewal, which it then repeats.
+  const isRepeated = now.leases.first(previous.metadata.uid)?.object === previous
   return ((since_ms >= shortest_ms || isRepeated) && since_ms <= longest_ms)
     || `was renewed after ${since_ms} ms; expected ${shortest_ms} to ${longest_ms} ms`
 }
 
-/** True if a real kubelet had recovered from every fault by its previous renewal. Few of its runs have none at all. */
+/** True if the kubelet had recovered from every fault by its previous renewal. */
 const wasUndisturbed = (history: History, node: string, previous: Lease | undefined): boolean => {
-  if (!isRealKubelet(history) || !history.faultFree.doClocksAgree || !previous?.spec.renewTime) return false
+  if (!history.faultFree.doClocksAgree || !previous?.spec.renewTime) return false
   const started_ms = history.processes.get(`kubelet/${node}`)?.since_ms ?? Infinity
   return Math.max(started_ms, history.able.recovered_ms(node)) < millisOf(previous.spec.renewTime) - history.epoch_ms
 }

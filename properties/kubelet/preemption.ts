@@ -9,7 +9,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, amountsOf, requestsOf } from "#model/objects/requests.ts"
 import type { History } from "#properties/framework/history.ts"
 import { recentChange } from "#properties/kubelet/exemptions.ts"
-import { isRealKubelet, machineOf, using } from "#properties/kubelet/facts.ts"
+import { machineOf, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -77,7 +77,7 @@ const stayingBefore = ({ actor, history, line }: EventContext<"podWorker.preempt
   history.part(Kubelets).workers(actor).flatMap((worker) => isHeld(worker) && worker.evictions
     .every(({ event, seq }) => seq === line.seq || "volume" in event) ? worker.uid : [])
 
-/** By the event of a real kubelet's preemption: the victims that are still to come. */
+/** By the event of a preemption: the victims that are still to come. */
 const remaining = new WeakMap<Line, ReadonlyArray<Pod>>()
 
 /**
@@ -124,7 +124,8 @@ const choosesClosestVictims = always({
       return requested > 0 && lacking > 0 ? [[resource, lacking]] : []
     }))
     const expected = choose(staying.filter(({ metadata }) => mayPreempt(history, entity, metadata.uid)), missing)
-    const isExpected = isRealKubelet(history) ? isNextVictim(context, victims[0]!, expected)
+    // An event may also name all victims, as in the traces of earlier releases.
+    const isExpected = victims.length === 1 ? isNextVictim(context, victims[0]!, expected)
       : expected.toSorted().join() === victims.toSorted().join()
     return isExpected || `preempted [${victims.join(", ")}] for ${name}; expected [${expected.join(", ")}]`
   }

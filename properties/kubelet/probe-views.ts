@@ -6,7 +6,7 @@ import { slowestClock } from "#model/limits/hardware.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import type { History } from "#properties/framework/history.ts"
 import { noticed_ms, slow } from "#properties/framework/history/bounds.ts"
-import { clockTolerance_ms, isRealKubelet, statusesOf, wasPaused } from "#properties/kubelet/facts.ts"
+import { clockTolerance_ms, statusesOf, wasPaused } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { containerOf, failsItsHook, failuresOf, isPredictable, pauseOf } from "#properties/kubelet/programs.ts"
 import type { StartedRun } from "#properties/kubelet/runs.ts"
@@ -58,12 +58,14 @@ const mayHaveFailedHook = (history: History, run: StartedRun, container: Contain
   return history.processes.periods(runtime, "over").some(({ from_ms }) => from_ms >= started.at_ms && from_ms <= end_ms)
 }
 
-/** Kubernetes' kubelet restarts a running container whose image has been changed (computePodActions). */
-const hasAnotherImage = (history: History, { created, name, podUid }: StartedRun): boolean =>
-  isRealKubelet(history) &&
-  history.now.pods
+/** A kubelet restarts a running container whose image has been changed (computePodActions). */
+const hasAnotherImage = (history: History, { created, name, podUid }: StartedRun): boolean => {
+  const images = history.now.pods
     .versions(podUid)
-    .some(({ object }) => object && containerOf(object, name)?.image !== created.event.image)
+    .flatMap(({ object }) => (object && containerOf(object, name)?.image) ?? [])
+  const own = images.indexOf(created.event.image)
+  return own >= 0 && images.slice(own).some((image) => image !== created.event.image)
+}
 
 const instanceOf = (history: History, run: StartedRun, probes: Instance["probes"]): Instance => ({
   name: run.name,

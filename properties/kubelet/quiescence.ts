@@ -2,7 +2,6 @@
  * At quiescence the API has each container's state and the reason for any wait.
  * Source: computeInitContainerActions and computePodActions in pkg/kubelet/kuberuntime, v1.36.
  */
-import { statusFullSync_ms } from "#model/limits/kubelet.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { volumeReferences } from "#model/objects/pod/references.ts"
 import { initsOf, isSidecar } from "#model/objects/pod/roles.ts"
@@ -11,7 +10,7 @@ import { isActive, isReady } from "#model/pod/phase.ts"
 import { boundSince_ms, readySince_ms } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
 import { recentChange } from "#properties/kubelet/exemptions.ts"
 import {
-  explained_ms, failedByPodGc, isNodeReady, isPlainExceptInits, isRunning, nextSync_ms, statusesOf, syncRetry_ms
+  explained_ms, failedByPodGc, isNodeReady, isPlainExceptInits, isRunning, statusesOf
 } from "#properties/kubelet/facts.ts"
 import { missingReference } from "#properties/framework/obstacles/references.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
@@ -21,8 +20,8 @@ import { canMountAgain } from "#properties/storage/attachments.ts"
 
 /** The pod's containers, binding, node or kubelet changed too recently for the status to show it. */
 const notYetReported: Unless<Pod> = {
-  ...recentChange, atMost_ms: 2 * (syncRetry_ms + statusFullSync_ms) + nextSync_ms(),
-  when: (pod, { history, now }) => explained_ms(history) + Math.max(
+  ...recentChange, atMost_ms: explained_ms,
+  when: (pod, { history, now }) => explained_ms + Math.max(
     history.part(Runs).changed_ms(pod.metadata.uid), boundSince_ms(now, pod),
     readySince_ms(now, now.nodes.named(pod.spec.nodeName!)!),
     history.processes.get(`kubelet/${pod.spec.nodeName}`)?.since_ms ?? -Infinity)
@@ -74,7 +73,7 @@ const runsOrWaits = eventually({
     const runs = history.part(Runs)
     // A machine that lost its memory has reported no exit yet.
     if (runs.ofPod(uid).every(({ exits }) => exits.length === 0)
-      || at_ms - runs.changed_ms(uid) < explained_ms(history)) {
+      || at_ms - runs.changed_ms(uid) < explained_ms) {
       return notYetReported
     }
     if (missingReference(history.now, pod, volumeReferences(spec)) !== undefined) return lacksReference

@@ -56,17 +56,17 @@ const explains = withTraits(ofPostedPods({
     event.shown === undefined && (status.reason !== undefined || status.containerStatuses === undefined)
     // Kubernetes' kubelet withholds the phase and the reason while the pod could have containers (mergePodStatus).
     && !(isRealKubelet(history) && status.reason === undefined && !isTerminal(status.phase)),
-  check: (pod, { history }) => {
+  check: (pod) => {
     const { conditions = [], containerStatuses, message = "", phase, reason = "" } = pod.status
     // A shutdown keeps the phase Succeeded (killPods in nodeshutdown_manager.go).
-    const hasEnded = phase === "Failed" || (phase === "Succeeded" && reason === "Terminated" && isRealKubelet(history))
+    const hasEnded = phase === "Failed" || (phase === "Succeeded" && reason === "Terminated")
     if (!hasEnded || !isExplained(pod, reason, message, containerStatuses !== undefined)) {
       return `with phase ${phase}, reason "${reason}" and message "${message}"; ` +
         "expected phase Failed and Kubernetes' message for that reason"
     }
     const found = conditions.find((one) => one.type === "DisruptionTarget" && one.reason === "TerminationByKubelet")
     // A pod that is being evicted when its deadline passes has the eviction's condition.
-    if (reason === "DeadlineExceeded" && found !== undefined && isRealKubelet(history)) return true
+    if (reason === "DeadlineExceeded" && found !== undefined) return true
     const expected = disruptionOf(reason, message)
     return (found?.message === expected && (found === undefined) === (expected === undefined))
       || `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`

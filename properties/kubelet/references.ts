@@ -11,7 +11,7 @@ import {
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/framework/history.ts"
 import { missingReference } from "#properties/framework/obstacles/references.ts"
-import { isRealKubelet, ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
+import { ofPostedPods, statusesOf } from "#properties/kubelet/facts.ts"
 import { always, type Property, sometimes, withTraits } from "#properties/framework/property.ts"
 
 type Now = History["now"]
@@ -47,12 +47,12 @@ const reportsTrueCause = withTraits(ofPostedPods({
   id: "kubelet.config-error-names-reference", needs,
   says: "a CreateContainerConfigError names a required object or key that was missing, or an unsynced cache",
   while: (pod) => misconfigured(pod).length > 0,
-  check: (pod, { history, now }) => {
+  check: (pod, { now }) => {
     const { metadata: { namespace }, spec } = pod
     const wrong = misconfigured(pod).find(({ name, state }) => {
       const { message = "" } = state.waiting!
-      // Kubernetes' kubelet gives this reason to every failure to prepare a container, such as of a call or a file.
-      if (isRealKubelet(history) && !/^(configmap|secret|couldn't find key) /.test(message)) return false
+      // A kubelet gives this reason to every failure to prepare a container, such as of a call or a file.
+      if (!/^(configmap|secret|couldn't find key) /.test(message)) return false
       return !message.startsWith("failed to sync ") && !environmentReferences(containerNamed(spec, name)!).some((one) =>
         [problemWith(one, namespace, undefined), ...outcomesOf(now, namespace, one)].includes(message))
     })

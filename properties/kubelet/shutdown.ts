@@ -24,7 +24,10 @@ const blockedWorker = {
   name: "blocked-worker",
   reason: "Kubernetes' kubelet stops a pod only after its sync, such as a pull, and gives it up after the period."
 }
-/** True if the shutdown has lasted for the shortest period, so that a pod may have been given up. */
+/**
+ * A real kubelet's group lists only the pods that it was seen to stop.
+ * True if the shutdown has lasted for the shortest period, so that a pod may have been given up.
+ */
 const mayHaveGivenUp = (history: History, { actor, clock_ms }: Line): boolean => {
   const began_ms = history.part(Kubelets).get(actor).shutdown?.clock_ms ?? Infinity
   return isRealKubelet(history) && shutdownPeriods.some(({ grace_s }) => clock_ms - began_ms >= grace_s * 1_000 - 1)

@@ -12,7 +12,6 @@ import { kubeletComponent, runtimeViewOf, uidsOn } from "#properties/kubelet/com
 import {
   isPlainExceptInits,
   isProbed,
-  isRealKubelet,
   kubeletOf,
   machineOf,
   nextSync_ms,
@@ -20,7 +19,8 @@ import {
   prompt_ms,
   wasPaused
 } from "#properties/kubelet/facts.ts"
-import { blocked_ms } from "#properties/kubelet/graces.ts"
+import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
+import { PullTimes } from "#properties/kubelet/pull-times.ts"
 import { Images, pullRace_ms } from "#properties/kubelet/images.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
@@ -79,6 +79,7 @@ class StartObserver {
   constructor(history: History) {
     this.#history = history
     this.#kubelets = history.part(Kubelets)
+    history.part(PullTimes)
     this.#runs = history.part(Runs)
     history.part(Manifests)
     history.part(NodeFaults)
@@ -180,7 +181,7 @@ class StartObserver {
   }
 
   readonly waits: NonNullable<NodeObserver<View, Write>["waits"]> = ({ metadata }, work) => {
-    if (work.name !== "restart" || !isRealKubelet(this.#history)) return []
+    if (work.name !== "restart") return []
     const latest = new Map(this.#runs.ofPod(metadata.uid).map((run) => [run.name, run]))
     return [...latest.values()].flatMap(({ attempt, exits: [exit] }) => {
       if (exit === undefined || attempt === 0) return []

@@ -10,7 +10,7 @@ import { isMirror, staticNamespace } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import { rejectedOrPreempted } from "#properties/kubelet/exemptions.ts"
-import { isNodeReady, isProbed, isRealKubelet, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
+import { isNodeReady, isProbed, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -103,9 +103,9 @@ const healthySince_ms = (history: History, machine: string): number => Math.max(
 const startsWithoutApi = (history: History) => {
   const [kubelets, manifests, runs] = [history.part(Kubelets), history.part(Manifests), history.part(Runs)]
   history.part(NodeFaults)
-  /** Kubernetes' kubelet admits one pod at a time, so all wait while it reads the Node for one of them. */
-  const mayReadNode = (node: string): boolean => isRealKubelet(history)
-    && [...history.now.pods.by("node", node), ...Array.from(manifests.current.values(), ({ pod }) => pod)]
+  /** A kubelet admits one pod at a time, so all wait while it reads the Node for one of them. */
+  const mayReadNode = (node: string): boolean =>
+    [...history.now.pods.by("node", node), ...Array.from(manifests.current.values(), ({ pod }) => pod)]
       .some((pod) => pod.spec.nodeName === node && (pod.spec.nodeSelector ?? pod.spec.affinity) !== undefined
         && !isMirror(pod) && kubelets.worker(node, pod.metadata.uid) === undefined)
   const mustWait = ({ metadata: { name, uid }, spec: { nodeName = "" } }: Pod): boolean =>

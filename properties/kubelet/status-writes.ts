@@ -87,7 +87,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
     const { uid } = pod.metadata
     const changed_ms = Math.max(runs.changed_ms(uid), pull.until_ms, history.now.pods.versions(uid).at(-1)!.at_ms)
     if (work === "explanation") {
-      return [{ exemption: syncInProgress, until_ms: changed_ms + explained_ms(history) }]
+      return [{ exemption: syncInProgress, until_ms: changed_ms + explained_ms }]
     }
     if (isPlainExceptInits(pod) && !containersOf(pod.spec).some(isProbed)) return [pull]
     const atMost_ms = slow(1_000 * gracePeriod_s(pod)) + stops_ms

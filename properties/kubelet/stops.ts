@@ -12,7 +12,8 @@ import type { NodeObserver } from "#properties/framework/specification/node-comp
 import { kubeletComponent, runtimeViewOf } from "#properties/kubelet/component.ts"
 import { syncInProgress } from "#properties/kubelet/exemptions.ts"
 import { isPlainExceptInits, isProbed } from "#properties/kubelet/facts.ts"
-import { blocked_ms } from "#properties/kubelet/graces.ts"
+import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
+import { PullTimes } from "#properties/kubelet/pull-times.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
@@ -53,6 +54,7 @@ const endOf = (history: History, line: Line): Decision<View, Write> | undefined 
 
 const observer = (history: History): NodeObserver<View, Write> => {
   const runs = history.part(Runs)
+  history.part(PullTimes)
   const views = new StopViews(history)
   return {
     decisionAt: (line) => {

@@ -1,12 +1,11 @@
-/** A static pod that waits for its predecessor may be admitted already, which no event of a real kubelet shows. */
+/** A static pod that waits for its predecessor may be admitted already, which no event shows. */
 import type { History } from "#properties/framework/history.ts"
 import { isRealKubelet, machineOf } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 
-/** True if the kubelet is real, and has shown nothing yet of a manifest other than that of the pod `except`. */
+/** True if the kubelet has shown nothing yet of a manifest other than that of the pod `except`. */
 export const hasWaitingStaticPod = (history: History, kubelet: string, except?: string): boolean =>
-  isRealKubelet(history) &&
   [...history.part(Manifests).current.values()].some(
     ({ pod: { metadata, spec } }) =>
       spec.nodeName === machineOf(kubelet) &&

@@ -137,9 +137,23 @@ export const volumesOf = ({ now }: Pick<History, "now">, { metadata, spec }: Pod
     const claim = now.persistentvolumeclaims.named(key)
     return now.persistentvolumes.named(claim?.spec.volumeName ?? "") ?? []
   })
-/** True if the pod's volume is a claim on a PersistentVolume without a CSI source, which is never attached. */
-export const isDirectory = (history: Pick<History, "now">, pod: Pod, volume: NonNullable<Pod["spec"]["volumes"]>[number]
-): boolean => volumesOf(history, { ...pod, spec: { ...pod.spec, volumes: [volume] } }).some(({ spec }) => !spec.csi)
+/**
+ * True if the pod's volume is a claim on a PersistentVolume without a CSI source, which is never attached. Any such
+ * volume of the pod's lifetime counts, because a kubelet keeps a volume whose objects are deleted later.
+ */
+export const isDirectory = ({ now }: Pick<History, "now">, pod: Pod, volume: NonNullable<Pod["spec"]["volumes"]>[number]
+): boolean => {
+  const [key = ""] = claimsOf({ ...pod, spec: { ...pod.spec, volumes: [volume] } })
+  const created = now.pods.first(pod.metadata.uid)!.revision
+  const hasCoexisted = ({ metadata: { uid } }: PersistentVolume): boolean => {
+    const last = now.persistentvolumes.versions(uid).at(-1)!
+    return last.object !== undefined || last.revision > created
+  }
+  const claims = [...now.persistentvolumeclaims.history(key)]
+  const names = new Set(claims.flatMap(({ object }) => object?.spec.volumeName ?? []))
+  return [...names].flatMap((name) => [...now.persistentvolumes.history(name)])
+    .some(({ object }) => object !== undefined && !object.spec.csi && hasCoexisted(object))
+}
 /** The zones of the pod's volumes. Most volumes have none. */
 export const zonesOf = (history: Pick<History, "now">, pod: Pod): ReadonlyArray<string> =>
   volumesOf(history, pod).flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? [])

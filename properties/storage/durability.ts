@@ -3,7 +3,6 @@ import { isReleasedBy, isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/framework/history.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
 import { always, satisfied, type Property } from "#properties/framework/property.ts"
 import { Attachments, volumeAt, isDirectory } from "#properties/storage/attachments.ts"
 import { isClaimed } from "#model/objects/volume-constants.ts"
@@ -84,7 +83,7 @@ const startsMounted = always({
     // The kubelet need not mount a volume that no container uses (GetPodVolumeNames, pkg/volume/util, v1.36).
     const used = containersOf(pod.spec).flatMap(({ volumeMounts = [] }) => volumeMounts.map((mount) => mount.name))
     const missing = pod.spec.volumes!.find((one) => isClaimed(one)
-      && (used.includes(one.name) || !isRealKubelet(history))
+      && used.includes(one.name)
       && !mounts.some(({ volume }) => volume === one.name) && !isDirectory(history, pod, one))
     return missing === undefined || `started container ${name} of pod ${podUid} before ${missing.name} was mounted`
   }

@@ -5,7 +5,6 @@
  */
 import type { Line } from "#model/events.ts"
 import { externalWriter } from "#model/events/api-server.ts"
-import { replaces } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
@@ -58,7 +57,7 @@ const record = (index: Map<string, Releases>, key: string, parts: ReadonlyArray<
   index.set(key, releases)
 }
 
-/** The property pod.phase-monotonic decides whether a real kubelet may do this. It knows the defects; no chart does. */
+/** The property pod.phase-monotonic decides whether a kubelet may do this. It knows the defects; no chart does. */
 const leavesFinalPhase = (line: Line): boolean => {
   const change = committed(line, "pods")
   if (change?.type !== "object.updated" || writerOf(line) !== "kubelet") return false
@@ -75,7 +74,6 @@ export class ReleasedObjects {
   /** By `refText`. */
   readonly #overruled = new Map<string, Releases>()
   #releasingWriter = externalWriter
-  #hasRealKubelet = false
   /** The uids of the pods that their chart cannot follow any further. */
   readonly #beyondChart = new Set<string>()
   /** The number of commits that changed a part which a component owns. */
@@ -97,8 +95,7 @@ export class ReleasedObjects {
       record(this.#overruled, refText(ref), partNames, seq)
     }
     if (event.type === "run.started" && event.replaced !== undefined) this.#releasingWriter = `${externalWriter}kubectl`
-    if (event.type === "run.started") this.#hasRealKubelet = replaces(event.replaced, "kubelet")
-    if (this.#hasRealKubelet && leavesFinalPhase(line)) this.#beyondChart.add(line.entity)
+    if (leavesFinalPhase(line)) this.#beyondChart.add(line.entity)
     if (!("writer" in event) || !event.writer.startsWith(this.#releasingWriter)) return
     const parts = partNames.filter((name) => overwrites(event, ownedParts[name]))
     if (parts.length === 0) return

@@ -53,8 +53,9 @@ it("an unschedulable pod's condition has the pod's generation", () => {
 })
 
 it("a deleted pod without a running container releases its volume on a dead node after six minutes", () => {
+  const containers = [{ name: "main", image: "missing/web:1", volumeMounts: [{ name: "data", mountPath: "/data" }] }]
   const lines = eventsOf(540_000,
-    [[20_000, claim("immediate")], [30_000, pod({ volumes }, "missing/web:1")],
+    [[20_000, claim("immediate")], [30_000, pod({ volumes, containers })],
       [100_000, { type: "writer.delete", name: "p" }]],
     [[90_000, { type: "process.crash", process: "kubelet/worker-1", restart_ms: 900_000 }]])
   expect(lines.find(({ event }) => event.type === "volume.detached")?.at_ms).toBeGreaterThan(460_000)

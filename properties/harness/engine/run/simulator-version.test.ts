@@ -25,7 +25,8 @@ const digests = new Map([
   [14, "4a3b5222c2ad6848"],
   [15, "3b46cd36f376d4dc"],
   [16, "9ffe09dc07ccbf6c"],
-  [17, "6b7bc8d2560fba49"]
+  [17, "6b7bc8d2560fba49"],
+  [18, "dd2bd7b0febf12ff"]
 ])
 
 it("the simulator writes the bytes of its version", () => {

@@ -50,9 +50,9 @@ export const isDeviation = (kind: string, path: string, value: unknown): boolean
   deviating[kind]?.some((pattern) => pattern.test(path)) === true
 
 /**
- * Deviates: A simulated container that waits for its restart is CrashLoopBackOff at once. A real one stays terminated,
- * or has the reason of its failed hook, until the kubelet's next sync. If the kubelet ends the pod during that wait,
- * the simulated container shows its last exit, and the real one is ContainerStatusUnknown.
+ * A container that waits for its restart is CrashLoopBackOff only from the kubelet's next sync, whose time is random.
+ * Deviates: If the kubelet ends a pod while a container waits for its restart, the simulated container shows its last
+ * exit, and the real one is ContainerStatusUnknown.
  */
 const withoutRestartWait = (status: ContainerStatus, { status: { phase, reason } }: Pod): object => {
   const hasRun = (status.state.terminated ?? status.lastState?.terminated) !== undefined

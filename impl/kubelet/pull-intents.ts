@@ -1,0 +1,45 @@
+/**
+ * Records on disk which pulls are in progress. A restarted kubelet cannot tell which credentials an unfinished pull
+ * used, so it pulls that image again.
+ * Source: pkg/kubelet/images/pullmanager RecordPullIntent, MustAttemptImagePull, v1.36.
+ * Deviates: A pull goes on if its intent cannot be written, and `imagePullPolicy: Never` accepts any present image.
+ */
+import { Effect } from "effect"
+import type { Disk } from "#impl/ports.ts"
+
+const file = "kubelet/pull-intents"
+
+export class PullIntents {
+  readonly #disk: Disk["Service"]
+  /** The images whose pull an earlier kubelet did not see end. */
+  readonly #unverified = new Set<string>()
+
+  constructor(disk: Disk["Service"]) {
+    this.#disk = disk
+  }
+
+  load(): Effect.Effect<void> {
+    const reading = Effect.map(this.#disk.read(file), (records) => {
+      for (const { data } of records) this.#unverified.add(data as string)
+    })
+    return Effect.ignore(reading)
+  }
+
+  isUnverified(image: string): boolean {
+    return this.#unverified.has(image)
+  }
+
+  /** Keeps an intent on disk while `pull` runs. */
+  during<A, E>(image: string, pull: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    const end = Effect.suspend(() => {
+      this.#unverified.delete(image)
+      return this.#write([...this.#unverified])
+    })
+    return Effect.andThen(this.#write([...this.#unverified, image]), Effect.ensuring(pull, end))
+  }
+
+  #write(images: ReadonlyArray<string>): Effect.Effect<void> {
+    const records = images.map((data) => ({ data, checksum: 0 }))
+    return Effect.ignore(this.#disk.replace(file, records, 0))
+  }
+}
