@@ -30,7 +30,7 @@ import { encodeLine, type Header } from "#traces/format.ts"
 import type { Counts } from "#traces/page-data/campaign.ts"
 import { noWatch } from "#properties/framework/history/clients.ts"
 import { noProgress, noteProgress, type Progress } from "#properties/harness/engine/suite/results.ts"
-import { stalled } from "#properties/harness/external/server/live-cluster.ts"
+import { HostStalls, type Stalls } from "#properties/harness/component/host-stalls.ts"
 
 /** What all runs of a campaign share. */
 export interface Cast extends Pick<ComponentOptions, "commands" | "isConfined" | "turn_max_ms"> {
@@ -69,13 +69,11 @@ export interface Reached extends Pick<Pairs, "began"> {
   readonly readings: ReadonlyArray<Reading & { readonly process: number }>
 }
 
-export interface Outcome {
+export interface Outcome extends Stalls {
   /** It has no requests, so it can be played against another process. */
   readonly input: RunInput
   readonly isQuiescent: boolean
   readonly isInterrupted: boolean
-  /** True if the host fell so far behind real time that the process was not held to its deadlines. */
-  readonly hasStalled: boolean
   /** When the process opened its first watch. */
   readonly started_ms: number | undefined
   readonly progress: Progress
@@ -168,7 +166,7 @@ export class Player {
     const progress = noProgress()
     let processFaults = 0
     let started_ms: number | undefined
-    let hasStalled = false
+    const stalls = new HostStalls()
     const run = (replaced === "etcd" ? etcdRun : componentRun)(input, {
       commands,
       isConfined,
@@ -180,7 +178,7 @@ export class Player {
       checks: { ...checks, profiles: profileNames, ...(director && { director }) },
       openFiles:
         trace && ((started) => new SessionFiles(dirname(trace.path), basename(trace.path, ".ndjson"), started, warn)),
-      onViolation: (broken) => listener.onViolation?.(broken, hasStalled),
+      onViolation: (broken) => listener.onViolation?.(broken, stalls.soFar.hasStalled),
       onEvent: (line) => {
         const { chart, event } = line
         if (chart === "run.step" || event.type === "phase.began") milestones.push(line)
@@ -191,8 +189,7 @@ export class Player {
           started_ms = line.at_ms
           listener.onStarted?.()
         }
-        // A stall before the first watch only delays the start.
-        if (event.type === "operator.continued" && event.cause === stalled) hasStalled ||= started_ms !== undefined
+        stalls.onEvent(line, started_ms !== undefined)
         listener.onEvent?.(line)
       }
     })
@@ -207,7 +204,7 @@ export class Player {
       input: withExternalProcesses(played.input, replaced, clock),
       isQuiescent: result.rested,
       isInterrupted: played.input.stop_ms !== undefined,
-      hasStalled,
+      ...stalls.soFar,
       started_ms,
       progress,
       undecided: result.undecided,
