@@ -146,6 +146,23 @@ describe("concurrent bindings of spread pods", () => {
   })
 })
 
+describe("a pod whose binding is slow", () => {
+  const stall = { type: "request.fail", verb: "create", resource: "pods/binding", outcome: "stall" }
+  const outcome = (cause, secondNode) => {
+    const fault = { ...cause, id: 1, process: "external/scheduler", duration_ms: 5_000 }
+    const trace = cluster().pod("p", { cpu: 3 }).event("world", { type: "fault.injected", fault })
+    trace.bindSlowly("p", "a", () => trace.wait(2_000).pod("q", { cpu: 3 }).bind("q", secondNode).wait(2_000))
+    return trace.check("no-overcommit")
+  }
+  it("keeps its place", () => {
+    expect(outcome(stall, "a")).toContain("6000 cpu of 4000")
+    expect(outcome(stall, "b")).toBe("held")
+  })
+  it("may lose it if the scheduler may have given up on the request", () => {
+    expect(outcome({ type: "process.pause" }, "a")).toBe("held")
+  })
+})
+
 it("a pod is bound after its claims", () => {
   const outcome = (trace) => trace.pod("p", uses("c")).wait().bind("p", "a").check("claims-bound-first")
   expect(outcome(withClaim(cluster(), "c"))).toBe("held")

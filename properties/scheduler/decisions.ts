@@ -12,7 +12,8 @@ import { hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
 import { isGated, isWaiting, nominationOf, type Write } from "#model/scheduler/view.ts"
 import { type Committed, committed, type History, isChange, type Part } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
-import { writerOf } from "#properties/framework/history/clients.ts"
+import { kindOfWriter, writerOf } from "#properties/framework/history/clients.ts"
+import type { Interruption } from "#properties/framework/history/interruptions.ts"
 import type { Commit, PossibleViews, Read } from "#properties/framework/history/possible-views.ts"
 import type { Request } from "#properties/framework/history/requests.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
@@ -85,6 +86,21 @@ export const podChanges = ({ now }: History, { line, views }: Decision, subject:
   return { ...placedChanges, atLeast_ms: now.pods.first(subject.metadata.uid)!.at_ms - handlerSkew_ms }
 }
 
+const stallsBinding = ({ fault }: Interruption): boolean =>
+  fault?.type === "request.fail" && fault.outcome === "stall" && fault.resource === "pods/binding"
+
+/**
+ * True if a binding may have been committed after the scheduler gave up on it. That cannot happen to a stalled request,
+ * which is dropped then.
+ */
+const mayHaveGivenUp = ({ able }: History, { line, views }: Decision): boolean => {
+  if (!views.wasDelayed(line.at_ms)) return false
+  const since_ms = views.observedUntil_ms("pods")
+  const matters = (delay: Interruption): boolean => delay.to_ms >= since_ms && !stallsBinding(delay)
+  const client = kindOfWriter(writerOf(line)!)
+  return able.lastFault_ms(client, (delay) => (matters(delay) ? 0 : undefined)) !== -Infinity
+}
+
 /**
  * Returns a test for the earlier bindings that a binding must be compatible with, however stale the cache is. A
  * scheduler counts a pod from its decision until its binding fails. So whichever of two pods it placed later, it placed
@@ -102,7 +118,7 @@ export const countedBindings = (history: History, decision: Decision): ((commit:
       return hasDefaultScheduler(commit.object) && (!holder.isSuccessor || line.at_ms - holder.since_ms > handover_ms)
     }
     if (views.isAcknowledged(commit)) return true
-    const isConcurrent = views.ownRequests(commit).length > 0 && !views.wasDelayed(line.at_ms)
+    const isConcurrent = views.ownRequests(commit).length > 0 && !mayHaveGivenUp(history, decision)
     return isConcurrent && !hasFailed(pod) && !hasFailed(commit.object)
   }
   // It counts the version that it attempted, which may have had other labels.

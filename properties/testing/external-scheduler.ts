@@ -93,6 +93,16 @@ export class ExternalScheduler {
     return this.#change(name, "spec", { nodeName }, { verb: "create", subresource: "binding" })
   }
 
+  /** A binding that is committed only after the steps of `meanwhile`. */
+  bindSlowly(name: string, nodeName: string, meanwhile: () => void): this {
+    return this.request({ verb: "create", resource: "pods", subresource: "binding", key: `default/${name}` }, () => {
+      meanwhile()
+      const pod = this.#pods.get(name)!
+      this.#pods.set(name, { ...pod, spec: { ...pod["spec"], nodeName } })
+      this.put("pods", this.#pods.get(name)!, "external/mine")
+    })
+  }
+
   failToBind(name: string): this {
     return this.request({ verb: "create", resource: "pods", subresource: "binding", key: `default/${name}` })
   }
