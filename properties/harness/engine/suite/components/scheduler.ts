@@ -17,6 +17,7 @@ import {
   fits,
   hostname,
   isBound,
+  isReported,
   type Layout,
   newPod,
   observed_ms,
@@ -25,6 +26,7 @@ import {
   priorityClass,
   priorityOf,
   rack,
+  schedulerProcess,
   setUp,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
@@ -49,6 +51,7 @@ import {
   topologySpread
 } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
 import { preemption } from "#properties/harness/engine/suite/components/scheduler/preemption.ts"
+import { failedWrites, restarts, slowBindings } from "#properties/harness/engine/suite/components/scheduler/recovery.ts"
 import { volumes } from "#properties/harness/engine/suite/components/scheduler/volumes.ts"
 import { pairs, waiting, wakeUps } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
 import { capacity } from "#properties/harness/engine/suite/input.ts"
@@ -99,7 +102,7 @@ const queue: ReadonlyArray<Situation> = [
     given: setUp({}),
     when: [newPod({ main: cpu("5") })],
     writes: [{ verb: "update", resource: "pods/status", does: "reports an unschedulable pod" }],
-    ends: counted("pods", 1, { status: { conditions: [{ type: "PodScheduled", reason: "Unschedulable" }] } })
+    ends: isReported
   },
   {
     name: "A pod that fits no node does not hold up the pods after it",
@@ -227,7 +230,7 @@ const scores: ReadonlyArray<Situation> = [
 export const schedulerSuite: Suite = {
   component: "scheduler",
   prefix: "scheduler",
-  process: "scheduler/0",
+  process: schedulerProcess,
   subject: "nodes",
   settle_ms: observed_ms,
   cluster: {
@@ -252,6 +255,9 @@ export const schedulerSuite: Suite = {
     pairs,
     preemption,
     volumes: volumes.map((situation) => ({ ...situation, cluster: { hasStorage: true } })),
-    scores
+    scores,
+    "failed-writes": failedWrites,
+    "stale-caches": slowBindings,
+    restarts
   }
 }

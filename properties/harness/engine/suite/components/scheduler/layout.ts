@@ -25,6 +25,8 @@ import {
   reserved
 } from "#properties/harness/engine/suite/objects.ts"
 
+export const schedulerProcess = "scheduler/0"
+
 export const a = own("a")
 export const hostname = "kubernetes.io/hostname"
 /** A topology key that the nodes of no other case have. */
@@ -87,6 +89,10 @@ export const setUp = ({ node, others = [] }: Layout): Steps => [openNode(a, node
 
 export const isBound = (fits: boolean, name = "pod"): ReadonlyArray<EndState> =>
   counted("pods", Number(fits), { metadata: { name }, spec: { nodeName: a } })
+
+export const isReported = counted("pods", 1, {
+  status: { conditions: [{ type: "PodScheduled", reason: "Unschedulable" }] }
+})
 
 const placed = (name: string, layout: Layout, isFitting: boolean): Situation => ({
   name,

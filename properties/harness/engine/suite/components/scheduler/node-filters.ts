@@ -69,6 +69,11 @@ export const expression = (key: string, operator: string, ...values: ReadonlyArr
   operator,
   values
 })
+/** Reads a key, an operator and its values, as in "disk In hdd ssd". */
+export const parseExpression = (text: string): Fields => {
+  const [key, operator, ...values] = text.split(" ")
+  return expression(key!, operator!, ...values)
+}
 const termOf = (...matchExpressions: ReadonlyArray<Fields>): Fields => ({ matchExpressions })
 const affine = (...terms: ReadonlyArray<Fields>): Layout => ({ node: withLabels, spec: nodeAffinityOf(...terms) })
 const byName = (operator: string, name: string): Fields => ({
@@ -103,8 +108,7 @@ export const nodeAffinity: ReadonlyArray<Situation> = [
   waits("if a label of its nodeSelector has another value", selecting({ disk: "ssd", cores: "4" })),
   waits("if the node lacks a label whose value its nodeSelector leaves empty", selecting({ absent: "" })),
   ...expressions.map(({ holds, text }) => {
-    const [key, operator, ...values] = text.split(" ")
-    const layout = affine(termOf(expression(key!, operator!, ...values)))
+    const layout = affine(termOf(parseExpression(text)))
     return (holds ? fits : waits)(`if it requires "${text}" of a node with disk=ssd and cores=8`, layout)
   }),
   waits("if only one expression of its node affinity's term matches", affine(termOf(ssd, hdd))),

@@ -21,7 +21,7 @@ import {
   required,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
-import { expression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
+import { expression, parseExpression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
 import { elsewhere, manual, own, patchStatus, range } from "#properties/harness/engine/suite/objects.ts"
 
 export const db = { labels: labelled("db") }
@@ -44,6 +44,30 @@ const dbElsewhere = inOtherNamespace(boundPod("db", db))
 const withoutRack = { labels: { [rack]: undefined } }
 const selecting = (labelSelector: Fields | undefined): Fields => podTerm("db", { labelSelector })
 const versioned = (app: string, version: string): Layout => ({ labels: { ...labelled(app), version } })
+
+/** Each operator of a label selector, for a pod that has only the label app=db. */
+const expressions: ReadonlyArray<{ readonly text: string; readonly matches: boolean }> = [
+  { text: "app In cache db", matches: true },
+  { text: "app In cache", matches: false },
+  { text: "absent In db", matches: false },
+  { text: "app NotIn cache", matches: true },
+  { text: "app NotIn cache db", matches: false },
+  { text: "absent NotIn db", matches: true },
+  { text: "app Exists", matches: true },
+  { text: "absent Exists", matches: false },
+  { text: "absent DoesNotExist", matches: true },
+  { text: "app DoesNotExist", matches: false }
+]
+
+/** A case for each expression. The constraint that `specWith` makes keeps the pod waiting if its selector matches. */
+const casesOfExpressions = (says: string, specWith: (labelSelector: Fields) => Fields): ReadonlyArray<Situation> =>
+  expressions.map(({ matches, text }) =>
+    (matches ? waits : fits)(`if its ${says} has "${text}", and a pod on the node has app=db`, {
+      ...db,
+      others: [closedNode("b", "r2"), boundPod("db", db)],
+      spec: specWith({ matchExpressions: [parseExpression(text)] })
+    })
+  )
 
 /** Whether a term finds a pod in the rack of the node `a`. Affinity then binds the pod, and anti-affinity does not. */
 const terms: ReadonlyArray<Layout & { readonly says: string; readonly term: Fields; readonly finds: boolean }> = [
@@ -124,6 +148,7 @@ export const podAffinity: ReadonlyArray<Situation> = [
     (finds ? fits : waits)(`if its affinity names ${says}`, { ...layout, spec: near(term) }),
     (finds ? waits : fits)(`if its anti-affinity names ${says}`, { ...layout, spec: apartFrom(term) })
   ]),
+  ...casesOfExpressions("anti-affinity", (labelSelector) => apartFrom(selecting(labelSelector))),
   fits("as the first pod that its own affinity selects", { spec: near(podTerm("web")) }),
   waits("as the first pod that its own affinity selects, if the node has no rack", {
     node: withoutRack,
@@ -194,6 +219,7 @@ export const topologySpread: ReadonlyArray<Situation> = [
     others: [closedNode("b", undefined), ...podsOn(a, 1)],
     spec: spreading(constraint())
   }),
+  ...casesOfExpressions("spread constraint", (labelSelector) => spreading(constraint({ labelSelector }))),
   fits("if only pods with other labels would cause a skew", withOthers(boundPod("db", db))),
   fits("if only a pod of another namespace would cause a skew", withOthers(...inOtherNamespace(boundPod("web")))),
   fits(
