@@ -15,7 +15,11 @@ const ofPods = {
     - The sum over its containers and its sidecars.
     - The largest sum of one other init container and the sidecars before it.
 
-    Amounts are integers, rounded up: thousandths for cpu, and whole units for all else. Limits do not count.`,
+    Each quantity is rounded up to an integer: thousandths for cpu, and whole units for all else. Limits do not count.
+    Unlike Kubernetes, Plimsoll counts neither the pod's own spec.resources nor a resize in progress.`,
+  quantity: `A decimal number with an optional suffix. n, u and m divide it by 10^9, 10^6 and 1,000. k, M, G, T, P and E
+    multiply it by the powers of 1,000, and Ki, Mi, Gi, Ti, Pi and Ei by those of 1,024. An exponent, as in 12e6, may
+    take the suffix's place.`,
   "host port": `A port with a positive hostPort, of a container or a sidecar. Two host ports collide if they have the
     same hostPort and protocol, and if their hostIPs are equal or one of them is absent or 0.0.0.0.`,
   tolerates: `A pod tolerates a taint if one of its tolerations meets both of these. tolerationSeconds does not matter.
@@ -31,7 +35,8 @@ const ofSelectors = {
     - Exists and DoesNotExist: the label exists, or does not.
     - Gt and Lt: the label is an integer, and is greater or less than the one value.`,
   "label selector": `It matches a pod that has each of matchLabels and meets each of matchExpressions, with the
-    operators In, NotIn, Exists and DoesNotExist. An absent selector matches no pod, and an empty one every pod.`,
+    operators In, NotIn, Exists and DoesNotExist as in a node selector term. So NotIn matches a pod without the label.
+    An absent selector matches no pod, and an empty one every pod.`,
   selects: `A term of pod affinity or anti-affinity selects a pod that its label selector matches, in these namespaces:
     - Every namespace, if its namespaceSelector is {}.
     - That of the pod that has the term, if it has neither namespaces nor a namespaceSelector.

@@ -23,8 +23,10 @@ export const schedulerGuide: GuideSpec = {
         keeps the Binding from a newer pod of the same name.
 
         - 404: the pod is gone. 409: the pod is already bound, is terminating, has gates, or has another uid. Stop
-          counting it, and follow the watch.
-        - After any other error or a lost response, the Binding may have succeeded. Try again if the pod still waits.
+          counting it. The watch will show which, and whether the pod needs another attempt.
+        - After any other error or a lost response, the Binding may have succeeded. The scheduler may still stop
+          counting the pod, as Kubernetes does. Try again if the pod still waits.
+        - The watch may show a change of the pod, still without a node, during its Binding. Keep counting it.
         - Wait at least 1 s after a failed Binding before the next one for that pod.`,
       example: `POST /api/v1/namespaces/NAMESPACE/pods/NAME/binding
 
@@ -40,7 +42,9 @@ export const schedulerGuide: GuideSpec = {
         - The message is free. Kubernetes counts the nodes by the first filter that rejects them.
         - Write the status only to change it. A new \`lastProbeTime\` alone is no change.
         - Keep \`lastTransitionTime\` while the condition stays False, and keep the pod's other conditions.
-        - Retry a failed write. The resourceVersion keeps it from a pod that has been bound or replaced meanwhile.`,
+        - Retry a failed write, even if nothing else changes. The resourceVersion keeps it from a pod that has been
+          bound or replaced meanwhile.
+        - The condition has no deadline. \`scheduler.pending-pod-reported\` demands it once the cluster is quiescent.`,
       example: `PATCH /api/v1/namespaces/NAMESPACE/pods/NAME/status
 Content-Type: application/strategic-merge-patch+json
 
@@ -60,6 +64,7 @@ Content-Type: application/strategic-merge-patch+json
           spread constraint.
         - The pod itself changes its tolerations or labels, or loses its last gate.
         - A Binding fails, which frees the place that its pod held.
+        - A nominated pod is deleted, or loses its nomination.
         - A new list, after an expired watch, shows any of these.
 
         It is allowed to try all waiting pods again after every change. Know each pod by its uid, since a new pod may
@@ -73,9 +78,15 @@ Content-Type: application/strategic-merge-patch+json
 
         A pod with PVCs is bound only after they are. For a StorageClass with \`WaitForFirstConsumer\`, the scheduler
         first binds an existing volume, or sets the annotation \`volume.kubernetes.io/selected-node\` on the PVC. A
-        scheduler without volumes must not bind a pod that has PVCs.
+        scheduler without volumes must not bind a pod that has PVCs, or an ephemeral volume.
 
-        A scheduler that lacks these features skips their cases with \`--skip-group preemption --skip-group volumes\`.`
+        A scheduler that lacks these features skips their cases with \`--skip-group preemption --skip-group volumes\`.
+        No other case has a PVC or needs a preemption.`
+    },
+    {
+      title: "What applies to your scheduler",
+      text: `The rules under Decisions apply, and so do the properties that need neither internal scheduler events nor
+        client-side events. The charts, the events and the other properties describe Plimsoll's own scheduler.`
     }
   ]
 }
