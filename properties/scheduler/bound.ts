@@ -9,6 +9,7 @@ import { objectsAt } from "#properties/framework/event-objects.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
+import { failsOneWrite } from "#properties/framework/history/recovery.ts"
 import { refOfKey } from "#properties/framework/object-ref.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, withTraits
@@ -18,6 +19,18 @@ import { boundNodeIsFeasible } from "#properties/scheduler/allowed.ts"
 /** A user can bind a pod too. A recording does not say which client did. */
 const isByUser = ({ event }: Line): boolean =>
   "writer" in event && event.writer?.replace(externalWriter, "").startsWith("kubectl") === true
+
+/**
+ * For how long the scheduler has been able to report a pod. kube-scheduler repeats a failed write of the status at
+ * once, but only three times. So only single failed writes need no time for recovery.
+ * Source: PatchPodStatus in pkg/scheduler/util/utils.go, v1.36.
+ */
+const ableToReport_ms = ({ able, at_ms }: History, from_ms: number): number => {
+  const recovered_ms = able.time_ms("scheduler", [], from_ms)
+  const otherFault_ms = able.lastFault_ms("scheduler", ({ fault }) => (fault && !failsOneWrite(fault) ? 0 : undefined))
+  if (otherFault_ms !== -Infinity) return recovered_ms
+  return Math.max(recovered_ms, able.running_ms("scheduler", [], { from_ms, to_ms: at_ms }))
+}
 
 const attemptsEveryPod = eventually({
   id: "scheduler.pending-pod-reported",
@@ -32,7 +45,7 @@ const attemptsEveryPod = eventually({
     when: ({ metadata }, { history, now }) => {
     const changed_ms = now.pods.versions(metadata.uid).at(-1)!.at_ms
     // A run shows when the process was able to work, and a scheduler there need not use a Lease.
-    if (history.requests.hasFaults) return history.able.time_ms("scheduler", [], changed_ms) < request_ms
+    if (history.requests.hasFaults) return ableToReport_ms(history, changed_ms) < request_ms
     return (history.holders.of("kube-scheduler", changed_ms)?.renewed_ms ?? -Infinity) - changed_ms < request_ms
   } }],
   check: ({ status: { conditions = [] } }) => conditions.some(({ reason, status, type }) =>

@@ -47,6 +47,14 @@ export const failedWrites: ReadonlyArray<Situation> = [
     faults: [failing(binding)],
     isAlone: true,
     ends: isBound(true)
+  },
+  {
+    name: "The only report of an unschedulable pod fails once, and nothing else changes",
+    given: setUp({}),
+    when: [newPod({ main: cpu("5") })],
+    faults: [failing({ verb: "update", resource: "pods/status" }), failing({ verb: "patch", resource: "pods/status" })],
+    lasts_ms: pastStartUp_ms,
+    isAlone: true
   }
 ]
 
