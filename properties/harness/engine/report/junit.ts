@@ -34,6 +34,8 @@ const releasedKinds: ReadonlyMap<string, Claim["kind"]> = new Map([
   ["replica-set.ready-pod-becomes-available", "always"],
   ["replication-controller.converges-promptly", "always"],
   ["replication-controller.ownership-changed-by-controller", "leadsTo"],
+  ["scheduler.stale-nomination-cleared", "leadsTo"],
+  ["scheduler.unschedulable-pod-requeued", "always"],
   ["service-account.converges-promptly", "always"]
 ])
 
