@@ -135,13 +135,11 @@ const run = (
   const node = informers.of("nodes", { fieldSelector: `metadata.name=${machine.name}` })
   const volumes = new VolumeManager({ process, draws, client: api, volumes: nodeVolumes, node, hasExternalAttacher,
     post: (inUse, version) => agent.post(inUse, version), untilNextStatus_ms: () => agent.untilNextStatus_ms })
-  const pullIntents = new PullIntents(yield* Disk)
-  yield* pullIntents.load()
   const workers: PodWorkers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
     node: () => nodeInfoOf(agent.known(parts.knowsNode), evictions.pressures, shutdown.isUnderWay),
     programs, client: api, refreshNode: agent.refreshNode, waitingStaticPods: () => staticPods.waiting,
-    pullIntents, forgotten: (uid) => staticPods.ended(uid)
+    pullIntents: yield* PullIntents.load(yield* Disk), forgotten: (uid) => staticPods.ended(uid)
   })
   const staticPods = new StaticPods({ process, disk: yield* Disk, client: api, machine: machine.name, node, workers,
     statuses, parts, hasGone: (mirror) => isObservedGone(pods, mirror), isCached: (mirror) => isCached(pods, mirror) })

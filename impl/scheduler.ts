@@ -4,7 +4,7 @@
  * One fiber runs the scheduling cycles, one after the other; each binding is a fiber of its own.
  * Deviates: The scheduler has no permit plugins or extenders, and reads no namespace labels. Only volumes are reserved
  * and bound before a pod.
- * Deviates: A write of a pod's condition or nomination has a resourceVersion precondition and is not retried.
+ * Deviates: A write of a pod's condition or nomination has a resourceVersion precondition, and a conflict ends it.
  * Kubernetes patches unconditionally, so it may mark a pod that is already bound as unschedulable.
  * Deviates: A scheduling cycle never reuses the ranking of the previous, similar pod (`OpportunisticBatching`).
  */
@@ -31,6 +31,7 @@ import { PodFilters, type Placed, type Placement, Placer, type Unplaced } from "
 import type { Candidate, Preemption } from "#impl/scheduler/preemption.ts"
 import { type Recorder, recorder } from "#impl/scheduler/recorder.ts"
 import { type QueuedPod, SchedulingQueue } from "#impl/scheduler/queue.ts"
+import { withRetries } from "#impl/scheduler/retries.ts"
 import { type NotBound, Volumes } from "#impl/scheduler/volumes.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -89,8 +90,9 @@ const updateCondition = (scheduler: InCycle, pod: Pod, failure: Failure): void =
   const patch = failurePatch(pod, failure, nominated, scheduler.process.wall_ms())
   if (patch === undefined) return
   const { namespace, name } = pod.metadata
-  // A failure only loses the message; the next attempt writes it again.
-  forkInCycle(scheduler, Effect.ignore(scheduler.client.patchStatus("pods", namespace, name, patch)))
+  const write = (): Effect.Effect<Pod, ApiError> => scheduler.client.patchStatus("pods", namespace, name, patch)
+  // A lasting failure only loses the message; the next attempt writes it again.
+  forkInCycle(scheduler, Effect.ignore(withRetries(write, scheduler.omitsRetry)))
 }
 
 /** Sets `status.nominatedNodeName`, so that other components know where the pod is going while its volumes bind. */

@@ -12,17 +12,22 @@ const file = "kubelet/pull-intents"
 export class PullIntents {
   readonly #disk: Disk["Service"]
   /** The images whose pull an earlier kubelet did not see end. */
-  readonly #unverified = new Set<string>()
+  readonly #unverified: Set<string>
 
-  constructor(disk: Disk["Service"]) {
+  constructor(disk: Disk["Service"], unverified: ReadonlyArray<string>) {
     this.#disk = disk
+    this.#unverified = new Set(unverified)
   }
 
-  load(): Effect.Effect<void> {
-    const reading = Effect.map(this.#disk.read(file), (records) => {
-      for (const { data } of records) this.#unverified.add(data as string)
+  static load(disk: Disk["Service"]): Effect.Effect<PullIntents> {
+    return Effect.match(disk.read(file), {
+      onSuccess: (records) =>
+        new PullIntents(
+          disk,
+          records.map(({ data }) => data as string)
+        ),
+      onFailure: () => new PullIntents(disk, [])
     })
-    return Effect.ignore(reading)
   }
 
   isUnverified(image: string): boolean {

@@ -13,7 +13,7 @@ import type { ApiError } from "#impl/client/errors.ts"
 import type { PodInfo } from "#impl/scheduler/node-info.ts"
 import type { Nominator } from "#impl/scheduler/nominator.ts"
 import type { Candidate } from "#impl/scheduler/preemption.ts"
-import * as limits from "#model/limits/scheduler.ts"
+import { withRetries } from "#impl/scheduler/retries.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { timeOf } from "#model/objects/time.ts"
 
@@ -35,19 +35,6 @@ const unlessGone = (request: Effect.Effect<unknown, ApiError>): Effect.Effect<bo
     onSuccess: () => Effect.succeed(true),
     onFailure: (error) => goneErrors.includes(error._tag) ? Effect.succeed(false) : Effect.fail(error)
   })
-
-const isTransient = ({ _tag }: ApiError): boolean => _tag === "Unreachable" || _tag === "Refused"
-
-/** Retries transient failures, with a new request each time. */
-const withRetries = Effect.fnUntraced(function*(request: () => Effect.Effect<unknown, ApiError>) {
-  for (const wait_ms of limits.patchRetries_ms) {
-    const result = yield* Effect.result(request())
-    if (result._tag === "Success") return
-    if (!isTransient(result.failure)) return yield* Effect.fail(result.failure)
-    yield* Effect.sleep(wait_ms)
-  }
-  yield* request()
-})
 
 /** Adds the DisruptionTarget condition to the victim, then deletes it with its grace period. */
 const deleteVictim = Effect.fnUntraced(function*(

@@ -1,5 +1,6 @@
 /** The scheduler's properties that are checked on recordings and on an external process, and not in campaigns. */
 import type { Line } from "#model/events.ts"
+import type { Fault } from "#model/events/faults.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import { isNodeAgent, replaceable } from "#model/events/replaceable.ts"
 import type { Lease } from "#model/objects/lease.ts"
@@ -20,6 +21,8 @@ import { boundNodeIsFeasible } from "#properties/scheduler/allowed.ts"
 const isByUser = ({ event }: Line): boolean =>
   "writer" in event && event.writer?.replace(externalWriter, "").startsWith("kubectl") === true
 
+const isOneError = (fault: Fault): boolean => failsOneWrite(fault) && "outcome" in fault && fault.outcome === "error"
+
 /**
  * For how long the scheduler has been able to report a pod. kube-scheduler repeats a failed write of the status at
  * once, but only three times. So only single failed writes need no time for recovery.
@@ -27,7 +30,7 @@ const isByUser = ({ event }: Line): boolean =>
  */
 const ableToReport_ms = ({ able, at_ms }: History, from_ms: number): number => {
   const recovered_ms = able.time_ms("scheduler", [], from_ms)
-  const otherFault_ms = able.lastFault_ms("scheduler", ({ fault }) => (fault && !failsOneWrite(fault) ? 0 : undefined))
+  const otherFault_ms = able.lastFault_ms("scheduler", ({ fault }) => (fault && !isOneError(fault) ? 0 : undefined))
   if (otherFault_ms !== -Infinity) return recovered_ms
   return Math.max(recovered_ms, able.running_ms("scheduler", [], { from_ms, to_ms: at_ms }))
 }

@@ -26,7 +26,7 @@ const digests = new Map([
   [15, "3b46cd36f376d4dc"],
   [16, "9ffe09dc07ccbf6c"],
   [17, "6b7bc8d2560fba49"],
-  [18, "dd2bd7b0febf12ff"]
+  [18, "4e028ea89e4b78a8"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
