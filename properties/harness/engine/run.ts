@@ -11,7 +11,7 @@ import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { HiddenJournal } from "#properties/harness/engine/check/hidden-journal.ts"
 import { internalFailure } from "#properties/harness/engine/check/internal-failures.ts"
 import { checkedInRig } from "#properties/harness/engine/check/left-out.ts"
-import { endsInRealTime, healedCheck_ms } from "#properties/harness/engine/check/liveness.ts"
+import { healedCheck_ms, reportsAtOnce } from "#properties/harness/engine/check/liveness.ts"
 import type { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import type { ReleasedObjects } from "#properties/harness/engine/check/released-objects.ts"
 import { type Broken, textOf } from "#properties/harness/engine/check/violation.ts"
@@ -89,7 +89,7 @@ export class Run {
         options.record?.(line)
       },
       options.hides === undefined ? replacedIn(input.topology) : [options.hides],
-      { keepsGoing: input.isSuite === true, reportsAtOnce: input.isSuite === true || endsInRealTime(input) }
+      { keepsGoing: input.isSuite === true, reportsAtOnce: reportsAtOnce(input) }
     )
     if (options.findsTargets === true) for (const monitors of this.#allMonitors) monitors.findTargets()
     const hidden = options.hides && new HiddenJournal(options.hides)

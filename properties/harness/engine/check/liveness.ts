@@ -35,6 +35,9 @@ export interface LivenessChecks {
 export const endsInRealTime = ({ topology }: RunInput): boolean =>
   topology.replaced !== undefined && topology.externalClock !== "virtual"
 
+/** True if late work of an external process is reported at its deadline, without waiting for its repair. */
+export const reportsAtOnce = (input: RunInput): boolean => input.isSuite === true || endsInRealTime(input)
+
 export class Liveness {
   readonly noted = new RunObservations()
   isQuiescent = false

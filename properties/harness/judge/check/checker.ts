@@ -30,6 +30,7 @@ import { type Breach, breachOf, type Verdict } from "#properties/harness/judge/c
 import { Conformance, type Disagreement } from "#properties/harness/engine/check/conformance.ts"
 import type { Sink } from "#properties/harness/judge/read/segments.ts"
 import { chartLimits } from "#properties/harness/judge/read/flags.ts"
+import { reportsAtOnce } from "#properties/harness/engine/check/liveness.ts"
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { type Broken, chartViolation, conformsTo } from "#properties/harness/engine/check/violation.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
@@ -160,7 +161,8 @@ export class ExternalChecker implements Sink {
     if (isSession(input)) this.#leaveOut(externalOnly, notForSessions)
     else if (isViolated) return
     const replaced = replacedIn(input.topology)
-    this.#replacements = replaced.map((component) => new Replacement(component, this.#options.properties))
+    this.#replacements = replaced.map((component) =>
+      new Replacement(component, this.#options.properties, [], { reportsAtOnce: reportsAtOnce(input) }))
     const more = [...new Set(replaced.flatMap((component) => propertiesOf(component)))]
       .filter((property) => isCheckable(property) && externalOnly.includes(property))
     this.#checked = [...this.#checked, ...more.map((property) => checkOf(property, this.#options))]
