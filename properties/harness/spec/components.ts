@@ -41,9 +41,13 @@ export const componentOfFile = (file: string, names: ReadonlyArray<string>): str
 
 const cloudControllers: ReadonlyArray<string> = ["cloud-node", "cloud-node-lifecycle", "route", "service"]
 
+/** The component whose suite and command check this one. */
+export const checkedWith = (component: string): string =>
+  cloudControllers.includes(component) ? "cloud-controller-manager" : component
+
 /** The command that checks an implementation of the component. */
 export const commandOf = (component: string): string => {
-  const name = cloudControllers.includes(component) ? "cloud-controller-manager" : component
+  const name = checkedWith(component)
   if (!replaceable.map(specifiedName).includes(name)) return `npx plimsoll judge TRACE.ndjson --only '${name}.*'`
   if (name === "etcd") return "npx plimsoll check --without etcd -- COMMAND"
   // These run only in their adapters.

@@ -72,6 +72,16 @@ describe("the site", () => {
     expect(places).toEqual(places.filter((place) => place > 0).toSorted((a, b) => a - b))
   })
 
+  it.each([
+    ["replica-set", "A ReplicaSet is added"],
+    ["service", "A Service of type LoadBalancer is added"],
+    ["cloud-node", "its kubelet registers a namesake"],
+    ["cloud-node-lifecycle", "type: machine.switchOff"],
+    ["route", "type: machine.lose"]
+  ])("has a worked case in which %s acts", (component, text) => {
+    expect(files.get(`components/${component}.html`)).toContain(text)
+  })
+
   it("refers to no source file for a meaning", () => {
     const { suites: _, ...texts } = spec
     const withoutOrigins = JSON.stringify(texts, (key, value) => key === "file" ? undefined : value)

@@ -1,4 +1,5 @@
 /** The first sections of a component's page: how it works, a worked case, and the command that checks it. */
+import { checkedWith } from "#properties/harness/spec/components.ts"
 import type { ComponentSpec, TopicSpec } from "#properties/harness/spec/shape.ts"
 import type { Section } from "#properties/harness/spec/site/frame.ts"
 import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
@@ -12,7 +13,7 @@ const topicOf = ({ example, text, title }: TopicSpec): Content => [
 ]
 
 export const guideSections = (links: Links, { command, guide, name }: ComponentSpec): ReadonlyArray<Section> => {
-  const cases = links.catalogue.specification.suites[name]
+  const cases = links.catalogue.specification.suites[checkedWith(name)]
   const steps = guide.steps.map((step) => html`<li>${prose(step)}</li>`)
   const shared = links.to("index.html", anchors.shared, "What all components share")
   const how = [

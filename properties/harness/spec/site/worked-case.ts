@@ -1,6 +1,7 @@
 /** One case of a component's suite: what the user does, and what must come of it. */
 import { stringify } from "yaml"
 import { plural } from "#properties/harness/engine/report/terminal.ts"
+import { checkedWith } from "#properties/harness/spec/components.ts"
 import type { CaseSpec, JsonObject } from "#properties/harness/spec/shape.ts"
 import { dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
 import { bullets, type Content, html, type Markup, sentence } from "#properties/harness/spec/site/markup.ts"
@@ -29,13 +30,31 @@ const endOf = ({ count, having, resource }: CaseSpec["ends"][number]): Content =
 const part = (title: string, items: ReadonlyArray<Content>): Content =>
   items.length > 0 && [html`<p>${title}</p>`, bullets(items)]
 
+/** These controllers share a suite, whose first cases are about Services. */
+const namedCases: Readonly<Record<string, string>> = {
+  "cloud-node": "A Node is deleted, and its kubelet registers a namesake",
+  "cloud-node-lifecycle": "The Node of a stopped instance is tainted until it runs again",
+  route: "The Node and the route of an instance that is gone are deleted"
+}
+
+/** Prefers a case that says what the component writes, and what comes of that. */
+const chosenCase = (component: string, cases: ReadonlyArray<CaseSpec>): CaseSpec => {
+  const named = cases.find(({ name }) => name === namedCases[component])
+  const withEnds = cases.filter(({ ends }) => ends.length > 0)
+  return named ?? withEnds.find(({ writes }) => writes.length > 0) ?? withEnds[0] ?? cases[0]!
+}
+
+const faultOf = (fault: CaseSpec["faults"][number]): Markup => html`<pre>${yamlOf(fault)}</pre>`
+
 export const workedCase = (links: Links, component: string, cases: ReadonlyArray<CaseSpec>): Content => {
-  const { ends, given, id, name, when, writes } = cases.find((one) => one.ends.length > 0) ?? cases[0]!
-  const all = links.file(dataFiles.suite(component), plural(cases.length, "case"))
+  const { ends, faults, given, id, name, when, writes } = chosenCase(component, cases)
+  const [first = [], second = []] = [given, when].filter((steps) => steps.length > 0)
+  const all = links.file(dataFiles.suite(checkedWith(component)), plural(cases.length, "case"))
   return [
     html`<p><b>${sentence(name)}</b></p>`,
-    part("A user sends these requests:", given.map(stepOf)),
-    part("Once the component has reacted, the user sends these:", when.map(stepOf)),
+    part("A user sends these requests:", first.map(stepOf)),
+    part("Once the component has reacted, the user sends these:", second.map(stepOf)),
+    part("Plimsoll injects these faults:", faults.map(faultOf)),
     part(
       "The component then:",
       writes.map(({ does }) => does)
