@@ -10,21 +10,17 @@ import {
   type Replaced
 } from "#model/events/replaceable.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
+import { isNameOf } from "#properties/harness/engine/component-aliases.ts"
 import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 
 const shortName = (name: string): string => name.replace(/^kube-|-controller$/g, "")
 
-/** The prefix "kube-", the suffix "controller" and all hyphens are optional. */
-const spelling = (name: string): string => name.replace(/^kube-|(-?controller)+$|-/g, "")
-
 /** Takes Kubernetes' name of a component, or the specification's. Throws BadInput. */
 export const componentNamed = (name: string): Replaced => {
   const short = name.split(",").map(shortName).join(",")
   if (short === bothReplaced) return bothReplaced
-  const found = replaceable.find((component) =>
-    [component, specifiedName(component)].map(spelling).includes(spelling(name))
-  )
+  const found = replaceable.find((component) => isNameOf(component, name))
   if (found !== undefined) return found
   const names = replaceable.map(specifiedName).join(", ")
   throw new BadInput({ message: `--without ${name}: expected one of ${names}; or ${bothReplaced} for both` })

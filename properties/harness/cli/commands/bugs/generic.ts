@@ -1,7 +1,9 @@
 /** plimsoll bugs --generic: the table of generic defects by component, and which of them its suite catches. */
 import { setImmediate } from "node:timers/promises"
+import { specifiedName } from "#model/controllers/names.ts"
 import { type Cell, SuiteMeasurement } from "#properties/harness/dev/strength/suites/generic-defects.ts"
 import { nameOfDefect } from "#properties/harness/engine/bugs/generic-defects/defect.ts"
+import { isNameOf } from "#properties/harness/engine/component-aliases.ts"
 import { BadInput } from "#properties/harness/engine/report/outcome.ts"
 import { suites } from "#properties/harness/engine/suite.ts"
 import type { Suite } from "#properties/harness/engine/suite/case.ts"
@@ -21,9 +23,9 @@ interface Table {
 const defectWidth = 50
 
 const suiteNamed = (name: string): Suite => {
-  const suite = suites.find(({ component, prefix }) => name === component || name === prefix)
+  const suite = suites.find(({ component, prefix }) => isNameOf(component, name) || name === prefix)
   if (suite !== undefined) return suite
-  const names = suites.map(({ component }) => component).join(", ")
+  const names = suites.map(({ component }) => specifiedName(component)).join(", ")
   throw new BadInput({ message: `--only ${name}: the components with a suite are ${names}` })
 }
 
@@ -40,7 +42,8 @@ const scoreOf = (cells: ReadonlyArray<Cell>): string => {
 }
 
 const tableOf = async (suite: Suite, seed: number, print: (text: string) => void): Promise<Table> => {
-  print(suite.component)
+  const component = specifiedName(suite.component)
+  print(component)
   const measurement = new SuiteMeasurement(suite, seed)
   const { defects, falseAlarms } = measurement
   for (const alarm of falseAlarms) print(`  violated without a defect: ${alarm}`)
@@ -53,7 +56,7 @@ const tableOf = async (suite: Suite, seed: number, print: (text: string) => void
     print(textOf(cell))
   }
   print(`  ${scoreOf(cells)}\n`)
-  return { component: suite.component, cells, falseAlarms }
+  return { component, cells, falseAlarms }
 }
 
 /** Returns true if no defect was missed, and the suites hold without one. */

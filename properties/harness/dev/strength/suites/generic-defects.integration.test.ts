@@ -43,5 +43,5 @@ it("calls a defect harmless only with a reason, and misses one without an occasi
 it("names the components with a suite", async () => {
   const { status, stderr } = await inProcess("bugs", "--generic", "--only", "etcd")
   expect(status).toBe(64)
-  expect(stderr).toContain("endpointslice-controller")
+  expect(stderr).toContain("endpoint-slice, scheduler")
 })

@@ -32,8 +32,6 @@ const sampledResources: Readonly<Record<string, ReadonlyArray<string>>> = {
   "garbage-collector-controller": ["configmaps"],
   "resourcequota-controller": ["resourcequotas", "pods", "configmaps"]
 }
-/** A defect can keep the cluster busy until the run's time limit. Such a run is stopped, and catches nothing. */
-const extraEvents_max = 40_000 // ASSUMED: the heartbeats of a whole healed phase are fewer.
 const harmlessRuns_max = 3 // ASSUMED: enough to show that a reason is wrong.
 
 export class SuiteMeasurement {
@@ -75,7 +73,7 @@ export class SuiteMeasurement {
     const changed: Array<string> = []
     const delayed: Array<string> = []
     for (const { cases, events, timedWrites, writes } of candidates) {
-      const played = play(this.#suite, cases, { ...options, events_max: events + extraEvents_max })
+      const played = play(this.#suite, cases, { ...options, usualEvents: events })
       if (played.violated !== undefined) return { ...defect, outcome: "caught", why: played.violated }
       if (played.writes !== writes) changed.push(nameOfRun(cases))
       else if (played.timedWrites !== timedWrites) delayed.push(nameOfRun(cases))

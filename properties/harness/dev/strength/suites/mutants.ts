@@ -1,10 +1,11 @@
 /** `npm run mutate -- --suites`: how many of a sample of mutants each component's suite kills from the outside. */
 import { parseArgs } from "node:util"
-import { controllerFiles } from "#model/controllers/names.ts"
+import { controllerFiles, specifiedName } from "#model/controllers/names.ts"
 import { classify, type Outcome, scoreOf, type Trial } from "#properties/harness/dev/strength/code-mutation/outcomes.ts"
 import { loadSample, type SampledMutant } from "#properties/harness/dev/strength/code-mutation/sample.ts"
 import { spare } from "#properties/harness/dev/strength/code-mutation/search.ts"
 import type { PlayOptions, SuiteRun } from "#properties/harness/dev/strength/suites/play.ts"
+import { isNameOf } from "#properties/harness/engine/component-aliases.ts"
 
 /** Only these components can be judged from the outside. Their charts would kill mutants that change no write. */
 const modulesByComponent: ReadonlyMap<string, string> = new Map([
@@ -12,15 +13,23 @@ const modulesByComponent: ReadonlyMap<string, string> = new Map([
   ...Object.entries(controllerFiles).map(([name, file]) => [name, file.replace(/\.ts$/, "")] as const)
 ])
 
-export const suitesUsage = `npm run mutate -- --suites COMPONENT… [--seed N] [--mutants N]
+export const suitesUsage = `npm run mutate -- --suites COMPONENT… [--seed N] [--mutants N] [--at PLACE]…
   --seed N     draws the mutants (default: 1)
   --mutants N  for each component (default: 30)
-COMPONENT is scheduler, or a controller with a suite, such as job-controller`
+  --at PLACE   only the mutants of the sample at this FILE:LINE, as an earlier run has printed it
+COMPONENT is scheduler, or a controller with a suite, such as job`
 
 interface SuitesPlan {
   readonly components: ReadonlyArray<string>
   readonly seed: number
   readonly mutants: number
+  readonly places: ReadonlyArray<string> | undefined
+}
+
+const componentNamed = (name: string): string => {
+  const found = [...modulesByComponent.keys()].find((component) => isNameOf(component, name))
+  if (found === undefined) throw new Error(`there is no component "${name}"`)
+  return found
 }
 
 /** Throws an error that names the wrong argument. */
@@ -31,7 +40,8 @@ export const parseSuites = (args: Array<string>): SuitesPlan => {
     options: {
       suites: { type: "boolean" },
       seed: { type: "string", default: "1" },
-      mutants: { type: "string", default: "30" }
+      mutants: { type: "string", default: "30" },
+      at: { type: "string", multiple: true }
     }
   })
   const numberOf = (flag: "seed" | "mutants"): number => {
@@ -39,9 +49,13 @@ export const parseSuites = (args: Array<string>): SuitesPlan => {
     return Number(values[flag])
   }
   if (positionals.length === 0) throw new Error("--suites needs a component")
-  const unknown = positionals.find((name) => !modulesByComponent.has(name))
-  if (unknown !== undefined) throw new Error(`there is no component "${unknown}"`)
-  return { components: [...new Set(positionals)], seed: numberOf("seed"), mutants: numberOf("mutants") }
+  const components = [...new Set(positionals.map(componentNamed))]
+  return { components, seed: numberOf("seed"), mutants: numberOf("mutants"), places: values.at }
+}
+
+interface Tested extends SampledMutant, Outcome {
+  /** The violation, or else the first run whose writes have changed. */
+  readonly evidence: string | undefined
 }
 
 /** The seed of the cases. */
@@ -51,28 +65,32 @@ const seed = 1
 async function* outcomesOf(
   component: string,
   sample: ReadonlyArray<SampledMutant>,
-  count: number
-): AsyncGenerator<SampledMutant & Outcome> {
+  { mutants, places }: SuitesPlan
+): AsyncGenerator<Tested> {
   const { isStatic, withHits, withMutant } = await import("#properties/harness/dev/strength/code-mutation/trials.ts")
-  const { play, runsIn } = await import("#properties/harness/dev/strength/suites/play.ts")
+  const { nameOfRun, play, runsIn } = await import("#properties/harness/dev/strength/suites/play.ts")
   const { suites } = await import("#properties/harness/engine/suite.ts")
   const suite = suites.find((candidate) => candidate.component === component)
-  if (suite === undefined) return
+  const chosen = sample
+    .filter((mutant) => mutant.component === component && !isStatic(mutant.id))
+    .slice(0, mutants)
+    .filter(({ description }) => places?.some((place) => description.includes(`${place}:`)) ?? true)
+  if (suite === undefined || chosen.length === 0) return
   const trialOf = (cases: SuiteRun, options: PlayOptions = { seed }): Trial => {
-    const { events, isEndless, violated, writes } = play(suite, cases, options)
-    return { events, digest: writes, failure: violated ?? (isEndless ? "endless events" : undefined) }
+    const { events, violated, writes } = play(suite, cases, options)
+    return { events, digest: writes, failure: violated }
   }
   const baselines = runsIn(suite).map((cases, index) =>
     withHits(`${component} ${index}`, () => ({ ...trialOf(cases), cases, index }))
   )
-  const own = sample.filter((mutant) => mutant.component === component && !isStatic(mutant.id))
-  for (const mutant of own.slice(0, count)) {
+  for (const mutant of chosen) {
     const outcome = classify(mutant.id, baselines, {
       mutated: (baseline) =>
-        withMutant(mutant.id, baseline, (events_max) => trialOf(baseline.cases, { seed, events_max })),
+        withMutant(mutant.id, baseline, () => trialOf(baseline.cases, { seed, usualEvents: baseline.events })),
       original: ({ cases }) => trialOf(cases)
     })
-    yield { ...mutant, ...outcome }
+    const changed = outcome.run === undefined ? undefined : nameOfRun(baselines[outcome.run]!.cases)
+    yield { ...mutant, ...outcome, evidence: outcome.failure ?? changed }
   }
 }
 
@@ -82,11 +100,13 @@ export const measureSuites = async (plan: SuitesPlan, print: (text: string) => v
   const all: Array<Outcome> = []
   for (const component of plan.components) {
     const outcomes: Array<Outcome> = []
-    for await (const outcome of outcomesOf(component, sample, plan.mutants)) {
+    for await (const outcome of outcomesOf(component, sample, plan)) {
       outcomes.push(outcome)
-      if (outcome.class !== "killed") print(`  ${outcome.class} ${outcome.description}`)
+      print(`  ${outcome.class} ${outcome.description}`)
+      if (outcome.evidence !== undefined) print(`    ${outcome.evidence}`)
     }
-    print(`${component}: ${outcomes.length === 0 ? "it has no suite" : scoreOf(outcomes, "a write")}`)
+    const score = outcomes.length === 0 ? "it has no suite, or no such mutant" : scoreOf(outcomes, "a write")
+    print(`${specifiedName(component)}: ${score}`)
     all.push(...outcomes)
   }
   print(`all: ${scoreOf(all, "a write")}`)

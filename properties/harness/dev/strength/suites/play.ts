@@ -26,8 +26,6 @@ export interface Played {
   /** The first violated property, and its case. */
   readonly violated: string | undefined
   readonly events: number
-  /** True if the run was stopped at `events_max`. */
-  readonly isEndless: boolean
   /** A hash of what the component's process wrote, in any order and at any time. */
   readonly writes: string
   /** A hash of the same writes in their order, with their times. */
@@ -51,11 +49,14 @@ const writeOf = ({ actor, event }: Line, process: string): string | undefined =>
 
 const hashOf = (texts: ReadonlyArray<string>): string => createHash("sha1").update(texts.join("\n")).digest("hex")
 
+/** A defect can keep the cluster busy until the run's time limit. Such a run is stopped, and catches nothing. */
+const extraEvents_max = 40_000 // ASSUMED: the heartbeats of a whole healed phase are fewer.
+
 export interface PlayOptions {
   readonly seed: number
   readonly parts?: Parts
-  /** A run with more events is stopped. */
-  readonly events_max?: number
+  /** The number of events that the run has without a defect. */
+  readonly usualEvents?: number
   /**
    * Also checks the rate of the process's requests. For an external process that is checked at its relay, which a
    * hidden component lacks.
@@ -64,7 +65,7 @@ export interface PlayOptions {
 }
 
 export const play = (suite: Suite, cases: SuiteRun, options: PlayOptions): Played => {
-  const { events_max, findsHotLoops, parts = {}, seed } = options
+  const { findsHotLoops, parts = {}, seed, usualEvents = Infinity } = options
   const process = suite.process.split("/")[0]!
   const writes: Array<string> = []
   const times: Array<number> = []
@@ -80,15 +81,14 @@ export const play = (suite: Suite, cases: SuiteRun, options: PlayOptions): Playe
     times.push(line.at_ms)
   }
   const run = new Run(inputOf(cases, seed), { ...checksFromOutside(suite.component), parts, listen })
-  const isEndless = (): boolean => events_max !== undefined && events > events_max
-  while (!isEndless() && run.step()) {
+  const isEndless = (): boolean => events > usualEvents + extraEvents_max
+  while (loop === undefined && !isEndless() && run.step()) {
     /* The run does the work. */
   }
   const broken = run.violations()[0] ?? loop
   const place = (broken && caseOf(broken, cases)?.id) ?? nameOfRun(cases)
   return {
     violated: broken && `${broken.id} in ${place}`,
-    isEndless: isEndless(),
     events,
     writes: hashOf(writes.toSorted()),
     timedWrites: hashOf([...writes, times.join()])
