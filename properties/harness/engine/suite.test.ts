@@ -30,6 +30,12 @@ it("a change of a pod and a deletion of a pod never share a cluster", () => {
   expect(runOf("A pod is deleted at once")).not.toBe(runOf("A pod becomes ready"))
 })
 
+it("a write that fails once shares no cluster with one that fails for seconds, which stops every deadline", () => {
+  const failed = ofSlices.filter(({ group }) => group === "failed-writes")
+  const durations = runsOf(failed, "virtual").map((cases) => new Set(cases.map(({ faults }) => faults[0].duration_ms)))
+  expect(durations).toEqual([new Set([0]), new Set([4_000])])
+})
+
 it("a run has each case's own faults, and the shared ones once", () => {
   const faultsIn = (group) => {
     const [cases] = runsOf(

@@ -7,15 +7,13 @@ import {
   type Suite,
   type Write
 } from "#properties/harness/engine/suite/case.ts"
+import { expiredWatch, held_ms, heldWatch, lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
-/** A fault begins this long before the change. */
-const lead_ms = 300
-/** ASSUMED: long enough for a batching delay of a second, and for a second sync after it. */
-const held_ms = 4_000
 const touchedAfter_ms = 2_000
 /** ASSUMED: the write has been committed, and a sync has not sent many more. */
 const crashAfter_ms = 10
 const restart_ms = 500
+const downtime_ms = 2_000
 const rest_ms = 30_000
 
 interface Target {
@@ -44,14 +42,6 @@ const crashAfter = ({ process }: Suite, write: Write): ReadonlyArray<CaseFault> 
     const upon = { actor: process, event: "request.sent", of, nth: 1, delay_ms: crashAfter_ms }
     return { type: "process.crash", at_ms: -lead_ms, process, restart_ms, upon }
   })
-
-const holding = ({ process }: Suite, resource: string): CaseFault & { readonly type: "watch.hold" } => ({
-  type: "watch.hold",
-  at_ms: -lead_ms,
-  process,
-  resource: resource.split("/")[0]!,
-  duration_ms: held_ms
-})
 
 /** The last object of the resource that the steps create. */
 const createdIn = (steps: Steps, resource: string): Target | undefined => {
@@ -110,7 +100,7 @@ const casesOfWrite = (suite: Suite, situation: Situation, write: Write): Readonl
       ...twice,
       family: "stale-caches",
       name: `A second sync begins before the watch shows the request that ${does}`,
-      faults: [holding(suite, resource)]
+      faults: [heldWatch(suite.process, resource.split("/")[0]!)]
     }
   ]
 }
@@ -119,9 +109,27 @@ const casesOfWrite = (suite: Suite, situation: Situation, write: Write): Readonl
 const withExpiredWatch = (suite: Suite, situation: Situation): ReadonlyArray<Derived> => {
   const first = situation.when?.find(({ request }) => request.verb !== "list" && request.verb !== "get")
   if (first === undefined || !["create", "delete"].includes(first.request.verb)) return []
-  const faults = [{ ...holding(suite, first.request.resource), expires: true }]
+  const { faults: own = [] } = situation
+  if (own.some(({ type }) => type === "watch.hold")) return []
+  const faults = [...own, expiredWatch(suite.process, first.request.resource)]
   return [{ ...situation, family: "expired-watches", name: `${situation.name}, and the watch expires`, faults }]
 }
+
+/** The next process finds the work in its first lists, and no later event reminds it. */
+const whileDown = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> => {
+  if (situation.when === undefined || situation.writes === undefined) return []
+  const faults = [{ type: "process.crash", at_ms: -lead_ms, process, restart_ms: downtime_ms } as const]
+  return [{ ...situation, family: "restarts", name: `${situation.name} while the process is down`, faults }]
+}
+
+/** The event that completes the component's view comes last, so no event of another resource covers for it. */
+const withLateWatches = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> =>
+  (situation.awaits ?? []).map((resource) => ({
+    ...situation,
+    family: "stale-caches",
+    name: `${situation.name}, and only a later list of ${resource} shows it`,
+    faults: [expiredWatch(process, resource)]
+  }))
 
 /** A run usually ends soon after its work is done, which is too early to tell a loop of writes from a few retries. */
 const atRest = (situation: Situation): ReadonlyArray<Derived> => {
@@ -131,13 +139,14 @@ const atRest = (situation: Situation): ReadonlyArray<Derived> => {
   return [{ ...situation, family: "at-rest", name, lasts_ms: lasts_ms + rest_ms }]
 }
 
-/** The situations of the group "watches" get an expired watch. Any situation with `writes` gets the other families. */
+/** Only the situations of the group "watches" are missed by a watch, or by a process that is down. */
 export const derivedCases = (suite: Suite): ReadonlyArray<Derived & { readonly feature: string }> =>
   Object.entries(suite.groups).flatMap(([feature, situations]) =>
     situations.flatMap((situation) => {
       const ofWrites = situation.writes?.flatMap((write) => casesOfWrite(suite, situation, write)) ?? []
-      const expired = feature === "watches" ? withExpiredWatch(suite, situation) : []
+      const misses = feature === "watches" ? [withExpiredWatch, withLateWatches, whileDown] : []
+      const missed = misses.flatMap((family) => family(suite, situation))
       // A fault may change the number of objects that the component makes.
-      return [...ofWrites, ...expired, ...atRest(situation)].map(({ ends: _, ...derived }) => ({ ...derived, feature }))
+      return [...ofWrites, ...missed, ...atRest(situation)].map(({ ends: _, ...derived }) => ({ ...derived, feature }))
     })
   )

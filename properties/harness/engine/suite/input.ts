@@ -23,7 +23,7 @@ const idsPerCase = 100
 
 export const capacity = { cpu: "64", memory: "256Gi", pods: "110" }
 
-const workerNames = ["worker-1", "worker-2", "worker-3"] as const
+export const workerNames = ["worker-1", "worker-2", "worker-3"] as const
 
 const usualCluster: Topology = {
   etcds: 1,

@@ -14,6 +14,7 @@ import {
   named,
   patch,
   podSpecWith,
+  released,
   remove,
   type Steps,
   strategic
@@ -65,6 +66,16 @@ export const change = (resource: string, name: string, spec: Fields): SessionSte
 /** The object is gone at once, so a watch shows one event. */
 export const removeNow = (resource: string, name: string): SessionStep =>
   remove(resource, name, { gracePeriodSeconds: 0 })
+
+/** The object is gone without the controller of its finalizer, unless that one is faster. */
+export const removeByForce = (resource: string, name: string): Steps => [
+  remove(resource, name),
+  { ...patch(resource, name, released), mayFail: true }
+]
+
+/** Only the old version of the object tells whose it was. */
+export const disown = (resource: string, name: string): SessionStep =>
+  patch(resource, name, { metadata: { ownerReferences: null, labels: null } })
 
 export interface NodeFields {
   readonly labels?: Fields

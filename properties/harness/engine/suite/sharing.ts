@@ -3,6 +3,7 @@
  * wakes it. So the cases of one cluster make the same kind of change, at the same time.
  */
 import { groupBy } from "#properties/framework/group-by.ts"
+import { failsOneWrite } from "#properties/framework/history/recovery.ts"
 import type { Case } from "#properties/harness/engine/suite/case.ts"
 import { lengthOf_ms, sharedFaultsOf } from "#properties/harness/engine/suite/input.ts"
 
@@ -37,10 +38,12 @@ const keyOf = (one: Case, clock: Sharing): string => {
   const shared = sharedFaultsOf(one)
   // A fault stops the clocks of all cases for a time.
   const hasFaults = (one.faults ?? []).length > 0
+  // After one failed write that time is too short to hide a missing retry.
+  const isBrief = one.faults?.every((fault) => failsOneWrite({ ...fault, id: 0 }))
   const isLong = clock === "real" && lengthOf_ms(one) > short_ms
   // The retry of one case's request wakes a program that syncs everything, whatever the change was.
   const change = hasFaults ? one.group : changeOf(one, clock)
-  return JSON.stringify([one.cluster, shared, hasFaults, isLong, change])
+  return JSON.stringify([one.cluster, shared, hasFaults, isBrief, isLong, change])
 }
 
 const inEqualParts = (cases: ReadonlyArray<Case>): ReadonlyArray<ReadonlyArray<Case>> => {

@@ -2,6 +2,7 @@
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
+  bind,
   create,
   createPod,
   type Fields,
@@ -159,6 +160,13 @@ export const podCollectorSuite: Suite = {
         given: [],
         when: [onNode],
         writes: [deletes, { verb: "update", resource: "pods/status", does: "marks a pod as failed" }],
+        lasts_ms: collected_ms,
+        ends: pods(0)
+      },
+      {
+        name: "A pod is bound to a Node that does not exist",
+        given: [createPod("pod", manual())],
+        when: [bind("pod", { metadata: { name: "pod" }, target: { name: node } })],
         lasts_ms: collected_ms,
         ends: pods(0)
       },

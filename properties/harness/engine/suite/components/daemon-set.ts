@@ -4,8 +4,11 @@ import {
   after,
   container,
   type Fields,
+  kept,
   labelled,
+  list,
   nthPod,
+  patch,
   podSpecWith,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
@@ -15,12 +18,14 @@ import {
   creates,
   createWorkload,
   deletes,
+  earlyNamesakesOf,
   lifeOf,
   reports,
   setImage,
   webPod,
   webPods,
-  withImage
+  withImage,
+  type Workload
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
@@ -154,6 +159,11 @@ const leave = relabel("nodes", a, { "plimsoll.test/case": null })
 const spare = createNode(own("spare"), { labels: ofCase })
 const tolerant = [set({}, podSpecWith({ tolerations: [{ operator: "Exists" }], terminationGracePeriodSeconds: 0 }))]
 
+const revisions = "controllerrevisions"
+const findRevisions = kept("revisions", list(revisions))
+const firstRevision = "{{revisions.items.0.metadata.name}}"
+const daemonSets: Workload = { kind: "DaemonSet", resource, creation: (podSpec) => set({}, podSpec) }
+
 const watches: ReadonlyArray<Situation> = [
   { name: "A DaemonSet is added", given: [], when: given, writes: [creates, reports(resource)], ends: pods(2) },
   {
@@ -187,7 +197,20 @@ const watches: ReadonlyArray<Situation> = [
     when: [webPods, relabel("pods", nthPod(0), labelled("other"))],
     ends: pods(3)
   },
-  ...lifeOf({ kind: "DaemonSet", resource, creation: (podSpec) => set({}, podSpec) })
+  {
+    name: "The revision is deleted",
+    given,
+    when: [findRevisions, remove(revisions, firstRevision)],
+    ends: counted(revisions, 1)
+  },
+  {
+    name: "An old revision gets the highest number",
+    given: [set({ updateStrategy: { type: "OnDelete" } }), after(4_000, findRevisions), rollOut()],
+    when: [after(4_000, patch(revisions, firstRevision, { revision: 9 }))],
+    ends: counted(revisions, 1, { revision: 10 })
+  },
+  ...earlyNamesakesOf(daemonSets),
+  ...lifeOf(daemonSets)
 ]
 
 const onOwnMachines = (situations: ReadonlyArray<Situation>): ReadonlyArray<Situation> =>

@@ -25,6 +25,7 @@ import {
   change,
   controllerManager,
   counted,
+  disown,
   manual,
   neverReady,
   pairsOf,
@@ -203,6 +204,12 @@ const watches: ReadonlyArray<Situation> = [
     name: "A ReplicaSet's labels change so that it no longer matches",
     given,
     when: [sets, relabel("replicasets", firstSet, labelled("other"))]
+  },
+  {
+    name: "A ReplicaSet loses its owner reference and its labels in one update",
+    given,
+    when: [sets, disown("replicasets", firstSet)],
+    ends: counted("replicasets", 2)
   },
   {
     name: "The last old pod of a Recreate rollout is removed",

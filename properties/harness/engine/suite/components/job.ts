@@ -3,13 +3,9 @@ import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
   container,
-  create,
   type Fields,
   held,
-  kept,
   labelled,
-  list,
-  named,
   nthPod,
   patch,
   podsOf,
@@ -19,56 +15,35 @@ import {
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
+  activePods,
+  ending,
+  exit,
+  idle,
+  indexEnding,
+  indexKey,
+  job,
+  never,
+  podsOfIndex
+} from "#properties/harness/engine/suite/components/job/steps.ts"
+import {
   change,
   controllerManager,
   counted,
+  createNode,
+  disown,
   exiting,
   gated,
   later,
-  manual,
+  own,
   pairsOf,
-  patchStatus,
   podOf,
-  range,
   relabel,
+  removeNow,
   renamed,
   running,
   setReady,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
-
-const never = { restartPolicy: "Never" }
-const idle = manual(never)
-
-const job = (spec: Fields = {}, podSpec: Fields = idle, metadata: Fields = {}): SessionStep =>
-  create(
-    "jobs",
-    named("work", { spec: { template: { metadata: { labels: labelled("work") }, spec: podSpec }, ...spec } }, metadata)
-  )
-
-const indexKey = "batch.kubernetes.io/job-completion-index"
-const activePods = kept("pods", list("pods", { labelSelector: "app=work", fieldSelector: "status.phase=Pending" }))
-const podsOfIndex = (index: number): SessionStep =>
-  kept("pods", list("pods", { labelSelector: `${indexKey}=${index}`, fieldSelector: "status.phase=Pending" }))
-
-const exited = (name: string, exitCode: number): Fields => ({
-  name,
-  image: "web:1",
-  imageID: "",
-  ready: false,
-  restartCount: 0,
-  state: { terminated: { exitCode } }
-})
-const exit = (exitCode: number, index = 0, rest: Fields = {}): SessionStep => {
-  const phase = exitCode === 0 ? "Succeeded" : "Failed"
-  return patchStatus("pods", nthPod(index), { phase, containerStatuses: [exited("main", exitCode)], ...rest })
-}
-/** That many active pods end with this code. */
-const ending = (exitCode: number, count = 1): Steps => [
-  activePods,
-  ...range(count).map((index) => exit(exitCode, index))
-]
-const indexEnding = (index: number, exitCode: number): Steps => [podsOfIndex(index), exit(exitCode)]
 
 const withCondition = (type: string, reason?: string): ReadonlyArray<EndState> =>
   counted("jobs", 1, { status: { conditions: [{ type, status: "True", reason }] } })
@@ -452,6 +427,16 @@ const watches: ReadonlyArray<Situation> = [
     when: [remove("jobs", "work", { propagationPolicy })]
   })),
   {
+    name: "A Job is deleted while its pod terminates on a node without a kubelet",
+    given: [
+      createNode(own("node")),
+      job({ podReplacementPolicy: "Failed" }, { ...idle, nodeName: own("node") }),
+      ...later(4_000, [activePods, removeNow("pods", nthPod(0))])
+    ],
+    when: [after(4_000, remove("jobs", "work", { propagationPolicy: "Background" }))],
+    ends: counted("pods", 0)
+  },
+  {
     name: "A Job is replaced by a namesake",
     given: [job(three)],
     when: [remove("jobs", "work", { propagationPolicy: "Background" }), job()],
@@ -473,8 +458,18 @@ const watches: ReadonlyArray<Situation> = [
   { name: "A pod is deleted", given: [job()], when: [activePods, remove("pods", nthPod(0))] },
   {
     name: "A pod without the Job's finalizer is deleted",
-    given: [podOf("work", "stray", idle), after(1_000, job(ownSelector))],
-    when: [patch("pods", "stray", released), remove("pods", "stray")]
+    given: [
+      podOf("work", "stray", idle),
+      after(1_000, job(ownSelector)),
+      after(3_000, patch("pods", "stray", released))
+    ],
+    when: [after(4_000, remove("pods", "stray"))]
+  },
+  {
+    name: "A pod loses its owner reference and its labels in one update",
+    given: [job()],
+    when: [activePods, disown("pods", nthPod(0))],
+    ends: counted("pods", 2)
   },
   { name: "A pod that the Job selects is added", given: [job(ownSelector)], when: [podOf("work", "stray", idle)] },
   {

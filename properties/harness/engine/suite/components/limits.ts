@@ -9,7 +9,8 @@ import {
   labelled,
   named,
   podSpecWith,
-  remove
+  remove,
+  type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { EndState, Suite } from "#properties/harness/engine/suite/case.ts"
 import { createWorkload, reports, webPod } from "#properties/harness/engine/suite/components/shared/workloads.ts"
@@ -18,13 +19,13 @@ import {
   controllerManager,
   counted,
   gated,
-  later,
   manual,
   podOf,
   relabel,
   removeNow,
   setReady
 } from "#properties/harness/engine/suite/objects.ts"
+import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const budgets = "poddisruptionbudgets"
 const budget = (spec: Fields = { minAvailable: 1 }): SessionStep =>
@@ -86,7 +87,9 @@ export const disruptionSuite: Suite = {
 
 const quotas = "resourcequotas"
 const quota = create(quotas, named("all", { spec: { hard: { pods: "5", services: "2", "count/configmaps": "5" } } }))
-const limited = [quota, ...later(2_000, twoPods)]
+/** The controller counts these objects itself. After a charge by admission, a release may wait for the resync. */
+const limiting = (...objects: Steps): Steps => [...objects, after(2_000, quota)]
+const limited = limiting(...twoPods)
 const using = (used: Fields): ReadonlyArray<EndState> => counted(quotas, 1, { status: { used } })
 const service = create("services", named("web", { spec: { ports: [{ port: 80 }] } }))
 
@@ -120,8 +123,19 @@ export const quotaSuite: Suite = {
       },
       { name: "A pod is deleted", given: limited, when: [removeNow("pods", "first")], ends: using({ pods: "1" }) },
       {
+        name: "A ConfigMap is deleted",
+        given: limiting(create("configmaps", named("settings"))),
+        when: [remove("configmaps", "settings")]
+      },
+      {
+        name: "A quota that another quota counts is deleted",
+        given: [quota, after(2_000, create(quotas, named("quotas", { spec: { hard: { resourcequotas: "5" } } })))],
+        when: [remove(quotas, "all")],
+        ends: using({ resourcequotas: "1" })
+      },
+      {
         name: "A Service is deleted",
-        given: [...limited, service],
+        given: limiting(service),
         when: [remove("services", "web")],
         ends: using({ services: "0" })
       }
@@ -164,7 +178,7 @@ export const autoscalerSuite: Suite = {
       {
         name: "An HPA is deleted, and its target is scaled",
         given: [target, autoscaler({ minReplicas: 2, maxReplicas: 2 })],
-        when: [remove(autoscalers, "web"), after(8_000, change("deployments", "web", { replicas: 3 }))],
+        when: [remove(autoscalers, "web"), after(relisted_ms, change("deployments", "web", { replicas: 3 }))],
         lasts_ms: 20_000,
         ends: scaledTo(3)
       }

@@ -24,6 +24,10 @@ const given = [service(), endpoints]
 const mirrored = (count: number): ReadonlyArray<EndState> => counted(slices, count)
 const skipped = (value: string): SessionStep =>
   relabel("endpoints", "db", { "endpointslice.kubernetes.io/skip-mirror": value })
+const findSlices = kept("slices", list(slices))
+const firstSlice = "{{slices.items.0.metadata.name}}"
+const managedBy = "endpointslice.kubernetes.io/managed-by"
+const labels = { "kubernetes.io/service-name": "db", [managedBy]: "endpointslicemirroring-controller.k8s.io" }
 
 export const mirroringSuite: Suite = {
   component: "endpointslice-mirroring-controller",
@@ -63,10 +67,34 @@ export const mirroringSuite: Suite = {
       { name: "Endpoints are replaced by a namesake", given, when: [remove("endpoints", "db"), endpoints] },
       { name: "A Service gets a selector", given, when: [change("services", "db", { selector: labelled("db") })] },
       { name: "A Service is deleted", given, when: [remove("services", "db")] },
+      { name: "Endpoints are deleted", given, when: [remove("endpoints", "db")], ends: mirrored(0) },
+      {
+        name: "A user adds a slice that the controller seems to manage",
+        given,
+        when: [
+          create(
+            slices,
+            named("db-copy", { addressType: "IPv4", endpoints: [{ addresses: ["192.0.2.7"] }] }, { labels })
+          )
+        ],
+        ends: mirrored(1)
+      },
+      {
+        name: "A user removes the endpoints of a slice",
+        given,
+        when: [findSlices, patch(slices, firstSlice, { endpoints: [] })],
+        ends: counted(slices, 1, { endpoints: [{}] })
+      },
+      {
+        name: "A user gives a slice to another manager",
+        given,
+        when: [findSlices, relabel(slices, firstSlice, { [managedBy]: "example.com" })],
+        ends: mirrored(2)
+      },
       {
         name: "A user deletes a slice",
         given,
-        when: [kept("slices", list(slices)), remove(slices, "{{slices.items.0.metadata.name}}")],
+        when: [findSlices, remove(slices, firstSlice)],
         ends: mirrored(1)
       }
     ]

@@ -230,6 +230,14 @@ const watches: ReadonlyArray<Situation> = [
     when: [removeNow("pods", "pod")]
   },
   {
+    // The old pod's timer ends when the checks no longer allow a view with that pod, even after an expired watch.
+    name: "A pod is replaced by a tolerant namesake long before its eviction",
+    given: [podWith("pod", [tolerating(95)]), setTaints(closing)],
+    when: [removeNow("pods", "pod"), podWith("pod", [tolerating()])],
+    lasts_ms: 90_000,
+    ends: remaining(1)
+  },
+  {
     name: "A Node is deleted while its pod waits for its eviction",
     given: [
       createNode(own("b"), { spec: { taints: [closing] } }),

@@ -19,6 +19,7 @@ import {
   creates,
   createWorkload,
   deletes,
+  earlyNamesakesOf,
   lifeOf,
   reports,
   setImage,
@@ -169,6 +170,7 @@ const watchesOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situat
       when: [removeNow("pods", "first"), podOf("other", "first")],
       ends: owned(2, kind)
     },
+    ...earlyNamesakesOf({ kind, resource, creation }),
     ...lifeOf({ kind, resource, creation })
   ]
 }

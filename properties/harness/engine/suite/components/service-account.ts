@@ -5,6 +5,7 @@ import {
   create,
   type Fields,
   held,
+  list,
   named,
   patch,
   released,
@@ -20,6 +21,7 @@ import {
   range,
   relabel
 } from "#properties/harness/engine/suite/objects.ts"
+import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const accounts = "serviceaccounts"
 const newNamespace = (metadata: Fields = {}): SessionStep => create("namespaces", named(elsewhere, {}, metadata))
@@ -75,6 +77,13 @@ const watches: ReadonlyArray<Situation> = [
     name: "A namespace is replaced by a namesake",
     given: [newNamespace(), after(2_000, remove("namespaces", elsewhere))],
     when: [after(14_000, newNamespace())],
+    ends: defaults(2)
+  },
+  {
+    name: "A terminating namespace is replaced by a namesake between two lists",
+    given: [newNamespace(), after(2_000, remove("namespaces", elsewhere))],
+    when: [after(2_000, list("namespaces")), after(12_000, newNamespace())],
+    faults: [expiredWatch(controllerManager, "namespaces", 14_000)],
     ends: defaults(2)
   },
   {

@@ -1,5 +1,6 @@
 /** The cases of the controllers of volumes. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { driver, managedByController } from "#model/objects/volume-constants.ts"
 import {
   after,
   create,
@@ -9,19 +10,28 @@ import {
   named,
   patch,
   podSpecWith,
-  released,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { caseId, type EndState, type Suite } from "#properties/harness/engine/suite/case.ts"
+import {
+  type CaseFault,
+  caseId,
+  type EndState,
+  type Situation,
+  type Suite
+} from "#properties/harness/engine/suite/case.ts"
+import { workerNames } from "#properties/harness/engine/suite/input.ts"
 import {
   change,
   claimSpec,
   controllerManager,
   counted,
+  later,
   manual,
   own,
+  removeByForce,
   removeNow
 } from "#properties/harness/engine/suite/objects.ts"
+import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const claims = "persistentvolumeclaims"
 const volumes = "persistentvolumes"
@@ -42,9 +52,12 @@ const mounting = (source: Fields, spec: Fields = podSpecWith()): SessionStep =>
   createPod("pod", { ...spec, volumes: [{ name: "data", ...source }] })
 const ofClaim = { persistentVolumeClaim: { claimName: "data" } }
 const user = mounting(ofClaim)
+const withoutVolume = [removeNow("pods", "pod"), createPod("pod")]
 const inPhase = (resource: string, phase: string): ReadonlyArray<EndState> =>
   counted(resource, 1, { status: { phase } })
 const bound = [volume(), claim(caseId)]
+const storageClass = (volumeBindingMode: string): SessionStep =>
+  create("storageclasses", named(caseId, { provisioner: driver, volumeBindingMode }))
 
 export const binderSuite: Suite = {
   ...common,
@@ -88,13 +101,66 @@ export const binderSuite: Suite = {
         when: [remove(claims, "data"), after(12_000, claim(caseId))]
       },
       {
+        name: "A bound PVC is removed by force",
+        given: bound,
+        when: removeByForce(claims, "data"),
+        ends: inPhase(volumes, "Released")
+      },
+      {
+        name: "A released volume loses its claimRef",
+        given: [...bound, after(4_000, remove(claims, "data"))],
+        when: [after(4_000, change(volumes, own("volume"), { claimRef: null }))],
+        ends: inPhase(volumes, "Available")
+      },
+      {
+        name: "A PVC that waits for a consumer gets the name of a volume",
+        given: [storageClass("WaitForFirstConsumer"), ...later(2_000, bound)],
+        when: [change(claims, "data", { volumeName: own("volume") })],
+        ends: inPhase(claims, "Bound")
+      },
+      {
+        name: "The StorageClass of a waiting PVC is added",
+        given: [claim(caseId)],
+        when: [storageClass("Immediate")],
+        ends: inPhase(claims, "Bound")
+      },
+      {
+        name: "The StorageClass that makes a PVC wait for a consumer is deleted",
+        given: [storageClass("WaitForFirstConsumer"), ...later(2_000, bound)],
+        when: [remove("storageclasses", caseId)],
+        ends: inPhase(claims, "Bound")
+      },
+      {
         name: "A bound volume is removed by force",
         given: bound,
-        when: [remove(volumes, own("volume")), patch(volumes, own("volume"), released)],
+        when: removeByForce(volumes, own("volume")),
         ends: inPhase(claims, "Lost")
       }
     ]
   }
+}
+
+const managed = (node: string): SessionStep =>
+  patch("nodes", node, { metadata: { annotations: { [managedByController]: "true" } } })
+
+/** The checks exempt a Node without the annotation, which a kubelet sets only beside an external controller. */
+const onManagedNodes = (situation: Situation): Situation => ({
+  ...situation,
+  given: [...workerNames.map(managed), ...situation.given]
+})
+
+const userOn = (nodeName: string): SessionStep => mounting(ofClaim, podSpecWith({ nodeName }))
+
+/** The families of `writes` need an object's name, which for a VolumeAttachment is the controller's choice. */
+const failedAttachment: CaseFault = {
+  type: "request.fail",
+  at_ms: -lead_ms,
+  process: controllerManager,
+  verb: "create",
+  resource: "volumeattachments",
+  nth: 1,
+  outcome: "error",
+  duration_ms: 0
 }
 
 export const attachDetachSuite: Suite = {
@@ -108,8 +174,21 @@ export const attachDetachSuite: Suite = {
       { name: "A pod with a volume is added", given: [claim()], when: [user], ends: inPhase("pods", "Running") },
       {
         name: "A pod's PVC is added",
-        given: [mounting(ofClaim, podSpecWith({ nodeName: "worker-1" }))],
-        when: [claim()]
+        given: [userOn("worker-1")],
+        when: [claim()],
+        awaits: [volumes, "volumeattachments"]
+      },
+      {
+        name: "A pod with a volume is added to a node",
+        given: [claim()],
+        when: [userOn("worker-1")]
+      },
+      {
+        name: "The request that attaches a volume fails once with status 500",
+        given: [claim()],
+        when: [userOn("worker-1")],
+        faults: [failedAttachment],
+        ends: inPhase("pods", "Running")
       },
       {
         name: "A pod with a volume ends",
@@ -120,10 +199,11 @@ export const attachDetachSuite: Suite = {
       { name: "A pod with a volume is deleted", given: [claim(), user], when: [removeNow("pods", "pod")] },
       {
         name: "A pod with a volume is replaced by a namesake on another node",
-        given: [claim(), mounting(ofClaim, podSpecWith({ nodeName: "worker-1" }))],
-        when: [removeNow("pods", "pod"), mounting(ofClaim, podSpecWith({ nodeName: "worker-2" }))]
-      }
-    ]
+        given: [claim(), userOn("worker-1")],
+        when: [removeNow("pods", "pod"), userOn("worker-2")]
+      },
+      { name: "A pod with a volume is replaced by a namesake without one", given: [claim(), user], when: withoutVolume }
+    ].map(onManagedNodes)
   }
 }
 
@@ -154,6 +234,19 @@ export const protectionSuite: Suite = {
         given: inUse,
         when: [removeNow("pods", "pod")],
         ends: counted(claims, 0)
+      },
+      {
+        name: "The last pod of a terminating PVC is replaced by a namesake without it",
+        given: inUse,
+        when: withoutVolume,
+        ends: counted(claims, 0)
+      },
+      {
+        name: "An available volume is deleted",
+        given: [volume()],
+        when: [remove(volumes, own("volume"))],
+        writes: [{ verb: "update", resource: volumes, name: own("volume"), does: "releases a volume" }],
+        ends: counted(volumes, 0)
       },
       {
         name: "A bound volume is deleted",
@@ -194,6 +287,12 @@ export const ephemeralVolumeSuite: Suite = {
         name: "The PVC of an ephemeral volume is deleted",
         given: [scratch],
         when: [remove(claims, "pod-data")],
+        ends: counted(claims, 1)
+      },
+      {
+        name: "The PVC of an ephemeral volume is removed by force",
+        given: [scratch],
+        when: removeByForce(claims, "pod-data"),
         ends: counted(claims, 1)
       },
       {

@@ -5,6 +5,7 @@ import {
   create,
   type Fields,
   held,
+  named,
   nthPod,
   patch,
   podsOf,
@@ -15,13 +16,16 @@ import {
 import type { EndState, Situation, Write } from "#properties/harness/engine/suite/case.ts"
 import {
   change,
+  controllerManager,
   counted,
+  disown,
   gated,
   podOf,
   removeNow,
   setReady,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
+import { expiredWatch, heldWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 export const webPod = (name: string, spec?: Fields, metadata?: Fields): SessionStep =>
   podOf("web", name, spec, metadata)
@@ -54,6 +58,27 @@ export interface Workload {
   readonly creation: (podSpec?: Fields) => SessionStep
 }
 
+/** A controller that keeps its expectations by name would wait for the pods of the first workload. */
+export const earlyNamesakesOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Situation> => {
+  const name = `A ${kind} is replaced by a namesake before the watch shows its pods`
+  const when = [creation(), after(2_000, remove(resource, "web", { propagationPolicy: "Background" })), creation()]
+  const latePods = heldWatch(controllerManager, "pods", 10_000)
+  const lostEvents = { ...expiredWatch(controllerManager, resource), at_ms: 1_500 }
+  return [
+    { name, given: [], when, faults: [latePods] },
+    { name: `${name}, and its own watch expires`, given: [], when, faults: [latePods, lostEvents] }
+  ]
+}
+
+/**
+ * A controller that has missed its workload's deletion would race with the garbage collector, and a client that is
+ * never idle may have an old view. This quota makes it back off instead.
+ */
+const noDependents = create(
+  "resourcequotas",
+  named("none", { spec: { hard: { pods: "0", "count/replicasets.apps": "0", "count/controllerrevisions.apps": "0" } } })
+)
+
 /** The changes of the workload itself and of its pods, which every workload controller watches. */
 export const lifeOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Situation> => {
   const given = [creation()]
@@ -75,6 +100,17 @@ export const lifeOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Si
       when: [after(4_000, creation())]
     },
     {
+      name: `A ${kind} is deleted as the watch expires, and a minute later a quota allows its dependents again`,
+      given: [...given, after(4_000, noDependents)],
+      when: [
+        after(4_000, remove(resource, "web", { propagationPolicy: "Background" })),
+        after(relisted_ms, remove("resourcequotas", "none"))
+      ],
+      faults: [expiredWatch(controllerManager, resource)],
+      lasts_ms: 30_000,
+      ends: counted("pods", 0)
+    },
+    {
       name: `A ${kind} that is being deleted loses a pod`,
       given: [
         ...given,
@@ -88,7 +124,7 @@ export const lifeOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Si
     {
       name: "A pod loses its owner reference and its labels in one update",
       given,
-      when: [webPods, patch("pods", nthPod(0), { metadata: { ownerReferences: null, labels: null } })]
+      when: [webPods, disown("pods", nthPod(0))]
     },
     { name: "A pod becomes ready", given: [creation(gated())], when: [webPods, setReady(nthPod(0), true)] },
     { name: "A pod stops being ready", given: readyFirst, when: [after(4_000, setReady(nthPod(0), false))] },
