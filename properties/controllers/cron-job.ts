@@ -9,6 +9,7 @@ import { millisOf } from "#model/objects/time.ts"
 import { creationBy, writersAndFaults } from "#properties/controller/decisions.ts"
 import { keyIn } from "#properties/controller/description.ts"
 import { cronJobController, isRunning, queue } from "#properties/controllers/cron-job/component.ts"
+import { lastSuccessRecorded } from "#properties/controllers/cron-job/last-success.ts"
 import { nameTaken } from "#properties/framework/exemptions.ts"
 import { always, type Property, sharing, sometimes, type Traits } from "#properties/framework/property.ts"
 import { allowed, prompt, settled } from "#properties/framework/specification/checks.ts"
@@ -89,6 +90,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     conditions: { "job.created": "all" }
   }),
   noOverlap,
+  lastSuccessRecorded,
   allowed(cronJobController, {
     id: "cron-job.job-deleted-only-by-policy",
     says: "a CronJob deletes a Job only if it is beyond a history limit, or to replace it when a time is due",

@@ -6,6 +6,7 @@ import { historyLimited, revisionMatchesTemplate } from "#properties/controller/
 import { claimProperties } from "#properties/controllers/stateful-set/claims.ts"
 import { statefulSetController } from "#properties/controllers/stateful-set/component.ts"
 import { currentPodKept } from "#properties/controllers/stateful-set/current-pods.ts"
+import { currentRevisionKept } from "#properties/controllers/stateful-set/current-revision.ts"
 import { outcomes } from "#properties/controllers/stateful-set/outcomes.ts"
 import { setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { updateProperties } from "#properties/controllers/stateful-set/updates.ts"
@@ -74,7 +75,8 @@ export const properties: ReadonlyArray<Property> = sharing({ releasedBy: ["state
   revisionMatchesTemplate("stateful-set", "statefulsets"),
   ...outcomes,
   ...claimProperties,
-  currentPodKept
+  currentPodKept,
+  currentRevisionKept
 ])
 
 const hasPredecessor = (pod: Pod, { history }: Context): boolean => {
