@@ -105,6 +105,11 @@ const rollouts: ReadonlyArray<Situation> = [
     ends: counted(resource, 2, { status: { conditions: [{ reason: "ProgressDeadlineExceeded" }] } })
   },
   {
+    name: "A Deployment has a name of 253 characters",
+    given: [renamed("n".repeat(253), deployment({ replicas: 0 }))],
+    ends: counted("replicasets", 1)
+  },
+  {
     name: "A paused rollout does not time out",
     given: [deployment({ progressDeadlineSeconds: 10 }, neverReady)],
     when: [after(4_000, edit({ paused: true }))],

@@ -22,8 +22,9 @@ import {
   indexEnding,
   indexKey,
   job,
-  never,
-  podsOfIndex
+  lingers,
+  podsOfIndex,
+  runsOn
 } from "#properties/harness/engine/suite/components/job/steps.ts"
 import {
   change,
@@ -40,9 +41,7 @@ import {
   relabel,
   removeNow,
   renamed,
-  running,
-  setReady,
-  slowToStop
+  setReady
 } from "#properties/harness/engine/suite/objects.ts"
 
 const withCondition = (type: string, reason?: string): ReadonlyArray<EndState> =>
@@ -51,8 +50,6 @@ const withStatus = (status: Fields): ReadonlyArray<EndState> => counted("jobs", 
 const complete = withCondition("Complete")
 const three = { completions: 3, parallelism: 3 }
 const indexed = { ...three, completionMode: "Indexed" }
-const runsOn = running({ kind: "server" }, never)
-const lingers = { ...slowToStop, ...never }
 
 const counting: ReadonlyArray<Situation> = [
   { name: "A Job's only pod runs and succeeds", given: [job({}, exiting(0, 1_000))], lasts_ms: 6_000, ends: complete },
@@ -163,6 +160,12 @@ const failures: ReadonlyArray<Situation> = [
     given: [job({ backoffLimit: 1 }, exiting(1, 100, { restartPolicy: "OnFailure" }))],
     lasts_ms: 20_000,
     ends: withCondition("Failed")
+  },
+  {
+    name: "With backoffLimit 0, a container that has not restarted is no failure",
+    given: [job({ backoffLimit: 0 }, { ...runsOn, restartPolicy: "OnFailure" })],
+    lasts_ms: 6_000,
+    ends: withStatus({ ready: 1 })
   },
   {
     name: "Two Jobs with staggered deadlines each fail in time",

@@ -161,6 +161,13 @@ const heartbeats: ReadonlyArray<Situation> = [
     faults: ["a", "b", "c"].map((name) => silent(name, marked_ms, 4_000))
   },
   {
+    name: "A node falls silent long after most of its small zone, and keeps its pod",
+    workers: ["a", "b", "c", "d", "e"].map((name) => ownWorker(name)),
+    given: [podWith("pod", brief)],
+    faults: [...["b", "c", "d"].map((name) => silent(name, marked_ms + 45_000, 4_000)), silent("a", marked_ms, 44_000)],
+    ends: remaining(1)
+  },
+  {
     name: "All nodes of the cluster fall silent, and no pod is evicted",
     cluster: { workers: [] },
     workers: one,

@@ -199,6 +199,23 @@ const byExpression: Situation = {
   ends: counted("pods", 3)
 }
 
+const podOn = (nodeName: string, name: string): SessionStep => webPod(name, podSpecWith({ nodeName }))
+
+/** The pod that is alone is the youngest, so it would go first by age. */
+const crowdedNode: Situation = {
+  name: "A scale-down of a ReplicaSet that has a controller deletes a pod of the most crowded node",
+  given: [
+    kept("owner", create("configmaps", named("owner"))),
+    podOn("worker-1", "first"),
+    podOn("worker-1", "second"),
+    after(10_000, podOn("worker-2", "alone")),
+    after(1_000, replicaSets.creationWith({ replicas: 3 })),
+    patch("replicasets", "web", { metadata: { ownerReferences: [ownerReference("owner", { controller: true })] } })
+  ],
+  when: [change("replicasets", "web", { replicas: 2 })],
+  ends: counted("pods", 1, { spec: { nodeName: "worker-1" } })
+}
+
 export const replicaSetSuite: Suite = {
   component: "replicaset-controller",
   prefix: "replica-set",
@@ -206,7 +223,7 @@ export const replicaSetSuite: Suite = {
   subject: "replicasets",
   groups: {
     replicas: [...replicasOf(replicaSets), byExpression],
-    "scale-downs": scaleDownsOf(replicaSets),
+    "scale-downs": [...scaleDownsOf(replicaSets), crowdedNode],
     watches: watchesOf(replicaSets)
   }
 }

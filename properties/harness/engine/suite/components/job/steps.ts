@@ -10,10 +10,12 @@ import {
   nthPod,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { manual, patchStatus, range } from "#properties/harness/engine/suite/objects.ts"
+import { manual, patchStatus, range, running, slowToStop } from "#properties/harness/engine/suite/objects.ts"
 
 export const never = { restartPolicy: "Never" }
 export const idle = manual(never)
+export const runsOn = running({ kind: "server" }, never)
+export const lingers = { ...slowToStop, ...never }
 
 export const job = (spec: Fields = {}, podSpec: Fields = idle, metadata: Fields = {}): SessionStep =>
   create(
