@@ -37,6 +37,12 @@ const ofDeletedObject = (resource: string): Harmless => ({
   why: "the sync of a deleted object does nothing"
 })
 
+const chargedByAdmission = (resource: string): Harmless => ({
+  resource,
+  types: ["ignores adds"],
+  why: "an add enqueues nothing, because admission has charged it"
+})
+
 /** For the synced resource of a controller that has no expectations, no delay, and no other handler for it. */
 const levelTriggered = (resource: string): ReadonlyArray<Harmless> => [
   withoutOldObject(resource),
@@ -56,10 +62,13 @@ const harmless: Partial<Record<Replaceable, ReadonlyArray<Harmless>>> = {
   "kube-proxy": [withoutOldObject("services"), { types: ["needless writes"], why: "it sends no write to repeat" }],
   kubelet: [{ resource: "nodes", types: ["ignores deletions"], why: "its handler for a deleted Node is empty" }],
   "namespace-controller": [withoutOldObject("namespaces")],
+  "persistentvolume-attach-detach-controller": ["persistentvolumeclaims", "volumeattachments"].map(withoutOldObject),
   "persistentvolume-binder-controller": ["persistentvolumeclaims", "persistentvolumes", "storageclasses"].map(
     withoutOldObject
   ),
   "persistentvolumeclaim-protection": ["persistentvolumeclaims", "persistentvolumes"].flatMap(levelTriggered),
+  "resourcequota-controller": ["pods", "configmaps"].map(chargedByAdmission),
+  scheduler: ["nodes", "persistentvolumeclaims", "persistentvolumes"].map(withoutOldObject),
   "serviceaccount-controller": [...levelTriggered("namespaces"), onlyDeletions("serviceaccounts")],
   "statefulset-controller": [onlyDeletions("persistentvolumeclaims"), withoutOldObject("controllerrevisions")],
   "ttl-after-finished-controller": [

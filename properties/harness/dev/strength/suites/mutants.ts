@@ -58,6 +58,9 @@ interface Tested extends SampledMutant, Outcome {
   readonly evidence: string | undefined
 }
 
+/** This controller has no suite, and its file is in the folder of one that has. */
+const ofEndpoints = `impl/${controllerFiles["endpoints-controller"]}`
+
 /** The seed of the cases. */
 const seed = 1
 
@@ -73,6 +76,7 @@ async function* outcomesOf(
   const suite = suites.find((candidate) => candidate.component === component)
   const chosen = sample
     .filter((mutant) => mutant.component === component && !isStatic(mutant.id))
+    .filter(({ description }) => !description.startsWith(ofEndpoints))
     .slice(0, mutants)
     .filter(({ description }) => places?.some((place) => description.includes(`${place}:`)) ?? true)
   if (suite === undefined || chosen.length === 0) return
