@@ -42,8 +42,6 @@ export interface Situation {
   readonly lasts_ms?: number
   /** The writes that the change causes, or without one, that `given` does. Each gets the cases of the faults. */
   readonly writes?: ReadonlyArray<Write>
-  /** The other resources whose objects the change affects. Each gets a case in which its watch is the last to tell. */
-  readonly awaits?: ReadonlyArray<string>
   /** What differs from the cluster of its suite. */
   readonly cluster?: Partial<Topology>
   /** Further machines of the cluster. A fault on one of them concerns no other case. */

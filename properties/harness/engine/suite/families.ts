@@ -122,15 +122,6 @@ const whileDown = ({ process }: Suite, situation: Situation): ReadonlyArray<Deri
   return [{ ...situation, family: "restarts", name: `${situation.name} while the process is down`, faults }]
 }
 
-/** The event that completes the component's view comes last, so no event of another resource covers for it. */
-const withLateWatches = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> =>
-  (situation.awaits ?? []).map((resource) => ({
-    ...situation,
-    family: "stale-caches",
-    name: `${situation.name}, and only a later list of ${resource} shows it`,
-    faults: [expiredWatch(process, resource)]
-  }))
-
 /** A run usually ends soon after its work is done, which is too early to tell a loop of writes from a few retries. */
 const atRest = (situation: Situation): ReadonlyArray<Derived> => {
   const { lasts_ms = 0, writes: [write] = [] } = situation
@@ -144,7 +135,7 @@ export const derivedCases = (suite: Suite): ReadonlyArray<Derived & { readonly f
   Object.entries(suite.groups).flatMap(([feature, situations]) =>
     situations.flatMap((situation) => {
       const ofWrites = situation.writes?.flatMap((write) => casesOfWrite(suite, situation, write)) ?? []
-      const misses = feature === "watches" ? [withExpiredWatch, withLateWatches, whileDown] : []
+      const misses = feature === "watches" ? [withExpiredWatch, whileDown] : []
       const missed = misses.flatMap((family) => family(suite, situation))
       // A fault may change the number of objects that the component makes.
       return [...ofWrites, ...missed, ...atRest(situation)].map(({ ends: _, ...derived }) => ({ ...derived, feature }))

@@ -12,9 +12,9 @@ import {
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
 import { reports } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import { change, controllerManager, counted, exiting, later, manual } from "#properties/harness/engine/suite/objects.ts"
-import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const resource = "cronjobs"
 const endless = manual({ restartPolicy: "Never" })
@@ -106,7 +106,8 @@ const watches: ReadonlyArray<Situation> = [
     jobs,
     change("jobs", firstJob, { activeDeadlineSeconds: 1 })
   ]),
-  { name: "A CronJob is deleted", given: [cronJob()], when: [remove(resource, "tick")], lasts_ms: relisted_ms + 60_000 }
+  { name: "A CronJob is deleted", given: [cronJob()], when: [remove(resource, "tick")], lasts_ms: 8_000 },
+  missedDeletion({ says: "A CronJob", resource, name: "tick", given: [cronJob()], dependents: ["jobs.batch"] })
 ]
 
 export const cronJobSuite: Suite = {

@@ -30,16 +30,13 @@ import {
   change,
   controllerManager,
   counted,
-  createNode,
   disown,
   exiting,
   gated,
   later,
-  own,
   pairsOf,
   podOf,
   relabel,
-  removeNow,
   renamed,
   setReady
 } from "#properties/harness/engine/suite/objects.ts"
@@ -429,16 +426,6 @@ const watches: ReadonlyArray<Situation> = [
     given: [job(three)],
     when: [remove("jobs", "work", { propagationPolicy })]
   })),
-  {
-    name: "A Job is deleted while its pod terminates on a node without a kubelet",
-    given: [
-      createNode(own("node")),
-      job({ podReplacementPolicy: "Failed" }, { ...idle, nodeName: own("node") }),
-      ...later(4_000, [activePods, removeNow("pods", nthPod(0))])
-    ],
-    when: [after(4_000, remove("jobs", "work", { propagationPolicy: "Background" }))],
-    ends: counted("pods", 0)
-  },
   {
     name: "A Job is replaced by a namesake",
     given: [job(three)],

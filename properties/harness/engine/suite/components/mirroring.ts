@@ -11,6 +11,7 @@ import {
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { EndState, Suite } from "#properties/harness/engine/suite/case.ts"
+import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
 import { change, controllerManager, counted, relabel } from "#properties/harness/engine/suite/objects.ts"
 
 const slices = "endpointslices"
@@ -91,6 +92,13 @@ export const mirroringSuite: Suite = {
         when: [findSlices, relabel(slices, firstSlice, { [managedBy]: "example.com" })],
         ends: mirrored(2)
       },
+      missedDeletion({
+        says: "An Endpoints object",
+        resource: "endpoints",
+        name: "db",
+        given,
+        dependents: ["endpointslices.discovery.k8s.io"]
+      }),
       {
         name: "A user deletes a slice",
         given,

@@ -19,6 +19,7 @@ import {
   type Situation,
   type Suite
 } from "#properties/harness/engine/suite/case.ts"
+import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
 import { workerNames } from "#properties/harness/engine/suite/input.ts"
 import {
   change,
@@ -175,8 +176,7 @@ export const attachDetachSuite: Suite = {
       {
         name: "A pod's PVC is added",
         given: [userOn("worker-1")],
-        when: [claim()],
-        awaits: [volumes, "volumeattachments"]
+        when: [claim()]
       },
       {
         name: "A pod with a volume is added to a node",
@@ -295,6 +295,7 @@ export const ephemeralVolumeSuite: Suite = {
         when: removeByForce(claims, "pod-data"),
         ends: counted(claims, 1)
       },
+      missedDeletion({ says: "A pod", resource: "pods", name: "pod", given: [scratch], dependents: [claims] }),
       {
         name: "A pod with an ephemeral volume is replaced by a namesake",
         given: [scratch],

@@ -5,7 +5,6 @@ import {
   create,
   type Fields,
   held,
-  named,
   nthPod,
   patch,
   podsOf,
@@ -14,6 +13,7 @@ import {
   workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { EndState, Situation, Write } from "#properties/harness/engine/suite/case.ts"
+import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
 import {
   change,
   controllerManager,
@@ -25,7 +25,7 @@ import {
   setReady,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
-import { expiredWatch, heldWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { expiredWatch, heldWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 export const webPod = (name: string, spec?: Fields, metadata?: Fields): SessionStep =>
   podOf("web", name, spec, metadata)
@@ -70,15 +70,6 @@ export const earlyNamesakesOf = ({ creation, kind, resource }: Workload): Readon
   ]
 }
 
-/**
- * A controller that has missed its workload's deletion would race with the garbage collector, and a client that is
- * never idle may have an old view. This quota makes it back off instead.
- */
-const noDependents = create(
-  "resourcequotas",
-  named("none", { spec: { hard: { pods: "0", "count/replicasets.apps": "0", "count/controllerrevisions.apps": "0" } } })
-)
-
 /** The changes of the workload itself and of its pods, which every workload controller watches. */
 export const lifeOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Situation> => {
   const given = [creation()]
@@ -99,17 +90,13 @@ export const lifeOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Si
       given: [...given, after(4_000, remove(resource, "web", { propagationPolicy: "Orphan" }))],
       when: [after(4_000, creation())]
     },
-    {
-      name: `A ${kind} is deleted as the watch expires, and a minute later a quota allows its dependents again`,
-      given: [...given, after(4_000, noDependents)],
-      when: [
-        after(4_000, remove(resource, "web", { propagationPolicy: "Background" })),
-        after(relisted_ms, remove("resourcequotas", "none"))
-      ],
-      faults: [expiredWatch(controllerManager, resource)],
-      lasts_ms: 30_000,
-      ends: counted("pods", 0)
-    },
+    missedDeletion({
+      says: `A ${kind}`,
+      resource,
+      name: "web",
+      given,
+      dependents: ["pods", "replicasets.apps", "controllerrevisions.apps"]
+    }),
     {
       name: `A ${kind} that is being deleted loses a pod`,
       given: [
