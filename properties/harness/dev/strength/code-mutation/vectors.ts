@@ -1,6 +1,7 @@
 /**
  * `npm run mutate -- --vectors [--seed N] [--mutants N]`: how many of a sample of the rules' mutants the exported
- * vectors kill. The rules are the functions at the top level of the components' model files that some vector enters.
+ * vectors kill. The rules are the functions at the top level of the components' model files that a decision,
+ * outcome or rule vector enters. Some of them are guards of charts, so the chart vectors are replayed too.
  */
 import { globSync, readFileSync } from "node:fs"
 import { isDeepStrictEqual, parseArgs } from "node:util"
@@ -61,6 +62,21 @@ const passes = (test: Test): boolean => {
   }
 }
 
+/** Runs the tests without a mutant. The result gives those that execute a mutant's place. */
+const reaching = (
+  switches: InstrumenterContext,
+  name: string,
+  tests: ReadonlyArray<Test>
+): ((mutant: Mutant) => ReadonlyArray<Test>) => {
+  const reached = tests.map((test, index) => {
+    const id = `${name} ${index}`
+    switches.currentTestId = id
+    if (!test()) throw new Error(`the vectors of the ${name} fail without a mutant; run npm run vectors`)
+    return switches.mutantCoverage!.perTest[id] ?? {}
+  })
+  return ({ id }) => tests.filter((_, index) => id in reached[index]!)
+}
+
 export const measureVectors = async (args: Array<string>, print: (text: string) => void): Promise<void> => {
   const { values } = parseArgs({
     args,
@@ -75,13 +91,8 @@ export const measureVectors = async (args: Array<string>, print: (text: string) 
   const mutants = await loadAsSwitches(files)
   const tests = await testsOf()
   const switches = Reflect.get(globalThis, INSTRUMENTER_CONSTANTS.NAMESPACE) as InstrumenterContext
-  const reached = tests.map((test, index) => {
-    switches.currentTestId = `${index}`
-    test()
-    return switches.mutantCoverage!.perTest[index] ?? {}
-  })
   const lines = new Map(files.map(({ content, name }) => [name, content.split("\n")]))
-  const testsFor = ({ id }: Mutant): ReadonlyArray<Test> => tests.filter((_, index) => id in reached[index]!)
+  const testsFor = reaching(switches, "rules", tests)
   const unit = (mutant: Mutant): string => unitOf(mutant, lines.get(mutant.fileName)!)
   const entered = new Set(mutants.filter((mutant) => testsFor(mutant).length > 0).map(unit))
   // Code that only runs when its module is loaded cannot be switched later.
@@ -91,13 +102,15 @@ export const measureVectors = async (args: Array<string>, print: (text: string) 
     (mutant) => entered.has(unit(mutant)) && isSwitchable(mutant) && !isWording(mutant, lines.get(mutant.fileName)!)
   )
   const sample = drawn(ofRules, Number(values.seed), Number(values.mutants))
-  const survivors = sample.filter((mutant) => {
+  const { chartVectorTests } = await import("#properties/harness/dev/strength/code-mutation/chart-vector-tests.ts")
+  const chartTestsFor = reaching(switches, "charts", chartVectorTests())
+  const kills = { rules: 0, charts: 0 }
+  for (const mutant of sample) {
     switches.activeMutant = mutant.id
-    const survives = testsFor(mutant).every(passes)
-    if (survives) print(`  ${testsFor(mutant).length > 0 ? "survived" : "not reached"} ${describe(mutant)}`)
-    return survives
-  })
-  print(
-    `the vectors kill ${sample.length - survivors.length} of ${sample.length} mutants, drawn from ${ofRules.length}`
-  )
+    if (!testsFor(mutant).every(passes)) kills.rules++
+    else if (!chartTestsFor(mutant).every(passes)) kills.charts++
+    else print(`  ${testsFor(mutant).length > 0 ? "survived" : "not reached"} ${describe(mutant)}`)
+  }
+  print(`the vectors kill ${kills.rules + kills.charts} of ${sample.length} mutants, drawn from ${ofRules.length}`)
+  print(`only the chart vectors kill ${kills.charts} of them`)
 }
