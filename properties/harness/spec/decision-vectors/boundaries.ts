@@ -19,6 +19,13 @@ export const boundariesOf = ({ chart }: Decider): ReadonlyArray<string> => {
   return [...new Set(conditions), ...ofStates, ...phases, ...work]
 }
 
+const timesOf = ({ due }: WorkResult, work: string): string =>
+  due
+    .filter(({ name }) => name === work)
+    .map(({ from_ms, timer_ms }) => `${from_ms} ${timer_ms}`)
+    .toSorted()
+    .join()
+
 const crossedByViews = (before: WorkResult, after: WorkResult): ReadonlyArray<string> => {
   if (before.state !== after.state) return [`state ${after.state}`, `state ${before.state}`]
   const phases =
@@ -26,7 +33,8 @@ const crossedByViews = (before: WorkResult, after: WorkResult): ReadonlyArray<st
   const old = new Set(before.due.map(({ name }) => name))
   const now = new Set(after.due.map(({ name }) => name))
   const work = [...old, ...now].filter((name) => old.has(name) !== now.has(name))
-  return [...work.map((name) => `work ${name}`), ...phases]
+  const moved = [...old].filter((name) => now.has(name) && timesOf(before, name) !== timesOf(after, name))
+  return [...work.map((name) => `work ${name}`), ...moved.map((name) => `time of ${name}`), ...phases]
 }
 
 /** The boundaries that lie between two results. For writes, the first result is an allowed one. */

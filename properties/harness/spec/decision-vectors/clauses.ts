@@ -4,9 +4,19 @@
  */
 import type { Path, Read } from "#properties/framework/specification/reads.ts"
 
-const maps: ReadonlySet<unknown> = new Set(
-  "labels annotations matchLabels nodeSelector selector zones nominatedTo crowd disruptedPods".split(" ")
-)
+const maps: ReadonlySet<unknown> = new Set([
+  "labels",
+  "annotations",
+  "matchLabels",
+  "nodeSelector",
+  "selector",
+  "zones",
+  "nominatedTo",
+  "crowd",
+  "disruptedPods",
+  "versions",
+  "attachmentsOn"
+])
 
 /** True for an index of a list, and for a key that a user has chosen. Kubernetes' own labels have a prefix. */
 export const isItem = (path: Path, index: number): boolean => {
@@ -31,7 +41,9 @@ export const branchesOf = (reads: ReadonlyArray<Read>): ReadonlySet<string> => {
   let previous = ""
   for (const { path, value } of reads) {
     if (typeof value === "object" && value !== null) continue
-    const current = `${placeOf(path)} ${kindOf(value)}`
+    // Only a list with several items shows an order, or whether a rule is about some items or all.
+    const kind = path.at(-1) === "length" ? Math.min(Number(value), 2) : kindOf(value)
+    const current = `${placeOf(path)} ${kind}`
     branches.add(`${previous} > ${current}`)
     previous = current
   }

@@ -22,6 +22,8 @@ interface Candidate {
 const weights = { boundary: 10_000, bound: 30, clause: 10, branch: 1 }
 /** ASSUMED. They keep the package and the export small. */
 const bytesPerBoundary_max = 36_000
+/** ASSUMED. These charts have few conditions, each with many clauses. */
+const budgetFactors: Readonly<Record<string, number>> = { scheduler: 2, "kubelet-status": 2 }
 const foundSamples_max = 250
 
 /** Several rules may share a condition, and its clauses count once. */
@@ -50,10 +52,13 @@ const candidateOf = (evaluator: Evaluator, pair: Pair): Candidate => {
 /** Takes the pair that adds the most for its size, until none adds anything or the budget is spent. */
 const chosen = (candidates: ReadonlyArray<Candidate>, budget_bytes: number): ReadonlyArray<Candidate> => {
   const covered = new Set<string>()
-  const gainOf = ({ bytes, features }: Candidate): number => {
+  const pairsByCondition = new Map<string, number>()
+  const pairsLike = (pair: Pair): number => pairsByCondition.get(conditionOf(pair)) ?? 0
+  const gainOf = ({ bytes, features, pair }: Candidate): number => {
     let sum = 0
     for (const [feature, weight] of features) if (!covered.has(feature)) sum += weight
-    return sum / Math.sqrt(bytes)
+    // A condition that compares whole objects has hundreds of fields, and would otherwise take the whole budget.
+    return sum / Math.sqrt(bytes) / (1 + pairsLike(pair))
   }
   const queue = candidates.map((candidate) => ({ candidate, gain: gainOf(candidate) }))
   const taken: Array<Candidate> = []
@@ -67,6 +72,7 @@ const chosen = (candidates: ReadonlyArray<Candidate>, budget_bytes: number): Rea
     else if (gain === 0) break
     else {
       taken.push(queue.pop()!.candidate)
+      pairsByCondition.set(conditionOf(best.candidate.pair), pairsLike(best.candidate.pair) + 1)
       bytes += best.candidate.bytes
       for (const feature of best.candidate.features.keys()) covered.add(feature)
     }
@@ -100,7 +106,8 @@ export const generate = (decider: Decider, { collections, samples }: Harvest): S
   const evaluator = evaluatorOf(decider, collections)
   const boundaries = boundariesOf(decider)
   const candidates = searched(evaluator, samples).map((pair) => candidateOf(evaluator, pair))
-  const taken = chosen(candidates, bytesPerBoundary_max * boundaries.length)
+  const budget_bytes = bytesPerBoundary_max * boundaries.length * (budgetFactors[decider.name] ?? 1)
+  const taken = chosen(candidates, budget_bytes)
   const pairs = taken
     .map(({ pair }) => pair)
     .sort((a, b) => Number(a.boundary > b.boundary) - Number(a.boundary < b.boundary))

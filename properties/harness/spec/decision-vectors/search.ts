@@ -102,9 +102,8 @@ export class Search {
     this.found.push(sample)
   }
 
-  #addPair(start: Evaluated, end: Evaluated, edit: Edit, change: string): void {
-    const sides = this.#narrowed(start, end, edit)
-    if (sides === undefined || isRefused(sides[0].result)) return
+  #addPair(start: Evaluated, sides: Pair["sides"], edit: Edit, change: string): void {
+    if (isRefused(sides[0].result)) return
     const isValid = ({ sample }: Evaluated): boolean =>
       sample === start.sample || staysValid(start.sample as Json, sample as Json, edit.path)
     for (const boundary of crossed(sides[0].result, sides[1].result)) {
@@ -130,7 +129,8 @@ export class Search {
       const end = isTried(tries) ? this.#with(sample, edit, edit.value) : undefined
       if (end === undefined) continue
       const hasCrossed = signatureOf(end.result) !== signature
-      if (hasCrossed) this.#addPair(start, end, edit, change)
+      const sides = hasCrossed ? this.#narrowed(start, end, edit) : ([start, end] as const)
+      if (sides !== undefined) this.#addPair(start, sides, edit, change)
       this.#note(sample, end, edit, tries === 1)
     }
   }
