@@ -9,6 +9,7 @@ import {
 } from "#properties/framework/property.ts"
 import { processEnds as ends } from "#properties/framework/property/declaration.ts"
 import { writesAreAllowed } from "#properties/scheduler/allowed.ts"
+import { podWithBoundClaimsIsScheduled } from "#properties/scheduler/bound-claims.ts"
 import { assumptions } from "#properties/scheduler/assumptions.ts"
 import { cacheConverges, cacheEvents, cacheIsFresh } from "#properties/scheduler/cache-freshness.ts"
 import { cycleResults } from "#properties/scheduler/cycle-results.ts"
@@ -40,7 +41,7 @@ const decided = ["schedulerNode.", "schedulerCache.", "podNomination.", "schedul
 const traits: Traits = { releasedBy: ["pods/status", "pods/binding"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  podIsScheduled, bindsPromptly, nothingIsDue, boundPodRuns,
+  podIsScheduled, bindsPromptly, nothingIsDue, podWithBoundClaimsIsScheduled, boundPodRuns,
   ...cycleResults,
   victimsAreMinimal, nominationUpdatesHaveCause, nominationsAreAdopted,
   always("scheduler.nomination-needs-victims",

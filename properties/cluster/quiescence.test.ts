@@ -330,6 +330,9 @@ const liesOfOthers: typeof lies = {
 }
 
 const liesOfScaledDown: typeof lies = {
+  "scheduler.pod-with-bound-claims-scheduled": [
+    [without((line) => (named("pods", "db-0")(line) && line.event.type === "object.updated")),
+      /db-0 has no spec.nodeName/]],
   "stateful-set.scaled-down-claim-deleted": [
     [without((line) => named("persistentvolumeclaims", "data-db-1")(line) && line.at_ms > 50_000), /keeps data-db-1/]]
 }

@@ -39,6 +39,7 @@ export const assumedPodLeaked: KnownDefect = {
     "scheduler.feasible-pod-scheduled",
     "scheduler.binds-promptly",
     "scheduler.converges",
+    "scheduler.pod-with-bound-claims-scheduled",
     "scheduler.unschedulable-only-if-no-node-fits",
     "scheduler.victim-needed",
     "scheduler.cheapest-victims-chosen",

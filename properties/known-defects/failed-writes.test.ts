@@ -24,7 +24,7 @@ const explains = (defect, { codes, key = "default/web", podReady = "True", ready
   history.part(FailedWrites)
   const deletions = codes.flatMap((code) => [
     [1, externalActor, { type: "request.sent", verb: "delete", resource: "pods", key }],
-    [1, externalActor, { type: "request.answered", code }]
+    [1, externalActor, code === "lost" ? { type: "request.outcomeUnknown" } : { type: "request.answered", code }]
   ])
   const lines = lined([commits.put(0, "pods", pod(podReady)), ...deletions, commits.put(2, "jobs", job(ready))])
   for (const line of lines) history.onEvent(line)
@@ -41,6 +41,8 @@ it("an eviction counts as abandoned only after five failures for that pod", () =
 
 it("a low count of ready pods is explained only by the failed deletion of a ready pod", () => {
   expect(explains(undeletedPodNotReady, { codes: [500] })).toBe(true)
+  expect(explains(undeletedPodNotReady, { codes: ["lost"] })).toBe(true)
+  expect(explains(undeletedPodNotReady, { codes: ["lost"], key: "default/other" })).toBe(false)
   expect(explains(undeletedPodNotReady, { codes: [200] })).toBe(false)
   expect(explains(undeletedPodNotReady, { codes: [500], podReady: "False" })).toBe(false)
   expect(explains(undeletedPodNotReady, { codes: [500], ready: 3 })).toBe(false)

@@ -43,6 +43,7 @@ export const preemptorNotWoken: KnownDefect = {
     "scheduler.feasible-pod-scheduled",
     "scheduler.binds-promptly",
     "scheduler.converges",
+    "scheduler.pod-with-bound-claims-scheduled",
     "scheduler.useless-nomination-cleared"
   ],
   cause

@@ -51,6 +51,7 @@ export const replacedPodMissed: KnownDefect = {
     "scheduler.feasible-pod-scheduled",
     "scheduler.binds-promptly",
     "scheduler.converges",
+    "scheduler.pod-with-bound-claims-scheduled",
     "operator.keeps-running"
   ],
   cause

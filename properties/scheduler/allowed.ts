@@ -195,7 +195,7 @@ const interPodFilters: ReadonlyArray<Property> = [
     id: "pod-affinity-respected",
     says:
       "the scheduler binds a pod only to a domain that has the pods of its required affinity, " +
-      "unless it is their first",
+      "unless none exists yet and the pod matches its own terms",
     invariants: [66],
     conditions: ["respectsAffinity"],
     appliesTo: ({ pod }) => hasAffinity(pod),

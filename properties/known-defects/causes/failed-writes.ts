@@ -1,4 +1,4 @@
-/** The writes of an external process that failed with a server error. */
+/** The writes of an external process that failed with a server error, or got no response. */
 import type { Line } from "#model/events.ts"
 import type { History, Part } from "#properties/framework/history.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
@@ -18,7 +18,7 @@ const serverError = 500
 const kept_max = 1_000
 
 export class FailedWrites implements Part {
-  readonly hears = ["request.answered"] as const
+  readonly hears = ["request.answered", "request.outcomeUnknown"] as const
   readonly #moment: Moment
   readonly #history: History
   #writes: ReadonlyArray<FailedWrite> = []
@@ -30,7 +30,7 @@ export class FailedWrites implements Part {
 
   onEvent(line: Line): void {
     const { actor, at_ms, event, seq } = line
-    if (event.type !== "request.answered" || actor !== externalActor || event.code < serverError) return
+    if (actor !== externalActor || (event.type === "request.answered" && event.code < serverError)) return
     const sent = this.#history.requests.at(line)?.event
     if (sent === undefined) return
     const { key, resource, verb } = sent

@@ -44,3 +44,11 @@ export const isSuiteOver = (
   liveness.isQuiescent = true
   return true
 }
+
+/** At the time limit, a property that must hold at quiescence is violated even if the component keeps trying. */
+export const endUnsettledSuite = (now_ms: number, liveness: Liveness, checks: LivenessChecks): void => {
+  const running = checks.replacements.filter(({ isUp, monitors }) => isUp && !monitors.isExternalRecovering(now_ms))
+  const unmet = running.flatMap(({ monitors }) => monitors.firstViolationAtQuiescence(now_ms) ?? [])
+  for (const broken of unmet) checks.add(broken)
+  if (unmet.length === 0) liveness.unsettled = "the component still had work or made writes when the run ended"
+}

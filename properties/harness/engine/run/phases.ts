@@ -3,7 +3,7 @@ import type { Cluster } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/framework/faults.ts"
 import { endsInRealTime, Liveness, safetyCheck_ms } from "#properties/harness/engine/check/liveness.ts"
-import { isSuiteOver } from "#properties/harness/engine/check/suite-end.ts"
+import { endUnsettledSuite, isSuiteOver } from "#properties/harness/engine/check/suite-end.ts"
 import { validFaults, survivableCore } from "#properties/harness/engine/generators/fault-constraints.ts"
 import { controlPlane, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import type { Checker } from "#properties/harness/engine/run/checker.ts"
@@ -78,7 +78,7 @@ export class Phases {
   #checkSuite(now_ms: number, isLast: boolean): void {
     if (this.phase !== "healed") return
     if (isSuiteOver(now_ms, this.liveness, this.#checker, endsInRealTime(this.#input))) this.phase = "over"
-    else if (isLast) this.liveness.unsettled = "the component still had work or made writes when the run ended"
+    else if (isLast) endUnsettledSuite(now_ms, this.liveness, this.#checker)
   }
 
   /** A user's deadlines count whenever no fault is in force, because a script goes on for hours. */
