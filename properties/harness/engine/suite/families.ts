@@ -7,7 +7,7 @@ import {
   type Suite,
   type Write
 } from "#properties/harness/engine/suite/case.ts"
-import { expiredWatch, held_ms, heldWatch, lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { held_ms, heldWatch, lead_ms, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const touchedAfter_ms = 2_000
 /** ASSUMED: the write has been committed, and a sync has not sent many more. */
@@ -105,15 +105,8 @@ const casesOfWrite = (suite: Suite, situation: Situation, write: Write): Readonl
   ]
 }
 
-/** The component learns of the deletion, the namesake or the new object only by comparing a new list with its cache. */
-const withExpiredWatch = (suite: Suite, situation: Situation): ReadonlyArray<Derived> => {
-  const first = situation.when?.find(({ request }) => request.verb !== "list" && request.verb !== "get")
-  if (first === undefined || !["create", "delete"].includes(first.request.verb)) return []
-  const { faults: own = [] } = situation
-  if (own.some(({ type }) => type === "watch.hold")) return []
-  const faults = [...own, expiredWatch(suite.process, first.request.resource)]
-  return [{ ...situation, family: "expired-watches", name: `${situation.name}, and the watch expires`, faults }]
-}
+const withExpiredWatch = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> =>
+  missedByWatch(process, situation).map((missed) => ({ ...missed, family: "expired-watches" }))
 
 /** The next process finds the work in its first lists, and no later event reminds it. */
 const whileDown = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> => {

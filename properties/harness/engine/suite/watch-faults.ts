@@ -1,5 +1,5 @@
 /** The faults that keep a case's change from a watch of the component. */
-import type { CaseFault } from "#properties/harness/engine/suite/case.ts"
+import type { CaseFault, Situation } from "#properties/harness/engine/suite/case.ts"
 
 /** A fault begins this long before the change. */
 export const lead_ms = 300
@@ -22,3 +22,13 @@ export const expiredWatch = (process: string, resource: string, duration_ms = he
   ...heldWatch(process, resource, duration_ms),
   expires: true
 })
+
+/** The component learns of the deletion, the namesake or the new object only by comparing a new list with its cache. */
+export const missedByWatch = (process: string, situation: Situation): ReadonlyArray<Situation> => {
+  const first = situation.when?.find(({ request }) => request.verb !== "list" && request.verb !== "get")
+  if (first === undefined || !["create", "delete"].includes(first.request.verb)) return []
+  const { faults: own = [] } = situation
+  if (own.some(({ type }) => type === "watch.hold")) return []
+  const faults = [...own, expiredWatch(process, first.request.resource)]
+  return [{ ...situation, name: `${situation.name}, and the watch expires`, faults }]
+}

@@ -26,8 +26,10 @@ import {
   inNamespace,
   later,
   manual,
-  own
+  own,
+  removeNow
 } from "#properties/harness/engine/suite/objects.ts"
+import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const maps = "configmaps"
 const owner = (name = "owner", metadata: Fields = {}): SessionStep =>
@@ -176,6 +178,16 @@ export const podCollectorSuite: Suite = {
         when: [remove("nodes", node)],
         ends: pods(0)
       },
+      ...Object.entries<Steps>({
+        "is deleted": [],
+        "is replaced by an unscheduled namesake": [createPod("pod", manual())]
+      }).map(([says, namesakes]) => ({
+        name: `A pod ${says}, and a minute later its Node is deleted`,
+        given: [createNode(node), onNode],
+        when: [removeNow("pods", "pod"), ...namesakes, after(relisted_ms, remove("nodes", node))],
+        lasts_ms: collected_ms,
+        ends: pods(namesakes.length)
+      })),
       {
         name: "A pod's Node is replaced by a namesake",
         given: [createNode(node), onNode],

@@ -6,13 +6,15 @@ import {
   create,
   evict,
   type Fields,
+  held,
   labelled,
   named,
   podSpecWith,
   remove,
-  type Steps
+  type Steps,
+  workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { EndState, Suite } from "#properties/harness/engine/suite/case.ts"
+import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import { createWorkload, reports, webPod } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
@@ -34,6 +36,31 @@ const twoPods = [webPod("first"), webPod("second")]
 const guarded = [budget(), ...twoPods]
 const allowing = (disruptionsAllowed: number): ReadonlyArray<EndState> =>
   counted(budgets, 1, { status: { disruptionsAllowed } })
+
+/** The changes of a workload whose scale the PDB needs. A finalizer keeps its pods after it is gone. */
+const changesOfOwner = (kind: string, resource: string): ReadonlyArray<Situation> => {
+  const owner = (replicas: number): SessionStep => create(resource, workload("web", { replicas }, podSpecWith(), held))
+  const relative = budget({ maxUnavailable: 1 })
+  const given = [relative, owner(2)]
+  const deletion = remove(resource, "web", { propagationPolicy: "Background" })
+  const expecting = (expectedPods: number): ReadonlyArray<EndState> => counted(budgets, 1, { status: { expectedPods } })
+  return [
+    { name: `A ${kind} is added under a PDB`, given: [relative], when: [owner(2)], ends: expecting(2) },
+    {
+      name: `A ${kind} under a PDB is scaled`,
+      given,
+      when: [change(resource, "web", { replicas: 3 })],
+      ends: expecting(3)
+    },
+    {
+      name: `A ${kind} is deleted, and a minute later its PDB changes`,
+      given,
+      when: [deletion, after(relisted_ms, change(budgets, "web", { maxUnavailable: 2 }))],
+      ends: allowing(0)
+    },
+    { name: `A ${kind} under a PDB is replaced by a namesake`, given, when: [deletion, owner(3)], ends: allowing(0) }
+  ]
+}
 
 export const disruptionSuite: Suite = {
   component: "disruption-controller",
@@ -65,6 +92,13 @@ export const disruptionSuite: Suite = {
         when: [remove(budgets, "web"), budget()],
         ends: allowing(1)
       },
+      {
+        name: "A PDB is deleted, and then one of its pods",
+        given: guarded,
+        when: [remove(budgets, "web"), after(6_000, removeNow("pods", "first"))]
+      },
+      ...changesOfOwner("ReplicaSet", "replicasets"),
+      ...changesOfOwner("Deployment", "deployments"),
       { name: "A pod is added", given: guarded, when: [webPod("third", manual())] },
       {
         name: "A pod becomes ready",

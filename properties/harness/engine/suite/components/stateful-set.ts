@@ -1,6 +1,15 @@
 /** The cases of the StatefulSet controller. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { after, type Fields, labelled, remove } from "#properties/harness/engine/generators/sessions/steps.ts"
+import {
+  after,
+  type Fields,
+  kept,
+  labelled,
+  list,
+  patch,
+  remove,
+  type Steps
+} from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
   brokenImage,
@@ -23,10 +32,12 @@ import {
   pairsOf,
   podOf,
   relabel,
+  removeByForce,
   removeNow,
   setReady,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
+import { relisted_ms, expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const resource = "statefulsets"
 const claims = "persistentvolumeclaims"
@@ -150,6 +161,13 @@ const volumes: ReadonlyArray<Situation> = [
     ends: counted(claims, 2)
   },
   {
+    name: "A retained PVC is deleted as the watch expires, and a minute later its pod returns",
+    given: [set({ ...withClaims(), ...parallel }), after(8_000, edit({ replicas: 1 }))],
+    when: [...removeByForce(claims, "data-web-1"), after(relisted_ms, edit({ replicas: 2 }))],
+    faults: [expiredWatch(controllerManager, claims)],
+    ends: counted(claims, 2)
+  },
+  {
     name: "whenDeleted changes from Delete to Retain",
     given: [set(withClaims({ whenDeleted: "Delete" }))],
     when: [edit({ persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain" } })],
@@ -171,6 +189,20 @@ const pairs: ReadonlyArray<Situation> = pairsOf({
 }))
 
 const given = [set()]
+
+const revisions = "controllerrevisions"
+const revision = "{{revisions.items.0.metadata.name}}"
+
+/** Kubernetes does not watch revisions for changes, so a scale-up makes it sync. */
+const changesOfRevision: ReadonlyArray<Situation> = Object.entries<Steps>({
+  "is deleted": [remove(revisions, revision)],
+  "loses its owner": [patch(revisions, revision, { metadata: { ownerReferences: null } })]
+}).map(([says, steps]) => ({
+  name: `The revision ${says}, and a minute later the StatefulSet is scaled up`,
+  given,
+  when: [kept("revisions", list(revisions)), ...steps, after(relisted_ms, edit({ replicas: 3 }))],
+  ends: counted(revisions, 1, { metadata: { ownerReferences: [{}] } })
+}))
 
 const watches: ReadonlyArray<Situation> = [
   {
@@ -212,6 +244,7 @@ const watches: ReadonlyArray<Situation> = [
     given: [set({ replicas: 1 })],
     when: [removeNow("pods", "web-0"), { ...webPod("web-0"), mayFail: true }]
   },
+  ...changesOfRevision,
   ...lifeOf({ kind: "StatefulSet", resource, creation: (podSpec) => set({}, podSpec) })
 ]
 

@@ -20,6 +20,7 @@ import {
   type Suite
 } from "#properties/harness/engine/suite/case.ts"
 import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
+import { withoutKubelets } from "#properties/harness/engine/suite/components/storage/attachments.ts"
 import { workerNames } from "#properties/harness/engine/suite/input.ts"
 import {
   change,
@@ -132,6 +133,12 @@ export const binderSuite: Suite = {
         ends: inPhase(claims, "Bound")
       },
       {
+        name: "The StorageClass that makes a PVC wait for a consumer is replaced by a namesake that does not",
+        given: [storageClass("WaitForFirstConsumer"), ...later(2_000, bound)],
+        when: [remove("storageclasses", caseId), storageClass("Immediate")],
+        ends: inPhase(claims, "Bound")
+      },
+      {
         name: "A bound volume is removed by force",
         given: bound,
         when: removeByForce(volumes, own("volume")),
@@ -203,7 +210,8 @@ export const attachDetachSuite: Suite = {
         when: [removeNow("pods", "pod"), userOn("worker-2")]
       },
       { name: "A pod with a volume is replaced by a namesake without one", given: [claim(), user], when: withoutVolume }
-    ].map(onManagedNodes)
+    ].map(onManagedNodes),
+    "idle-nodes": withoutKubelets
   }
 }
 
@@ -240,6 +248,18 @@ export const protectionSuite: Suite = {
         given: inUse,
         when: withoutVolume,
         ends: counted(claims, 0)
+      },
+      {
+        name: "A PVC is removed by force",
+        given: [claim()],
+        when: removeByForce(claims, "data"),
+        ends: counted(claims, 0)
+      },
+      {
+        name: "A volume is removed by force",
+        given: bound,
+        when: removeByForce(volumes, own("volume")),
+        ends: counted(volumes, 0)
       },
       {
         name: "An available volume is deleted",
@@ -296,6 +316,12 @@ export const ephemeralVolumeSuite: Suite = {
         ends: counted(claims, 1)
       },
       missedDeletion({ says: "A pod", resource: "pods", name: "pod", given: [scratch], dependents: [claims] }),
+      {
+        name: "A pod without volumes is replaced by a namesake with an ephemeral volume",
+        given: [createPod("pod", manual())],
+        when: [remove("pods", "pod"), scratch],
+        ends: counted(claims, 1)
+      },
       {
         name: "A pod with an ephemeral volume is replaced by a namesake",
         given: [scratch],

@@ -20,6 +20,7 @@ import {
   openNode,
   priorityClass,
   priorityOf,
+  schedulerProcess,
   setUp,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
@@ -27,6 +28,7 @@ import { cpu, onPort } from "#properties/harness/engine/suite/components/schedul
 import { apartFrom, b, db, near, podTerm } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
 import { waiting } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
 import { counted, removeNow, reserved } from "#properties/harness/engine/suite/objects.ts"
+import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const ranked = (priority: number, amount: string, spec: Fields = {}): Layout => ({
   main: cpu(amount),
@@ -107,6 +109,16 @@ const situations: ReadonlyArray<Situation> = [
     victim("guarded", 0, "4"),
     victim("middle", 5, "4", b)
   ]),
+  {
+    ...sparing("A PDB that was deleted as the watch expired protects no victim", "middle", [
+      budget,
+      openNode(b),
+      victim("guarded", 0, "4"),
+      victim("middle", 5, "4", b)
+    ]),
+    when: [remove("poddisruptionbudgets", "guarded"), after(relisted_ms, newPod(urgent))],
+    faults: [expiredWatch(schedulerProcess, "poddisruptionbudgets")]
+  },
   fits("after it has preempted in spite of a PDB", { ...urgent, others: [budget, victim("guarded", 0, "4")] }),
   {
     name: "A pod of lower priority does not take the room that a nominated pod waits for",

@@ -2,7 +2,14 @@
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { driver } from "#model/objects/volume-constants.ts"
-import { create, type Fields, named, remove, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import {
+  after,
+  create,
+  type Fields,
+  named,
+  remove,
+  type Steps
+} from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   a,
@@ -10,12 +17,15 @@ import {
   fits,
   hostname,
   type Layout,
+  newPod,
+  schedulerProcess,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { expression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
 import { b } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
 import { type Obstacle, wokenBy } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
-import { claimSpec, own, relabel } from "#properties/harness/engine/suite/objects.ts"
+import { claimSpec, own, relabel, removeByForce } from "#properties/harness/engine/suite/objects.ts"
+import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const claims = "persistentvolumeclaims"
 const local = own("local")
@@ -42,6 +52,10 @@ const delayed = create(
   "storageclasses",
   named(local, { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" })
 )
+const provisioning = create(
+  "storageclasses",
+  named(local, { provisioner: driver, volumeBindingMode: "WaitForFirstConsumer" })
+)
 const exclusive = [...bound("data", { accessModes: ["ReadWriteOncePod"] }), boundPod("first", { spec: using("data") })]
 
 const limited = (count: number): Steps => [
@@ -61,7 +75,21 @@ const obstaclesOfVolumes: ReadonlyArray<Obstacle> = [
   {
     says: "the node that its volume needs",
     ...withData(...bound("data", {}, { [zoneLabel]: "zone-far" })),
-    remedies: { "the node moves to the volume's zone": [relabel("nodes", a, { [zoneLabel]: "zone-far" })] }
+    remedies: {
+      "the node moves to the volume's zone": [relabel("nodes", a, { [zoneLabel]: "zone-far" })],
+      "the volume moves to the node's zone": [relabel("persistentvolumes", own("data"), { [zoneLabel]: "zone-c" })]
+    }
+  },
+  {
+    says: "the volume that its PVC names",
+    ...withData(claim("data", { volumeName: own("data") })),
+    remedies: { "the volume is created": [volume("data")] }
+  },
+  { says: "its StorageClass", ...withData(claim("data")), remedies: { "the StorageClass is created": [provisioning] } },
+  {
+    says: "a PVC for a local volume",
+    ...withData(delayed, volume("data", onNode(a))),
+    remedies: { "the PVC is created": [claim("data")] }
   },
   {
     says: "a ReadWriteOncePod volume",
@@ -74,6 +102,48 @@ const obstaclesOfVolumes: ReadonlyArray<Obstacle> = [
     remedies: { "the other pod is deleted": [remove("pods", "first")] }
   }
 ]
+
+const wakeUps = obstaclesOfVolumes.flatMap(wokenBy)
+
+/** The pod comes when the scheduler's view must have the deletion. */
+const afterDeletion = (deletion: Steps, situation: Situation): Situation => ({
+  ...situation,
+  when: [...deletion, after(relisted_ms, newPod(withData()))]
+})
+
+const deletions: ReadonlyArray<Situation> = [
+  afterDeletion([remove(claims, "data")], waits("if its PVC was deleted", withData(...bound("data")))),
+  afterDeletion(
+    removeByForce("persistentvolumes", own("data")),
+    waits("if its volume was removed by force", withData(...bound("data")))
+  ),
+  afterDeletion(
+    [remove("persistentvolumes", own("data"))],
+    waits("if the only local volume was deleted", withData(delayed, volume("data", onNode(a)), claim("data")))
+  ),
+  afterDeletion(
+    [remove("storageclasses", local)],
+    waits("if its StorageClass was deleted", withData(provisioning, claim("data")))
+  ),
+  afterDeletion(
+    [remove("csinodes", a)],
+    fits("if the CSINode that limited the node's volumes was deleted", withData(...limited(1)))
+  )
+]
+
+/**
+ * A new list shows an object and the binder's writes to it as one event. All four watches expire, so that the cases can
+ * share a cluster.
+ */
+const withExpiredWatches = (situation: Situation): Situation => ({
+  ...situation,
+  name: `${situation.name}, and the watches of storage expire`,
+  faults: [
+    ...[claims, "storageclasses", "csinodes"].map((resource) => expiredWatch(schedulerProcess, resource)),
+    // A volume comes last, or the update of its PVC would wake the pod.
+    expiredWatch(schedulerProcess, "persistentvolumes", 10_000)
+  ]
+})
 
 export const volumes: ReadonlyArray<Situation> = [
   fits("if its PVC is bound", withData(...bound("data"))),
@@ -101,5 +171,7 @@ export const volumes: ReadonlyArray<Situation> = [
     others: limited(1),
     spec: using("theirs")
   }),
-  ...obstaclesOfVolumes.flatMap(wokenBy)
+  ...wakeUps,
+  ...deletions,
+  ...[...wakeUps, ...deletions].map(withExpiredWatches)
 ]
