@@ -3,6 +3,7 @@ import { History } from "#properties/framework/history.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
 import { FailedWrites } from "#properties/known-defects/causes/failed-writes.ts"
 import { evictionAbandoned } from "#properties/known-defects/eviction-abandoned.ts"
+import { oldJobKept } from "#properties/known-defects/old-job-kept.ts"
 import { undeletedPodNotReady } from "#properties/known-defects/undeleted-pod-not-ready.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
 
@@ -46,4 +47,30 @@ it("a low count of ready pods is explained only by the failed deletion of a read
   expect(explains(undeletedPodNotReady, { codes: [200] })).toBe(false)
   expect(explains(undeletedPodNotReady, { codes: [500], podReady: "False" })).toBe(false)
   expect(explains(undeletedPodNotReady, { codes: [500], ready: 3 })).toBe(false)
+})
+
+it("an old Job may stay only after its deletion has failed, and until its CronJob changes", () => {
+  const mayStay = (code, isChanged) => {
+    const commits = new Commits()
+    const history = new History()
+    history.part(FailedWrites)
+    const cronJob = {
+      kind: "CronJob",
+      metadata: { namespace: "default", name: "tick", uid: "c" },
+      spec: {},
+      status: {}
+    }
+    const metadata = { ...job(0).metadata, ownerReferences: [{ uid: "c", controller: true }] }
+    const lines = lined([
+      commits.put(0, "cronjobs", cronJob),
+      commits.put(0, "jobs", { ...job(0), metadata }),
+      [1, externalActor, { type: "request.sent", verb: "delete", resource: "jobs", key: "default/work" }],
+      [1, externalActor, { type: "request.answered", code }],
+      ...(isChanged ? [commits.put(2, "cronjobs", cronJob)] : [])
+    ])
+    for (const line of lines) history.onEvent(line)
+    history.asOf(lines.at(-1))
+    return oldJobKept.cause({ id: oldJobKept.breaks[0], objects: [{ uid: "c" }] }, history)
+  }
+  expect([mayStay(500, false), mayStay(409, false), mayStay(500, true)]).toEqual([true, false, false])
 })
