@@ -1,23 +1,23 @@
-/** Kubernetes' controller waits until each slice that it has written for a Service of this name is listed for it. */
+/** Kubernetes' two controllers wait until each slice that they have written for a Service is listed for it. */
 import { isManaged, serviceKeyOf } from "#model/controllers/endpoint-slice/endpoints.ts"
-import { keyOf } from "#model/kinds.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
-import type { Service } from "#model/objects/service.ts"
+import { managedByLabel, mirroringManager } from "#model/objects/endpoints.ts"
 import type { History } from "#properties/framework/history.ts"
-import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
+import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
-const hasLostSlice = ({ now }: History, service: Service): boolean => {
+const isMirrored = ({ metadata }: EndpointSlice): boolean => metadata.labels?.[managedByLabel] === mirroringManager
+
+const cause = ({ objects }: Finding, { now }: History): boolean => {
+  const subject = objects.find(({ kind }) => kind === "Service" || kind === "Endpoints")
+  if (subject === undefined) return false
+  const { kind, name, namespace = "" } = subject
+  const isOwn = kind === "Endpoints" ? isMirrored : isManaged
   const isListed = ({ object }: { readonly object?: EndpointSlice | undefined }): boolean =>
-    object === undefined || (isManaged(object) && serviceKeyOf(object) === keyOf(service))
-  return [...now.endpointslices.changedBy("namespace", service.metadata.namespace, 0)].some((uid) => {
+    object === undefined || (isOwn(object) && serviceKeyOf(object) === `${namespace}/${name}`)
+  return [...now.endpointslices.changedBy("namespace", namespace, 0)].some((uid) => {
     const versions = now.endpointslices.versions(uid)
     return versions.slice(0, 1).every(isListed) && !versions.every(isListed)
   })
-}
-
-const cause = (finding: Finding, history: History): boolean => {
-  const service = objectOf(finding, history, "services")
-  return service !== undefined && hasLostSlice(history, service)
 }
 
 export const relabelledSlice: KnownDefect = {
@@ -27,7 +27,12 @@ export const relabelledSlice: KnownDefect = {
   source: "endpointslice/util/endpointslice_tracker.go StaleSlices",
   scenario: "examples/known-defects/relabelled-slice.scenario.yaml",
   isSimulated: false,
-  components: ["endpointslice-controller"],
-  breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
+  components: ["endpointslice-controller", "endpointslice-mirroring-controller"],
+  breaks: [
+    "endpoint-slice.converges",
+    "endpoint-slice.converges-promptly",
+    "endpoint-slice-mirroring.slices-match-endpoints",
+    "endpoint-slice-mirroring.converges"
+  ],
   cause
 }
