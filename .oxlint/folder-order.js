@@ -31,7 +31,7 @@ const rows = [
   engine("check", "generators"),
   engine("processes", "objects"),
   engine("files"),
-  engine("counts", "package-files", "secrets", "shell-word"),
+  engine("component-aliases", "counts", "package-files", "secrets", "shell-word"),
   [""],
   ["framework"]
 ]

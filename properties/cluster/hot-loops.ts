@@ -22,7 +22,7 @@ import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History, isChange } from "#properties/framework/history.ts"
 import { always, satisfied, type Property, type MonitorResult } from "#properties/framework/property.ts"
 import { relist_ms, request_ms } from "#properties/framework/history/bounds.ts"
-import { writerOf } from "#properties/framework/history/clients.ts"
+import { kindOfWriter, writerOf } from "#properties/framework/history/clients.ts"
 
 /**
  * The allowed rate, and also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms,
@@ -59,6 +59,15 @@ const isForDeletedNode = (history: History, actor: string, key: string): boolean
 /** True if one of the actor's informers has had no watch for longer than renewing one takes. */
 const lacksWatch = ({ at_ms, informers }: History, actor: string): boolean => informers.of(actor).some((entity) =>
   informers.withoutWatch(actor, entity).some(({ from_ms, to_ms }) => from_ms < at_ms - request_ms && at_ms <= to_ms))
+
+/** The object that a delayed external process has created for a deleted pod. The garbage collector deletes it again. */
+const staleCreationsAt = ({ able, now }: History, line: Line): ReadonlyArray<string> => {
+  const { at_ms, event } = line
+  if (event.type !== "object.created" || kindOfWriter(event.writer ?? "") !== "external") return []
+  const owner = event.object.metadata.ownerReferences?.find(({ kind }) => kind === "Pod")
+  const isStale = owner !== undefined && !now.pods.get(owner.uid) && able.wasDelayed("external", at_ms, at_ms)
+  return isStale ? [event.key.slice("/registry/".length)] : []
+}
 
 const preemptedMirror = {
   name: "preempted-mirror-pod",
@@ -118,6 +127,7 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
     if (isChange(event)) {
       if (event.resource === "leases") return undefined
       if (isPreemptedMirror(line)) preempted.set(event.key, (preempted.get(event.key) ?? 0) + 1)
+      for (const object of staleCreationsAt(history, line)) writtenStale_ms.set(object, at_ms)
       all++
       changes.set(event.key, (changes.get(event.key) ?? 0) + 1)
       return undefined

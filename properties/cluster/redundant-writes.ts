@@ -2,6 +2,7 @@
  * No component of the control plane repeats a write that changes nothing, be it simulated or external. Its requests
  * and their responses show that. idle-writes.ts has stricter checks for some simulated components.
  */
+import { hasFailed } from "#model/controllers/disruption/decision.ts"
 import type { Line } from "#model/events.ts"
 import type { Resource } from "#model/kinds.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
@@ -22,6 +23,22 @@ const delayed = {
 const afterRefusal = {
   name: "retry-backoff",
   reason: "A controller reports a refused request in its status at each attempt, without comparing that first."
+}
+
+/** Source: failSafe in pkg/controller/disruption/disruption.go, v1.36. */
+const failedSync = {
+  name: "failed-budget-sync",
+  reason: "The disruption controller reports a failed sync at each change of a pod, without comparing that first."
+}
+
+/** True if the PDB reports a failed sync, and the pods of its namespace have changed at least that often since. */
+const followsPods = ({ now }: History, uid: string, count: number): boolean => {
+  const { object: budget, revision = 0 } = now.poddisruptionbudgets.versions(uid).at(-1) ?? {}
+  if (budget === undefined || !hasFailed(budget)) return false
+  const changes = [...now.pods.changedBy("namespace", budget.metadata.namespace, 0)]
+    .flatMap((pod) => now.pods.versions(pod))
+    .filter((version) => version.revision > revision)
+  return changes.length >= count
 }
 
 interface Repeats {
@@ -75,6 +92,7 @@ const monitor = (history: History) => {
     repeats.set(actor, uid, { revision, count, seq })
     if (isRetry) return afterRefusal
     if (count <= repeats_max) return satisfied
+    if (followsPods(history, uid, count - repeats_max)) return failedSync
     return about([version.object], `${actor} wrote ${write.resource}/${write.key} ${count} times without changing it`)
   }
 }

@@ -11,6 +11,7 @@ import { type Finding, type KnownDefect, objectOf } from "#properties/framework/
 
 interface Change {
   readonly revision: number
+  readonly at_ms: number
   /** The last state, if the change is a deletion. */
   readonly pod: Pod
 }
@@ -22,30 +23,32 @@ const lastChangeOfPods = ({ now }: History, budget: Budget): Change | undefined 
     const index = versions.findLastIndex(({ object }) => object !== undefined && covers(budget, object.metadata))
     const covered = versions[index]
     if (covered === undefined) continue
-    const { object, revision } = versions[index + 1] ?? covered
-    if (revision > (last?.revision ?? 0)) last = { revision, pod: object ?? covered.object! }
+    const { at_ms, object, revision } = versions[index + 1] ?? covered
+    if (revision > (last?.revision ?? 0)) last = { revision, at_ms, pod: object ?? covered.object! }
   }
   return last
 }
 
-/** True if the status has a scale that the budget's pods have had since that revision, and no longer have. */
-const wasScaledSince = (history: History, budget: Budget, since: number): boolean => {
-  const { now } = history
+/** True if the status has a scale that the budget's pods had in the sync for that change, and no longer have. */
+const wasScaledSince = (history: History, budget: Budget, change: Change): boolean => {
+  const { now, views } = history
   const pods = podsOf(now, budget)
   const reported = hasFailed(budget) ? null : budget.status.expectedPods
   if (!needsScale(budget) || scaleIn(now, pods) === reported) return false
-  const revisions = scalable.flatMap((resource) =>
-    [...now[resource].changedBy("namespace", budget.metadata.namespace, 0)].flatMap((uid) =>
-      now[resource].versions(uid).map(({ revision }) => revision)
-    )
-  )
-  return revisions.some((revision) => revision > since && scaleIn(history.at(revision - 1), pods) === reported)
+  const isExternal = views.isExternal("disruption-controller")
+  const unobserved = scalable.flatMap((resource) => {
+    const observed_ms = isExternal ? views.externallyObservedUntil_ms(resource, change.at_ms) : change.at_ms
+    return [...now[resource].changedBy("namespace", budget.metadata.namespace, 0)]
+      .flatMap((uid) => now[resource].versions(uid).map(({ at_ms, revision }) => ({ at_ms, revision })))
+      .filter(({ at_ms, revision }) => revision > change.revision || at_ms > observed_ms)
+  })
+  return unobserved.some(({ revision }) => scaleIn(history.at(revision - 1), pods) === reported)
 }
 
 const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
   const change = lastChangeOfPods(history, budget)
   if (change === undefined) return false
-  if (wasScaledSince(history, budget, change.revision)) return true
+  if (wasScaledSince(history, budget, change)) return true
   if (!history.views.isReal("disruption-controller")) return false
   const budgets = history.at(change.revision).poddisruptionbudgets.by("namespace", budget.metadata.namespace)
   const others = budgets.filter(({ metadata }) => metadata.uid !== budget.metadata.uid)

@@ -220,6 +220,12 @@ export class ClientViews {
     return namesake !== undefined && this.#mayHaveSkipped(resource, deletion, namesake, listedSince_ms)
   }
 
+  /** True if an external process may know the object's last change only from a new list. */
+  mayHaveMissedLastChange(resource: string, uid: string): boolean {
+    const last = this.#commits.get(resource)?.findLast((commit) => commit.uid === uid)
+    return last !== undefined && this.#mayHaveSkipped(resource, last, last, 0)
+  }
+
   /** True if the deleted object may have existed only between two lists of an external process. */
   mayHaveMissedObject(resource: string, uid: string): boolean {
     const commits = this.#commits.get(resource)?.filter((commit) => commit.uid === uid) ?? none

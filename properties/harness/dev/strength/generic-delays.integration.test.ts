@@ -43,12 +43,14 @@ const baselines = runsWithDueWork().map((input) => {
 
 /** The first work of the component that nothing postpones, and from when it is due. */
 const firstWorkIn = (lines, component, after_ms) => {
+  // Every first mount may wait for the next statuses of its Node.
+  const postponed_ms = component.decides === "volumes" ? 25_000 : 5_000
   const monitors = new Monitors(promptChecksOf(component))
   for (const line of lines) {
     monitors.onEvent([line])
     for (const [, { exempt, since_ms, within_ms }] of monitors.pending(line.at_ms, 0, "healed")) {
       const due_ms = Math.max(since_ms, ...exempt.map(({ until_ms }) => until_ms))
-      if (since_ms >= after_ms && due_ms <= line.at_ms + 5_000) return { since_ms, due_ms, within_ms }
+      if (since_ms >= after_ms && due_ms <= line.at_ms + postponed_ms) return { since_ms, due_ms, within_ms }
     }
   }
   return undefined

@@ -1,0 +1,104 @@
+/** What an external controller may do after a held watch. The same without that cause must fail. */
+import { expect, it } from "vitest"
+import { managedByController } from "#model/objects/volume-constants.ts"
+import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+
+const labels = { app: "web" }
+const selector = { matchLabels: labels }
+const external = () => new Outcomes({ isExternal: true })
+const hold = (resource) => ({ id: 1, type: "watch.hold", process: "controller-manager/external", resource })
+const held = (resource) => external().event(0, "world", { type: "fault.injected", fault: hold(resource) })
+const relisted = (outcomes, resource) =>
+  outcomes
+    .list(22_000, resource)
+    .event(23_000, "world", { type: "fault.ended", fault: hold(resource) })
+    .put(900_000, "leases", objectOf("Lease", "tick"))
+
+it("a deleted ephemeral PVC is known to stay away only after a new list", () => {
+  const claims = "persistentvolumeclaims"
+  const volumes = [{ name: "data", ephemeral: { volumeClaimTemplate: { spec: {} } } }]
+  const claim = objectOf("PersistentVolumeClaim", "web-data", {}, ownedBy("Pod", "web"))
+  const after = (isHeld) => {
+    const start = external()
+      .put(0, "pods", objectOf("Pod", "web", { spec: { containers: [], volumes } }))
+      .put(0, claims, claim)
+    if (isHeld) start.event(20_000, "world", { type: "fault.injected", fault: hold(claims) })
+    return relisted(start.drop(21_000, claims, claim), claims).check("ephemeral-volume.converges")
+  }
+  expect(after(true)).toBe("ephemeral-claim-missed")
+  expect(after(false)).toContain("web-data")
+})
+
+it("a Node's namesake is known to lack its volumes only after a new list", () => {
+  const node = (uid) => objectOf("Node", "one", {}, { uid, annotations: { [managedByController]: "true" } })
+  const attachment = { spec: { nodeName: "one", source: { persistentVolumeName: "data" } }, status: { attached: true } }
+  const after = (start) => {
+    start.put(
+      0,
+      "persistentvolumes",
+      objectOf("PersistentVolume", "data", { spec: { csi: { driver: "d", volumeHandle: "h" } } })
+    )
+    start.put(0, "volumeattachments", objectOf("VolumeAttachment", "data", attachment))
+    start.put(0, "nodes", node("old")).drop(1_000, "nodes", node("old")).put(1_000, "nodes", node("new"))
+    return relisted(start, "nodes").check("attach-detach.volumes-attached-converges")
+  }
+  expect(after(held("nodes"))).toBe("attachment-not-listed")
+  expect(after(external())).toContain("volumesAttached")
+})
+
+it("a PDB may keep an old size after a pod's change only if the new size was held back", () => {
+  const set = (replicas) => objectOf("StatefulSet", "web", { spec: { replicas } })
+  const fields = { spec: { selector, maxUnavailable: 1 }, status: { observedGeneration: 1, expectedPods: 1 } }
+  const pod = objectOf("Pod", "web-0", {}, { ...ownedBy("StatefulSet", "web"), labels })
+  const after = (start) =>
+    start
+      .put(0, "poddisruptionbudgets", objectOf("PodDisruptionBudget", "web", fields))
+      .put(0, "statefulsets", set(1))
+      .put(1_000, "statefulsets", set(3))
+      .put(20_000, "pods", pod)
+      .check("disruption.status-converges")
+  expect(after(held("statefulsets"))).toBe("budget-not-synced")
+  expect(after(external())).toContain("expectedPods 1, expected 3")
+})
+
+it("a PVC of a deleted pod may be collected again and again only while its creator is delayed", () => {
+  const claims = "persistentvolumeclaims"
+  const after = (outcomes) => {
+    for (let at_ms = 0; at_ms < 10_000; at_ms += 100) {
+      const claim = objectOf("PersistentVolumeClaim", "data", {}, { ...ownedBy("Pod", "gone"), uid: `${at_ms}` })
+      outcomes.put(at_ms, claims, claim).writtenBy("external/manager")
+      outcomes.event(at_ms, "controller-manager/0", {
+        type: "request.sent",
+        verb: "delete",
+        resource: claims,
+        key: "default/data"
+      })
+      outcomes.drop(at_ms, claims, claim)
+    }
+    return outcomes.check("cluster.no-hot-loop")
+  }
+  expect(after(held("pods"))).toBe("stale-cache")
+  expect(after(external())).toContain("more than 60 times")
+})
+
+it("a PDB's failed sync may be reported again only for a change of a pod", () => {
+  const after = (reason, doPodsChange) => {
+    const status = { conditions: [{ type: "DisruptionAllowed", status: "False", reason }] }
+    const outcomes = new Outcomes().put(0, "poddisruptionbudgets", objectOf("PodDisruptionBudget", "web", { status }))
+    const write = { type: "request.sent", verb: "update", resource: "poddisruptionbudgets", key: "default/web" }
+    for (let at_ms = 1; at_ms <= 12; at_ms++) {
+      if (doPodsChange) outcomes.put(at_ms, "pods", objectOf("Pod", "web-0", {}, { labels }))
+      outcomes.event(at_ms, "external/controller-manager", write, `1.${at_ms}`)
+      outcomes.event(
+        at_ms,
+        "external/controller-manager",
+        { type: "request.answered", code: 200, uid: "web", revision: 3 },
+        `1.${at_ms}`
+      )
+    }
+    return outcomes.check("cluster.no-redundant-writes")
+  }
+  expect(after("SyncFailed", true)).toBe("failed-budget-sync")
+  expect(after("SyncFailed", false)).toContain("without changing it")
+  expect(after("InsufficientPods", true)).toContain("without changing it")
+})
