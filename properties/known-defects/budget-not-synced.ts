@@ -42,7 +42,12 @@ const wasScaledSince = (history: History, budget: Budget, change: Change): boole
       .flatMap((uid) => now[resource].versions(uid).map(({ at_ms, revision }) => ({ at_ms, revision })))
       .filter(({ at_ms, revision }) => revision > change.revision || at_ms > observed_ms)
   })
-  return unobserved.some(({ revision }) => scaleIn(history.at(revision - 1), pods) === reported)
+  return unobserved.some(({ revision }) => {
+    const stale = history.at(revision - 1)
+    if (scaleIn(stale, pods) === reported) return true
+    // The controller reads the scale of a workload that its cache lacks from the API server.
+    return isExternal && scaleIn(stale, pods, (resource, key) => now[resource].named(key)) === reported
+  })
 }
 
 const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
