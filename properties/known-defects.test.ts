@@ -187,7 +187,7 @@ it("a Service without an EndpointSlice is known only in a recording, if its slic
   expect(after("web", false)).toContain("has no EndpointSlice")
 })
 
-it("a deleted EndpointSlice that is not replaced is known only if it was an earlier Service's placeholder", () => {
+it("a deleted EndpointSlice that is not replaced is known only if the controller did not track it", () => {
   const service = (uid: string) =>
     objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } }, { uid })
   const slice = objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels: {
@@ -195,6 +195,8 @@ it("a deleted EndpointSlice that is not replaced is known only if it was an earl
     "kubernetes.io/service-name": "web" } })
   const start = () => new Outcomes({ isRecording: true }).put(0, "services", service("web"))
     .put(0, "endpointslices", slice)
+  const deletedAt = (at_ms) => start().drop(at_ms, "endpointslices", slice).check("endpoint-slice.converges")
+  expect([deletedAt(5), deletedAt(50)]).toEqual(["slice-deletion-ignored", expect.stringContaining("no EndpointSlice")])
   const afterDeletion = (outcomes: Outcomes) =>
     outcomes.drop(2_000, "endpointslices", slice).check("endpoint-slice.converges")
   expect(afterDeletion(start().drop(1_000, "services", service("web")).put(1_000, "services", service("new"))))

@@ -1,6 +1,6 @@
 /**
  * Kubernetes' controller syncs nothing for the deletion of a slice that it does not track (onEndpointSliceDelete): the
- * placeholder of an earlier Service, or a slice from before it became leader.
+ * placeholder of an earlier Service, a slice from before it became leader, or one whose creation it has yet to note.
  */
 import { controllerOf } from "#model/controller.ts"
 import { endpointsOf, serviceKeyOf } from "#model/controllers/endpoint-slice/endpoints.ts"
@@ -8,6 +8,9 @@ import { keyOf } from "#model/kinds.ts"
 import type { Service } from "#model/objects/service.ts"
 import type { History } from "#properties/framework/history.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
+
+/** ASSUMED: a watch event can overtake the response to a write by this much. */
+const overtaking_ms = 10
 
 /** True if the last change of the Service's slices was such a deletion. */
 const hasUntrackedDeletion = ({ at_ms, holders, now, views }: History, service: Service): boolean => {
@@ -20,6 +23,7 @@ const hasUntrackedDeletion = ({ at_ms, holders, now, views }: History, service: 
   if (written?.object === undefined || deleted?.object !== undefined) return false
   const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
   if (deleted!.at_ms < leads_ms) return false
+  if (deleted!.at_ms - written.at_ms <= overtaking_ms) return true
   // The Service's first sync must have found the slice in its cache.
   if (deleted!.at_ms < views.externallyObservedUntil_ms("endpointslices", now.services.first(uid)!.at_ms)) return false
   return controllerOf(written.object)?.uid === uid
@@ -39,7 +43,7 @@ export const sliceDeletionIgnored: KnownDefect = {
   name: "slice-deletion-ignored",
   says: "a deleted EndpointSlice is not replaced if the running controller has not written it for that Service",
   requires:
-    "The last change of its slices deleted an earlier Service's placeholder, or a slice that is older than the leader",
+    "The last change of its slices deleted an old placeholder, a slice from before the leader, or a brand-new one",
   source: "pkg/controller/endpointslice/endpointslice_controller.go",
   upstream: "kubernetes/kubernetes#112143, for the mirroring controller",
   scenario: "examples/known-defects/slice-deletion-ignored.scenario.yaml",

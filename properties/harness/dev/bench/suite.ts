@@ -48,7 +48,7 @@ export const suitesBench = (): ReadonlyArray<Measured> =>
     ]
   })
 
-/** It needs kube-controller-manager on the PATH. */
+/** It needs kube-controller-manager on the PATH. A release before 1.36 may fail some cases. */
 export const realTimeSuiteBench = (): ReadonlyArray<Measured> => {
   const command = [
     "kube-controller-manager",
