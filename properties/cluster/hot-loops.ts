@@ -17,6 +17,7 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Line } from "#model/events.ts"
 import { relayOf } from "#model/events/replaceable.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History, isChange } from "#properties/framework/history.ts"
@@ -64,7 +65,7 @@ const lacksWatch = ({ at_ms, informers }: History, actor: string): boolean => in
 const staleCreationsAt = ({ able, now }: History, line: Line): ReadonlyArray<string> => {
   const { at_ms, event } = line
   if (event.type !== "object.created" || kindOfWriter(event.writer ?? "") !== "external") return []
-  const owner = event.object.metadata.ownerReferences?.find(({ kind }) => kind === "Pod")
+  const owner = (event.object as ApiObject).metadata.ownerReferences?.find(({ kind }) => kind === "Pod")
   const isStale = owner !== undefined && !now.pods.get(owner.uid) && able.wasDelayed("external", at_ms, at_ms)
   return isStale ? [event.key.slice("/registry/".length)] : []
 }
