@@ -118,6 +118,16 @@ export const profileNames = Object.keys(profiles) as ReadonlyArray<Profile>
 const isOfProcess = (fault: Fault, replaced: Replaced): boolean =>
   "process" in fault && (fault.process.startsWith(`${replaced}/`) || relays.some((relay) => relay === fault.process))
 
+const endingLog = <Ended extends { readonly input: RunInput }, Failure>(
+  run: Effect.Effect<Ended, Failure>,
+  log: ProcessLog
+): Effect.Effect<Ended, Failure> =>
+  run.pipe(
+    Effect.tap(({ input }) => Effect.sync(() => log.noteStop(input.stop_ms))),
+    Effect.onError(() => Effect.sync(() => log.discard())),
+    Effect.ensuring(Effect.sync(() => log.close()))
+  )
+
 export class Player {
   readonly #cast: Cast
   readonly #choice: Choice
@@ -193,11 +203,7 @@ export class Player {
         listener.onEvent?.(line)
       }
     })
-    const played = await run.pipe(
-      Effect.onError(() => Effect.sync(() => log?.discard())),
-      Effect.ensuring(Effect.sync(() => log?.close())),
-      Effect.runPromise
-    )
+    const played = await Effect.runPromise(log === undefined ? run : endingLog(run, log))
     if (trace !== undefined) finishTrace(played, trace)
     const { counts, ...result } = played.result
     return {

@@ -31,6 +31,12 @@ export class ProcessLog {
     }
   }
 
+  /** A run that is stopped before the process has printed anything still gets its log. */
+  noteStop(stop_ms: number | undefined): void {
+    if (stop_ms === undefined || this.#descriptor !== undefined) return
+    this.add(stop_ms, "plimsoll: the run was stopped before the process printed anything")
+  }
+
   close(): void {
     if (this.#descriptor !== undefined) closeSync(this.#descriptor)
     this.#isClosed = true
