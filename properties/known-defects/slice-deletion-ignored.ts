@@ -43,7 +43,7 @@ export const sliceDeletionIgnored: KnownDefect = {
   name: "slice-deletion-ignored",
   says: "a deleted EndpointSlice is not replaced if the running controller has not written it for that Service",
   requires:
-    "The last change of its slices deleted an old placeholder, a slice from before the leader, or a brand-new one",
+    "The last change of its slices deleted an old placeholder, a slice from before the leader, or one just created",
   source: "pkg/controller/endpointslice/endpointslice_controller.go",
   upstream: "kubernetes/kubernetes#112143, for the mirroring controller",
   scenario: "examples/known-defects/slice-deletion-ignored.scenario.yaml",

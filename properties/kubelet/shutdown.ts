@@ -25,8 +25,8 @@ const blockedWorker = {
   reason: "Kubernetes' kubelet stops a pod only after its sync, such as a pull, and gives it up after the period."
 }
 /**
- * A real kubelet's group lists only the pods that it was seen to stop.
  * True if the shutdown has lasted for the shortest period, so that a pod may have been given up.
+ * The trace of a real kubelet lists such a pod in no group, because its relay sees only the stops.
  */
 const mayHaveGivenUp = (history: History, { actor, clock_ms }: Line): boolean => {
   const began_ms = history.part(Kubelets).get(actor).shutdown?.clock_ms ?? Infinity

@@ -27,7 +27,7 @@ const canStillHelp = ({ now }: History, pod: Pod): boolean => {
 const nomineesOn = (node: string, { history, now }: Context): ReadonlyArray<Pod | undefined> =>
   Array.from(history.part(Constraints).nominees.get(node) ?? [], (uid) => now.pods.get(uid))
 
-/** Every attempt nominates anew, except for a pod that may not preempt. A lost write waits for the next attempt. */
+/** Every attempt nominates again, except for a pod that may not preempt. A lost write waits for the next attempt. */
 export const uselessNominationIsCleared: Property = leadsTo({
   id: "scheduler.useless-nomination-cleared",
   says: "a pod that is nominated to a node where preemption cannot help it is eventually bound or loses the nomination",
