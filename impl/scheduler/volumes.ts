@@ -67,9 +67,8 @@ export class Volumes {
 
   /**
    * Registers handlers that report affected claims through `moved` and wake the bindings that are waiting.
-   * Deviates: A pod that a volume plugin rejected is requeued only by volumes that concern its claims, and not by
-   * CSINodes. Kubernetes requeues it for any PersistentVolume and for a changed CSINode, and one that
-   * VolumeRestrictions rejected for any new Node.
+   * Deviates: A pod that a volume plugin rejected is requeued only by volumes that concern its claims. Kubernetes
+   * requeues it for any PersistentVolume, and one that VolumeRestrictions rejected for any new Node.
    */
   follow(moved: (key: string) => void): void {
     const wakeWaiters = (): void => {
@@ -98,7 +97,14 @@ export class Volumes {
     this.#claims.addHandlers({
       added: claimChanged, updated: (_before, claim) => claimChanged(claim), deleted: wakeWaiters
     })
-    this.#classes.addHandlers({ added: ({ metadata }) => requeueClaimsOf(metadata.name) })
+    this.#classes.addHandlers({
+      added: ({ metadata }) => requeueClaimsOf(metadata.name),
+      updated: (_before, { metadata }) => requeueClaimsOf(metadata.name)
+    })
+    const requeueAllClaims = (): void => {
+      for (const claim of this.#claims.values()) moved(keyOf(claim))
+    }
+    this.#csiNodes.addHandlers({ added: requeueAllClaims, updated: requeueAllClaims })
   }
   get synced(): Effect.Effect<void> {
     return Effect.asVoid(Effect.all([this.#claims.synced, this.#volumes.synced, this.#classes.synced,

@@ -43,7 +43,18 @@ const hasSameVolumes = (first: Node, second: Node): boolean =>
 
 const claimOf = ({ now }: History, pod: Pod, declared: Declared): Claim | undefined => {
   const name = claimNameOf(pod, declared)
-  return name === undefined ? undefined : now.persistentvolumeclaims.named(`${pod.metadata.namespace}/${name}`)
+  if (name === undefined) return undefined
+  const key = `${pod.metadata.namespace}/${name}`
+  // A kubelet keeps the volume of a PVC that is removed after it has read it, and ignores the PVC's namesake.
+  const scheduled = now.pods.since(pod.metadata.uid, (a, b) => a.spec.nodeName === b.spec.nodeName)?.revision
+  const wasRemovedInUse = ({ metadata, status }: Claim): boolean => {
+    const last = now.persistentvolumeclaims.versions(metadata.uid).at(-1)!
+    return status.phase === "Bound" && last.object === undefined && last.revision > (scheduled ?? Infinity)
+  }
+  const versions = [...now.persistentvolumeclaims.history(key)]
+  return versions.some(({ object }) => object && wasRemovedInUse(object))
+    ? undefined
+    : now.persistentvolumeclaims.named(key)
 }
 
 const handleOf = ({ now }: History, claim: string): string | undefined => {

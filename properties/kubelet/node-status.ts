@@ -15,6 +15,7 @@ import { millisOf } from "#model/objects/time.ts"
 import type { History } from "#properties/framework/history.ts"
 import { isRunning, prompt_ms } from "#properties/kubelet/facts.ts"
 import { always, eventually, type Property } from "#properties/framework/property.ts"
+import { isByUser } from "#properties/framework/history/clients.ts"
 
 type Explanation = readonly [reason: string, message: string]
 const noNetwork = "container runtime network not ready: NetworkReady=false " +
@@ -145,7 +146,8 @@ const renewsItsLease = always({
   says: "a kubelet holds its node Lease and, before any fault, renews it on time and keeps its status fresh",
   releasedBy: ["leases/spec"],
   each: "leases", while: ({ metadata }) => metadata.namespace === "kube-node-lease",
-  check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, now, previous }) => {
+  check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, line, now, previous }) => {
+    if (isByUser(line)) return true
     const { nodeLeaseDuration_s } = history.heartbeats
     // A Lease has no owner after its Node was deleted with --cascade=orphan.
     const isOwned = (ownerReferences.length === 1 || previous !== undefined) && ownerReferences.every((owner) =>

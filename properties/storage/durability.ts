@@ -6,6 +6,7 @@ import type { History } from "#properties/framework/history.ts"
 import { always, satisfied, type Property } from "#properties/framework/property.ts"
 import { Attachments, volumeAt, isDirectory } from "#properties/storage/attachments.ts"
 import { isClaimed } from "#model/objects/volume-constants.ts"
+import { isByUser } from "#properties/framework/history/clients.ts"
 
 /** The volume was bound in advance to a claim that was already terminating. */
 const boundWhileTerminating = { name: "bound-while-terminating" }
@@ -92,7 +93,9 @@ const startsMounted = always({
 const usedStays = always({
   id: "storage.claim-in-use-not-removed", says: "a claim that a pod uses is not removed",
   invariants: [63], each: "persistentvolumeclaims.deleted", needs: ["pods"],
-  check: (claim, { now }) => {
+  check: (claim, { line, now }) => {
+    // A user may remove the finalizer of a terminating PVC.
+    if (isByUser(line) && claim.metadata.deletionTimestamp !== undefined) return true
     const { name, namespace, uid } = claim.metadata
     const marked = now.persistentvolumeclaims.versions(uid)
       .find(({ object }) => object === undefined || object.metadata.deletionTimestamp !== undefined)

@@ -23,5 +23,6 @@ export const nodeVolumeLimits: Plugin = {
     }
   },
   queueingHint: (event, { pod }) => event.kind === "nodeAdded"
+    || (event.kind === "claimChanged" && claimsOf(pod).includes(event.claim))
     || (event.kind === "assignedPodDeleted" && claimsOf(event.pod.pod).length > 0 && claimsOf(pod).length > 0)
 }

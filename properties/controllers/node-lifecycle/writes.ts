@@ -4,6 +4,7 @@ import type { OperationOf } from "#model/events/operations.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import { committed } from "#properties/framework/history.ts"
 import { always, type Property, type MonitorResult } from "#properties/framework/property.ts"
+import { isByUser } from "#properties/framework/history/clients.ts"
 
 /** core/v1 ConditionStatus. */
 const statuses: ReadonlySet<string> = new Set(["True", "False", "Unknown"])
@@ -37,6 +38,7 @@ const keepsUserTaints = () => {
     if (change?.type !== "object.updated") return undefined
     const pending = [...removals.values()].filter(({ operation }) => operation.node === change.object.metadata.name)
     for (const { isOver, operation } of pending) if (isOver) removals.delete(operation.id)
+    if (isByUser(line)) return undefined
     const after = ofUsers(change.object)
     const gone = ofUsers(change.previous).find((taint) => after.every(({ key }) => key !== taint.key)
       && !pending.some(({ operation }) => isAbout(operation, taint))

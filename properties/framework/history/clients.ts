@@ -17,6 +17,9 @@ export const externalProcessOf = (component: string): string => `${component}/ex
 /** The user agent of the client whose request caused the commit. Undefined in a recording. */
 export const writerOf = ({ event }: Line): string | undefined => ("writer" in event ? event.writer : undefined)
 
+/** True for a commit that a simulated user has requested. No component answers for it. */
+export const isByUser = (line: Line): boolean => writerOf(line) === "kubectl"
+
 export const kindOfWriter = (writer: string): ClientKind => {
   if (writer === "kube-scheduler") return "scheduler"
   if (writer === "kube-controller-manager") return "controller-manager"

@@ -32,6 +32,11 @@ const sampledResources: Readonly<Record<string, ReadonlyArray<string>>> = {
   "garbage-collector-controller": ["configmaps"],
   "resourcequota-controller": ["resourcequotas", "pods", "configmaps"]
 }
+
+/** True if the suite is measured on the component's handlers for this resource. */
+export const isSampled = ({ component }: Suite, resource: string): boolean =>
+  sampledResources[component]?.includes(resource) !== false
+
 const harmlessRuns_max = 3 // ASSUMED: enough to show that a reason is wrong.
 
 export class SuiteMeasurement {
@@ -56,10 +61,9 @@ export class SuiteMeasurement {
   /** The defects that the component can have. */
   get defects(): ReadonlyArray<GenericDefect> {
     const byName = new Map(this.#baselines.flatMap(({ occasions }) => [...occasions]))
-    const sampled = sampledResources[this.#suite.component]
     return [...byName.values()]
       .map(({ defect }) => defect)
-      .filter(({ resource }) => resource === undefined || sampled?.includes(resource) !== false)
+      .filter(({ resource }) => resource === undefined || isSampled(this.#suite, resource))
       .toSorted((a, b) => defectTypes.indexOf(a.type) - defectTypes.indexOf(b.type))
   }
 

@@ -27,9 +27,12 @@ import {
   later,
   manual,
   own,
+  relabel,
   removeNow
 } from "#properties/harness/engine/suite/objects.ts"
-import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { added, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
+import { outOfService } from "#model/objects/volume-constants.ts"
 
 const maps = "configmaps"
 const owner = (name = "owner", metadata: Fields = {}): SessionStep =>
@@ -100,6 +103,14 @@ export const garbageCollectorSuite: Suite = {
         given: [owner(), owner("child", { ...held, ...ownedBy("owner") }), after(2_000, deleteOwner("Foreground"))],
         when: [patch(maps, "child", { metadata: { ownerReferences: null } })],
         ends: counted(maps, 0, { metadata: { name: "owner" } })
+      },
+      {
+        ...added({
+          says: "A namesake of a deleted owner",
+          given: [...family, deleteOwner("Background")],
+          creation: owner()
+        }),
+        ends: pods(0)
       }
     ]
   }
@@ -140,6 +151,26 @@ export const namespaceSuite: Suite = {
         name: "The last finalizer in a terminating namespace is removed",
         given: [...filled(owner("held", held)), deleteNamespace],
         when: [inNamespace(elsewhere, patch(maps, "held", released))]
+      },
+      { name: "A namespace is added", given: [], when: filled(owner()), ends: counted("namespaces", 2) },
+      {
+        name: "A terminating namespace's labels change",
+        given: [...filled(owner("held", held)), deleteNamespace],
+        when: [relabel("namespaces", elsewhere, { team: "a" }), inNamespace(elsewhere, patch(maps, "held", released))]
+      },
+      {
+        name: "A namespace is replaced by a namesake with a pod",
+        given: filled(),
+        when: [deleteNamespace, ...later(30_000, filled(createPod("pod")))],
+        lasts_ms: 10_000,
+        ends: pods(1)
+      },
+      {
+        name: "A terminating namespace is gone between two lists",
+        given: filled(),
+        when: [deleteNamespace],
+        faults: [{ ...expiredWatch(controllerManager, "namespaces", 14_000), at_ms: 2_000 }],
+        ends: isGone
       }
     ]
   }
@@ -149,6 +180,13 @@ const node = own("node")
 const onNode = createPod("pod", podSpecWith({ nodeName: node }))
 /** The collector has a period of 20 s, and waits 40 s for a missing Node. */
 const collected_ms = 70_000
+
+const lostNode: WatchedObject = {
+  says: "The Node of a terminating pod",
+  given: [onNode, remove("pods", "pod")],
+  creation: createNode(node),
+  lasts_ms: collected_ms
+}
 
 export const podCollectorSuite: Suite = {
   component: "pod-garbage-collector-controller",
@@ -194,7 +232,11 @@ export const podCollectorSuite: Suite = {
         when: [remove("nodes", node), after(25_000, createNode(node))],
         lasts_ms: 45_000,
         ends: pods(1)
-      }
+      },
+      { ...added(lostNode), ends: pods(1) },
+      patched(lostNode, "is marked as out of service", {
+        spec: { taints: [{ key: outOfService, effect: "NoExecute" }] }
+      })
     ]
   }
 }

@@ -12,7 +12,11 @@ import {
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import { capacity } from "#properties/harness/engine/suite/input.ts"
-import { change, counted, relabel } from "#properties/harness/engine/suite/objects.ts"
+import { change, counted, createNode, own, relabel } from "#properties/harness/engine/suite/objects.ts"
+import { added, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
+import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+
+const process = "cloud-controller-manager/0"
 
 const pool = (zone: string, size: number): NonNullable<Topology["cloud"]>["groups"][number] => ({
   name: zone,
@@ -136,13 +140,22 @@ const watches: ReadonlyArray<Situation> = [
       faults: [{ type: "process.restart", process: "kubelet/worker-1", at_ms: 25_000, restart_ms: 1_000 } as const],
       lasts_ms: 15_000
     }
-  ].map(alone)
+  ].map(alone),
+  {
+    name: "A terminating Service is gone between two lists",
+    given,
+    when: [remove("services", "web")],
+    faults: [{ ...expiredWatch(process, "services", 15_000), at_ms: 100 }],
+    ends: counted("services", 0)
+  },
+  replaced({ says: "A Node", given, ...firstOf("nodes", ["spec", "status"], ["labels"]), isAlone: true }),
+  added({ says: "A Node without an instance", given, creation: createNode(own("node")), isAlone: true })
 ]
 
 export const cloudSuite: Suite = {
   component: "cloud-controller-manager",
   prefix: "cloud",
-  process: "cloud-controller-manager/0",
+  process,
   subject: "services",
   settle_ms: 15_000,
   cluster: { cloud },

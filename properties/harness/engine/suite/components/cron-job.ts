@@ -8,6 +8,7 @@ import {
   labelled,
   list,
   named,
+  ownerReference,
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
@@ -15,6 +16,12 @@ import type { EndState, Situation, Suite } from "#properties/harness/engine/suit
 import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
 import { reports } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import { change, controllerManager, counted, exiting, later, manual } from "#properties/harness/engine/suite/objects.ts"
+import {
+  added,
+  addedAndReplaced,
+  deleted,
+  type WatchedObject
+} from "#properties/harness/engine/suite/watched-objects.ts"
 
 const resource = "cronjobs"
 const endless = manual({ restartPolicy: "Never" })
@@ -83,6 +90,21 @@ const changed = (name: string, given: Steps, when: Steps, rest: Partial<Situatio
 })
 const forbidding = [cronJob({ concurrencyPolicy: "Forbid" })]
 
+/** As `kubectl create job --from` makes it. */
+const startedByUser: WatchedObject = {
+  says: "A Job that a user starts from the CronJob",
+  given: [kept("cron", forbidding[0]!)],
+  creation: create(
+    "jobs",
+    named(
+      "manual",
+      { spec: { template: { spec: endless } } },
+      { ownerReferences: [ownerReference("cron", { controller: true })] }
+    )
+  ),
+  afterwards: [jobs, suspendedAfter(56_000)]
+}
+
 const watches: ReadonlyArray<Situation> = [
   changed("A CronJob is added", [], [cronJob()]),
   changed("A CronJob is resumed", [cronJob({ suspend: true })], [edit({ suspend: false })], {
@@ -107,7 +129,8 @@ const watches: ReadonlyArray<Situation> = [
     change("jobs", firstJob, { activeDeadlineSeconds: 1 })
   ]),
   { name: "A CronJob is deleted", given: [cronJob()], when: [remove(resource, "tick")], lasts_ms: 8_000 },
-  missedDeletion({ says: "A CronJob", resource, name: "tick", given: [cronJob()], dependents: ["jobs.batch"] })
+  missedDeletion({ says: "A CronJob", resource, name: "tick", given: [cronJob()], dependents: ["jobs.batch"] }),
+  ...addedAndReplaced(startedByUser)
 ]
 
 export const cronJobSuite: Suite = {
@@ -123,6 +146,8 @@ const finishing = (ttlSecondsAfterFinished?: number, name = "work", podSpec = qu
 const withLifetime = (ttlSecondsAfterFinished: number | null): SessionStep =>
   change("jobs", "work", { ttlSecondsAfterFinished })
 const jobCount = (count: number): ReadonlyArray<EndState> => counted("jobs", count)
+
+const expiring: WatchedObject = { says: "A Job with a lifetime", given: [], creation: finishing(12), lasts_ms: 12_000 }
 
 export const ttlSuite: Suite = {
   component: "ttl-after-finished-controller",
@@ -161,7 +186,9 @@ export const ttlSuite: Suite = {
         when: [remove("jobs", "work", { propagationPolicy: "Background" }), finishing(0, "work", endless)],
         lasts_ms: 12_000,
         ends: jobCount(1)
-      }
+      },
+      added(expiring),
+      deleted(expiring)
     ]
   }
 }

@@ -41,6 +41,7 @@ import {
   reserved,
   toleratesReserved
 } from "#properties/harness/engine/suite/objects.ts"
+import { addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const resource = "daemonsets"
 const a = own("a")
@@ -210,7 +211,10 @@ const watches: ReadonlyArray<Situation> = [
     ends: counted(revisions, 1, { revision: 10 })
   },
   ...earlyNamesakesOf(daemonSets),
-  ...lifeOf(daemonSets)
+  ...lifeOf(daemonSets),
+  ...addedAndReplaced({ says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }),
+  replaced({ says: "A pod", given, ...firstOf("pods") }),
+  replaced({ says: "A Node with a pod", given: tolerant, creation: spare })
 ]
 
 const onOwnMachines = (situations: ReadonlyArray<Situation>): ReadonlyArray<Situation> =>

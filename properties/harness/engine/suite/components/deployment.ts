@@ -34,6 +34,7 @@ import {
   renamed,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
+import { addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const resource = "deployments"
 const deployment = (spec: Fields = {}, podSpec?: Fields): SessionStep =>
@@ -222,7 +223,13 @@ const watches: ReadonlyArray<Situation> = [
     when: [after(4_000, webPods), removeNow("pods", nthPod(0))],
     ends: withImage(1, "web:2")
   },
-  ...lifeOf({ kind: "Deployment", resource, creation: (podSpec) => deployment({}, podSpec) })
+  ...lifeOf({ kind: "Deployment", resource, creation: (podSpec) => deployment({}, podSpec) }),
+  replaced({ says: "The new ReplicaSet", given: [deployment()], ...firstOf("replicasets") }),
+  ...addedAndReplaced({
+    says: "An old pod for which Recreate waits",
+    given: [deployment({ ...recreate, replicas: 1 }, slowToStop), after(4_000, rollOut())],
+    ...firstOf("pods")
+  })
 ]
 
 export const deploymentSuite: Suite = {

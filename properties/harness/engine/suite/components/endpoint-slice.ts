@@ -39,6 +39,7 @@ import {
   slowToStop,
   unschedulable
 } from "#properties/harness/engine/suite/objects.ts"
+import { firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const slices = "endpointslices"
 const http = { name: "http", port: 80, targetPort: 8080 }
@@ -455,7 +456,14 @@ const watches: ReadonlyArray<Situation> = [
       ...podWithAddress("web-2", own("node"), "192.0.2.40").map((step) => after(2_000, step))
     ],
     ends: listing(1, { zone: "zone-d" })
-  }
+  },
+  replaced({ says: "A slice", given: usual, ...firstOf(slices, ["addressType", "ports"]) }),
+  replaced({
+    says: "The Node of a future pod",
+    given: usual,
+    creation: createNode(own("node")),
+    afterwards: podWithAddress("web-2", own("node"), "192.0.2.60")
+  })
 ]
 
 export const endpointSliceSuite: Suite = {

@@ -40,6 +40,7 @@ import {
   renamed,
   setReady
 } from "#properties/harness/engine/suite/objects.ts"
+import { firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const withCondition = (type: string, reason?: string): ReadonlyArray<EndState> =>
   counted("jobs", 1, { status: { conditions: [{ type, status: "True", reason }] } })
@@ -472,7 +473,8 @@ const watches: ReadonlyArray<Situation> = [
     name: "A pod's labels change so that the Job selects it",
     given: [job(ownSelector), podOf("other", "stray", idle)],
     when: [relabel("pods", "stray", labelled("work"))]
-  }
+  },
+  replaced({ says: "An active pod", given: [job()], ...firstOf("pods"), hasFinalizer: true })
 ]
 
 export const jobSuite: Suite = {

@@ -36,6 +36,13 @@ import {
   running,
   setReady
 } from "#properties/harness/engine/suite/objects.ts"
+import {
+  added,
+  deleted,
+  firstOf,
+  replaced,
+  type WatchedObject
+} from "#properties/harness/engine/suite/watched-objects.ts"
 
 const node = "worker-1"
 const process = `kubelet/${node}`
@@ -308,6 +315,14 @@ const staticPods: ReadonlyArray<Situation> = Object.entries<ReadonlyArray<CaseOp
 
 const given = [pod()]
 
+const ownNode: WatchedObject = {
+  says: "The kubelet's Node",
+  given: [pod()],
+  ...firstOf("nodes", [], ["labels"]),
+  afterwards: [pod(podSpecWith(), "second")],
+  isAlone: true
+}
+
 const watches: ReadonlyArray<Situation> = [
   {
     name: "A pod is added",
@@ -339,7 +354,10 @@ const watches: ReadonlyArray<Situation> = [
     given: [pod(stubborn(5))],
     when: [removeNow("pods", "pod"), pod()],
     ends: inPhase("Running")
-  }
+  },
+  added(ownNode),
+  deleted(ownNode),
+  replaced(ownNode)
 ]
 
 export const kubeletSuite: Suite = {

@@ -6,6 +6,7 @@ import {
   create,
   evict,
   type Fields,
+  get,
   held,
   labelled,
   named,
@@ -22,12 +23,20 @@ import {
   counted,
   gated,
   manual,
+  own,
   podOf,
   relabel,
   removeNow,
   setReady
 } from "#properties/harness/engine/suite/objects.ts"
 import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import {
+  addedAndReplaced,
+  allChangesOf,
+  patched,
+  replaced,
+  type WatchedObject
+} from "#properties/harness/engine/suite/watched-objects.ts"
 
 const budgets = "poddisruptionbudgets"
 const budget = (spec: Fields = { minAvailable: 1 }): SessionStep =>
@@ -114,7 +123,8 @@ export const disruptionSuite: Suite = {
       },
       { name: "A pod leaves the PDB", given: guarded, when: [relabel("pods", "first", labelled("other"))] },
       { name: "A pod is evicted", given: guarded, when: [evict("first")], ends: allowing(0) },
-      { name: "A pod is deleted", given: guarded, when: [removeNow("pods", "first")], ends: allowing(0) }
+      { name: "A pod is deleted", given: guarded, when: [removeNow("pods", "first")], ends: allowing(0) },
+      { ...replaced({ says: "A pod", given: guarded, creation: webPod("third") }), ends: allowing(2) }
     ]
   }
 }
@@ -126,6 +136,14 @@ const limiting = (...objects: Steps): Steps => [...objects, after(2_000, quota)]
 const limited = limiting(...twoPods)
 const using = (used: Fields): ReadonlyArray<EndState> => counted(quotas, 1, { status: { used } })
 const service = create("services", named("web", { spec: { ports: [{ port: 80 }] } }))
+
+/** Admission refuses an object until the quota has a status. */
+const counting = [quota, after(2_000, get(quotas, "all"))]
+const settings: WatchedObject = {
+  says: "A ConfigMap",
+  given: counting,
+  creation: create("configmaps", named("settings"))
+}
 
 export const quotaSuite: Suite = {
   component: "resourcequota-controller",
@@ -172,7 +190,10 @@ export const quotaSuite: Suite = {
         given: limiting(service),
         when: [remove("services", "web")],
         ends: using({ services: "0" })
-      }
+      },
+      ...addedAndReplaced({ says: "A pod", given: counting, creation: webPod("first") }),
+      ...addedAndReplaced(settings),
+      patched(settings, "changes", { data: { key: "value" } })
     ]
   }
 }
@@ -181,12 +202,39 @@ const autoscalers = "horizontalpodautoscalers"
 const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" }
 const autoscaler = (spec: Fields): SessionStep =>
   create(autoscalers, named("web", { spec: { scaleTargetRef, ...spec } }))
-const target = createWorkload(
-  "deployments",
-  { replicas: 2 },
-  podSpecWith({}, container({ resources: { requests: { cpu: "100m" } } }))
-)
+const requesting = podSpecWith({}, container({ resources: { requests: { cpu: "100m" } } }))
+const target = createWorkload("deployments", { replicas: 2 }, requesting)
 const scaledTo = (replicas: number): ReadonlyArray<EndState> => counted("deployments", 1, { spec: { replicas } })
+
+const ranging = autoscaler({
+  minReplicas: 1,
+  maxReplicas: 4,
+  behavior: { scaleDown: { stabilizationWindowSeconds: 0 } }
+})
+/** The controller cannot compute a utilization while the target's selector matches this pod. */
+const withoutRequest: WatchedObject = {
+  says: "A pod without a CPU request",
+  given: [target, ranging],
+  creation: webPod("bare"),
+  lasts_ms: relisted_ms + 20_000
+}
+
+const group = own("widgets.plimsoll.test")
+const version = {
+  name: "v1",
+  served: true,
+  storage: true,
+  schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+  subresources: { scale: { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas" } }
+}
+const widgets = { group, scope: "Namespaced", names: { plural: own("widgets"), kind: "Widget" }, versions: [version] }
+const definition: WatchedObject = {
+  says: "The CRD of an HPA's missing target",
+  given: [autoscaler({ scaleTargetRef: { apiVersion: `${group}/v1`, kind: "Widget", name: "web" }, maxReplicas: 2 })],
+  creation: create("customresourcedefinitions", named(`${widgets.names.plural}.${group}`, { spec: widgets })),
+  hasFinalizer: true,
+  lasts_ms: 20_000
+}
 
 export const autoscalerSuite: Suite = {
   component: "horizontal-pod-autoscaler-controller",
@@ -215,7 +263,15 @@ export const autoscalerSuite: Suite = {
         when: [remove(autoscalers, "web"), after(relisted_ms, change("deployments", "web", { replicas: 3 }))],
         lasts_ms: 20_000,
         ends: scaledTo(3)
-      }
+      },
+      replaced({ says: "An HPA", given: [target], creation: ranging, lasts_ms: 20_000 }),
+      ...allChangesOf(
+        withoutRequest,
+        "leaves the target's selector and returns",
+        { metadata: { labels: labelled("other") } },
+        { metadata: { labels: labelled("web") } }
+      ),
+      ...allChangesOf(definition, "gets a short name", { spec: { names: { shortNames: ["wd"] } } })
     ]
   }
 }

@@ -13,6 +13,7 @@ import {
 import type { EndState, Suite } from "#properties/harness/engine/suite/case.ts"
 import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
 import { change, controllerManager, counted, relabel } from "#properties/harness/engine/suite/objects.ts"
+import { firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const slices = "endpointslices"
 const service = (spec: Fields = {}): SessionStep =>
@@ -104,7 +105,9 @@ export const mirroringSuite: Suite = {
         given,
         when: [findSlices, remove(slices, firstSlice)],
         ends: mirrored(1)
-      }
+      },
+      replaced({ says: "A Service", given: [endpoints], creation: service() }),
+      replaced({ says: "A slice", given, ...firstOf(slices, ["addressType", "ports"]) })
     ]
   }
 }

@@ -3,8 +3,10 @@ import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
   bind,
+  create,
   createPod,
   type Fields,
+  named,
   podSpecWith,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
@@ -14,6 +16,7 @@ import {
   controllerManager,
   counted,
   createNode,
+  inNamespace,
   manual,
   own,
   ownWorker,
@@ -21,6 +24,7 @@ import {
   reserved,
   toleratesReserved
 } from "#properties/harness/engine/suite/objects.ts"
+import { addedAndReplaced, allChangesOf, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const node = own("a")
 const one = [ownWorker("a")]
@@ -193,6 +197,16 @@ const heartbeats: ReadonlyArray<Situation> = [
 const cordon = (isCordoned: boolean): SessionStep => change("nodes", node, { unschedulable: isCordoned })
 const cordonTaint = (count: number): ReadonlyArray<EndState> => withTaint("unschedulable", "NoSchedule", count)
 
+const lease: WatchedObject = {
+  says: "The Lease of a Node without a kubelet",
+  given: [createNode(own("b"))],
+  creation: inNamespace(
+    "kube-node-lease",
+    create("leases", named(own("b"), { spec: { holderIdentity: own("b"), renewTime: "2000-01-01T00:00:00.000000Z" } }))
+  ),
+  lasts_ms: marked_ms
+}
+
 const watches: ReadonlyArray<Situation> = [
   {
     name: "A node is cordoned",
@@ -252,7 +266,13 @@ const watches: ReadonlyArray<Situation> = [
     ],
     when: [remove("nodes", own("b"))],
     lasts_ms: 10_000
-  }
+  },
+  ...addedAndReplaced({
+    says: "A tainted Node with a pod",
+    given: [podWith("pod", [tolerating(30), ...forever], own("b"))],
+    creation: createNode(own("b"), { spec: { taints: [closing] } })
+  }),
+  ...allChangesOf(lease, "is renewed once", { spec: { renewTime: "2000-01-01T00:00:10.000000Z" } })
 ].map((situation) => ({ ...situation, workers: one }))
 
 export const nodeLifecycleSuite: Suite = {

@@ -22,6 +22,7 @@ import {
   relabel
 } from "#properties/harness/engine/suite/objects.ts"
 import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const accounts = "serviceaccounts"
 const newNamespace = (metadata: Fields = {}): SessionStep => create("namespaces", named(elsewhere, {}, metadata))
@@ -98,7 +99,15 @@ const watches: ReadonlyArray<Situation> = [
     given: [create(accounts, named("builder"))],
     when: [remove(accounts, "builder")],
     ends: counted(accounts, 1)
-  }
+  },
+  {
+    name: "A terminating namespace is gone between two lists",
+    given: [newNamespace(), after(2_000, remove("namespaces", elsewhere))],
+    when: [after(2_000, list("namespaces"))],
+    faults: [expiredWatch(controllerManager, "namespaces", 14_000)],
+    ends: defaults(1)
+  },
+  ...addedAndReplaced({ says: "The default ServiceAccount", given: [], ...firstOf(accounts, [], []) })
 ]
 
 export const serviceAccountSuite: Suite = {

@@ -2,10 +2,12 @@
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
+  create,
   type Fields,
   kept,
   labelled,
   list,
+  named,
   patch,
   remove,
   type Steps
@@ -38,6 +40,7 @@ import {
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
 import { relisted_ms, expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const resource = "statefulsets"
 const claims = "persistentvolumeclaims"
@@ -245,7 +248,16 @@ const watches: ReadonlyArray<Situation> = [
     when: [removeNow("pods", "web-0"), { ...webPod("web-0"), mayFail: true }]
   },
   ...changesOfRevision,
-  ...lifeOf({ kind: "StatefulSet", resource, creation: (podSpec) => set({}, podSpec) })
+  ...lifeOf({ kind: "StatefulSet", resource, creation: (podSpec) => set({}, podSpec) }),
+  ...addedAndReplaced({ says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }),
+  ...addedAndReplaced({
+    says: "The PVC of a future pod",
+    cluster: { hasStorage: true },
+    given: [set({ replicas: 0, ...withClaims({ whenDeleted: "Delete" }) })],
+    creation: create(claims, named("data-web-0", { spec: claimSpec })),
+    hasFinalizer: true,
+    afterwards: [edit({ replicas: 1 })]
+  })
 ]
 
 export const statefulSetSuite: Suite = {

@@ -3,6 +3,7 @@ import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { driver, managedByController } from "#model/objects/volume-constants.ts"
 import {
   after,
+  container,
   create,
   createPod,
   type Fields,
@@ -31,9 +32,17 @@ import {
   manual,
   own,
   removeByForce,
-  removeNow
+  removeNow,
+  renamed
 } from "#properties/harness/engine/suite/objects.ts"
 import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import {
+  addedAndReplaced,
+  firstOf,
+  patched,
+  replaced,
+  type WatchedObject
+} from "#properties/harness/engine/suite/watched-objects.ts"
 
 const claims = "persistentvolumeclaims"
 const volumes = "persistentvolumes"
@@ -50,8 +59,9 @@ const volume = (storage = "1Gi", name = own("volume")): SessionStep => {
   }
   return create(volumes, named(name, { spec }))
 }
+const containers = [container({ volumeMounts: [{ name: "data", mountPath: "/data" }] })]
 const mounting = (source: Fields, spec: Fields = podSpecWith()): SessionStep =>
-  createPod("pod", { ...spec, volumes: [{ name: "data", ...source }] })
+  createPod("pod", { ...spec, containers, volumes: [{ name: "data", ...source }] })
 const ofClaim = { persistentVolumeClaim: { claimName: "data" } }
 const user = mounting(ofClaim)
 const withoutVolume = [removeNow("pods", "pod"), createPod("pod")]
@@ -60,6 +70,14 @@ const inPhase = (resource: string, phase: string): ReadonlyArray<EndState> =>
 const bound = [volume(), claim(caseId)]
 const storageClass = (volumeBindingMode: string): SessionStep =>
   create("storageclasses", named(caseId, { provisioner: driver, volumeBindingMode }))
+
+const futureDefault: WatchedObject = {
+  says: "A StorageClass",
+  given: [],
+  creation: storageClass("Immediate"),
+  afterwards: [create(claims, named("data", { spec: claimSpec }))],
+  isAlone: true
+}
 
 export const binderSuite: Suite = {
   ...common,
@@ -143,7 +161,11 @@ export const binderSuite: Suite = {
         given: bound,
         when: removeByForce(volumes, own("volume")),
         ends: inPhase(claims, "Lost")
-      }
+      },
+      replaced({ says: "A bound volume", given: [claim(caseId)], creation: volume(), hasFinalizer: true }),
+      patched(futureDefault, "becomes the default", {
+        metadata: { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } }
+      })
     ]
   }
 }
@@ -279,6 +301,20 @@ export const protectionSuite: Suite = {
         given: [...bound, after(4_000, remove(volumes, own("volume")))],
         when: [remove(claims, "data")],
         ends: counted(volumes, 0)
+      },
+      ...addedAndReplaced({ says: "A PVC that a pod uses", given: [user], creation: claim(), hasFinalizer: true }),
+      ...addedAndReplaced({ says: "An available volume", given: [], creation: volume(), hasFinalizer: true }),
+      {
+        name: "A second pod of a terminating PVC is added",
+        given: inUse,
+        when: [renamed("second", userOn("worker-1"))],
+        ends: counted(claims, 1)
+      },
+      {
+        name: "The last pod of a terminating PVC ends",
+        given: inUse,
+        when: [change("pods", "pod", { activeDeadlineSeconds: 1 })],
+        lasts_ms: 10_000
       }
     ]
   }
@@ -326,7 +362,13 @@ export const ephemeralVolumeSuite: Suite = {
         name: "A pod with an ephemeral volume is replaced by a namesake",
         given: [scratch],
         when: [remove("pods", "pod"), scratch]
-      }
+      },
+      ...addedAndReplaced({
+        says: "The PVC of an ephemeral volume",
+        given: [scratch],
+        ...firstOf(claims),
+        hasFinalizer: true
+      })
     ]
   }
 }

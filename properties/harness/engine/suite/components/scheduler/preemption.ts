@@ -29,6 +29,7 @@ import { apartFrom, b, db, near, podTerm } from "#properties/harness/engine/suit
 import { waiting } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
 import { counted, removeNow, reserved } from "#properties/harness/engine/suite/objects.ts"
 import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { addedAndReplaced, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const ranked = (priority: number, amount: string, spec: Fields = {}): Layout => ({
   main: cpu(amount),
@@ -54,6 +55,13 @@ const sparing = (name: string, spared: string, others: Steps, layout = urgent): 
   when: [newPod(layout)],
   ends: [...remaining(spared), ...counted("pods", 0, { metadata: { name: "pod" }, spec: { nodeName: null } })]
 })
+
+const guarding: WatchedObject = {
+  says: "The PDB of a future victim",
+  given: setUp({ others: [openNode(b), victim("guarded", 0, "4"), victim("middle", 5, "4", b)] }),
+  creation: budget,
+  afterwards: [newPod(urgent)]
+}
 
 const situations: ReadonlyArray<Situation> = [
   {
@@ -143,6 +151,11 @@ const situations: ReadonlyArray<Situation> = [
     given: nominated,
     when: [openNode(b)],
     ends: counted("pods", 1, { spec: { nodeName: b } })
+  },
+  ...addedAndReplaced(guarding).map((situation) => ({ ...situation, ends: remaining("guarded") })),
+  {
+    ...patched(guarding, "selects another pod", { spec: { selector: { matchLabels: labelled("middle") } } }),
+    ends: remaining("middle")
   }
 ]
 

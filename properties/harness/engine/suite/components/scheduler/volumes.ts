@@ -16,9 +16,11 @@ import {
   boundPod,
   fits,
   hostname,
+  isBound,
   type Layout,
   newPod,
   schedulerProcess,
+  setUp,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { expression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
@@ -26,6 +28,7 @@ import { b } from "#properties/harness/engine/suite/components/scheduler/pod-fil
 import { type Obstacle, wokenBy } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
 import { claimSpec, own, relabel, removeByForce } from "#properties/harness/engine/suite/objects.ts"
 import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { added, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const claims = "persistentvolumeclaims"
 const local = own("local")
@@ -58,8 +61,10 @@ const provisioning = create(
 )
 const exclusive = [...bound("data", { accessModes: ["ReadWriteOncePod"] }), boundPod("first", { spec: using("data") })]
 
+const csiNode = (count: number): SessionStep =>
+  create("csinodes", named(a, { spec: { drivers: [{ name: driver, nodeID: a, allocatable: { count } }] } }))
 const limited = (count: number): Steps => [
-  create("csinodes", named(a, { spec: { drivers: [{ name: driver, nodeID: a, allocatable: { count } }] } })),
+  csiNode(count),
   ...bound("data"),
   ...bound("theirs"),
   boundPod("first", { spec: using("theirs") })
@@ -70,7 +75,10 @@ const obstaclesOfVolumes: ReadonlyArray<Obstacle> = [
   {
     says: "a local volume",
     ...withData(delayed, claim("data")),
-    remedies: { "the volume is created": [volume("data", onNode(a))] }
+    remedies: {
+      "the volume is created": [volume("data", onNode(a))],
+      "the StorageClass is replaced by a namesake with a provisioner": [remove("storageclasses", local), provisioning]
+    }
   },
   {
     says: "the node that its volume needs",
@@ -84,6 +92,21 @@ const obstaclesOfVolumes: ReadonlyArray<Obstacle> = [
     says: "the volume that its PVC names",
     ...withData(claim("data", { volumeName: own("data") })),
     remedies: { "the volume is created": [volume("data")] }
+  },
+  {
+    says: "a local volume on its node",
+    ...withData(delayed, volume("data", onNode(b)), claim("data")),
+    remedies: {
+      "the volume is replaced by a namesake there": [
+        ...removeByForce("persistentvolumes", own("data")),
+        volume("data", onNode(a))
+      ]
+    }
+  },
+  {
+    says: "a PVC that fits its local volume",
+    ...withData(delayed, volume("data", onNode(a)), claim("data", { resources: { requests: { storage: "2Gi" } } })),
+    remedies: { "the PVC is replaced by a smaller namesake": [...removeByForce(claims, "data"), claim("data")] }
   },
   { says: "its StorageClass", ...withData(claim("data")), remedies: { "the StorageClass is created": [provisioning] } },
   {
@@ -99,7 +122,10 @@ const obstaclesOfVolumes: ReadonlyArray<Obstacle> = [
   {
     says: "a node with room for its volume",
     ...withData(...limited(1)),
-    remedies: { "the other pod is deleted": [remove("pods", "first")] }
+    remedies: {
+      "the other pod is deleted": [remove("pods", "first")],
+      "the CSINode is replaced by a namesake with a higher limit": [remove("csinodes", a), csiNode(2)]
+    }
   }
 ]
 
@@ -129,6 +155,26 @@ const deletions: ReadonlyArray<Situation> = [
     [remove("csinodes", a)],
     fits("if the CSINode that limited the node's volumes was deleted", withData(...limited(1)))
   )
+]
+
+const beforePod = (says: string, creation: SessionStep, others: Steps): WatchedObject => ({
+  says,
+  creation,
+  given: setUp({ others }),
+  afterwards: [newPod(withData())]
+})
+const limit = beforePod("The CSINode of a full node", csiNode(1), limited(1).slice(1))
+const farZone = { matchLabelExpressions: [{ key: zoneLabel, values: ["zone-far"] }] }
+
+const changes: ReadonlyArray<Situation> = [
+  { ...added(limit), ends: isBound(false) },
+  { ...patched(limit, "loses its driver", { spec: { drivers: [] } }), ends: isBound(true) },
+  {
+    ...patched(beforePod("A StorageClass", provisioning, [claim("data")]), "is limited to another zone", {
+      allowedTopologies: [farZone]
+    }),
+    ends: isBound(false)
+  }
 ]
 
 /**
@@ -173,5 +219,6 @@ export const volumes: ReadonlyArray<Situation> = [
   }),
   ...wakeUps,
   ...deletions,
+  ...changes,
   ...[...wakeUps, ...deletions].map(withExpiredWatches)
 ]

@@ -32,6 +32,12 @@ import {
   reserved
 } from "#properties/harness/engine/suite/objects.ts"
 import { expiredWatch, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import {
+  allChangesOf,
+  firstOf,
+  replaced,
+  type WatchedObject
+} from "#properties/harness/engine/suite/watched-objects.ts"
 
 const claims = "persistentvolumeclaims"
 const volumes = "persistentvolumes"
@@ -137,6 +143,13 @@ const staticClaim = claim({ storageClassName: "", volumeName })
 const bound = [volume(), staticClaim]
 const withUser = (...steps: Steps): Steps => [node(a), ...steps, after(2_000, userOn(a))]
 
+const attachment: WatchedObject = {
+  says: "A VolumeAttachment that waits for its driver",
+  given: withUser(...bound),
+  ...firstOf("volumeattachments", ["spec"], []),
+  isAlone: true
+}
+
 const ofStaticVolume: ReadonlyArray<Situation> = [
   { name: "The volume of a pod's PVC is added", given: withUser(staticClaim), when: [volume()] },
   {
@@ -154,7 +167,9 @@ const ofStaticVolume: ReadonlyArray<Situation> = [
     name: "A pod's volume is replaced by a namesake",
     given: withUser(...bound),
     when: [...removeByForce(volumes, volumeName), volume()]
-  }
+  },
+  replaced({ says: "A pod's PVC", given: withUser(volume()), creation: staticClaim, hasFinalizer: true }),
+  ...allChangesOf(attachment, "gets a label", { metadata: { labels: { team: "a" } } })
 ]
 
 /** Cases share a cluster only if their watches expire at the same time. */
