@@ -126,7 +126,7 @@ const run = (
   const { ip } = yield* NodeNetwork
   const images = new ImageCollector(process, runtime, programs !== undefined)
   const nodeVolumes = parts.mounts(yield* NodeVolumes)
-  const evictions = new Evictions({ process, machine, journal, images, volumes: nodeVolumes, soft_bytes })
+  const evictions = new Evictions({ process, machine, journal, images, runtime, volumes: nodeVolumes, soft_bytes })
   const agent = new NodeAgent({ process, machine, ip, draws, client: api, journal, problem, hasPods: () => isReady,
     heartbeats, hasExternalAttacher, images: () => images.listed,
     pressures: () => evictions.pressures })

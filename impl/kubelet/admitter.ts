@@ -48,7 +48,9 @@ export class Admitter {
       this.#queue.set(uid, pod)
       return "later"
     }
-    const others = [...pods.active(uid), ...isStatic(pod) ? [] : this.#on.waitingStaticPods()]
+    // A critical pod would preempt one that has stopped, which takes no time.
+    const active = pods.active(uid).filter((other) => !isCritical(pod) || !pods.hasStopped(other.metadata.uid))
+    const others = [...active, ...isStatic(pod) ? [] : this.#on.waitingStaticPods()]
     const rejection = parts.admit(pod, others, node())
     if (rejection?.reason === "NodeAffinity" && !pods.isAlive(uid) && this.#refreshedFor !== uid) {
       this.#refreshedFor = uid

@@ -9,6 +9,7 @@
 import { Effect } from "effect"
 import type { Journal, StateOf } from "#impl/journal.ts"
 import type { ImageCollector } from "#impl/kubelet/image-collector.ts"
+import type { RuntimeClient } from "#impl/kubelet/runtime-client.ts"
 import type { PodWorkers } from "#impl/kubelet/pod-workers.ts"
 import { firstToEvict, type Scarce } from "#impl/kubelet/ranking.ts"
 import type { Machine, Process } from "#impl/ports.ts"
@@ -38,6 +39,7 @@ interface Dependencies {
   readonly machine: Machine["Service"]
   readonly journal: Journal["Service"]
   readonly images: ImageCollector
+  readonly runtime: RuntimeClient
   readonly soft_bytes?: number | undefined
   readonly volumes: NodeVolumes["Service"]
 }
@@ -45,6 +47,8 @@ interface Dependencies {
 export class Evictions {
   readonly #on: Dependencies
   readonly #shortages = new Map<Resource, Shortage>()
+  /** The thresholds that were crossed at the last measurement. */
+  readonly #levels = new Map<Resource, "hard" | "soft">()
 
   constructor(on: Dependencies) {
     this.#on = on
@@ -58,12 +62,26 @@ export class Evictions {
   run(workers: PodWorkers): Effect.Effect<never> {
     return Effect.gen({ self: this }, function*() {
       for (;;) {
-        if (this.#scarce === "disk") yield* Effect.andThen(workers.removeDead, this.#on.images.deleteUnused)
+        this.#measure()
+        // The statistics also need the runtime, so a slow one makes them old (summaryProvider.Get).
+        if (this.#levels.size > 0) yield* Effect.ignore(this.#on.runtime.call({ verb: "listImages" }))
+        if (this.#scarce === "disk") {
+          yield* Effect.andThen(workers.removeDead, this.#on.images.deleteUnused)
+          this.#measure()
+        }
         const victims = this.#synchronize(workers)
         if (victims.length === 0) yield* Effect.sleep(limits.evictionPeriod_ms)
         for (const victim of victims) yield* this.#awaitCleanup(workers, victim)
       }
     })
+  }
+
+  #measure(): void {
+    for (const resource of resources) {
+      const level = this.#level(resource)
+      if (level === undefined) this.#levels.delete(resource)
+      else this.#levels.set(resource, level)
+    }
   }
 
   get #scarce(): Resource | undefined {
@@ -106,7 +124,7 @@ export class Evictions {
 
   #evict(workers: PodWorkers, resource: Resource, pod: Pod): void {
     const { name, namespace, uid } = pod.metadata
-    const grace_s = this.#level(resource) === "hard" ? limits.podGrace_min_s : softGrace_s(pod)
+    const grace_s = this.#levels.get(resource) === "hard" ? limits.podGrace_min_s : softGrace_s(pod)
     this.#wrote(resource, { type: "shortage.evicted", podUid: uid, namespace, pod: name }, "short")
     const message = `The node was low on resource: ${names[resource]}. `
     workers.evict(uid, { reason: "Evicted", message, disrupts: message }, grace_s)
@@ -134,7 +152,7 @@ export class Evictions {
 
   #observe(resource: Resource): void {
     const now_ms = this.#on.process.monotonic_ms()
-    const level = this.#level(resource)
+    const level = this.#levels.get(resource)
     const shortage = this.#shortages.get(resource)
     if (level === undefined) return shortage === undefined ? undefined : this.#eased(resource, shortage, now_ms)
     if (shortage === undefined || shortage.state === "lately") {

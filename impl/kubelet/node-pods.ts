@@ -40,8 +40,8 @@ export class NodePods {
    */
   active(except: string): ReadonlyArray<Pod> {
     const pods: Array<Pod> = []
-    for (const { isGone, pod, state, uid } of this.#workers.values()) {
-      const holds = state === "syncing" || state === "terminating"
+    for (const { isGone, pod, state, uid, unadmitted } of this.#workers.values()) {
+      const holds = state === "syncing" || state === "terminating" || unadmitted === "leaving"
       if (uid !== except && holds && !isGone && pod !== undefined) pods.push(pod)
     }
     return pods

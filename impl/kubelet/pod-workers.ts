@@ -13,6 +13,7 @@ import type { ContainerState } from "#impl/ports/runtime.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isTerminal } from "#model/objects/pod/phase.ts"
 import { isStatic } from "#model/objects/pod/static.ts"
+import { relistWait_ms } from "#model/limits/kubelet.ts"
 
 export interface Dependencies extends LoopDependencies {
   readonly node: () => NodeInfo
@@ -55,7 +56,15 @@ export class PodWorkers {
     if (!isStatic(pod)) this.#on.statuses.seen(pod)
     if (pod.metadata.deletionTimestamp !== undefined) requestTermination(existing, "deleted")
     else if (isTerminal(pod.status.phase)) requestTermination(existing, "finished")
+    if (pod.metadata.deletionTimestamp !== undefined) this.#countIfRejected(existing)
     this.#loop.wake(existing)
+  }
+
+  /** A rejected pod's deletion starts its first worker, and it is active until that has ended (isPodInactive). */
+  #countIfRejected(worker: Worker): void {
+    if (worker.unadmitted !== "rejected") return
+    worker.unadmitted = "leaving"
+    this.#on.process.after(relistWait_ms, () => void (worker.unadmitted = undefined))
   }
 
   /** Handles a pod that was removed from the API or from the static pod manifests. */
@@ -169,6 +178,7 @@ export class PodWorkers {
   #reject(worker: Worker, pod: Pod, rejection: Rejection): void {
     if (this.pods.isAlive(worker.uid)) return this.#stopRejected(worker, rejection)
     worker.state = "terminated"
+    worker.unadmitted = "rejected"
     this.#on.journal.worker(worker, {
       type: "podWorker.rejected", namespace: pod.metadata.namespace, pod: pod.metadata.name, reason: rejection.reason,
       ...(isStatic(pod) ? { isStatic: true } : {})

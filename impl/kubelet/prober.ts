@@ -16,6 +16,7 @@ import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import { probeRetries, restartedProbes_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { lastingOf } from "#model/objects/pod/roles.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
 
 const kinds = { startup: "startupProbe", readiness: "readinessProbe", liveness: "livenessProbe" } as const
 
@@ -55,6 +56,8 @@ export class Prober {
 
   /** Creates the probes of a new worker's pod, and starts them for containers that are already running. */
   add(worker: Worker, pod: Pod): void {
+    // Only a sync adds probes, and a pod that is being deleted gets none (SyncPod).
+    if (pod.metadata.deletionTimestamp !== undefined) return
     const probes: Array<Probe> = []
     for (const container of lastingOf(pod.spec)) {
       for (const kind in kinds) {
@@ -168,6 +171,7 @@ export class Prober {
   }
 
   probeResults(worker: Worker, run: Pick<Run, "id" | "name">): ProbeResults {
+    if (worker.probes.length === 0) return this.#withoutProbes(worker, run)
     let probeResults = healthy
     for (const { container, kind, run: probed, state } of worker.probes) {
       if (kind === "liveness" || container.name !== run.name) continue
@@ -175,6 +179,14 @@ export class Prober {
       if (!isGood) probeResults = { started: probeResults.started && kind !== "startup", ready: false }
     }
     return probeResults
+  }
+
+  /** A container is ready, unless it was not before the kubelet's restart (setReadyStateOnKubeletRestart). */
+  #withoutProbes({ pod, uid }: Worker, { id, name }: Pick<Run, "id" | "name">): ProbeResults {
+    if (pod?.metadata.deletionTimestamp === undefined || hasCondition(pod.status, "Ready")) return healthy
+    const hasProbe = lastingOf(pod.spec).some((one) => one.name === name && one.readinessProbe !== undefined)
+    const started_ms = this.#on.runtime.view(uid).containers.get(id)?.started_ms ?? Infinity
+    return { started: true, ready: !hasProbe || started_ms >= this.#started_ms - restartedProbes_ms }
   }
 
   /** The running containers that must be killed for a failed probe. */

@@ -75,7 +75,7 @@ export class StaticPods {
     for (const [uid, pod] of this.#desired) {
       // The mirror may have been observed before its manifest, or may remain from the pod's previous run.
       const mirror = this.#mirrors.get(pod.metadata.name)
-      if (mirror !== undefined && isMirrorOf(mirror, pod)) statuses.seen(mirror, uid)
+      if (mirror !== undefined) statuses.seen(mirror, uid)
       const isOver = this.#ended.has(uid) && !parts.startsAgain(uid)
       const isBlocked = parts.waitsForNamesake(pod) && workers.pods.hasNamesake(pod)
       if (!workers.pods.has(uid) && !isBlocked && !isOver) workers.onPod(pod)
@@ -102,7 +102,8 @@ export class StaticPods {
   seen(mirror: Pod): void {
     const pod = this.#ofName(mirror.metadata.name)
     this.#mirrors.set(mirror.metadata.name, mirror)
-    if (pod !== undefined && isMirrorOf(mirror, pod)) this.#on.statuses.seen(mirror, pod.metadata.uid)
+    // A mirror is found by its name, so an outdated one gets the status of its static pod's successor.
+    if (pod !== undefined) this.#on.statuses.seen(mirror, pod.metadata.uid)
     this.#reconcile(mirror.metadata.name)
   }
   gone({ metadata: { name } }: Pod): void {

@@ -52,6 +52,8 @@ export interface Worker {
   syncedGeneration: number | undefined
   /** The API no longer has the pod. */
   isGone: boolean
+  /** "rejected" until the pod's deletion begins, and "leaving" while it then counts against the node's capacity. */
+  unadmitted: "rejected" | "leaving" | undefined
   /** The timers of the next retry and of the pod's activeDeadlineSeconds. */
   timer: Timer | undefined
   deadline: Timer | undefined
@@ -81,7 +83,7 @@ export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
   uid, pod, state: "syncing", grace_s: Infinity, pending: undefined, isBusy: false, isGone: false, timer: undefined,
   deadline: undefined, hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined,
   rejection: undefined, waiting: new Map(), startRetry: new Map(), seen: new Map(), decided: new Map(),
-  backedOff: new Map(), images: new Map(), syncedGeneration: undefined
+  backedOff: new Map(), images: new Map(), syncedGeneration: undefined, unadmitted: undefined
 })
 
 const aborted: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "the pod is terminating" })

@@ -102,3 +102,44 @@ it("a PDB's failed sync may be reported again only for a change of a pod", () =>
   expect(after("SyncFailed", false)).toContain("without changing it")
   expect(after("InsufficientPods", true)).toContain("without changing it")
 })
+
+it("Endpoints are known to lack a slice only if the mirroring controller's own was relabelled", () => {
+  const slice = (manager) =>
+    objectOf(
+      "EndpointSlice",
+      "db-1",
+      {},
+      {
+        ...ownedBy("Endpoints", "db"),
+        labels: { "endpointslice.kubernetes.io/managed-by": manager, "kubernetes.io/service-name": "db" }
+      }
+    )
+  const subsets = [{ addresses: [{ ip: "192.0.2.1" }], ports: [{ port: 80, protocol: "TCP" }] }]
+  const after = (manager) =>
+    external()
+      .put(0, "services", objectOf("Service", "db", { spec: { clusterIP: "10.0.0.1" } }))
+      .put(0, "endpoints", objectOf("Endpoints", "db", { subsets }))
+      .put(0, "endpointslices", slice(manager))
+      .put(1_000, "endpointslices", slice("example.com"))
+      .check("endpoint-slice-mirroring.converges")
+  expect(after("endpointslicemirroring-controller.k8s.io")).toBe("relabelled-slice")
+  expect(after("endpointslice-controller.k8s.io")).toContain("db")
+})
+
+it("a PDB may add a live scale to a cached one, but no scale that a workload never had", () => {
+  const set = (name, replicas) => objectOf("ReplicaSet", name, { spec: { replicas } })
+  const pod = (name) => objectOf("Pod", `${name}-0`, {}, { ...ownedBy("ReplicaSet", name), labels })
+  const after = (expectedPods) => {
+    const fields = { spec: { selector, maxUnavailable: 1 }, status: { observedGeneration: 1, expectedPods } }
+    return held("replicasets")
+      .put(0, "poddisruptionbudgets", objectOf("PodDisruptionBudget", "web", fields))
+      .put(0, "replicasets", set("web", 1))
+      .put(0, "pods", pod("web"))
+      .put(1_000, "replicasets", set("web", 3))
+      .put(2_000, "replicasets", set("new", 10))
+      .put(20_000, "pods", pod("new"))
+      .check("disruption.status-converges")
+  }
+  expect(after(11)).toBe("budget-not-synced")
+  expect(after(12)).toContain("expectedPods 12, expected 13")
+})

@@ -8,7 +8,7 @@ import { isOver } from "#model/pod/phase.ts"
 import type { History } from "#properties/framework/history.ts"
 import { backTo } from "#properties/framework/history/versioned.ts"
 import { kubeletComponent, uidsOn } from "#properties/kubelet/component.ts"
-import { isRealKubelet, machineOf, postedPod, pressures } from "#properties/kubelet/facts.ts"
+import { machineOf, postedPod, pressures } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -72,9 +72,8 @@ const fewestOthers = (history: History, kubelet: string, uid: string): ReadonlyA
  */
 const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArray<Pod> => {
   const machine = machineOf(kubelet)
-  // Kubernetes' kubelet also counts a pod that it has rejected, while that is being deleted.
-  const counts = (pod: Pod): boolean =>
-    !isOver(pod) || (isRealKubelet(history) && pod.metadata.deletionTimestamp !== undefined)
+  // A kubelet also counts a pod that it has rejected, while that is being deleted.
+  const counts = (pod: Pod): boolean => !isOver(pod) || pod.metadata.deletionTimestamp !== undefined
   const bound = history.now.pods.by("node", machine).filter((pod) => counts(pod) && !isMirror(pod))
   const all = [
     ...heldBeside(history, kubelet, uid),
@@ -143,7 +142,12 @@ const messageViews = (
   const others = heldBeside(history, kubelet, pod.metadata.uid).map(({ uid }) => history.now.pods.get(uid))
   const isKnown =
     history.part(NodeFaults).areOnly() && views.every(({ node }) => node?.status.allocatable !== undefined)
-  return isKnown && others.every((other) => other !== undefined) ? views.map((view) => ({ ...view, others })) : []
+  if (!isKnown || !others.every((other) => other !== undefined)) return []
+  // No event shows when a rejected pod that is being deleted stops counting.
+  const isLeaving = ({ metadata }: Pod): boolean =>
+    metadata.deletionTimestamp !== undefined &&
+    history.part(Kubelets).worker(kubelet, metadata.uid)?.rejected !== undefined
+  return views[0]!.others.some(isLeaving) ? [] : views.map((view) => ({ ...view, others }))
 }
 
 const observer = (history: History): NodeObserver<View, Write> => {

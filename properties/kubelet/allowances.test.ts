@@ -2,8 +2,9 @@
 import { expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
-import { create, named, patch, remove, strategic } from "#properties/harness/engine/generators/sessions/steps.ts"
+import { create, held, named, patch, remove, strategic } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { podOf, runOf } from "#properties/testing/kubelet-run.ts"
+import { claimSpec, removeByForce } from "#properties/harness/engine/suite/objects.ts"
 
 const violates = (id, lines) => {
   const monitors = new Monitors(properties.filter((property) => property.id === id))
@@ -17,6 +18,23 @@ const session = (at_ms, ...steps) => ({ at_ms, type: "api.session", topic: "test
 const withMain = (fields, spec = {}) => ({ containers: [{ name: "main", image: "web:1", ...fields }], ...spec })
 const manifest = (at_ms, spec) => ({ at_ms, type: "manifest.write", name: "agent", node: "worker-1", spec })
 const reboot = { id: 1, at_ms: 30_000, type: "machine.reboot", machine: "worker-1" }
+const deletion = (at_ms, name = "p") => ({ at_ms, type: "pod.delete", name })
+const requesting = (cpu, spec) => withMain({ resources: { requests: { cpu } } }, spec)
+const byAnother = (lines) => replaced(lines, '"writer":"kubectl"', '"writer":"kube-controller-manager"')
+const delayed = (lines, line, delay_ms) => [
+  ...lines.filter(({ seq }) => seq < line.seq),
+  { ...line, at_ms: line.at_ms + delay_ms }
+]
+const pressure = {
+  id: 1,
+  at_ms: 30_000,
+  type: "machine.pressure",
+  machine: "worker-1",
+  resource: "memory",
+  level: "hard",
+  duration_ms: 30_000
+}
+const stubborn = withMain({ args: ["--stop-ms=3600000"] })
 
 it("a deletion waits for a postStart hook, but not for one that has ended", () => {
   const p = withMain({ lifecycle: { postStart: { sleep: { seconds: 29 } } } })
@@ -43,7 +61,6 @@ it("a new image restarts a container under any policy, and the same image does n
 })
 
 it("victims are preempted one after the other, and each must be needed", () => {
-  const requesting = (cpu) => withMain({ resources: { requests: { cpu } } })
   const pods = { p: requesting("1900m"), q: requesting("1900m"), small: requesting("100m") }
   const events = runOf(pods, 60_000, [], [manifest(30_000, requesting("3"))])
   const [, second] = events("podWorker.preempted")
@@ -123,4 +140,155 @@ it("a hostPath PV needs no mount even if it is deleted during the pull, and a CS
   })
   expect(events("object.deleted", "persistentvolumes")[0].seq).toBeLessThan(events("container.started")[0].seq)
   expect(violates("storage.mounted-before-container-start", replaced(events.lines, '"hostPath"', '"csi"'))).toBe(true)
+})
+
+it("a rejected pod counts against the capacity only once it is being deleted", () => {
+  const large = named("large", { spec: requesting("5", { nodeName: "worker-1" }) }, held)
+  const small = { at_ms: 20_500, type: "pod.create", name: "small", spec: requesting("1", { nodeName: "worker-1" }) }
+  const events = runOf({}, 30_000, [], [session(10_000, create("pods", large)), deletion(20_000, "large"), small])
+  expect(events("podWorker.rejected").map(({ event }) => event.pod)).toEqual(["large", "small"])
+  expect(violates("kubelet.rejection-justified", replaced(events.lines, "deletionTimestamp", "other"))).toBe(true)
+})
+
+it("a terminating pod becomes ready without its probe only after the kubelet's restart", () => {
+  const p = withMain({
+    args: ["--stop-ms=3600000"],
+    readinessProbe: { tcpSocket: { port: 8080 }, initialDelaySeconds: 300 }
+  })
+  const started_ms = runOf({ p }, 30_000)("container.started")[0].at_ms
+  const crash = {
+    id: 1,
+    at_ms: started_ms + 2_000,
+    type: "process.crash",
+    process: "kubelet/worker-1",
+    restart_ms: 500
+  }
+  const events = runOf({ p }, 40_000, [crash], [deletion(started_ms + 1_000)])
+  expect(events("podStatus.posted").some(({ event }) => event.ready)).toBe(true)
+  expect(violates("kubelet.ready-needs-probe-success", without(events.lines, "process."))).toBe(true)
+})
+
+it("an eviction follows the end of the pressure only if the runtime is slow", () => {
+  const slow = {
+    id: 2,
+    at_ms: 29_000,
+    type: "runtime.slow",
+    machine: "worker-1",
+    latency_ms: 15_000,
+    duration_ms: 40_000
+  }
+  const events = runOf({ p: withMain() }, 80_000, [{ ...pressure, duration_ms: 11_000 }, slow])
+  expect(events("shortage.evicted")[0].at_ms).toBeGreaterThan(41_000)
+  expect(
+    violates("kubelet.eviction-needs-pressure", replaced(events.lines, '"latency_ms":15000', '"latency_ms":0'))
+  ).toBe(true)
+})
+
+it("an evicted pod lacks the reason only if it was terminating already", () => {
+  const { lines } = runOf({ p: stubborn }, 60_000, [pressure])
+  expect(violates("kubelet.evicted-pod-failed", replaced(lines, '"reason":"Evicted"', '"other":""'))).toBe(true)
+})
+
+it("a pod with a reason may be Succeeded after a shutdown, but not after an eviction", () => {
+  const { lines } = runOf({ p: stubborn }, 60_000, [pressure])
+  const isWrong = (from, to) => violates("kubelet.failure-reason-correct", replaced(lines, from, to))
+  expect(isWrong('"phase":"Failed"', '"phase":"Succeeded"')).toBe(true)
+  expect(isWrong('"reason":"Evicted"', '"reason":"DeadlineExceeded"')).toBe(true)
+})
+
+it("a rejected pod may lack its reason only while its phase is withheld", () => {
+  const { lines } = runOf({ p: requesting("5", { nodeName: "worker-1" }) }, 20_000)
+  const unexplained = replaced(lines, '"reason":"OutOfcpu"', '"other":""')
+  const isWrong = (phase) => violates("kubelet.failure-reason-correct", replaced(unexplained, '"Failed"', `"${phase}"`))
+  expect([isWrong("Pending"), isWrong("Failed")]).toEqual([false, true])
+})
+
+it("a mirror pod's restart count falls only after its manifest has changed", () => {
+  const kill = { id: 1, at_ms: 30_000, type: "containers.kill", machine: "worker-1" }
+  const refusal = {
+    id: 2,
+    at_ms: 39_000,
+    type: "request.fail",
+    process: "kubelet/worker-1",
+    verb: "delete",
+    resource: "pods",
+    nth: 1,
+    outcome: "error",
+    duration_ms: 0
+  }
+  const second = manifest(40_000, withMain({ args: ["--port=9000"] }))
+  const { lines } = runOf({}, 70_000, [kill, refusal], [manifest(5_000, withMain()), second])
+  const unchanged = lines.filter(({ event }) => event.operation?.at_ms !== second.at_ms)
+  expect(violates("kubelet.restart-count-monotonic", unchanged)).toBe(true)
+})
+
+it("a config error may have another cause, but must not name an object that the pod does not use", () => {
+  const { lines } = runOf({ p: withMain({ envFrom: [{ configMapRef: { name: "absent" } }] }) }, 60_000)
+  const isWrong = (message) =>
+    violates("kubelet.config-error-names-reference", replaced(lines, 'configmap \\"absent\\"', message))
+  expect([isWrong("a file was"), isWrong('configmap \\"other\\"')]).toEqual([false, true])
+})
+
+it("a container is killed without a stop request only if the runtime was down during the termination", () => {
+  const afterCrashAt = (at_ms) => {
+    const crash = { id: 1, at_ms, type: "process.crash", process: "container-runtime/worker-1", restart_ms: 1_000 }
+    const { lines } = runOf({ p: stubborn }, 150_000, [crash], [deletion(60_000)])
+    const unrequested = without(without(lines, "container.stopping"), "container.killed")
+    return violates("container-runtime.sigkill-after-grace-period", unrequested)
+  }
+  expect([afterCrashAt(61_000), afterCrashAt(30_000)]).toEqual([false, true])
+})
+
+it("a pod waits for a preemption no longer than the victim's grace period", () => {
+  const late = { at_ms: 31_000, type: "pod.create", name: "late", spec: withMain() }
+  const events = runOf({ p: requesting("3") }, 90_000, [], [manifest(30_000, requesting("3")), late])
+  expect(events("podWorker.preempted")).toHaveLength(1)
+  const isLate = (delay_ms) =>
+    violates("kubelet.admission-prompt", delayed(events.lines, events("podWorker.started").at(-1), delay_ms))
+  expect([isLate(29_000), isLate(45_000)]).toEqual([false, true])
+})
+
+it("a static pod waits for no live read of the Node once every pod with a selector is admitted", () => {
+  const p = withMain({}, { nodeSelector: { "kubernetes.io/hostname": "worker-1" } })
+  const events = runOf({ p }, 200_000, [], [manifest(30_000, withMain())])
+  const { entity } = events("podWorker.started").at(-1)
+  const ignored = events.lines.filter((line) => line.entity !== entity && line.event.podUid !== entity)
+  expect(violates("kubelet.static-pods-start-without-api", ignored)).toBe(true)
+})
+
+it("a restart waits for the sync after its back-off, and no longer", () => {
+  const events = runOf({ p: withMain({ image: "job:1", args: ["--run-ms=1000", "--exit-code=1"] }) }, 75_000)
+  const exit = events("container.exited")[1]
+  const untilExit = events.lines.filter((line) => line.seq <= exit.seq || line === events("container.created")[2])
+  const isLate = (delay_ms) =>
+    violates("kubelet.container-started-promptly", delayed(untilExit, events("container.started")[2], delay_ms))
+  expect([isLate(3_000), isLate(30_000)]).toEqual([false, true])
+})
+
+it("a user may write a wrong Lease or replace a Node's taints, and a component must not", () => {
+  const lease = create("leases", named("other", { spec: {} }), { namespace: "kube-node-lease" })
+  const setTaints = (taints) => patch("nodes", "worker-1", { spec: { taints } })
+  const taint = {
+    at_ms: 8_000,
+    type: "node.taint",
+    node: "worker-1",
+    key: "a.test/one",
+    effect: "NoSchedule",
+    present: true
+  }
+  const { lines } = runOf({}, 20_000, [], [taint, session(10_000, lease, setTaints([]))])
+  expect(violates("kubelet.lease-renewed", byAnother(lines))).toBe(true)
+  expect(violates("node-lifecycle.user-taint-preserved", byAnother(lines))).toBe(true)
+})
+
+it("only a user may remove a PVC in use, and its volume is mounted then only if it was bound", () => {
+  const claims = "persistentvolumeclaims"
+  const claim = (storageClassName) => create(claims, named("data", { spec: { ...claimSpec, storageClassName } }))
+  const spec = withMain({ volumeMounts: [{ name: "data", mountPath: "/data" }] }, onNode)
+  const given = [session(10_000, claim("immediate")), { at_ms: 30_000, type: "pod.create", name: "p", spec }]
+  const runWith = (...later) => runOf({}, 70_000, [], [...given, ...later], { hasStorage: true })
+  const [mounted] = runWith()("volume.mounted")
+  const { lines } = runWith(session(mounted.at_ms - 50, ...removeByForce(claims, "data"), claim("absent")))
+  expect(violates("storage.claim-in-use-not-removed", byAnother(lines))).toBe(true)
+  expect(violates("kubelet.mounts-only-bound-claims", replaced(lines, '"Bound"', '"Pending"'))).toBe(true)
 })

@@ -29,7 +29,7 @@ const ranThroughout = (
 
 /** True if one sync of the pod can have lasted for that time, for a first start, a pull or a postStart hook. */
 const mayHaveSynced = (history: History, { metadata, spec }: Pod, from_ms: number, to_ms: number): boolean => {
-  const hasPulled = history.part(PullTimes).hasPulledSince(spec.nodeName ?? "", from_ms)
+  const hasPulled = history.part(PullTimes).ended_ms(spec.nodeName ?? "") >= from_ms
   return containersOf(spec).some((container) => {
     const runs = history.part(Runs).started(metadata.uid, container.name)
     const isFirstStart = runs.every(({ created }) => created.at_ms > from_ms)

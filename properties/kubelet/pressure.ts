@@ -17,7 +17,7 @@ import { committed, type History, type Part } from "#properties/framework/histor
 import { retried_ms, slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import { evictable } from "#properties/kubelet/eviction-views.ts"
-import { isRealKubelet, machineOf, memoryCapacity, prompt_ms, using } from "#properties/kubelet/facts.ts"
+import { machineOf, memoryCapacity, prompt_ms, using } from "#properties/kubelet/facts.ts"
 import { pressures } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -38,8 +38,7 @@ const onlyUnderPressure = always({
   trust: { taken: "that a pod is evicted for one of its own directories: that directory must exceed its limit" },
   each: ["shortage.evicted", "shortage.observed"], while: (event) => !("volume" in event),
   unless: [{ ...staleUsage, when: (_, { actor, history, line }) =>
-    isRealKubelet(history)
-      && history.part(NodeFaults).latency_ms(machineOf(actor), line.at_ms - runtimeRequestTimeout_ms) > 0 }],
+    history.part(NodeFaults).latency_ms(machineOf(actor), line.at_ms - runtimeRequestTimeout_ms) > 0 }],
   check: ({ type }, { actor, entity, history, line }) => {
     const [machine, resource] = [machineOf(actor), resourceOf(entity)]
     return history.part(NodeFaults).pressure(machine, resource) !== undefined

@@ -7,7 +7,7 @@ import { type Instance, specification, type View, type Write } from "#model/kube
 import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
-import { isActive, isReady } from "#model/pod/phase.ts"
+import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { request_ms, slow } from "#properties/framework/history/bounds.ts"
 import { type Exemption, type Property, sharing, simulatorOnly, sometimes } from "#properties/framework/property.ts"
@@ -16,7 +16,7 @@ import type { Decision, Postponement } from "#properties/framework/specification
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { kubeletComponent } from "#properties/kubelet/component.ts"
 import { processRestart, recentChange, runtimeDisturbed, syncInProgress } from "#properties/kubelet/exemptions.ts"
-import { isPlain, isRealKubelet, statusesOf, stops_ms } from "#properties/kubelet/facts.ts"
+import { isPlain, statusesOf, stops_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { instanceAt, instanceInStatus, isReadyIn, runningInstance, sent_ms } from "#properties/kubelet/probe-views.ts"
@@ -27,7 +27,7 @@ type ProbeDecision = Decision<View, Write>
 
 const probesEnded: Exemption = {
   name: "probes-ended",
-  reason: "Kubernetes' kubelet ends the probes of a pod that it terminates, and a container without any is ready."
+  reason: "A kubelet probes no pod that has failed or that it found terminating. A container without probes is ready."
 }
 const lateRequest: Exemption = {
   name: "late-request",
@@ -62,10 +62,15 @@ const isPodTerminating = (kubelets: Kubelets, { machine, podUid, started }: Star
   return isKnownToEarlier && kubelets.terminations(machine, podUid).length > 0
 }
 
-const isEnding = (history: History, pod: Pod): boolean =>
-  !isActive(pod) ||
-  pod.status.conditions?.some(({ reason }) => reason === "PodFailed") === true ||
-  history.part(Kubelets).terminations(`kubelet/${pod.spec.nodeName}`, pod.metadata.uid).length > 0
+/** A pod that is only deleted keeps its readiness probes, unless its kubelet has restarted. */
+const mayLackProbes = (history: History, pod: Pod, runs: ReadonlyArray<StartedRun>): boolean => {
+  const kubelet = `kubelet/${pod.spec.nodeName}`
+  const terminations = history.part(Kubelets).terminations(kubelet, pod.metadata.uid)
+  if (isOver(pod) || pod.status.conditions?.some(({ reason }) => reason === "PodFailed") === true) return true
+  if (terminations.some(({ event }) => event.reason !== "deleted")) return true
+  const started_ms = history.processes.get(kubelet)?.started_ms ?? 0
+  return !isActive(pod) && runs.some(({ created }) => created.at_ms < started_ms)
+}
 
 /** A restarted kubelet takes the readiness from the pod, which must have been Ready in its cache. */
 const mayHaveRestartedUnready = ({ now, processes }: History, run: StartedRun): boolean => {
@@ -103,7 +108,7 @@ const readinessAt = (history: History, line: Line): ProbeDecision | undefined =>
 
   const names = (runs: ReadonlyArray<StartedRun>): ReadonlyArray<string> => runs.map(({ name }) => name)
   const instances = [...ready, ...unready].map((run) => instanceInStatus(history, run, containerOf(pod, run.name)!))
-  const hasNoProbes = isRealKubelet(history) && isEnding(history, pod)
+  const hasNoProbes = mayLackProbes(history, pod, [...ready, ...unready])
   const exemption = hasNoProbes ? probesEnded : whyUnready(history, line, unready)
   return decisionOf(
     pod,

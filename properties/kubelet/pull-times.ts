@@ -21,9 +21,10 @@ export class PullTimes {
     this.#last.settle()
   }
 
-  /** True if a pull has been in progress on the machine at any time since then. */
-  hasPulledSince(machine: string, since_ms: number): boolean {
+  /** When the machine's last pull ended: Infinity during one, and -Infinity before the first. */
+  ended_ms(machine: string): number {
     const last = this.#last.get(machine)
-    return last !== undefined && (last.event.type === "image.pullBegan" || last.at_ms >= since_ms)
+    if (last === undefined) return -Infinity
+    return last.event.type === "image.pullBegan" ? Infinity : last.at_ms
   }
 }

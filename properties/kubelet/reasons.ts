@@ -7,8 +7,10 @@
 import type { Pod } from "#model/objects/pod.ts"
 import { isTerminal } from "#model/objects/pod/phase.ts"
 import { requestsOf } from "#model/objects/requests.ts"
-import { isRealKubelet, ofPostedPods } from "#properties/kubelet/facts.ts"
+import { ofPostedPods } from "#properties/kubelet/facts.ts"
 import { type Property, withTraits } from "#properties/framework/property.ts"
+import { hasBeenOutdated } from "#properties/kubelet/outdated-mirrors.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
 
 const shutdown = "Pod was terminated in response to imminent node shutdown."
 const preempted = "Pod was preempted by Kubelet to accommodate a critical pod."
@@ -50,13 +52,12 @@ const disruptionOf = (reason: string, message: string): string | undefined => re
   : reason === "Terminated" || message.startsWith("The node was low") ? message : undefined
 
 const explains = withTraits(ofPostedPods({
-  id: "kubelet.failure-reason-correct", invariants: [53, 57],
+  id: "kubelet.failure-reason-correct", invariants: [53, 57], uses: [Manifests],
   says: "a pod that a kubelet rejects, evicts or preempts has Kubernetes' reason and message for that cause",
-  while: ({ status }, { event, history }) =>
-    event.shown === undefined && (status.reason !== undefined || status.containerStatuses === undefined)
-    // Kubernetes' kubelet withholds the phase and the reason while the pod could have containers (mergePodStatus).
-    && !(isRealKubelet(history) && status.reason === undefined && !isTerminal(status.phase)),
-  check: (pod) => {
+  // A kubelet withholds the phase and the reason while the pod could have containers (mergePodStatus).
+  while: ({ status }, { event }) => event.shown === undefined
+    && (status.reason !== undefined || (status.containerStatuses === undefined && isTerminal(status.phase))),
+  check: (pod, { history }) => {
     const { conditions = [], containerStatuses, message = "", phase, reason = "" } = pod.status
     // A shutdown keeps the phase Succeeded (killPods in nodeshutdown_manager.go).
     const hasEnded = phase === "Failed" || (phase === "Succeeded" && reason === "Terminated")
@@ -67,6 +68,8 @@ const explains = withTraits(ofPostedPods({
     const found = conditions.find((one) => one.type === "DisruptionTarget" && one.reason === "TerminationByKubelet")
     // A pod that is being evicted when its deadline passes has the eviction's condition.
     if (reason === "DeadlineExceeded" && found !== undefined) return true
+    // A mirror pod keeps the condition of an earlier static pod.
+    if (found !== undefined && hasBeenOutdated(history, pod)) return true
     const expected = disruptionOf(reason, message)
     return (found?.message === expected && (found === undefined) === (expected === undefined))
       || `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`

@@ -11,15 +11,7 @@ import { committed, type History } from "#properties/framework/history.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import { kubeletComponent, runtimeViewOf } from "#properties/kubelet/component.ts"
-import {
-  explained_ms,
-  isPlain,
-  isPlainExceptInits,
-  isProbed,
-  isRealKubelet,
-  machineOf,
-  stops_ms
-} from "#properties/kubelet/facts.ts"
+import { explained_ms, isPlain, isPlainExceptInits, isProbed, stops_ms } from "#properties/kubelet/facts.ts"
 import { syncInProgress } from "#properties/kubelet/exemptions.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
@@ -29,6 +21,8 @@ import type { Property } from "#properties/framework/property.ts"
 import { allowed, prompt, settled } from "#properties/framework/specification/checks.ts"
 import type { Decision, Postponement } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
+import { PullTimes } from "#properties/kubelet/pull-times.ts"
+import { hasBeenOutdated } from "#properties/kubelet/outdated-mirrors.ts"
 
 const viewOf = (history: History, pod: Pod, versions: ReadonlyArray<Pod>): View => {
   // The containers of a static pod have its own uid, not that of its mirror pod.
@@ -51,18 +45,12 @@ const viewOf = (history: History, pod: Pod, versions: ReadonlyArray<Pod>): View 
   }
 }
 
-const isOutdatedMirror = (history: History, { metadata: { annotations, name } }: Pod): boolean => {
-  const uid = annotations?.[mirrorKey]
-  return uid !== undefined && history.part(Manifests).current.get(name)?.pod.metadata.uid !== uid
-}
-
 const decisionAt = (history: History, line: Line): Decision<View, Write> | undefined => {
   const change = committed(line, "pods")
   if (change?.type !== "object.updated" || writerOf(line) !== "kubelet") return undefined
   const { object: pod, previous } = change
   if (equal(pod.status, previous.status)) return undefined
-  // Kubernetes' kubelet finds a mirror pod by name, so an outdated one gets the status of its static pod's successor.
-  if (isRealKubelet(history) && isOutdatedMirror(history, pod)) return undefined
+  if (hasBeenOutdated(history, pod)) return undefined
   const versions = history.now.pods.versions(line.entity).flatMap(({ object }) => object ?? [])
   const view = viewOf(history, previous, versions)
   // The kubelet may have evaluated the readiness gates on an older version of the pod, or seen no conditions there.
@@ -80,10 +68,9 @@ const decisionAt = (history: History, line: Line): Decision<View, Write> | undef
 const observer = (history: History): NodeObserver<View, Write> => {
   const runs = history.part(Runs)
   history.part(Manifests)
-  /** By machine: when its last pull ended; Infinity during one. */
-  const pulled_ms = new Map<string, number>()
+  const pulls = history.part(PullTimes)
   const waitsOf = (pod: Pod, work: string): ReadonlyArray<Postponement> => {
-    const pull = { exemption: syncInProgress, until_ms: pulled_ms.get(pod.spec.nodeName!) ?? -Infinity }
+    const pull = { exemption: syncInProgress, until_ms: pulls.ended_ms(pod.spec.nodeName!) }
     const { uid } = pod.metadata
     const changed_ms = Math.max(runs.changed_ms(uid), pull.until_ms, history.now.pods.versions(uid).at(-1)!.at_ms)
     if (work === "explanation") {
@@ -95,11 +82,9 @@ const observer = (history: History): NodeObserver<View, Write> => {
   }
   return {
     decisionAt: (line) => decisionAt(history, line),
-    subjectsAt: ({ actor, at_ms, entity, event }) => {
+    subjectsAt: ({ entity, event }) => {
       if (event.type.startsWith("podWorker.")) return [entity]
-      if ("podUid" in event) return [event.podUid]
-      pulled_ms.set(machineOf(actor), event.type === "image.pullBegan" ? Infinity : at_ms)
-      return []
+      return "podUid" in event ? [event.podUid] : []
     },
     viewOf: (_, pod) => viewOf(history, pod as Pod, [pod as Pod]),
     waits: (pod, { name }) => waitsOf(pod as Pod, name)
@@ -118,10 +103,7 @@ const reporter = kubeletComponent<View, Write>(
       "container.exited",
       "container.removed",
       "podWorker.terminating",
-      "podWorker.terminated",
-      "image.pullBegan",
-      "image.pulled",
-      "image.pullFailed"
+      "podWorker.terminated"
     ],
     outputs: ["pods.updated"],
     needs: [...Runs.needs, ...Kubelets.needs, "faults"]

@@ -11,6 +11,8 @@ import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Renewed, staticPodRenewed } from "#properties/kubelet/renewed.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { always, satisfied, needing, type Property, type MonitorResult } from "#properties/framework/property.ts"
+import { hasBeenOutdated } from "#properties/kubelet/outdated-mirrors.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
 
 const uidOf = (subject: Pod | { readonly podUid: string }): string =>
   "podUid" in subject ? subject.podUid : subject.metadata.uid
@@ -89,6 +91,7 @@ const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
   "a container's restartCount never decreases", [52], (history) => {
     const runs = history.part(Runs)
     history.part(NodeFaults)
+    history.part(Manifests)
     const renewed = new Renewed()
     /** By pod: the sequence number at which its node's disk was replaced. */
     const replaced = new Map<string, number>()
@@ -110,7 +113,7 @@ const restartsGrow = needing(["pods"], always("kubelet.restart-count-monotonic",
           : hasUnconfirmedRun(history, annotations?.[mirrorKey] ?? uid, name, before) ? recordsLost
           : undefined
         if (result !== undefined) continue
-        return renewed.take(pod) ? staticPodRenewed
+        return renewed.take(pod) || hasBeenOutdated(history, pod) ? staticPodRenewed
           : `the restartCount of ${podName}/${name} decreased from ${before} to ${after}`
       }
       return result

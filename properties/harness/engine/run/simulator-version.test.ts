@@ -26,7 +26,8 @@ const digests = new Map([
   [15, "3b46cd36f376d4dc"],
   [16, "9ffe09dc07ccbf6c"],
   [17, "6b7bc8d2560fba49"],
-  [18, "4e028ea89e4b78a8"]
+  [18, "4e028ea89e4b78a8"],
+  [19, "657e8ce158d64366"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
