@@ -21,10 +21,12 @@ const reboot = { id: 1, at_ms: 30_000, type: "machine.reboot", machine: "worker-
 const deletion = (at_ms, name = "p") => ({ at_ms, type: "pod.delete", name })
 const requesting = (cpu, spec) => withMain({ resources: { requests: { cpu } } }, spec)
 const byAnother = (lines) => replaced(lines, '"writer":"kubectl"', '"writer":"kube-controller-manager"')
-const delayed = (lines, line, delay_ms) => [
-  ...lines.filter(({ seq }) => seq < line.seq),
-  { ...line, at_ms: line.at_ms + delay_ms }
-]
+/** The line comes later. From the line `from` until then, only the informers report. */
+const delayed = (lines, line, delay_ms, from = line) => {
+  const at_ms = line.at_ms + delay_ms
+  const isReport = (other) => other.event.type === "reflector.reported" && other.at_ms < at_ms
+  return [...lines.filter((other) => other.seq < from.seq || isReport(other)), { ...line, at_ms, seq: lines.length }]
+}
 const pressure = {
   id: 1,
   at_ms: 30_000,
@@ -258,10 +260,12 @@ it("a static pod waits for no live read of the Node once every pod with a select
 
 it("a restart waits for the sync after its back-off, and no longer", () => {
   const events = runOf({ p: withMain({ image: "job:1", args: ["--run-ms=1000", "--exit-code=1"] }) }, 75_000)
-  const exit = events("container.exited")[1]
-  const untilExit = events.lines.filter((line) => line.seq <= exit.seq || line === events("container.created")[2])
+  const afterExit = events.lines.find(({ seq }) => seq > events("container.exited")[1].seq)
   const isLate = (delay_ms) =>
-    violates("kubelet.container-started-promptly", delayed(untilExit, events("container.started")[2], delay_ms))
+    violates(
+      "kubelet.container-started-promptly",
+      delayed(events.lines, events("container.created")[2], delay_ms, afterExit)
+    )
   expect([isLate(3_000), isLate(30_000)]).toEqual([false, true])
 })
 
@@ -291,4 +295,27 @@ it("only a user may remove a PVC in use, and its volume is mounted then only if 
   const { lines } = runWith(session(mounted.at_ms - 50, ...removeByForce(claims, "data"), claim("absent")))
   expect(violates("storage.claim-in-use-not-removed", byAnother(lines))).toBe(true)
   expect(violates("kubelet.mounts-only-bound-claims", replaced(lines, '"Bound"', '"Pending"'))).toBe(true)
+})
+
+it("a pod that is admitted long after its volume's attachment waits for the Node's next status, and no longer", () => {
+  const claim = create(
+    "persistentvolumeclaims",
+    named("data", { spec: { ...claimSpec, storageClassName: "immediate" } })
+  )
+  const spec = withMain({ volumeMounts: [{ name: "data", mountPath: "/data" }] }, onNode)
+  const hold = {
+    id: 1,
+    at_ms: 29_000,
+    type: "watch.hold",
+    process: "kubelet/worker-1",
+    resource: "pods",
+    duration_ms: 50_000
+  }
+  const given = [session(10_000, claim), { at_ms: 30_000, type: "pod.create", name: "p", spec }]
+  const events = runOf({}, 100_000, [hold], given, { hasStorage: true })
+  const [mounted] = events("volume.mounted")
+  const took_ms = mounted.at_ms - events("podWorker.started")[0].at_ms
+  const isLate = (after_ms) =>
+    violates("kubelet.volumes-mounted-promptly", delayed(events.lines, mounted, after_ms - took_ms))
+  expect([isLate(20_000), isLate(30_000)]).toEqual([false, true])
 })

@@ -194,8 +194,9 @@ class MountObserver {
     const wasTaken = (this.#unmounted_ms.get(handleOf(history, claim) ?? "") ?? -Infinity) >= bound.at_ms
     const mayBackOff = !wasClaimBound || wasTaken || due_ms - bound.at_ms > attachWait_ms / 2
     // A kubelet reports a volume as in use only with its next status, and then waits for a back-off.
-    const report_ms = 2 * nodeStatusUpdateFrequency_ms
-    return [{ exemption: volumeBackOff, until_ms: due_ms + report_ms + (mayBackOff ? attachWait_ms : 0) }]
+    const admitted = history.part(Kubelets).worker(`kubelet/${pod.spec.nodeName}`, pod.metadata.uid)?.admitted
+    const reported_ms = Math.max(due_ms, admitted?.at_ms ?? 0) + 2 * nodeStatusUpdateFrequency_ms
+    return [{ exemption: volumeBackOff, until_ms: reported_ms + (mayBackOff ? attachWait_ms : 0) }]
   }
 }
 
