@@ -208,9 +208,9 @@ class Campaign {
 
   /** Returns false if the run was interrupted. */
   async #runNumbered(index: number, given: RunInput | undefined): Promise<boolean> {
-    const { coverage, generate, hasComponentRuns = false, seed } = this.#options
+    const { coverage, generate, hasComponentRuns = false, runs, seed } = this.#options
     const which = { kind: "numbered", run: index } as const
-    const source = coverage === undefined ? this.#division.at(index) : this.#division.next()
+    const source = coverage === undefined ? this.#division.at(index) : this.#division.next(Number.isFinite(runs))
     if (given !== undefined || !hasComponentRuns || source === undefined) {
       const input = given ?? generateRun(seed, index, { ...generate, weights: this.#weights })
       const ran = await this.#runOne(input, which, this.#options)

@@ -19,10 +19,10 @@ const empty: Ran = {
 }
 
 /** The share of each part, if the runs about storage have this many events and new transitions. */
-const shares = (lines: number, novelty: number): Record<string, number> => {
+const shares = (lines: number, novelty: number, runs = 5_000): Record<string, number> => {
   const division = new WorkDivision(1, 0)
   const tally = new Tally({ seed: 1, sometimes: [] })
-  for (let run = 0; run < 5_000; run++) {
+  for (let run = 0; run < runs; run++) {
     const source = division.next()
     const isStorage = source?.component === "storage"
     const ran = { ...empty, lines: isStorage ? lines : 1_000, ...(source && { component: source.component }) }
@@ -47,10 +47,14 @@ it("gives a component more work for new transitions, and no more for expensive r
   expect(shares(1_000, 5)["storage"]).toBeGreaterThan(1.5 * usual)
 })
 
-it("makes one run in eight of the whole cluster, even if those are expensive", () => {
+it("gives the components more of a campaign's first work", () => {
+  expect(shares(1_000, 0, 300)["whole cluster"]).toBeLessThan(0.15)
+})
+
+it("with a number of runs, makes one run in eight of the whole cluster, even if those are expensive", () => {
   const division = new WorkDivision(1, 0)
   const sources = Array.from({ length: 160 }, () => {
-    const source = division.next()
+    const source = division.next(true)
     division.add(source === undefined ? { ...empty, lines: 100_000 } : { ...empty, component: source.component })
     return source
   })

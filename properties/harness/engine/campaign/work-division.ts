@@ -7,12 +7,18 @@ import { costOf, type Ran } from "#properties/harness/engine/campaign/tally.ts"
 import { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import { focusAreaNames } from "#properties/harness/engine/generators/focus-area-names.ts"
 
-/** Shares of all work, ASSUMED. The corpus and the variations count towards that of the whole cluster. */
-const shares = { example: 0.07, variation: 0.07, wholeCluster: 0.3 }
+/**
+ * Shares of all work. At first the runs about components get most of it, because the others found no planted bug that
+ * they missed (docs/performance.md). The later shares are ASSUMED: a long campaign needs more kinds of input.
+ */
+const earlyShares = { example: 0.015, variation: 0.015, numbered: 0.12, components: 0.85 }
+const laterShares = { example: 0.07, variation: 0.07, numbered: 0.19, components: 0.67 }
+/** The work of the components for which the early shares apply: about one or two CPU minutes. */
+const early_cost = 500_000
 /** Without feedback, one run in this many is of the whole cluster. */
 const wholeClusterEvery = 12 // ASSUMED
-/** With feedback, at least one run in this many is. */
-const wholeClusterEvery_max = 8 // ASSUMED: about what its share gives, however much a short campaign's runs vary.
+/** In a campaign with a number of runs, at least one run in this many is. */
+const wholeClusterEvery_max = 8 // ASSUMED
 /** A source that reaches new transitions in every run gets up to this many times its share. */
 const bonus_max = 2 // ASSUMED
 /** A source waits for its first run as if it had made a part of one, so that a short campaign keeps the shares too. */
@@ -43,17 +49,14 @@ export class WorkDivision {
   }
 
   /** True if runs of this kind have had less than their share. */
-  isDue(kind: "example" | "variation"): boolean {
-    return this.#spent[kind] < shares[kind] * this.#total
+  isDue(kind: Ran["kind"]): boolean {
+    return this.#spent[kind] < this.#allowed(kind)
   }
 
   /** The source of the next generated run. Undefined stands for the whole cluster. */
-  next(): RunSource | undefined {
-    const { example, numbered } = this.#spent
-    const ofCorpus = Math.min(example, shares.example * this.#total)
-    const lacksWork = numbered + ofCorpus < (shares.wholeCluster - shares.variation) * this.#total
+  next(hasNumberOfRuns = false): RunSource | undefined {
     const lacksRuns = this.#runs.wholeCluster < Math.floor((this.#runs.generated + 1) / wholeClusterEvery_max)
-    if (this.#hasWholeCluster && (lacksWork || lacksRuns)) return undefined
+    if (this.#hasWholeCluster && (this.isDue("numbered") || (hasNumberOfRuns && lacksRuns))) return undefined
     return this.#accounts.reduce((least, account) => (account.charged < least.charged ? account : least)).source
   }
 
@@ -76,8 +79,10 @@ export class WorkDivision {
     this.#accounts.find((account) => account.source === source)!.charged += costOf(ran) / (source.weight * bonus)
   }
 
-  /** The work that corresponds to that of the components so far. */
-  get #total(): number {
-    return this.#spent.components / (1 - shares.wholeCluster)
+  /** The work of this kind that corresponds to that of the components so far. */
+  #allowed(kind: Ran["kind"]): number {
+    const early = Math.min(this.#spent.components, early_cost)
+    const later = this.#spent.components - early
+    return (early * earlyShares[kind]) / earlyShares.components + (later * laterShares[kind]) / laterShares.components
   }
 }
