@@ -35,7 +35,9 @@ export default defineConfig({
     // Node loads the TypeScript itself. Vite's module runner turns each import into a getter, which slows runs down.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     // The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/.
-    execArgv: ["--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--conditions=plimsoll-source"],
+    execArgv: [
+      "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc", "--conditions=plimsoll-source"
+    ],
     env: { NODE_COMPILE_CACHE: fileURLToPath(new URL("node_modules/.cache/node", import.meta.url)) },
     testTimeout: 300_000,
     hookTimeout: 300_000

@@ -45,7 +45,7 @@ const distanceOf = (unmet: ReadonlyArray<Unmet>): number =>
   unmet[0]?.condition === stateCondition ? Infinity : unmet.length
 /** For the watch event, the request, and the time that a sample may lag. */
 const margin_ms = viewLag_ms + 2_000
-const shareSample_ms = 5_000
+const shareSample_ms = 15_000
 
 /** The time on the running clock within which the component must attempt work that is due. */
 export const deadlineOf_ms = ({ reaction_ms }: Pick<AnyComponent, "reaction_ms">): number =>
@@ -191,14 +191,14 @@ export class Watch implements Part {
     return !able.wasDelayed(kindOfWriter(writer), line.at_ms - viewLag_ms, line.at_ms)
   }
 
-  #afterSample({ at_ms }: Line): void {
+  #afterSample({ at_ms }: Line, shortest_ms = shareSample_ms): void {
     const { able } = this.#history
     const { machineOf, process, reads } = this.#component
     if (machineOf !== undefined) return
     let keys: ReadonlySet<string> | undefined
     this.attempts.noteWork((key) => (keys ??= this.prompt.keys).has(key) || (key === "" && keys.size > 0))
     const from_ms = this.#shareSampled_ms
-    if (from_ms === undefined || at_ms - from_ms < shareSample_ms) return
+    if (from_ms === undefined || at_ms - from_ms < shortest_ms) return
     this.share.faulty_ms += Math.round(at_ms - from_ms)
     const running_ms = this.#history.justBefore(() => able.running_ms(process, reads, { from_ms, to_ms: at_ms }))
     this.share.running_ms += Math.round(running_ms)
@@ -207,7 +207,7 @@ export class Watch implements Part {
 
   #notePhase(line: Line, phase: string): void {
     if (phase !== "healed") return
-    this.#afterSample(line)
+    this.#afterSample(line, 0)
     this.#shareSampled_ms = undefined
   }
 
@@ -272,7 +272,7 @@ export class Watch implements Part {
 
   settle(): void {
     if (this.#verdicts.size > 0) this.#verdicts.clear()
-    for (const { missed } of this.#deadlines) missed.length = 0
+    for (const { missed } of this.#deadlines) if (missed.length > 0) missed.length = 0
     if (this.#written_ms.size < 100_000) return
     const { at_ms } = this.#history
     for (const [name, written_ms] of this.#written_ms) if (at_ms - written_ms > 3_600_000) this.#written_ms.delete(name)

@@ -54,6 +54,12 @@ const healthChart = "node-lifecycle.nodeHealth"
 /** Events of the run itself, such as faults and operations, belong to no component. */
 const isOfTheRun = (chart: string): boolean => chart.startsWith("run.")
 
+type ChartEvent = { readonly type: string } & Readonly<Record<string, unknown>>
+
+/** The envelope's fields come first, because V8 copies a trailing spread of many shapes faster. */
+const eventOf = ({ actor, at_ms, clock_ms, entity, event, seq }: Line): ChartEvent =>
+  ({ seq, at_ms, clock_ms, actor, entity, ...event })
+
 export class Conformance {
   readonly coverage: Coverage
   readonly #checkers = new Map<string, ChartChecker>()
@@ -124,10 +130,8 @@ export class Conformance {
     let instance = byEntity.get(line.entity)
     if (instance === undefined) byEntity.set(line.entity, instance = checker.chart.start())
     const before = instance.configuration
-    // The envelope's fields come first, because V8 copies a trailing spread of many shapes faster.
-    const event = { seq: line.seq, at_ms: line.at_ms, clock_ms: line.clock_ms, actor: line.actor, entity: line.entity,
-      ...line.event }
-    if (!checker.chart.step(instance, event)) return this.#rejection(line, checker, instance)
+    const isTaken = checker.chart.stepByType(instance, line.event.type) || checker.chart.step(instance, eventOf(line))
+    if (!isTaken) return this.#rejection(line, checker, instance)
     this.#recordStep(checker, line.seq, line.at_ms, line.actor)
     const after = instance.configuration
     this.#lastState = after.value

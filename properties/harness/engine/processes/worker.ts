@@ -19,6 +19,9 @@ export interface WorkerProcess extends Pick<Child, "signal"> {
   readonly ended: Effect.Effect<ExitStatus>
 }
 
+/** Each core has a worker, so threads for garbage collection only add CPU time. */
+const gcFlag = "--single-threaded-gc"
+
 const dropError = (): void => {}
 
 /** The worker stays in its parent's process group, so that Ctrl-Z pauses both. */
@@ -27,7 +30,7 @@ export const workerProcess = <Message>(
 ): Effect.Effect<WorkerProcess, never, Scope.Scope> =>
   Effect.gen(function* () {
     const { args, onMessage, youngGeneration_mib = 64 } = options
-    const node = [process.execPath, `--max-semi-space-size=${youngGeneration_mib}`, ...process.execArgv]
+    const node = [process.execPath, `--max-semi-space-size=${youngGeneration_mib}`, gcFlag, ...process.execArgv]
     const child = yield* childProcess({
       command: [...node, process.argv[1]!, ...args],
       stdio: ["ignore", "inherit", "inherit", "ipc"],

@@ -99,6 +99,17 @@ export class CompiledChart {
     return true
   }
 
+  /** Takes a transition that has no guard and no action, and so needs no event object. Otherwise returns false. */
+  stepByType(instance: Instance, type: string): boolean {
+    const selector = instance.configuration.selectors.get(type)
+    const first = selector?.fork === undefined ? selector?.chain[0] : undefined
+    if (first?.plan === undefined || first.guard !== undefined || first.plan.actions.length > 0) return false
+    if (this.outputs.length > 0) this.outputs.length = 0
+    this.taken = first.plan
+    instance.configuration = first.plan.target
+    return true
+  }
+
   #select({ configuration, context }: Instance, event: { readonly type: string }): Plan | undefined {
     const run = this.#run
     run.args.context = context
