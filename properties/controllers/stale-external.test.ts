@@ -143,3 +143,28 @@ it("a PDB may add a live scale to a cached one, but no scale that a workload nev
   expect(after(11)).toBe("budget-not-synced")
   expect(after(12)).toContain("expectedPods 12, expected 13")
 })
+
+it("a slice's namesake is known to stop its controller only after a new list", () => {
+  const slices = "endpointslices"
+  const managed = {
+    "endpointslice.kubernetes.io/managed-by": "endpointslicemirroring-controller.k8s.io",
+    "kubernetes.io/service-name": "db"
+  }
+  const slice = (uid) =>
+    objectOf(
+      "EndpointSlice",
+      "db-1",
+      { addressType: "IPv4", endpoints: [], ports: [] },
+      { ...ownedBy("Endpoints", "db"), uid, labels: managed }
+    )
+  const subsets = [{ addresses: [{ ip: "192.0.2.1" }], ports: [{ port: 80, protocol: "TCP" }] }]
+  const after = (start) => {
+    start
+      .put(0, "services", objectOf("Service", "db", { spec: { clusterIP: "10.0.0.1" } }))
+      .put(0, "endpoints", objectOf("Endpoints", "db", { subsets }))
+    start.put(0, slices, slice("old")).drop(1_000, slices, slice("old")).put(1_000, slices, slice("new"))
+    return relisted(start, slices).check("endpoint-slice-mirroring.converges")
+  }
+  expect(after(held(slices))).toBe("relabelled-slice")
+  expect(after(external())).toContain("192.0.2.1")
+})

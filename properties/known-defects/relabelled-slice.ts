@@ -1,4 +1,7 @@
-/** Kubernetes' two controllers wait until each slice that they have written for a Service is listed for it. */
+/**
+ * Kubernetes' two controllers wait until each slice that they have written for a Service is listed for it. After a new
+ * list, an informer shows a slice's namesake as an update, so they also wait for the old slice.
+ */
 import { isManaged, serviceKeyOf } from "#model/controllers/endpoint-slice/endpoints.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { managedByLabel, mirroringManager } from "#model/objects/endpoints.ts"
@@ -7,7 +10,7 @@ import type { Finding, KnownDefect } from "#properties/framework/property/known-
 
 const isMirrored = ({ metadata }: EndpointSlice): boolean => metadata.labels?.[managedByLabel] === mirroringManager
 
-const cause = ({ objects }: Finding, { now }: History): boolean => {
+const cause = ({ objects }: Finding, { now, views }: History): boolean => {
   const subject = objects.find(({ kind }) => kind === "Service" || kind === "Endpoints")
   if (subject === undefined) return false
   const { kind, name, namespace = "" } = subject
@@ -16,14 +19,16 @@ const cause = ({ objects }: Finding, { now }: History): boolean => {
     object === undefined || (isOwn(object) && serviceKeyOf(object) === `${namespace}/${name}`)
   return [...now.endpointslices.changedBy("namespace", namespace, 0)].some((uid) => {
     const versions = now.endpointslices.versions(uid)
-    return versions.slice(0, 1).every(isListed) && !versions.every(isListed)
+    if (!versions.slice(0, 1).every(isListed)) return false
+    return !versions.every(isListed) || views.mayHaveMissedDeletion("endpointslices", uid)
   })
 }
 
 export const relabelledSlice: KnownDefect = {
   name: "relabelled-slice",
   says: "a Service's EndpointSlices are no longer updated after one is relabelled, until the controller restarts",
-  requires: "One of its slices has lost the label `service-name` or `managed-by` that it was created with",
+  requires:
+    "One of its slices has lost the label `service-name` or `managed-by`, or was replaced by a namesake between two lists",
   source: "endpointslice/util/endpointslice_tracker.go StaleSlices",
   scenario: "examples/known-defects/relabelled-slice.scenario.yaml",
   isSimulated: false,
