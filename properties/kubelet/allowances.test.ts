@@ -319,3 +319,29 @@ it("a pod that is admitted long after its volume's attachment waits for the Node
     violates("kubelet.volumes-mounted-promptly", delayed(events.lines, mounted, after_ms - took_ms))
   expect([isLate(20_000), isLate(30_000)]).toEqual([false, true])
 })
+
+it("an eviction follows the end of the pressure if the runtime was paused, but not long after that pause", () => {
+  const pause = {
+    id: 2,
+    at_ms: 29_000,
+    type: "process.pause",
+    process: "container-runtime/worker-1",
+    duration_ms: 20_000
+  }
+  const events = runOf({ p: withMain() }, 60_000, [{ ...pressure, duration_ms: 11_000 }, pause])
+  const [observed] = events("shortage.observed")
+  expect(observed.at_ms).toBeGreaterThan(41_000)
+  expect(violates("kubelet.eviction-needs-pressure", delayed(events.lines, observed, 10_000))).toBe(true)
+})
+
+it("only a mirror pod keeps the condition of a shutdown when it is rejected afterwards", () => {
+  const label = (at_ms, team) => session(at_ms, patch("nodes", "worker-1", { metadata: { labels: { team } } }))
+  const operations = [
+    label(5_000, "a"),
+    manifest(8_000, withMain({}, { nodeSelector: { team: "a" } })),
+    label(29_000, "b")
+  ]
+  const events = runOf({}, 240_000, [reboot], operations)
+  expect(events("podWorker.rejected")).toHaveLength(1)
+  expect(violates("kubelet.failure-reason-correct", replaced(events.lines, "config.mirror", "other"))).toBe(true)
+})

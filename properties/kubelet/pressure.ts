@@ -17,7 +17,7 @@ import { committed, type History, type Part } from "#properties/framework/histor
 import { retried_ms, slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import { evictable } from "#properties/kubelet/eviction-views.ts"
-import { machineOf, memoryCapacity, prompt_ms, using } from "#properties/kubelet/facts.ts"
+import { machineOf, memoryCapacity, prompt_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
 import { pressures } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
 import { type Level, levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -32,13 +32,18 @@ const staleUsage: Exemption = {
   reason: "The eviction manager reads the usage before it calls the runtime, so a slow runtime makes that usage old."
 }
 
+/** True if a fault can have delayed the call of the runtime that follows a measurement. */
+const wasCallDelayed = (history: History, machine: string, at_ms: number): boolean =>
+  history.part(NodeFaults).latency_ms(machine, at_ms - runtimeRequestTimeout_ms) > 0
+  || ["kubelet", "container-runtime"].some((process) => wasPaused(history, `${process}/${machine}`, at_ms - prompt_ms))
+
 const onlyUnderPressure = always({
   id: "kubelet.eviction-needs-pressure", invariants: [57], ...using(NodeFaults, Runs),
   says: "a kubelet reports resource pressure, and evicts pods for it, only while the resource is low",
   trust: { taken: "that a pod is evicted for one of its own directories: that directory must exceed its limit" },
   each: ["shortage.evicted", "shortage.observed"], while: (event) => !("volume" in event),
-  unless: [{ ...staleUsage, when: (_, { actor, history, line }) =>
-    history.part(NodeFaults).latency_ms(machineOf(actor), line.at_ms - runtimeRequestTimeout_ms) > 0 }],
+  unless: [{ ...staleUsage, when: (_, { actor, at_ms, history }) =>
+    wasCallDelayed(history, machineOf(actor), at_ms) }],
   check: ({ type }, { actor, entity, history, line }) => {
     const [machine, resource] = [machineOf(actor), resourceOf(entity)]
     return history.part(NodeFaults).pressure(machine, resource) !== undefined

@@ -9,8 +9,8 @@ import { isTerminal } from "#model/objects/pod/phase.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { ofPostedPods } from "#properties/kubelet/facts.ts"
 import { type Property, withTraits } from "#properties/framework/property.ts"
-import { hasBeenOutdated } from "#properties/kubelet/outdated-mirrors.ts"
-import { Manifests } from "#properties/kubelet/manifests.ts"
+import { isMirror } from "#model/objects/pod/static.ts"
+import type { History } from "#properties/framework/history.ts"
 
 const shutdown = "Pod was terminated in response to imminent node shutdown."
 const preempted = "Pod was preempted by Kubelet to accommodate a critical pod."
@@ -51,8 +51,14 @@ const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boo
 const disruptionOf = (reason: string, message: string): string | undefined => reason === "Preempting" ? preempted
   : reason === "Terminated" || message.startsWith("The node was low") ? message : undefined
 
+/** A mirror pod outlasts its static pod, and keeps the condition of an earlier termination (mergePodStatus). */
+const isInherited = ({ now }: History, pod: Pod, message: string | undefined): boolean =>
+  isMirror(pod) && now.pods.versions(pod.metadata.uid).some(({ object, revision }) =>
+    revision < Number(pod.metadata.resourceVersion)
+    && object?.status.conditions?.some((one) => one.type === "DisruptionTarget" && one.message === message))
+
 const explains = withTraits(ofPostedPods({
-  id: "kubelet.failure-reason-correct", invariants: [53, 57], uses: [Manifests],
+  id: "kubelet.failure-reason-correct", invariants: [53, 57],
   says: "a pod that a kubelet rejects, evicts or preempts has Kubernetes' reason and message for that cause",
   // A kubelet withholds the phase and the reason while the pod could have containers (mergePodStatus).
   while: ({ status }, { event }) => event.shown === undefined
@@ -68,8 +74,7 @@ const explains = withTraits(ofPostedPods({
     const found = conditions.find((one) => one.type === "DisruptionTarget" && one.reason === "TerminationByKubelet")
     // A pod that is being evicted when its deadline passes has the eviction's condition.
     if (reason === "DeadlineExceeded" && found !== undefined) return true
-    // A mirror pod keeps the condition of an earlier static pod.
-    if (found !== undefined && hasBeenOutdated(history, pod)) return true
+    if (found !== undefined && isInherited(history, pod, found.message)) return true
     const expected = disruptionOf(reason, message)
     return (found?.message === expected && (found === undefined) === (expected === undefined))
       || `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`
