@@ -14,6 +14,9 @@ import { mayCollect } from "#properties/controllers/pod-gc/collectable.ts"
 import { committed } from "#properties/framework/history.ts"
 import { failedByPodGc } from "#properties/kubelet/facts.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
+import { Manifests } from "#properties/kubelet/manifests.ts"
+import { hasBeenOutdated } from "#properties/kubelet/outdated-mirrors.ts"
+import { Renewed, staticPodRenewed } from "#properties/kubelet/renewed.ts"
 import {
   always, needing, type Property, satisfied, sharing, sometimes, type Traits
 } from "#properties/framework/property.ts"
@@ -57,16 +60,28 @@ const keptMirror = {
 
 /** After a reboot the init containers run again in a new sandbox (getPhase; kubernetes#126650). */
 const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
-  "a pod's phase never goes backwards, and a terminal phase is final", [42], () => (line) => {
-    const change = committed(line, "pods")
-    if (change?.type !== "object.updated") return undefined
-    const [was, is] = [change.previous.status.phase, change.object.status.phase]
-    if (was === is) return isTerminal(was) ? satisfied : undefined
-    if (order[is] > order[was]) return satisfied
-    if (isMirror(change.object)) return keptMirror
-    if (was === "Running" && isReinitializing(change.object)) return reinitializingCase
-    return `${at(change)}: the phase changed from ${was} to ${is}`
-  }, ["pods.updated"]))
+  "a pod's phase never goes backwards, and a terminal phase is final", [42], (history) => {
+    history.part(Manifests)
+    const renewed = new Renewed()
+    return (line) => {
+      renewed.onEvent(line)
+      const change = committed(line, "pods")
+      if (change?.type !== "object.updated") return undefined
+      const [was, is] = [change.previous.status.phase, change.object.status.phase]
+      const mayStartAgain = isTerminal(was) || hasBeenOutdated(history, change.object)
+      if (was !== is && isMirror(change.object) && mayStartAgain) return keptMirror
+      if (was === "Running" && is === "Pending") {
+        if (isReinitializing(change.object)) return reinitializingCase
+        if (renewed.take(change.object)) return staticPodRenewed
+      }
+      return was === is ? isTerminal(was) ? satisfied : undefined : order[is] > order[was] && !isTerminal(was)
+        ? satisfied
+        : `${at(change)}: the phase changed from ${was} to ${is}`
+    }
+  }, ["pods.updated", ...Renewed.hears], {
+    trust: { taken: "that a static pod ended and restarted, which gives one exemption: its reason for terminating "
+      + "must be true" }
+  }))
 
 /**
  * Pod GC writes only the phase, since no kubelet is left. The remaining conditions may stay, or turn False one at a

@@ -62,6 +62,13 @@ const heldBeside = (history: History, kubelet: string, uid: string): ReadonlyArr
     .workers(kubelet)
     .filter((worker) => isHeld(worker) && worker.uid !== uid)
 
+/** The rejected pods that are being deleted, or whose removal the kubelet has yet to observe. */
+const leavingOf = (history: History, kubelet: string): ReadonlyArray<Worker> =>
+  history
+    .part(Kubelets)
+    .workers(kubelet)
+    .filter(({ rejected, uid }) => rejected && history.now.pods.known(uid)?.metadata.deletionTimestamp !== undefined)
+
 /** The admitted pods that the API still has. A removed pod does not count, even while it terminates. */
 const fewestOthers = (history: History, kubelet: string, uid: string): ReadonlyArray<Pod> =>
   heldBeside(history, kubelet, uid).flatMap((worker) => (worker.admitted && history.now.pods.get(worker.uid)) ?? [])
@@ -77,6 +84,7 @@ const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArr
   const bound = history.now.pods.by("node", machine).filter((pod) => counts(pod) && !isMirror(pod))
   const all = [
     ...heldBeside(history, kubelet, uid),
+    ...leavingOf(history, kubelet),
     ...bound.map(({ metadata }) => metadata),
     ...history.containers.onNode(machine),
     // A kubelet counts a static pod before its predecessor has ended.
@@ -144,10 +152,7 @@ const messageViews = (
     history.part(NodeFaults).areOnly() && views.every(({ node }) => node?.status.allocatable !== undefined)
   if (!isKnown || !others.every((other) => other !== undefined)) return []
   // No event shows when a rejected pod that is being deleted stops counting.
-  const isLeaving = ({ metadata }: Pod): boolean =>
-    metadata.deletionTimestamp !== undefined &&
-    history.part(Kubelets).worker(kubelet, metadata.uid)?.rejected !== undefined
-  return views[0]!.others.some(isLeaving) ? [] : views.map((view) => ({ ...view, others }))
+  return leavingOf(history, kubelet).length > 0 ? [] : views.map((view) => ({ ...view, others }))
 }
 
 const observer = (history: History): NodeObserver<View, Write> => {

@@ -7,7 +7,7 @@ import { Manifests } from "#properties/kubelet/manifests.ts"
 /** True if the pod is a mirror pod whose manifest has been replaced or removed, even if it has returned since. */
 export const hasBeenOutdated = (history: History, { metadata }: Pod): boolean => {
   const uid = metadata.annotations?.[mirrorKey]
-  if (uid === undefined) return false
+  if (uid === undefined || history.part(Manifests).get(uid) === undefined) return false
   const manifest = history.part(Manifests).current.get(metadata.name)
   return manifest?.pod.metadata.uid !== uid || manifest.since.at_ms > history.now.pods.first(metadata.uid)!.at_ms
 }
