@@ -345,3 +345,12 @@ it("only a mirror pod keeps the condition of a shutdown when it is rejected afte
   expect(events("podWorker.rejected")).toHaveLength(1)
   expect(violates("kubelet.failure-reason-correct", replaced(events.lines, "config.mirror", "other"))).toBe(true)
 })
+
+it("a sidecar waits for the preStop hook of a container that has exited, but not beyond that hook", () => {
+  const initContainers = [{ name: "sidecar", image: "web:1", restartPolicy: "Always" }]
+  const main = { image: "job:1", args: ["--run-ms=20000"], lifecycle: { preStop: { sleep: { seconds: 29 } } } }
+  const events = runOf({ p: withMain(main, { initContainers }) }, 70_000, [], [deletion(25_000)])
+  expect(events("container.stopping")[0].at_ms - events("container.exited")[0].at_ms).toBeGreaterThan(15_000)
+  const shorter = replaced(events.lines, '"seconds":29', '"seconds":10')
+  expect(violates("kubelet.sidecar-stopped-promptly", shorter)).toBe(true)
+})

@@ -5,9 +5,9 @@ import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed, containersOf, sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
-import { type Property, sharing, withTraits } from "#properties/framework/property.ts"
+import { type Exemption, type Property, sharing, withTraits } from "#properties/framework/property.ts"
 import { allowed, prompt } from "#properties/framework/specification/checks.ts"
-import type { Decision } from "#properties/framework/specification/component.ts"
+import type { Decision, Postponement } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { kubeletComponent, runtimeViewOf } from "#properties/kubelet/component.ts"
 import { syncInProgress } from "#properties/kubelet/exemptions.ts"
@@ -18,6 +18,8 @@ import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { StopViews } from "#properties/kubelet/stop-views.ts"
+import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
+import { slow } from "#properties/framework/history/bounds.ts"
 
 const viewOf = (history: History, pod: Pod): View => {
   const { uid } = pod.metadata
@@ -52,6 +54,28 @@ const endOf = (history: History, line: Line): Decision<View, Write> | undefined 
   }
 }
 
+const hookInProgress: Exemption = {
+  name: "hook-in-progress",
+  reason: "A kubelet waits for a preStop hook even if its container exits meanwhile (runSleepHandler)."
+}
+
+/** The preStop hooks of the containers that have exited during the termination, before they got SIGTERM. */
+const hookWaits = (history: History, pod: Pod): ReadonlyArray<Postponement> => {
+  const { uid } = pod.metadata
+  const termination = history.part(Kubelets).worker(`kubelet/${pod.spec.nodeName}`, uid)?.terminations.at(-1)
+  if (termination === undefined) return []
+  return history
+    .part(Runs)
+    .ofPod(uid)
+    .flatMap(({ exits, name, stops: requested }) => {
+      const hook = containerNamed(pod.spec, name)?.lifecycle?.preStop
+      const isAfter = ({ at_ms }: Line): boolean => at_ms >= termination.at_ms
+      if (hook === undefined || !exits.some(isAfter) || requested.some(isAfter)) return []
+      const hook_s = Math.min(gracePeriod_s(pod), hook.sleep?.seconds ?? Infinity)
+      return { exemption: hookInProgress, until_ms: termination.at_ms + slow(hook_s * 1_000) }
+    })
+}
+
 const observer = (history: History): NodeObserver<View, Write> => {
   const runs = history.part(Runs)
   history.part(PullTimes)
@@ -75,8 +99,9 @@ const observer = (history: History): NodeObserver<View, Write> => {
     waits: (pod) => {
       const { uid } = pod.metadata
       const since_ms = history.now.pods.versions(uid).find(({ object }) => object?.metadata.deletionTimestamp)?.at_ms
-      if (since_ms === undefined) return []
-      return [{ exemption: syncInProgress, until_ms: since_ms + blocked_ms(history, pod as Pod, since_ms) }]
+      const hooks = hookWaits(history, pod as Pod)
+      if (since_ms === undefined) return hooks
+      return [...hooks, { exemption: syncInProgress, until_ms: since_ms + blocked_ms(history, pod as Pod, since_ms) }]
     }
   }
 }
