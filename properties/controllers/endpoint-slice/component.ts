@@ -63,7 +63,7 @@ const afterUnknownNode_ms = ({ now }: History, service: Service): number => {
 
 /**
  * Each sync fails while a fault keeps the controller's last write from its cache, and the arrival of that write
- * triggers none. The retries and the changes of pods in that time each double the back-off.
+ * triggers none. Each retry in that time doubles the back-off, as does each change of the Service or its pods.
  */
 const afterStaleCache_ms = ({ able, now, views }: History, service: Service): number => {
   const { namespace, uid } = service.metadata
@@ -74,9 +74,12 @@ const afterStaleCache_ms = ({ able, now, views }: History, service: Service): nu
   const written_ms = versions.reduce((last_ms, { at_ms }) => Math.max(last_ms, at_ms), -Infinity)
   if (!able.wasDelayed(client, written_ms - viewLag_ms, written_ms + viewLag_ms)) return -Infinity
   const observed_ms = able.actedBy_ms(client, written_ms, "endpointslices")
-  const changes = [...now.pods.changedBy("namespace", namespace, written_ms)]
-    .flatMap((pod) => now.pods.versions(pod))
-    .filter(({ at_ms, object }) => at_ms >= written_ms && at_ms <= observed_ms && object && selects(service, object))
+  const ofPods = [...now.pods.changedBy("namespace", namespace, written_ms)]
+    .map((pod) => now.pods.versions(pod))
+    .filter((ofPod) => ofPod.some(({ object }) => object && selects(service, object)))
+  const changes = [...ofPods.flat(), ...now.services.versions(uid)].filter(
+    ({ at_ms }) => at_ms >= written_ms && at_ms <= observed_ms
+  )
   const retries = Math.log2(1 + (observed_ms - written_ms) / retry_ms)
   return observed_ms + slow(exponentialBackoff_ms(retry_ms, retry_max_ms, Math.ceil(retries) + changes.length))
 }
