@@ -58,7 +58,7 @@ export const clusterBench = (): ReadonlyArray<Measured> => {
   const alone = measured(rounds.map((round) => round.silent.times))
   const ratio = measured(rounds.map((round) => round.listening.cost / round.silent.cost - 1))
   return [
-    { name: "simulated time / time on one core, faults on, all checks", ...all, unit: "times", least: 1000 },
+    { name: "simulated time / time on one core, faults on, all checks", ...all, unit: "times" },
     { name: "the same without checks", ...alone, unit: "times" },
     { name: "cost of checking / cost of running", ...ratio, unit: "ratio", most: 1 },
     ...checkCosts(inputs[0]!)

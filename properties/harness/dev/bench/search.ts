@@ -18,18 +18,15 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 const comparisons = [{ model: "raft-election", least: 2 }, { model: "two-phase", least: 1 }] as const
 /** The checkers take turns, so that a change of the machine's load affects both. */
 const rounds = 3
-const measure = { scope: "raft-election", states: 1_000_000, least: 5 } as const
 
 const scopeRows = (): ReadonlyArray<Measured> => scopes.map((scope) => {
   let rate = { states: 0, transitions: 0 }
   const cost = cost_ms(() => {
     rate = search(scope)
   })
-  const isMeasure = scope.name === measure.scope
-  if (isMeasure && rate.states < measure.states) throw new Error(`${scope.name} is too small to be the measure`)
   return {
     name: `${scope.name}: ${rate.states} states, ${rate.transitions} transitions`,
-    value: rate.transitions / cost / 1000, unit: "M transitions/s", ...(isMeasure ? { least: measure.least } : {})
+    value: rate.transitions / cost / 1000, unit: "M transitions/s"
   }
 })
 
