@@ -36,7 +36,8 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     // The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/.
     execArgv: [
-      "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc", "--conditions=plimsoll-source"
+      "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc",
+      "--conditions=plimsoll-source"
     ],
     env: { NODE_COMPILE_CACHE: fileURLToPath(new URL("node_modules/.cache/node", import.meta.url)) },
     testTimeout: 300_000,

@@ -28,7 +28,7 @@ export const relabelledSlice: KnownDefect = {
   name: "relabelled-slice",
   says: "a Service's EndpointSlices are no longer updated after one is relabelled, until the controller restarts",
   requires:
-    "One of its slices has lost the label `service-name` or `managed-by`, or was replaced by a namesake between two lists",
+    "A slice has lost the label `service-name` or `managed-by`, or was replaced by a namesake between two lists",
   source: "endpointslice/util/endpointslice_tracker.go StaleSlices",
   scenario: "examples/known-defects/relabelled-slice.scenario.yaml",
   isSimulated: false,

@@ -52,7 +52,8 @@ export const growth = async (folder: string, one: (typeof cases)[number]): Promi
   const [short_ms, long_ms] = [await costOfWaiting_ms(() => judge(short)), await costOfWaiting_ms(() => judge(long))]
   return [
     { name, value: 10 * changes / (long_ms / 1_000), unit: "changes/s" },
-    { name: `${name}: time / that of parsing it`, value: long_ms / parsing_ms(long), unit: "times", most: overParsing_max },
+    { name: `${name}: time / that of parsing it`, value: long_ms / parsing_ms(long), unit: "times",
+      most: overParsing_max },
     { name: `${name}: time at 10 times the length`, value: long_ms / short_ms, unit: "times", most: 12 },
     { name: `${name}: heap at 10 times the length`, value: long_mb / short_mb, unit: "times", most: 1.5 }
   ]
