@@ -54,6 +54,7 @@ export class Stopper {
     const container = worker.pod && containerNamed(worker.pod.spec, run.name)
     return Effect.gen({ self: this }, function*() {
       yield* abortIfTerminating(worker)
+      worker.cancels.push(() => order?.ended(run.name))
       this.#journal.events?.killing(worker.pod, run.name, worker.probes)
       const hookDuration_s = yield* this.#hooks.preStop(worker, container, run, grace_s)
       const waited_s = order === undefined ? 0 : yield* order.wait(run.name, grace_s - hookDuration_s)
@@ -63,7 +64,9 @@ export class Stopper {
         grace_ms + runtimeRequestTimeout_ms)
       worker.cancels.push(call.cancel)
       yield* call.answer
-    }).pipe(Effect.ensuring(Effect.sync(() => order?.ended(run.name))))
+      // After a failed call the sidecars wait until the grace period ends (killContainer).
+      order?.ended(run.name)
+    })
   }
 
   /**

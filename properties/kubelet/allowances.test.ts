@@ -354,3 +354,15 @@ it("a sidecar waits for the preStop hook of a container that has exited, but not
   const shorter = replaced(events.lines, '"seconds":29', '"seconds":10')
   expect(violates("kubelet.sidecar-stopped-promptly", shorter)).toBe(true)
 })
+
+it("a sidecar waits for the whole grace period only after a failed stop", () => {
+  const initContainers = [{ name: "sidecar", image: "web:1", args: ["--port=9000"], restartPolicy: "Always" }]
+  const p = withMain({ args: ["--stop-ms=5000"] }, { initContainers })
+  const crash = { id: 1, at_ms: 31_000, type: "process.crash", process: "container-runtime/worker-1", restart_ms: 100 }
+  const events = runOf({ p }, 90_000, [crash], [deletion(30_000)])
+  expect(events("container.stopping")[1].at_ms).toBeGreaterThanOrEqual(60_000)
+  const undisturbed = events.lines.filter(
+    ({ at_ms, event }) => at_ms < 31_000 || !/^(process|fault)\./.test(event.type)
+  )
+  expect(violates("kubelet.sidecar-stopped-promptly", undisturbed)).toBe(true)
+})

@@ -54,6 +54,9 @@ const endOf = (history: History, line: Line): Decision<View, Write> | undefined 
   }
 }
 
+const terminationOf = (history: History, { metadata, spec }: Pod): Line | undefined =>
+  history.part(Kubelets).worker(`kubelet/${spec.nodeName}`, metadata.uid)?.terminations.at(-1)
+
 const hookInProgress: Exemption = {
   name: "hook-in-progress",
   reason: "A kubelet waits for a preStop hook even if its container exits meanwhile (runSleepHandler)."
@@ -62,7 +65,7 @@ const hookInProgress: Exemption = {
 /** The preStop hooks of the containers that have exited during the termination, before they got SIGTERM. */
 const hookWaits = (history: History, pod: Pod): ReadonlyArray<Postponement> => {
   const { uid } = pod.metadata
-  const termination = history.part(Kubelets).worker(`kubelet/${pod.spec.nodeName}`, uid)?.terminations.at(-1)
+  const termination = terminationOf(history, pod)
   if (termination === undefined) return []
   return history
     .part(Runs)
@@ -74,6 +77,21 @@ const hookWaits = (history: History, pod: Pod): ReadonlyArray<Postponement> => {
       const hook_s = Math.min(gracePeriod_s(pod), hook.sleep?.seconds ?? Infinity)
       return { exemption: hookInProgress, until_ms: termination.at_ms + slow(hook_s * 1_000) }
     })
+}
+
+const failedStop: Exemption = {
+  name: "stop-in-progress",
+  reason: "After a failed stop call, a pod's sidecars wait for its whole grace period (killContainer)."
+}
+
+/** The next attempt to stop the other containers waits for the sidecars too. */
+const failedStopWaits = (history: History, pod: Pod): ReadonlyArray<Postponement> => {
+  const termination = terminationOf(history, pod)
+  if (termination === undefined || sidecarsOf(pod.spec).length === 0) return []
+  return history.processes
+    .periods(`container-runtime/${pod.spec.nodeName}`, "over")
+    .filter(({ to_ms }) => to_ms >= termination.at_ms)
+    .map(({ from_ms }) => ({ exemption: failedStop, until_ms: from_ms + slow(gracePeriod_s(pod) * 1_000) }))
 }
 
 const observer = (history: History): NodeObserver<View, Write> => {
@@ -99,9 +117,9 @@ const observer = (history: History): NodeObserver<View, Write> => {
     waits: (pod) => {
       const { uid } = pod.metadata
       const since_ms = history.now.pods.versions(uid).find(({ object }) => object?.metadata.deletionTimestamp)?.at_ms
-      const hooks = hookWaits(history, pod as Pod)
-      if (since_ms === undefined) return hooks
-      return [...hooks, { exemption: syncInProgress, until_ms: since_ms + blocked_ms(history, pod as Pod, since_ms) }]
+      const ofStops = [...hookWaits(history, pod as Pod), ...failedStopWaits(history, pod as Pod)]
+      if (since_ms === undefined) return ofStops
+      return [...ofStops, { exemption: syncInProgress, until_ms: since_ms + blocked_ms(history, pod as Pod, since_ms) }]
     }
   }
 }
