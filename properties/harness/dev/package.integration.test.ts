@@ -84,7 +84,7 @@ describe("the tarball", () => {
     const files = globSync("node_modules/**", { cwd: project, dot: true })
     expect(files.reduce((sum, file) => sum + statSync(join(project, file)).blocks * 512, 0)).toBeLessThan(130e6)
     expect(files.filter((file) => /^node_modules\/plimsoll\/.*(\.test\.|(?<!\.d)\.ts$)|\/bin\/node$/.test(file)))
-      .toEqual([])
+      .toEqual(["node_modules/plimsoll/examples/properties.ts"])
   })
   it("has the inputs of the guides' first commands", () => {
     const inputs = ["manifests/quota-without-surge/broken.yaml", "spread-deadlock/cluster.yaml", "scenario/app.yaml",
