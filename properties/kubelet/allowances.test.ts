@@ -366,3 +366,10 @@ it("a sidecar waits for the whole grace period only after a failed stop", () => 
   )
   expect(violates("kubelet.sidecar-stopped-promptly", undisturbed)).toBe(true)
 })
+
+it("an eviction waits for a postStart hook, but not for one that has ended", () => {
+  const p = withMain({ lifecycle: { postStart: { sleep: { seconds: 50 } } } }, { terminationGracePeriodSeconds: 60 })
+  const events = runOf({ p }, 70_000, [{ ...pressure, duration_ms: 11_000 }])
+  expect(events("podWorker.terminating")[0].at_ms - events("shortage.evicted")[0].at_ms).toBeGreaterThan(15_000)
+  expect(violates("kubelet.pressure-relieved", replaced(events.lines, '"seconds":50', '"seconds":1'))).toBe(true)
+})

@@ -26,6 +26,8 @@ import { refOfKey } from "#properties/framework/object-ref.ts"
 import {
   about, always, type Context, type Exemption, leadsTo, needing, type Property, satisfied, sometimes, type Violation
 } from "#properties/framework/property.ts"
+import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
+import { PullTimes } from "#properties/kubelet/pull-times.ts"
 
 const staleUsage: Exemption = {
   name: "stale-usage",
@@ -122,9 +124,11 @@ class Response {
     const { at_ms } = history
     const { shortages, workers } = history.part(Kubelets).get(kubelet)
     for (const [uid, since_ms] of this.#victims) {
-      if (at_ms - since_ms > prompt_ms && workers.get(uid)?.terminations.length === 0) {
-        return about([history.now.pods.known(uid)],
-          `pod ${uid} was evicted at ${since_ms} ms but has not begun terminating`)
+      if (workers.get(uid)?.terminations.length !== 0) continue
+      const pod = history.now.pods.known(uid)
+      const delay_ms = pod === undefined ? 0 : blocked_ms(history, pod, since_ms)
+      if (at_ms - since_ms > delay_ms + prompt_ms) {
+        return about([pod], `pod ${uid} was evicted at ${since_ms} ms but has not begun terminating`)
       }
     }
     if (this.#victims.size > 0) this.#freeSince_ms = Math.min(at_ms, this.#waitsUntil_ms)
@@ -181,7 +185,7 @@ const concerned = (responses: ReadonlyMap<string, Response>, line: Line): Iterab
 const relievesPressure = always("kubelet.pressure-relieved",
   "if pressure is the only fault, a kubelet detects and reports it, and evicts pods until it ends", [57], (history) => {
     const faults = history.part(NodeFaults)
-    for (const part of [Kubelets, Runs, Directories]) history.part<Part>(part)
+    for (const part of [Kubelets, Runs, Directories, PullTimes]) history.part<Part>(part)
     const responses = new Map<string, Response>()
     return (line) => {
       const { actor, event } = line
