@@ -214,7 +214,7 @@ const watches: ReadonlyArray<Situation> = [
   ...lifeOf(daemonSets),
   ...addedAndReplaced({ says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }),
   replaced({ says: "A pod", given, ...firstOf("pods") }),
-  replaced({ says: "A Node with a pod", given: tolerant, creation: spare })
+  replaced({ says: "A Node with a pod", given: tolerant, creation: spare, isAlone: true })
 ]
 
 const onOwnMachines = (situations: ReadonlyArray<Situation>): ReadonlyArray<Situation> =>

@@ -215,7 +215,8 @@ export const attachDetachSuite: Suite = {
       {
         name: "The request that attaches a volume fails once with status 500",
         given: [claim()],
-        when: [userOn("worker-1")],
+        // No container mounts the volume, or the kubelet's next status would stand in for the retry.
+        when: [createPod("pod", podSpecWith({ nodeName: "worker-1", volumes: [{ name: "data", ...ofClaim }] }))],
         faults: [failedAttachment],
         ends: inPhase("pods", "Running")
       },
