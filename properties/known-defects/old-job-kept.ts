@@ -19,6 +19,7 @@ export const oldJobKept: KnownDefect = {
   says: "a CronJob keeps a Job beyond its history limit until its next sync if the deletion fails",
   requires: "A deletion of one of its Jobs has failed since the CronJob last changed",
   source: "pkg/controller/cronjob removeOldestJobs",
+  upstream: "kubernetes/kubernetes#80964",
   scenario: "examples/known-defects/old-job-kept.scenario.yaml",
   isSimulated: false,
   components: ["cronjob-controller"],
