@@ -86,7 +86,10 @@ const remaining = new WeakMap<Line, ReadonlyArray<Pod>>()
  */
 const isNextVictim = (context: EventContext<"podWorker.preempted">, uid: string, chosen: ReadonlyArray<string>) => {
   const { history, last, line } = context
-  const earlier = remaining.get(last("podWorker.preempted") ?? line) ?? []
+  const previous = last("podWorker.preempted") ?? line
+  // A static pod can return with its uid, and is then admitted anew.
+  const wasAdmitted = (last("podWorker.started")?.seq ?? 0) > previous.seq
+  const earlier = wasAdmitted ? [] : remaining.get(previous) ?? []
   const expected = earlier.length > 0 ? earlier : chosen.flatMap((one) => podOrStatic(history, one) ?? [])
   const victim = podOrStatic(history, uid)
   const index = expected.findIndex(({ spec, status }) =>
@@ -102,7 +105,7 @@ const choosesClosestVictims = always({
   trust: { taken: "which pods it works on: no other pod gets a sandbox, and its reason for terminating one must be "
     + "true; that a pod has stopped: none of its sandboxes may be running then; which pods are evicted for "
     + "pressure: the pressure must be real" },
-  each: "podWorker.preempted", recalls: ["podWorker.preempted"],
+  each: "podWorker.preempted", recalls: ["podWorker.preempted", "podWorker.started"],
   while: (_, { actor, history, now }) =>
     history.faultFree.isSinceStart && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,
   // A pod that is removed counts until the kubelet observes that.
