@@ -115,11 +115,15 @@ export const keyOfOwner = (of: Resource, history: History, line: Line): string |
   return isOwn ? `${object.metadata.namespace}/${owner.name}` : undefined
 }
 
-/** The pods that the owner has before it adopts the orphans in the view, and after that if there are any. */
+/**
+ * The pods that the owner has before it adopts the orphans in the view, and after that if there are any. A sync goes on
+ * without an orphan that is gone (ClaimObject), which `stored` tells.
+ */
 export const podSetsOf = (
   owner: ApiObject,
   selector: LabelSelector | undefined,
-  pods: Stored["pods"]
+  pods: Stored["pods"],
+  stored: Stored["pods"] = pods
 ): ReadonlyArray<ReadonlyArray<Pod>> => {
   // A recording of another implementation may omit the selector.
   if (selector === undefined) return [pods.by("owner", owner.metadata.uid)]
@@ -127,7 +131,10 @@ export const podSetsOf = (
   const orphans = pods
     .by("orphan", owner.metadata.namespace ?? "")
     .filter((pod) => !hasDeletionTimestamp(pod) && isSelected(selector, pod))
-  return orphans.length === 0 ? [owned] : [owned, [...owned, ...orphans]]
+  if (orphans.length === 0) return [owned]
+  const existing = orphans.filter(({ metadata }) => stored.get(metadata.uid) !== undefined)
+  const adoptions = existing.length === orphans.length ? [orphans] : [orphans, existing]
+  return [owned, ...adoptions.map((adopted) => [...owned, ...adopted])]
 }
 
 /**

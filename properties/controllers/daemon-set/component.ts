@@ -73,7 +73,7 @@ const viewsOf = ({ nodes, pods: cached }: Stored, set: DaemonSet, origin: Origin
     ...new Set([...created, ...earlier.flatMap((one) => (one.type === "pod.created" ? one.node : []))])
   ]
   const deletions = [...new Set([...deleted, ...earlier.flatMap((one) => (one.type === "pod.deleted" ? one.pod : []))])]
-  return podSetsOf(set, set.spec.selector, cached).flatMap((pods) =>
+  return podSetsOf(set, set.spec.selector, cached, origin.history.now.pods).flatMap((pods) =>
     possibleHashes(set, pods, origin).map((hash) => {
       const objects = { set, hash, nodes: nodes.all(), pods }
       return { ...objects, view: viewOf({ ...objects, wall_ms: now_ms }), creations, deletions, backOffs: [] }

@@ -84,7 +84,7 @@ const viewWith = (set: StatefulSet, owned: ReadonlyArray<Pod>, revisions: Revisi
 }
 
 const viewsOf = ({ pods }: Stored, set: StatefulSet, origin: Origin<Write>): ReadonlyArray<View> =>
-  podSetsOf(set, set.spec.selector, pods).flatMap((owned) =>
+  podSetsOf(set, set.spec.selector, pods, origin.history.now.pods).flatMap((owned) =>
     possibleRevisions(set, origin).map((revisions) => viewWith(set, owned, revisions, origin))
   )
 
