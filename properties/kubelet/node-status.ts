@@ -145,9 +145,8 @@ const renewsItsLease = always({
   id: "kubelet.lease-renewed", isOurs: true,
   says: "a kubelet holds its node Lease and, before any fault, renews it on time and keeps its status fresh",
   releasedBy: ["leases/spec"],
-  each: "leases", while: ({ metadata }) => metadata.namespace === "kube-node-lease",
-  check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, line, now, previous }) => {
-    if (isByUser(line)) return true
+  each: "leases", while: ({ metadata }, { line }) => metadata.namespace === "kube-node-lease" && !isByUser(line),
+  check: ({ metadata: { name, ownerReferences = [] }, spec }, { at_ms, history, now, previous }) => {
     const { nodeLeaseDuration_s } = history.heartbeats
     // A Lease has no owner after its Node was deleted with --cascade=orphan.
     const isOwned = (ownerReferences.length === 1 || previous !== undefined) && ownerReferences.every((owner) =>

@@ -93,9 +93,9 @@ const startsMounted = always({
 const usedStays = always({
   id: "storage.claim-in-use-not-removed", says: "a claim that a pod uses is not removed",
   invariants: [63], each: "persistentvolumeclaims.deleted", needs: ["pods"],
-  check: (claim, { line, now }) => {
-    // A user may remove the finalizer of a terminating PVC.
-    if (isByUser(line) && claim.metadata.deletionTimestamp !== undefined) return true
+  // A user may remove the finalizer of a terminating PVC.
+  while: ({ metadata }, { line }) => !isByUser(line) || metadata.deletionTimestamp === undefined,
+  check: (claim, { now }) => {
     const { name, namespace, uid } = claim.metadata
     const marked = now.persistentvolumeclaims.versions(uid)
       .find(({ object }) => object === undefined || object.metadata.deletionTimestamp !== undefined)
