@@ -292,7 +292,8 @@ it("only a user may remove a PVC in use, and its volume is mounted then only if 
   const given = [session(10_000, claim("immediate")), { at_ms: 30_000, type: "pod.create", name: "p", spec }]
   const runWith = (...later) => runOf({}, 70_000, [], [...given, ...later], { hasStorage: true })
   const [mounted] = runWith()("volume.mounted")
-  const { lines } = runWith(session(mounted.at_ms - 50, ...removeByForce(claims, "data"), claim("absent")))
+  const { checked, lines } = runWith(session(mounted.at_ms - 50, ...removeByForce(claims, "data"), claim("absent")))
+  expect(checked("storage.claim-in-use-not-removed")).toBe(0)
   expect(violates("storage.claim-in-use-not-removed", byAnother(lines))).toBe(true)
   expect(violates("kubelet.mounts-only-bound-claims", replaced(lines, '"Bound"', '"Pending"'))).toBe(true)
 })
@@ -372,4 +373,52 @@ it("an eviction waits for a postStart hook, but not for one that has ended", () 
   const events = runOf({ p }, 70_000, [{ ...pressure, duration_ms: 11_000 }])
   expect(events("podWorker.terminating")[0].at_ms - events("shortage.evicted")[0].at_ms).toBeGreaterThan(15_000)
   expect(violates("kubelet.pressure-relieved", replaced(events.lines, '"seconds":50', '"seconds":1'))).toBe(true)
+})
+
+it("a static pod that returns has new victims, which must be needed too", () => {
+  const slowToStop = (cpu) => withMain({ args: ["--stop-ms=5000"], resources: { requests: { cpu } } })
+  const pods = { p: slowToStop("1900m"), q: requesting("1800m"), small: requesting("100m") }
+  const removal = { at_ms: 45_000, type: "manifest.remove", name: "agent", node: "worker-1" }
+  const next = { at_ms: 50_000, type: "pod.create", name: "next", spec: requesting("2") }
+  const operations = [
+    manifest(30_000, requesting("3")),
+    deletion(31_000, "q"),
+    removal,
+    next,
+    manifest(60_000, requesting("3"))
+  ]
+  const events = runOf(pods, 80_000, [], operations)
+  const preemptions = events("podWorker.preempted")
+  expect(preemptions).toHaveLength(2)
+  const small = events("podWorker.started").find(({ event }) => event.pod === "small").entity
+  expect(
+    violates("kubelet.preemption-victims-minimal", edited(events.lines, preemptions[1], { victims: [small] }))
+  ).toBe(true)
+})
+
+it("a rejected pod that the API has removed counts only until the kubelet forgets it", () => {
+  const bound = (name, cpu, metadata) =>
+    create("pods", named(name, { spec: requesting(cpu, { nodeName: "worker-1" }) }, metadata))
+  const hold = {
+    id: 1,
+    at_ms: 19_000,
+    type: "watch.hold",
+    process: "kubelet/worker-1",
+    resource: "pods",
+    duration_ms: 3_000
+  }
+  const changes = session(
+    20_000,
+    remove("pods", "large"),
+    bound("small", "1"),
+    patch("pods", "large", { metadata: { finalizers: null } })
+  )
+  const events = runOf({}, 30_000, [hold], [session(10_000, bound("large", "5", held)), changes])
+  const [, rejected] = events("podWorker.rejected")
+  expect(events("object.deleted", "pods")[0].seq).toBeLessThan(rejected.seq)
+  const [forgotten] = events("podWorker.forgotten")
+  const before = events.lines.filter(({ seq }) => seq < rejected.seq)
+  expect(violates("kubelet.rejection-justified", [...before, forgotten, { ...rejected, seq: forgotten.seq + 1 }])).toBe(
+    true
+  )
 })

@@ -87,7 +87,7 @@ const remaining = new WeakMap<Line, ReadonlyArray<Pod>>()
 const isNextVictim = (context: EventContext<"podWorker.preempted">, uid: string, chosen: ReadonlyArray<string>) => {
   const { history, last, line } = context
   const previous = last("podWorker.preempted") ?? line
-  // A static pod can return with its uid, and is then admitted anew.
+  // A static pod can return with its uid, and is then admitted again.
   const wasAdmitted = (last("podWorker.started")?.seq ?? 0) > previous.seq
   const earlier = wasAdmitted ? [] : remaining.get(previous) ?? []
   const expected = earlier.length > 0 ? earlier : chosen.flatMap((one) => podOrStatic(history, one) ?? [])
