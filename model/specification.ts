@@ -72,8 +72,10 @@ interface State {
 const statesOf = (chart: AnyStateMachine): Readonly<Record<string, State>> =>
   chart.config.states as Readonly<Record<string, State>>
 
-const transitionsOf = (chart: AnyStateMachine, state: string, type: string): ReadonlyArray<Transition> =>
-  [statesOf(chart)[state]!.on?.[type] ?? []].flat()
+const transitionsOf = (chart: AnyStateMachine, state: string, type: string): ReadonlyArray<Transition> => {
+  const given = statesOf(chart)[state]!.on?.[type] ?? []
+  return Array.isArray(given) ? given : [given as Transition]
+}
 
 const ruleOf = (chart: AnyStateMachine, { guard }: Transition): Rule<unknown, unknown> => {
   if (guard === undefined) return {}

@@ -5,6 +5,7 @@ import type { Words } from "#model/decision-chart.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { perObjectCacheBy } from "#model/internal/per-object-cache.ts"
 
 /** What the informer caches held when the sync began. It is the same object for all writes of one sync. */
 export interface Cached<Owner> {
@@ -171,15 +172,21 @@ export const oncePerSync = <Owner, Result>(
 
 type Selecting = ApiObject & { readonly spec: { readonly selector?: LabelSelector } }
 
+const standingWith = perObjectCacheBy(({ selector = {} }: Selecting["spec"], pod: Pod) => ({
+  pod,
+  namespace: pod.metadata.namespace,
+  matches: isSelected(selector, pod)
+}))
+
 export const cachedIn = <Owner extends Selecting>(pods: Cache<Pod>, owner: Owner): Cached<Owner> => {
   const { namespace = "", uid } = owner.metadata
   const selects = (pod: Pod): boolean => isSelected(owner.spec.selector ?? {}, pod)
-  const controlled = pods.by("owner", uid).filter((pod) => pod.metadata.namespace === namespace)
-  const selected = controlled.filter(selects)
+  const standings = standingWith(owner.spec).of(pods.by("owner", uid))
+  const controlled = standings.filter((standing) => standing.namespace === namespace)
   return {
     owner,
-    pods: selected,
-    unselected: selected.length === controlled.length ? [] : controlled.filter((pod) => !selects(pod)),
+    pods: controlled.filter(({ matches }) => matches).map(({ pod }) => pod),
+    unselected: controlled.filter(({ matches }) => !matches).map(({ pod }) => pod),
     orphans: pods.by("orphan", namespace).filter(selects)
   }
 }

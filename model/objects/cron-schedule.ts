@@ -64,7 +64,9 @@ const parse = (text: string, timezone: string): Schedule => {
   if (fields.length !== 5) fail(`expected exactly 5 fields, found ${fields.length}: [${fields.join(" ")}]`)
   const lists = fields.map((field, i) => field.split(",").flatMap((one) => one === "" ? [] : rangeOf(one, bounds[i]!)))
   if (lists.some((list) => list.length === 0)) return () => Infinity
-  const cron = new Cron(lists.map((list) => list.includes("*") ? "*" : list.join(",")).join(" "), { timezone })
+  // Croner converts each time through Intl if it is given the name of a zone, which is slow.
+  const zone = timezone === "UTC" ? { utcOffset: 0 } : { timezone }
+  const cron = new Cron(lists.map((list) => list.includes("*") ? "*" : list.join(",")).join(" "), zone)
   return (wall_ms) => cron.nextRun(dateOf(wall_ms))?.getTime() ?? Infinity
 }
 

@@ -52,6 +52,14 @@ const refsAt = ({ key, resource }: { readonly key: string; readonly resource: st
 }
 
 export class CustomAdmission {
+  static readonly hears = [
+    "object.created",
+    "object.updated",
+    "object.deleted",
+    "sync.failed",
+    "request.sent",
+    "request.answered"
+  ] as const
   /** The resources that a policy or a webhook has named, and those that a mutating one has. */
   readonly #guarded = new Set<string>()
   readonly #mutated = new Set<string>()

@@ -55,9 +55,10 @@ export interface Deleted<R extends AnyResource> extends Change<R> {
 }
 
 type AnyChange = Extract<Line["event"], { readonly type: `object.${string}` }>
-export const isChange = (event: Line["event"]): event is AnyChange =>
-  event.type === "object.updated" || event.type === "object.created" || event.type === "object.deleted"
-  || event.type === "object.seen"
+export const isChange = (event: Line["event"]): event is AnyChange => {
+  const { type } = event
+  return type === "object.updated" || type === "object.created" || type === "object.deleted" || type === "object.seen"
+}
 
 /** Returns the event if it is a committed change to that resource. Subscribe to these as "<resource>.". */
 export const committed = <R extends AnyResource>({ event }: Line, resource: R): Committed<R> | undefined =>

@@ -37,6 +37,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import type { Work } from "#model/specification.ts"
+import { perObjectCacheBy } from "#model/internal/per-object-cache.ts"
 
 export interface View extends OwnerView<ReplicaSet> {
   /** Counts the related pods on a node, for the order of deletions. */
@@ -96,19 +97,26 @@ interface Census {
   readonly availableFrom_ms: ReadonlyArray<number>
 }
 
+const traitsOf = perObjectCacheBy(({ template }: ReplicaSet["spec"], pod: Pod) => ({
+  isActive: isActive(pod),
+  isReady: isActive(pod) && isReady(pod),
+  isFullyLabeled: isActive(pod) && contains(pod.metadata.labels, template.metadata.labels ?? {}),
+  isTerminating: hasDeletionTimestamp(pod) && !isOver(pod)
+}))
+
 export const censusOf = oncePerSync<ReplicaSet, Census>(({ owner: { spec }, pods }) => {
-  const active = pods.filter(isActive)
-  const ready = active.filter(isReady)
+  const traits = traitsOf(spec).of(pods)
+  const active = pods.filter((_, index) => traits[index]!.isActive)
+  const ready = pods.filter((_, index) => traits[index]!.isReady)
   const wait_ms = 1_000 * (spec.minReadySeconds ?? 0)
-  const labels = spec.template.metadata.labels ?? {}
   const availableFrom_ms = ready.map((pod) => (wait_ms === 0 ? -Infinity : readySince_ms(pod) + wait_ms))
   return {
     active,
     counts: {
       replicas: active.length,
       readyReplicas: ready.length,
-      fullyLabeledReplicas: active.filter((pod) => contains(pod.metadata.labels, labels)).length,
-      terminatingReplicas: pods.filter((pod) => hasDeletionTimestamp(pod) && !isOver(pod)).length
+      fullyLabeledReplicas: traits.filter(({ isFullyLabeled }) => isFullyLabeled).length,
+      terminatingReplicas: traits.filter(({ isTerminating }) => isTerminating).length
     },
     availableFrom_ms: wait_ms === 0 ? availableFrom_ms : availableFrom_ms.sort((a, b) => a - b)
   }

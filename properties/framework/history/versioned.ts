@@ -80,8 +80,12 @@ class Life<T> {
     while (place >= 0 && (versions[place]!.seq > seq || versions[place]!.revision > revision)) place--
     return place
   }
+  versionAt(moment: Moment): Version<T> | undefined {
+    const place = this.placeAt(moment)
+    return place < 0 ? undefined : this.versions[place]
+  }
   at(moment: Moment): T | undefined {
-    return this.versions[this.placeAt(moment)]?.object
+    return this.versionAt(moment)?.object
   }
   get newest(): T | undefined {
     return this.versions[this.versions.length - 1]?.object
@@ -154,7 +158,7 @@ class Index<T> {
     if (members === undefined) return none
     const found: Array<T> = []
     const collect = (life: Life<T>): void => {
-      const version = life.versions[life.placeAt(moment)]
+      const version = life.versionAt(moment)
       if (version?.object === undefined) return
       // Reading the key from each object of a large cluster misses the CPU's caches.
       const isCurrent = version.seq > life.keyedSince[this.#place]!
@@ -294,7 +298,7 @@ export class View<T, By extends string = never> {
   /** The version of the event's object just before the event. */
   before({ entity, seq }: { readonly entity: string; readonly seq: number }): Version<T> | undefined {
     const life = this.#kept.lives.get(entity)
-    return life?.versions[life.placeAt({ seq: seq - 1, revision: this.#moment.revision })]
+    return life?.versionAt({ seq: seq - 1, revision: this.#moment.revision })
   }
   /** The item's versions up to the moment, including its deletion, oldest first. */
   versions(uid: string): ReadonlyArray<Version<T>> {

@@ -11,8 +11,15 @@ import { always, type Property } from "#properties/framework/property.ts"
 const isRefused = (spec: PodSpec, container: Container | undefined): boolean =>
   container !== undefined && (isForbiddenRoot(spec, container) || !isValidImageName(container.image))
 
-export const hasRefusedContainer = (spec: PodSpec): boolean =>
-  containersOf(spec).some((container) => isRefused(spec, container))
+const refusalsBySpec = new WeakMap<PodSpec, boolean>()
+
+export const hasRefusedContainer = (spec: PodSpec): boolean => {
+  const known = refusalsBySpec.get(spec)
+  if (known !== undefined) return known
+  const hasRefused = containersOf(spec).some((container) => isRefused(spec, container))
+  refusalsBySpec.set(spec, hasRefused)
+  return hasRefused
+}
 
 export const refusals: ReadonlyArray<Property> = [
   always({

@@ -124,7 +124,7 @@ export interface Missed {
   readonly obligation: Obligation
 }
 
-/** How long the faulty phases lasted, and for how much of that time a component's clock ran. */
+/** How long the faulty phases lasted after a component's first work, and for how much of that time its clock ran. */
 export interface ClockShare {
   readonly faulty_ms: number
   readonly running_ms: number

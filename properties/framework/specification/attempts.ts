@@ -83,9 +83,17 @@ export class Attempts {
 
   /** True for an event of a request that is surely not the component's. */
   isOfOthers(line: Line): boolean {
-    const { event } = line
-    if (event.type === "request.answered") return this.#inFlight.size === 0
-    return event.type === "request.sent" && !this.#isOwn(line, this.#history.requests.syncAt(line))
+    switch (line.event.type) {
+      case "request.answered":
+      case "request.outcomeUnknown":
+      case "liveRead.ended":
+        return this.#inFlight.size === 0
+      case "request.sent":
+      case "liveRead.began":
+        return !this.#isOwn(line, this.#history.requests.syncAt(line))
+      default:
+        return false
+    }
   }
 
   #isOwn({ actor, event }: Line, sync: Sync<Request> | undefined): boolean {

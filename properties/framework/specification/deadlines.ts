@@ -10,7 +10,7 @@ import { type ApiObject, keyOf, type Resource } from "#model/kinds.ts"
 import type { Work } from "#model/specification.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
-import { deadlineOf } from "#properties/framework/property/deadline.ts"
+import { type Deadline, deadlineOf } from "#properties/framework/property/deadline.ts"
 import type { Exemption, Missed, Obligation } from "#properties/framework/property/kinds.ts"
 import type { Change } from "#properties/framework/specification/component.ts"
 
@@ -54,6 +54,10 @@ interface Subject {
   /** The revision at the last sample. */
   sampled: number
   items: ReadonlyArray<Item>
+}
+
+interface CurrentDeadline extends Deadline {
+  readonly obligation: Obligation
 }
 
 export interface MissedWork extends Missed {
@@ -256,8 +260,7 @@ export class Deadlines {
     item.nextCheck_ms = Infinity
     // Other deadlines count from the end of the faults, and are checked only then.
     if (!this.#history.requests.hasFaults) return
-    const obligation = this.#obligationOf(subject, subject.object!, item, at_ms)
-    const { exemptions, state } = deadlineOf(this.#history, obligation, at_ms, at_ms)
+    const { exemptions, obligation, state } = this.#deadlineOf(subject, subject.object!, item, at_ms)
     const before = item.missed
     item.missed = state === "overdue" ? frozen(obligation, at_ms) : undefined
     item.nextCheck_ms = Math.min(startOf_ms(obligation) + obligation.within_ms, at_ms + recheck_ms)
@@ -276,11 +279,16 @@ export class Deadlines {
     this.missed.push({ line, work, obligation: { ...missed, ended: { at_ms: line.at_ms, isRepaired } } })
   }
 
-  #obligationOf(subject: Subject, object: ApiObject, item: Item, now_ms: number): Obligation {
-    const obligation = this.#duty.obligationOf(object, item)
-    if (deadlineOf(this.#history, obligation, -Infinity, now_ms).state !== "overdue") return obligation
+  #deadlineOf(subject: Subject, object: ApiObject, item: Item, now_ms: number): CurrentDeadline {
+    const current = (): CurrentDeadline => {
+      const obligation = this.#duty.obligationOf(object, item)
+      const { exemptions, state } = deadlineOf(this.#history, obligation, -Infinity, now_ms)
+      return { obligation, exemptions, state }
+    }
+    const unverified = current()
+    if (unverified.state !== "overdue") return unverified
     this.#verify(subject, item)
-    return this.#duty.obligationOf(object, item)
+    return current()
   }
 
   /** Only the store has a past. So after any other event that concerns the subject, the work counts as newly due. */
@@ -311,7 +319,7 @@ export class Deadlines {
       const { items, object } = this.#current(uid, subject)
       for (const stored of items) {
         const item = { ...stored }
-        const current = this.#obligationOf(subject, object!, item, now_ms)
+        const current = this.#deadlineOf(subject, object!, item, now_ms).obligation
         // A deadline that was missed stays missed, although a write has started it again since the last sample.
         const hasRestarted = item.missed !== undefined && current.since_ms > item.missed.since_ms
         const obligation = hasRestarted ? item.missed! : current

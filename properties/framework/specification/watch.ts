@@ -199,10 +199,12 @@ export class Watch implements Part {
     this.attempts.noteWork((key) => (keys ??= this.prompt.keys).has(key) || (key === "" && keys.size > 0))
     const from_ms = this.#shareSampled_ms
     if (from_ms === undefined || at_ms - from_ms < shortest_ms) return
+    this.#shareSampled_ms = at_ms
+    // The clock of a component that has had no work has stopped no deadline.
+    if (this.prompt.served.size === 0) return
     this.share.faulty_ms += Math.round(at_ms - from_ms)
     const running_ms = this.#history.justBefore(() => able.running_ms(process, reads, { from_ms, to_ms: at_ms }))
     this.share.running_ms += Math.round(running_ms)
-    this.#shareSampled_ms = at_ms
   }
 
   #notePhase(line: Line, phase: string): void {

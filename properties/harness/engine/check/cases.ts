@@ -8,7 +8,7 @@ export interface CaseCount {
   readonly exempted: Readonly<Record<string, number>>
   /** Why no case was checked, with the nearest existing name. Absent if a case was checked. */
   readonly whyUnexercised?: string
-  /** For a deadline that runs in every phase: for how much of the faulty phases its clock ran. */
+  /** For a deadline that runs in every phase: how long its clock ran under faults, once it had work. */
   readonly clock?: ClockShare
 }
 /** By property id. */

@@ -108,7 +108,7 @@ export class Monitors {
       if (group.count === 0 && this.#polls.isEmpty) continue
       for (const monitor of group.members) {
         if (monitor.isDone) continue
-        if (isPolled(monitor)) this.#feedAndPoll(monitor, group, lines, found)
+        if (!this.#polls.isEmpty && isPolled(monitor)) this.#feedAndPoll(monitor, group, lines, found)
         else if (group.count > 0 && monitor.isIdle?.() !== true) this.#feed(monitor, group, lines, found)
       }
       group.count = 0

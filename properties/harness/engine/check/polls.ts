@@ -39,13 +39,14 @@ export class Polls {
 
   /** Splits a monitor's events at the polls. The last part has no poll after it. */
   *split({ count, indexes }: Events): Generator<Events & { readonly poll?: number }> {
-    let remaining = indexes.slice(0, count)
+    let start = 0
     for (const poll of this.#indexes) {
-      const before = remaining.filter((index) => index < poll)
-      remaining = remaining.slice(before.length)
-      yield { indexes: before, count: before.length, poll }
+      let end = start
+      while (end < count && indexes[end]! < poll) end++
+      yield { indexes: indexes.slice(start, end), count: end - start, poll }
+      start = end
     }
-    yield { indexes: remaining, count: remaining.length }
+    yield { indexes: indexes.slice(start, count), count: count - start }
   }
 }
 

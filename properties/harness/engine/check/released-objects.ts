@@ -64,6 +64,8 @@ const leavesFinalPhase = (line: Line): boolean => {
   return isOver(change.previous) && change.object.status.phase !== change.previous.status.phase
 }
 
+const heard: ReadonlySet<string> = new Set(["run.started", ...CustomAdmission.hears])
+
 export class ReleasedObjects {
   readonly #byUid = new Map<string, Releases>()
   /** By `refText`, for references without a uid. */
@@ -91,6 +93,7 @@ export class ReleasedObjects {
 
   onEvent(line: Line): void {
     const { event, seq } = line
+    if (!heard.has(event.type)) return
     for (const ref of this.#admission.onEvent(line)) {
       record(this.#overruled, refText(ref), partNames, seq)
     }

@@ -21,7 +21,7 @@ export interface Claim {
   readonly isRequested: boolean
   /** The cases in which the premise was true, with the exempted ones. Undefined for results that lack the count. */
   readonly premises: number | undefined
-  /** For a deadline that runs in every phase: for how much of the faulty phases its clock ran. */
+  /** For a deadline that runs in every phase: how long its clock ran under faults, once it had work. */
   readonly clock?: ClockShare | undefined
   /** The exempted cases, by the name of the exemption. */
   readonly exempted: Counts

@@ -15,23 +15,21 @@ interface Waiting {
 /** Events of requests and watches. Only the first event of each names its subject. */
 const isOfRequest = /^(request|write|read|serverWatch|etcdWatch|kv)\./
 
+const isByActor = (upon: Moment, { actor }: Line): boolean =>
+  actor.startsWith(upon.actor) && (actor.length === upon.actor.length || actor[upon.actor.length] === "/")
+
 export class EventTriggers {
   readonly #waiting = new Map<string, Array<Waiting>>()
   /** Created only if a trigger has a subject, because it keeps a name for every object. */
   #names: Names | undefined
-  /** The request families ("kv", "write") that triggers refer to, and a cache of membership by event type. */
-  readonly #families = new Set<string>()
-  readonly #needsNamesByType = new Map<string, boolean>()
+  /** The triggers that still wait for a request with a certain subject. Only their actors' requests get names. */
+  #onRequests: ReadonlyArray<Waiting> = []
 
   /** `reached` is called in the middle of the actor's work, so it must defer its action, however briefly. */
   wait(upon: Moment, from_ms: number, reached: (line: Line) => void): void {
     if (upon.of !== undefined) this.#names ??= new Names()
-    const family = isOfRequest.exec(upon.event)?.[1]
-    if (family !== undefined) {
-      this.#families.add(family)
-      this.#needsNamesByType.clear()
-    }
     const one: Waiting = { upon, from_ms, reached, seen: 0 }
+    if (upon.of !== undefined && isOfRequest.test(upon.event)) this.#onRequests = [...this.#onRequests, one]
     const same = this.#waiting.get(upon.event)
     if (same === undefined) this.#waiting.set(upon.event, [one])
     else same.push(one)
@@ -39,7 +37,10 @@ export class EventTriggers {
 
   /** Returns true if the event fires a trigger. */
   onEvent(line: Line): boolean {
-    this.#names?.onEvent(line, this.#needsRequestNames(line.event.type))
+    this.#names?.onEvent(
+      line,
+      this.#onRequests.some(({ upon }) => isByActor(upon, line))
+    )
     const waiting = this.#waiting.get(line.event.type)
     if (waiting === undefined) return false
     let hasFired = false
@@ -47,22 +48,14 @@ export class EventTriggers {
       if (trigger.seen >= trigger.upon.nth || !this.#matches(trigger, line) || ++trigger.seen !== trigger.upon.nth)
         continue
       trigger.reached(line)
+      this.#onRequests = this.#onRequests.filter((other) => other !== trigger)
       hasFired = true
     }
     return hasFired
   }
 
-  #needsRequestNames(type: string): boolean {
-    let isNeeded = this.#needsNamesByType.get(type)
-    if (isNeeded === undefined) {
-      this.#needsNamesByType.set(type, (isNeeded = this.#families.has(type.slice(0, type.indexOf(".")))))
-    }
-    return isNeeded
-  }
-
   #matches({ from_ms, upon }: Waiting, line: Line): boolean {
-    const { actor, at_ms } = line
-    if (at_ms < from_ms || (upon.actor !== actor && !actor.startsWith(`${upon.actor}/`))) return false
+    if (line.at_ms < from_ms || !isByActor(upon, line)) return false
     if (upon.of === undefined) return true
     const about = this.#names!.about(line)
     if (upon.of.endsWith("#")) return about.startsWith(upon.of) || about === upon.of.slice(0, -1)

@@ -1,6 +1,6 @@
 /**
- * controller/per-object-cache: caches a computed value for each element of a list while the same object stays at that
- * index. A sync evaluates all pods of a ReplicaSet, but usually only one has changed since the previous sync.
+ * Caches a computed value for each element of a list while the same object stays at that index.
+ * A sync evaluates all pods of a ReplicaSet, but usually only one has changed since the previous sync.
  */
 export class PerObjectCache<O, F> {
   readonly #compute: (object: O) => F
