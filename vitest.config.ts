@@ -16,10 +16,19 @@ const ofCommands = [
 ]
 const commands = ofCommands.map((pattern) => `properties/harness/${pattern}.test.ts`)
 
+/** The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/. */
+const nodeFlags = [
+  "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc", "--conditions=plimsoll-source"
+]
+/** These save CPU time but lengthen the pauses, which the other projects' tests in real time would notice. */
+const unitFlags = [...nodeFlags, "--min-semi-space-size=64", "--no-incremental-marking"]
+
 export default defineConfig({
   test: {
     projects: [
-      { extends: true, test: { name: "unit", include: tests("*.test.ts"), exclude: [...commands, ...integration] } },
+      { extends: true, test: {
+        name: "unit", include: tests("*.test.ts"), exclude: [...commands, ...integration], execArgv: unitFlags
+      } },
       { extends: true, test: { name: "commands", include: commands, exclude: integration } },
       { extends: true, test: {
         name: "integration", include: integration, testTimeout: 600_000, hookTimeout: 600_000,
@@ -34,11 +43,7 @@ export default defineConfig({
     isolate: false,
     // Node loads the TypeScript itself. Vite's module runner turns each import into a getter, which slows runs down.
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    // The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/.
-    execArgv: [
-      "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc",
-      "--conditions=plimsoll-source"
-    ],
+    execArgv: nodeFlags,
     env: { NODE_COMPILE_CACHE: fileURLToPath(new URL("node_modules/.cache/node", import.meta.url)) },
     testTimeout: 300_000,
     hookTimeout: 300_000

@@ -34,9 +34,12 @@ const { judging } = await load<typeof Checks>("engine/mode/checks.ts", "modes/ch
 const { run } = await load<typeof Runs>("engine/run.ts", "run.ts")
 const { options } = judging()
 
+/** Compilation goes on while this worker waits for the other one, so each cost counts from the previous reply. */
+let began = process.cpuUsage()
+
 process.on("message", ({ findsTargets, input }: Task) => {
-  const began = process.cpuUsage()
   const { broken, counts } = run(input, { ...options, findsTargets })
   const { system, user } = process.cpuUsage(began)
+  began = process.cpuUsage()
   process.send!({ cpu_s: (user + system) / 1e6, events: counts.lines, violated: broken?.id } satisfies Cost)
 })

@@ -16,6 +16,7 @@ import { inputOf } from "#properties/harness/dev/bench/size.ts"
 import { targetsEvery } from "#properties/harness/engine/campaign.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { workerGcFlags } from "#properties/harness/engine/processes/worker.ts"
 
 interface Entry {
   readonly group: string
@@ -29,19 +30,23 @@ interface Pair {
 
 /** Each node has 30 pods. */
 const largeRunNodes = 25
+/** A single run is too short: one full garbage collection more or less changes its time by a tenth. */
+const largeRunSeeds = [1, 2, 3, 4]
 const slowdown_max = 1.05
 
 const entries = (): ReadonlyArray<Entry> => {
   const stored = gunzipSync(readFileSync(packageFile("properties/harness/dev/bench/paired-inputs.ndjson.gz")))
   const lines = stored.toString().trimEnd().split("\n")
-  return [...lines.map((line) => JSON.parse(line) as Entry), { group: "750 pods", input: inputOf(largeRunNodes) }]
+  const large = largeRunSeeds.map((seed) => ({ group: "750 pods", input: { ...inputOf(largeRunNodes), seed } }))
+  return [...lines.map((line) => JSON.parse(line) as Entry), ...large]
 }
 
 /** The first core on which this process may run. */
 const firstCore = (): string => /^Cpus_allowed_list:\s*(\d+)/m.exec(readFileSync("/proc/self/status", "utf8"))![1]!
 
 const startWorker = (checkout: string): ChildProcess => {
-  const node = [process.execPath, "--max-semi-space-size=64"]
+  // Both get this release's settings. With V8's defaults, equal builds differ by more than the bound.
+  const node = [process.execPath, ...workerGcFlags()]
   const worker = packageFile("properties/harness/dev/bench/paired-worker.ts")
   return spawn("taskset", ["--cpu-list", firstCore(), ...node, worker, checkout], {
     stdio: ["ignore", "inherit", "inherit", "ipc"]

@@ -19,8 +19,16 @@ export interface WorkerProcess extends Pick<Child, "signal"> {
   readonly ended: Effect.Effect<ExitStatus>
 }
 
-/** Each core has a worker, so threads for garbage collection only add CPU time. */
-const gcFlag = "--single-threaded-gc"
+/**
+ * V8's settings for a process whose pauses do not matter. Each core has a worker, so threads for garbage collection
+ * only add CPU time. With incremental marking, V8 can fall into a series of full collections that each free little.
+ */
+export const workerGcFlags = (youngGeneration_mib = 64): ReadonlyArray<string> => [
+  `--min-semi-space-size=${youngGeneration_mib}`,
+  `--max-semi-space-size=${youngGeneration_mib}`,
+  "--single-threaded-gc",
+  "--no-incremental-marking"
+]
 
 const dropError = (): void => {}
 
@@ -29,8 +37,8 @@ export const workerProcess = <Message>(
   options: WorkerOptions<Message>
 ): Effect.Effect<WorkerProcess, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const { args, onMessage, youngGeneration_mib = 64 } = options
-    const node = [process.execPath, `--max-semi-space-size=${youngGeneration_mib}`, gcFlag, ...process.execArgv]
+    const { args, onMessage, youngGeneration_mib } = options
+    const node = [process.execPath, ...workerGcFlags(youngGeneration_mib), ...process.execArgv]
     const child = yield* childProcess({
       command: [...node, process.argv[1]!, ...args],
       stdio: ["ignore", "inherit", "inherit", "ipc"],
