@@ -53,7 +53,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   controller: async () => (await import("#properties/harness/dev/bench/controller.ts")).controllerBench(base!),
   polling: async () => (await import("#properties/harness/dev/bench/controller.ts")).pollingBench(),
   etcd: async () => (await import("#properties/harness/dev/bench/etcd.ts")).etcdBench(),
-  kubelet: async () => (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kubelet", 90),
+  kubelet: async () => (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kubelet", 14),
   "kube-proxy": async () => (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kube-proxy"),
   cloud: async () =>
     (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("cloud-controller-manager"),

@@ -1,4 +1,4 @@
-/** The example controller on virtual time, beside a release that runs the same binary in real time. It needs Linux. */
+/** The example controller on virtual time, beside another release that runs the same binary. It needs Linux. */
 import { spawnSync } from "node:child_process"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -37,12 +37,14 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
     const whole = costOf(checkout, example("workload.scenario.yaml"), trials)
     return { cpu_s: (whole.cpu_s - start.cpu_s) / trials, wall_s: (whole.wall_s - start.wall_s) / trials }
   }
-  const idleCpu_s = (advance: string): number => {
+  const idleCpu_s = (checkout: string, advance: string): number => {
     const file = join(directory, "idle.scenario.yaml")
     const manifests = [example("crd.yaml"), example("database.yaml")]
     writeFileSync(file, JSON.stringify({ manifests, steps: [{ advance }] }))
-    return costOf(packageFile("."), file, 0).cpu_s / references
+    return costOf(checkout, file, 0).cpu_s / references
   }
+  const idleHour_s = (checkout: string): number => idleCpu_s(checkout, "2h") - idleCpu_s(checkout, "1h")
+  const idle_s = idleHour_s(packageFile("."))
   const theirs = trialCost(base)
   const ours = trialCost(packageFile("."))
   return [
@@ -61,7 +63,8 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
       unit: "times",
       least: 1 / slowdownInTurns_max
     },
-    { name: "a further idle simulated hour", value: idleCpu_s("2h") - idleCpu_s("1h"), unit: "CPU seconds", most: 5 }
+    { name: "a further idle simulated hour", value: idle_s, unit: "CPU seconds" },
+    { name: "that time / that of the base", value: idle_s / idleHour_s(base), unit: "times", most: slowdownInTurns_max }
   ]
 }
 

@@ -14,6 +14,8 @@ import { temporaryDirectory } from "#properties/harness/engine/processes/tempora
 import { run } from "#properties/harness/engine/run.ts"
 
 const runs = { real: 40, simulated: 400 }
+/** Every message and disk write of a real member crosses a process boundary. The bound catches a further third. */
+const slowdown_max = 75
 const unit = "times real time"
 
 const simulatedSpeed = (): number => {
@@ -49,8 +51,13 @@ export const etcdBench = (): Promise<ReadonlyArray<Measured>> =>
     const real = realSpeed(binary, yield* temporaryDirectory("bench"))
     const simulated = simulatedSpeed()
     return [
-      { name: `${label}: simulated time / CPU time`, value: real, unit, least: 45 },
+      { name: `${label}: simulated time / CPU time`, value: real, unit },
       { name: "the simulated etcd: simulated time / CPU time", value: simulated, unit },
-      { name: "speed of the simulated etcd / that of the real one", value: simulated / real, unit: "times" }
+      {
+        name: "speed of the simulated etcd / that of the real one",
+        value: simulated / real,
+        unit: "times",
+        most: slowdown_max
+      }
     ]
   }).pipe(Effect.scoped, Effect.runPromise)

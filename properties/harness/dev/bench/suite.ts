@@ -33,8 +33,7 @@ const play = (name: string, ...words: ReadonlyArray<string>): Result & { readonl
 const failures = (name: string, { suite }: Result): Measured => ({
   name: `${name}: failed cases, of ${suite.length}`,
   value: suite.filter(({ status }) => status === "failed").length,
-  unit: "cases",
-  most: 0
+  unit: "cases"
 })
 
 /** The adapters must have been built, or the times include that. */
@@ -44,11 +43,11 @@ export const suitesBench = (): ReadonlyArray<Measured> =>
     const result = play(name, "--jobs=1")
     return [
       { name: `${name}: the suite on virtual time`, value: result.cpu_s, unit: "CPU s", most },
-      failures(name, result)
+      { ...failures(name, result), most: 0 }
     ]
   })
 
-/** It needs kube-controller-manager on the PATH. A release before 1.36 may fail some cases. */
+/** It needs kube-controller-manager on the PATH. The failures have no bound, because a release before 1.36 has some. */
 export const realTimeSuiteBench = (): ReadonlyArray<Measured> => {
   const command = [
     "kube-controller-manager",
