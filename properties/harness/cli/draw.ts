@@ -61,4 +61,4 @@ const run = async ({ check, json: isJson }: Values<typeof flags>): Promise<numbe
 }
 
 export const draw = Command.make("draw", flags, handler(run)).pipe(
-  Command.withDescription("Render the charts as Markdown pages with Mermaid diagrams, in model/charts/"))
+  Command.withDescription("Render the statecharts as Markdown pages with Mermaid diagrams, in model/charts/"))

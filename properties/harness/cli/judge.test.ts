@@ -126,7 +126,7 @@ describe("--allow", () => {
   })
   it.each([
     ["- {property: pod.pod, object: x}", ":1: the entry has no \"reason\""],
-    ["- {property: pod.nod, object: x, reason: y}", "no property or chart has the id \"pod.nod\""]
+    ["- {property: pod.nod, object: x, reason: y}", "no property or statechart has the id \"pod.nod\""]
   ])("rejects %s", (text, message) =>
     expect(judged(sample("audit-good.log"), { allow: scratch.write(text) })).rejects.toThrow(message))
 })

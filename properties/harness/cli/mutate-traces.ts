@@ -20,4 +20,4 @@ export const mutateTraces = Command.make("mutate-traces", {
   ...flags
 }, handler(run)).pipe(
   Command.withAlias("teeth"),
-  Command.withDescription("Mutate traces and report the mutants that no chart or property detects"))
+  Command.withDescription("Mutate traces and report the mutants that no statechart or property detects"))

@@ -25,5 +25,5 @@ const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number>
 }
 
 export const spec = Command.make("spec", flags, handler(run)).pipe(
-  Command.withDescription("Export the specification as a site, and as JSON Schemas, charts and test vectors"),
+  Command.withDescription("Export the specification as a site, and as JSON Schemas, statecharts and test vectors"),
   Command.withExamples([{ command: "plimsoll spec --out plimsoll-spec", description: "Write it to plimsoll-spec/" }]))

@@ -218,8 +218,9 @@ const coverageSection = (packages: ReadonlyArray<PackageShare>): Content => {
 const restSection = ({ otherFailures, othersHeld, specUrl }: Conformance): Content =>
   html`<h2 id="cluster">The rest of the cluster</h2>
     <p>
-      The other components were simulated and checked too. Of their properties and charts, ${count(othersHeld)} held and
-      ${count(otherFailures.length)} did not. A failure here may be the effect of a write by the implementation.
+      The other components were simulated and checked too. Of their properties and statecharts, ${count(othersHeld)}
+      held and ${count(otherFailures.length)} did not. A failure here may be the effect of a write by the
+      implementation.
     </p>
     ${otherFailures.length > 0 && table(otherFailures, specUrl)}`
 

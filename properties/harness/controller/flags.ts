@@ -58,7 +58,7 @@ export const controllerFlags = {
   seed,
   minutes: {
     ...minutes,
-    description: "Wall time limit with shrinking, in minutes (default: none; 10 for a controller with a pod)"
+    description: "Wall time limit with shrinking, in minutes (default: none; 10 for a controller's pod without --runs)"
   },
   failFast,
   shrinkSeconds,

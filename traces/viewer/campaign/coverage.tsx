@@ -64,7 +64,8 @@ export const Coverage = ({ charts }: { charts: ReadonlyArray<CoveredChart> }): J
       <input type="search" aria-label="Filter the charts" placeholder="Filter the charts" value={filter}
         onInput={({ currentTarget }) => setFilter(currentTarget.value)} />
       <span class="muted" role="status">
-        {plural(rows.length, "chart")}, {rows.filter((row) => shareOf(row) === 1).length} with every transition taken
+        {plural(rows.length, "statechart")}, {rows.filter((row) => shareOf(row) === 1).length} with every transition
+        taken
       </span>
     </div>
     <table class="coverage" aria-label="Transitions by chart">

@@ -29,7 +29,7 @@ const matching = (flag: string, pattern: string, ids: ReadonlyArray<string>): Re
     : ids.filter((id) => id === pattern || id === storedId({ property: pattern }))
   if (found.length > 0) return found
   const similar = ids.filter((id) => id.includes(pattern.replace("*", ""))).slice(0, 3)
-  throw new BadInput({ message: `${flag} ${pattern}: no property or chart that this command checks has this id` +
+  throw new BadInput({ message: `${flag} ${pattern}: no property or statechart that this command checks has this id` +
     (similar.length === 0 ? "" : `; similar ids are ${similar.join(", ")}`) })
 }
 

@@ -27,7 +27,8 @@ const counted = (property: Sometimes): Property => ({
 /** Counts the events that are checked against a chart. The conformance check reports the violations. */
 const chartCases = (chart: string, isChecked: boolean): Property => ({
   ...always(chart, conformsTo(chart), [], () => (line) => isChecked && line.chart === chart ? satisfied : undefined),
-  whyUnexercised: () => isChecked ? "no event belonged to this chart" : "charts are checked only with --all-properties"
+  whyUnexercised: () =>
+    isChecked ? "no event belonged to this statechart" : "statecharts are checked only with --all-properties"
 })
 
 /** Throws BadInput for an unknown id in `choice`, and if it leaves out a requirement. */

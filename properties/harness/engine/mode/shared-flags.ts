@@ -27,8 +27,8 @@ export const properties = text(
 
 export const selectionFlags = {
   properties,
-  only: list("Check only these properties and charts: ids, or prefixes like 'kubelet.*' (default: all)"),
-  skip: list("Do not check these properties and charts")
+  only: list("Check only these properties and statecharts: ids, or prefixes like 'kubelet.*' (default: all)"),
+  skip: list("Do not check these properties and statecharts")
 }
 
 export const seed = integer("Seed from which every run is generated (default: random)")
@@ -42,7 +42,7 @@ export const about = {
   ...choice("Generate runs for one focus area only (default: all)", focusAreaNames),
   renamed: focusAreaAliases
 }
-export const allProperties = toggle("Also check Kubernetes' own properties and the charts")
+export const allProperties = toggle("Also check Kubernetes' own properties and the statecharts")
 
 export const secretValues = toggle("Keep the values of Secrets in traces and scenarios, instead of stand-ins")
 
@@ -69,7 +69,8 @@ export const applicationFlags = {
   namespace: { ...text("Namespace of objects that name none (default: default)"), alias: "n" },
   cluster: text("A cluster description, or the output of `kubectl get nodes -o yaml` (default: 6 nodes in 3 zones)"),
   expect: list(
-    "Require available, no-failed-requests, recovers or steady; NAME:rollout,reapply,drain,node,zone,mixed says when"
+    "Require available, no-failed-requests, recovers or steady. NAME:drain,node limits it to some of rollout, " +
+      "reapply, restart, drain, node, zone, mixed, upgrade and rollback"
   ),
   allProperties
 }

@@ -21,7 +21,7 @@ export const statusOf = (claim: Claim, findings: ReadonlyArray<Finding>): ClaimS
 export const reasonOf = ({ exempted, isRequested, kind, premises = 0, reason }: Claim): string => {
   if (reason !== undefined) return reason
   if (kind === "sometimes") return "no run reached it"
-  if (kind === "chart") return "no event belonged to the chart"
+  if (kind === "chart") return "no event belonged to the statechart"
   if (premises > 0) return "an exemption covered every case"
   return isRequested ? unexercisedReason({ premises, exempted }) : "the premise was never true"
 }

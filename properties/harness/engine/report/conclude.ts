@@ -32,7 +32,7 @@ const unexercisedRequests = ({ claims, findings, only = [], undecided }: Evidenc
     else reasons.push({ message: `nothing that --only ${pattern} selects was exercised` })
   }
   if (reasons.length + undecided.length === 0 && claims.every(isIdle)) {
-    reasons.push({ message: "the input has nothing that a property or chart applies to" })
+    reasons.push({ message: "the input has nothing that a property or statechart applies to" })
   }
   return reasons
 }

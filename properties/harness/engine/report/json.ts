@@ -9,7 +9,7 @@ const optional = Schema.optional
 const source = optional(Schema.Struct({ file: Schema.String, line: Schema.Int }))
 
 const Claim = Schema.Struct({
-  id: text("The stable id of a property or chart"),
+  id: text("The stable id of a property or statechart"),
   says: text("The claim as one sentence"),
   kind: Schema.Literals(["always", "leadsTo", "eventually", "sometimes", "chart", "history"]),
   status: Schema.Literals(claimStatuses),
@@ -38,7 +38,7 @@ const Mismatch = Schema.Struct({
 })
 
 const Finding = Schema.Struct({
-  property: text("The id of the violated property or chart"),
+  property: text("The id of the violated property or statechart"),
   kind: Schema.Literals(["safety", "liveness", "conformance", "crash"]),
   says: text("The property as one sentence"),
   objects: Schema.Array(ObjectRef),

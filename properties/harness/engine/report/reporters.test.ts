@@ -49,7 +49,7 @@ describe("the verdict", () => {
     ["--only names an idle claim", { only: ["a.used", "a.idle"] }, 5, "a.idle was never exercised"],
     ["a prefix has an exercised claim", { only: ["a.*"] }, 0, "no property was violated"],
     ["a prefix has none", { only: ["a.*", "b.*"] }, 5, "nothing that --only b.* selects"],
-    ["every claim is idle", { claims: [claim("a.idle", 0)] }, 5, "nothing that a property or chart applies to"],
+    ["every claim is idle", { claims: [claim("a.idle", 0)] }, 5, "nothing that a property or statechart applies to"],
     ["something is undecided", { undecided: ["cut", "cut", "gap"] }, 5, "cut (and 1 more reason)"],
     ["there is a violation too", { ...requesting(0), undecided: ["cut"], findings: [finding()] }, 2, "a.used does not"],
     ["the violation is waived", { findings: [finding({ waiver: "known" })] }, 0, "no property was violated"],
@@ -66,7 +66,7 @@ it("has one line with names for the exercised claims, and one for the others", (
   const claims = [...exercised, ...idle, claim("d.chart", 0, { kind: "chart" })]
   expect(reportText(report({ claims })).split("\n").slice(0, 3)).toEqual([
     "Checked      4 properties (a.one, a.two, a.three and 1 more)",
-    "Not checked  3 properties and 1 chart (of b, c, d): never exercised",
+    "Not checked  3 properties and 1 statechart (of b, c, d): never exercised",
     ""
   ])
 })

@@ -27,12 +27,12 @@ export const limited = (lines: ReadonlyArray<string>, limit: number, isVerbose: 
   return [...lines.slice(0, limit), `… and ${count(lines.length - limit)} more (--verbose lists all)`]
 }
 
-/** "3 properties and 1 chart". */
+/** "3 properties and 1 statechart". */
 const amountOf = (claims: ReadonlyArray<Claim>): string => {
   const charts = claims.filter(({ kind }) => kind === "chart").length
   const properties = plural(claims.length - charts, "property", "properties")
   if (charts === 0) return properties
-  return charts === claims.length ? plural(charts, "chart") : `${properties} and ${plural(charts, "chart")}`
+  return charts === claims.length ? plural(charts, "statechart") : `${properties} and ${plural(charts, "statechart")}`
 }
 
 /** "of storage, kubelet, job and 4 other components", with the most claims first; or the ids, for one component. */

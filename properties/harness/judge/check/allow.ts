@@ -30,7 +30,9 @@ export const readAllowances = (file: string, ids: ReadonlySet<string>): Readonly
     }) as [string, string, string]
     const property = ids.has(rawId) ? rawId : rawId === watchOrder.name ? watchOrder.id : storedId({ property: rawId })
     if (ids.has(property)) return { property, object, reason, where }
-    throw new BadInput({ message: `${where}: no property or chart has the id "${rawId}"; judge --verbose lists them` })
+    throw new BadInput({
+      message: `${where}: no property or statechart has the id "${rawId}"; judge --verbose lists them`
+    })
   })
 
 /** Matches without a regular expression, which a pattern with many stars would make exponential. */

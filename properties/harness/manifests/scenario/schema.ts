@@ -110,7 +110,7 @@ export const Settings = Schema.Struct({
     Schema.Array(Schema.Literals(requirementNames)))),
   expectations: optional(described("CEL expressions that are checked throughout", Schema.Array(Expectation))),
   properties: optional(described("The path of a file of expectations, or of a module of properties", Text)),
-  allProperties: optional(described("Also check Kubernetes' own properties and the charts", Schema.Boolean)),
+  allProperties: optional(described("Also check Kubernetes' own properties and the statecharts", Schema.Boolean)),
   only: optional(described("Check only these properties: ids, or prefixes with a final *", Texts)),
   skip: optional(described("Do not check these properties", Texts)),
   accepted: optional(described("Known violations, which the run ignores with their consequences",

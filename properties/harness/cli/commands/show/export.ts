@@ -59,7 +59,7 @@ const itfLines = (selection: Selection, { chart = "", why }: ExportFlags): Itera
   if (bytes <= itfBytes_max) return lines()
   throw new BadInput({
     message: `--format itf would write ${Math.ceil(bytes / MiB).toLocaleString("en-US")} MiB, more than the limit of ` +
-      `${itfBytes_max / MiB} MiB, because each state repeats all chart instances; select fewer with --why, --chart ` +
+      `${itfBytes_max / MiB} MiB, because each state repeats every statechart; select fewer with --why, --chart ` +
       "or --last" })
 }
 

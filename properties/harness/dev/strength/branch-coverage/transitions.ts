@@ -46,7 +46,7 @@ export const transitionsSection = (campaigns: ReadonlyArray<Taken>): string => {
   return [
     "## Transitions of the charts",
     `${campaigns.length === 1 ? "The campaign" : "Together, the campaigns"} took ` +
-      `**${number(all.length - missed.length)} of ${number(all.length)} chart transitions**.\n` +
+      `**${number(all.length - missed.length)} of ${number(all.length)} statechart transitions**.\n` +
       `Not taken, with a reason: ${number(missed.length - unexplained.length)}. ` +
       `Not taken, without one: ${number(unexplained.length)}.`,
     "A transition is written as `state --event [guard]--> target`. Transitions on `object.seen` do not count,\n" +

@@ -36,7 +36,7 @@ export const runFacts = (summary: Summary, isVerbose: boolean): ReadonlyArray<Fa
   const { rigRuns, wholeClusterRuns } = summary
   const scopes =
     `${count(wholeClusterRuns)} of the whole cluster, ${count(runs - wholeClusterRuns - rigRuns)} about one ` +
-    `component, ${count(rigRuns)} in a component's rig`
+    `component, ${count(rigRuns)} of a component in isolation`
   const others = rested === runs ? "" : `; ${count(runs - rested)} hit ${obstacle} first`
   const generated = plural(runs, isOnlyGenerated ? "run" : "generated run")
   const quiescence = `reached in ${count(rested)} of ${generated}${others}`
@@ -63,11 +63,14 @@ const uncoveredLine = (transition: string): string => {
 export const coverageFacts = (coverage: Coverage, isVerbose: boolean): ReadonlyArray<Fact> => {
   const { reachable, reached, transitions } = coverage
   const uncovered = coverage.untaken()
-  const lines = [`${plural(uncovered.length, "chart transition")} that no run took:`, ...uncovered.map(uncoveredLine)]
+  const lines = [
+    `${plural(uncovered.length, "statechart transition")} that no run took:`,
+    ...uncovered.map(uncoveredLine)
+  ]
   return [
     [
       "Coverage",
-      `${transitions.reached} of ${transitions.reachable} chart transitions; ` +
+      `${transitions.reached} of ${transitions.reachable} statechart transitions; ` +
         `${reached} of ${reachable} state/event pairs`
     ],
     ...listed("Not covered", uncovered.length === 0 || !isVerbose ? [] : lines)

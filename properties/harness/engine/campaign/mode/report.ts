@@ -171,7 +171,7 @@ export const campaignReport = async (
       ...runFacts(summary, context.isVerbose),
       ...listed("Saved inputs", replays),
       ...(isOfOtherSimulator
-        ? listed("Coverage", ["not shown: another version of the simulator counted it, on its own charts"])
+        ? listed("Coverage", ["not shown: another version of the simulator counted it, on its own statecharts"])
         : coverageFacts(coverage, context.isVerbose)),
       ...conditionFacts(conditions, context.isVerbose)
     ],

@@ -23,7 +23,8 @@ describe("the reasons for transitions that are not taken", () => {
   it("are published for what no campaign took, after the transitions that have none", () => {
     const text = transitionsSection([{ "a  x --e--> y": 2, "a  old --e--> y": 0 },
       { "a  x --e--> y": 0, "a  y --e--> x": 0, [names[0]]: 0, [names[1]]: 1 }])
-    expect(text).toContain("**2 of 4 chart transitions**.\nNot taken, with a reason: 1. Not taken, without one: 1.")
+    expect(text)
+      .toContain("**2 of 4 statechart transitions**.\nNot taken, with a reason: 1. Not taken, without one: 1.")
     expect(text.split("\n").filter((line) => line.includes("-->` |") || line.includes("` | "))).toEqual([
       "| a | `y --e--> x` | **No reason is recorded.** |", `| ${names[0].replace("  ", " | `")}\` | ${why} |`])
     const page = withSection(withSection(withSection("# Title\n", "outdated", "transitions"), "kept"), text,
