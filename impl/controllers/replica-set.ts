@@ -8,7 +8,7 @@
 import { controller as make, controllerOf, type Plan, type Seen, type Write } from "#impl/controller.ts"
 import type * as framework from "#impl/controller.ts"
 import { victims } from "#impl/controllers/replica-set/ranking.ts"
-import { perObjectCacheBy } from "#model/internal/per-object-cache.ts"
+import { perObjectCacheBy } from "#model/objects/per-object-cache.ts"
 import { podFromTemplate } from "#impl/controller/pod-template.ts"
 import { readySince } from "#impl/controller/pod-progress.ts"
 import { isSelected } from "#impl/controller/references.ts"

@@ -5,7 +5,7 @@ import type { Words } from "#model/decision-chart.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { perObjectCacheBy } from "#model/internal/per-object-cache.ts"
+import { perObjectCacheBy } from "#model/objects/per-object-cache.ts"
 
 /** What the informer caches held when the sync began. It is the same object for all writes of one sync. */
 export interface Cached<Owner> {

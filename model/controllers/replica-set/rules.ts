@@ -37,7 +37,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import type { Work } from "#model/specification.ts"
-import { perObjectCacheBy } from "#model/internal/per-object-cache.ts"
+import { perObjectCacheBy } from "#model/objects/per-object-cache.ts"
 
 export interface View extends OwnerView<ReplicaSet> {
   /** Counts the related pods on a node, for the order of deletions. */

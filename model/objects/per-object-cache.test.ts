@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import { perObjectCacheBy } from "#model/internal/per-object-cache.ts"
+import { perObjectCacheBy } from "#model/objects/per-object-cache.ts"
 
 const objects = Array.from({ length: 6 }, (_, size) => ({ size }))
 
