@@ -62,7 +62,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   confirm: async () => (await import("#properties/harness/dev/bench/confirm.ts")).confirmBench(),
   traffic: async () => (await import("#properties/harness/dev/bench/traffic.ts")).trafficBench(),
   size: async () => (await import("#properties/harness/dev/bench/size.ts")).sizeBench(500),
-  "size-limit": async () => (await import("#properties/harness/dev/bench/size.ts")).sizeBench(5_000),
+  "size-limit": async () => (await import("#properties/harness/dev/bench/size.ts")).sizeLimitBench(),
   openb: async () => workloadBench(openb!, base),
   "openb-whole": async () => wholeWorkloadBench(openb!),
   answers: async () => (await import("#properties/harness/dev/bench/api-responses.ts")).answersBench(print),
@@ -91,7 +91,7 @@ if (typeof unmet === "string") {
   console.error(`bench: --only serve ${unmet}`)
   process.exit(64)
 }
-/** These take up to half an hour each, or need other programs, so they run only when they are named. */
+/** These take up to an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
   : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling"].includes(group)
     && !["etcd", "kubelet", "kube-proxy", "cloud", "suites", "suite-real-time"].includes(group)

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 
-/** The CPU time after which a large run is stopped. */
-export const largeBudget_s = 30 * 60
+/** The CPU time after which a large run is stopped. All of openb needs over half of it on a slow machine. */
+export const largeBudget_s = 60 * 60
 
 export interface Usage {
   readonly stdout: string
