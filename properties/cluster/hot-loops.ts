@@ -24,6 +24,7 @@ import { committed, type History, isChange } from "#properties/framework/history
 import { always, satisfied, type Property, type MonitorResult } from "#properties/framework/property.ts"
 import { relist_ms, request_ms } from "#properties/framework/history/bounds.ts"
 import { kindOfWriter, writerOf } from "#properties/framework/history/clients.ts"
+import { resourcesIn } from "#properties/framework/history/store.ts"
 
 /**
  * The allowed rate, and also the burst size. A key that keeps failing is tried 14 times in its first minute (5 ms,
@@ -61,12 +62,16 @@ const isForDeletedNode = (history: History, actor: string, key: string): boolean
 const lacksWatch = ({ at_ms, informers }: History, actor: string): boolean => informers.of(actor).some((entity) =>
   informers.withoutWatch(actor, entity).some(({ from_ms, to_ms }) => from_ms < at_ms - request_ms && at_ms <= to_ms))
 
-/** The object that a delayed external process has created for a deleted pod. The garbage collector deletes it again. */
+/**
+ * The object that a delayed component has created for a deleted owner. The garbage collector deletes it again, which
+ * triggers the next sync. A creation does not confirm the owner (pkg/controller/daemon snapshot, deleteHistory, v1.36).
+ */
 const staleCreationsAt = ({ able, now }: History, line: Line): ReadonlyArray<string> => {
   const { at_ms, event } = line
-  if (event.type !== "object.created" || kindOfWriter(event.writer ?? "") !== "external") return []
-  const owner = (event.object as ApiObject).metadata.ownerReferences?.find(({ kind }) => kind === "Pod")
-  const isStale = owner !== undefined && !now.pods.get(owner.uid) && able.wasDelayed("external", at_ms, at_ms)
+  if (event.type !== "object.created" || !able.wasDelayed(kindOfWriter(event.writer ?? ""), at_ms, at_ms)) return []
+  const { ownerReferences: owners = [] } = (event.object as ApiObject).metadata
+  const exists = (uid: string): boolean => resourcesIn(now).some((resource) => now[resource].get(uid) !== undefined)
+  const isStale = owners.length > 0 && !owners.some(({ uid }) => exists(uid))
   return isStale ? [event.key.slice("/registry/".length)] : []
 }
 

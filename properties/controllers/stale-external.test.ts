@@ -61,24 +61,28 @@ it("a PDB may keep an old size after a pod's change only if the new size was hel
   expect(after(external())).toContain("expectedPods 1, expected 3")
 })
 
-it("a PVC of a deleted pod may be collected again and again only while its creator is delayed", () => {
-  const claims = "persistentvolumeclaims"
+it.each([
+  ["PersistentVolumeClaim", "Pod"],
+  ["ControllerRevision", "DaemonSet"]
+])("a %s may be collected again and again only if its %s is gone and its creator is delayed", (kind, ownerKind) => {
+  const [resource, owners] = [kind, ownerKind].map((name) => `${name.toLowerCase()}s`)
   const after = (outcomes) => {
     for (let at_ms = 0; at_ms < 10_000; at_ms += 100) {
-      const claim = objectOf("PersistentVolumeClaim", "data", {}, { ...ownedBy("Pod", "gone"), uid: `${at_ms}` })
-      outcomes.put(at_ms, claims, claim).writtenBy("external/manager")
+      const child = objectOf(kind, "data", {}, { ...ownedBy(ownerKind, "web"), uid: `${at_ms}` })
+      outcomes.put(at_ms, resource, child).writtenBy("external/manager")
       outcomes.event(at_ms, "controller-manager/0", {
         type: "request.sent",
         verb: "delete",
-        resource: claims,
+        resource,
         key: "default/data"
       })
-      outcomes.drop(at_ms, claims, claim)
+      outcomes.drop(at_ms, resource, child)
     }
     return outcomes.check("cluster.no-hot-loop")
   }
-  expect(after(held("pods"))).toBe("stale-cache")
+  expect(after(held(owners))).toBe("stale-cache")
   expect(after(external())).toContain("more than 60 times")
+  expect(after(held(owners).put(0, owners, objectOf(ownerKind, "web")))).toContain("more than 60 times")
 })
 
 it("a PDB's failed sync may be reported again only for a change of a pod", () => {
