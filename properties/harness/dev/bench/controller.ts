@@ -13,7 +13,6 @@ import { temporaryDirectory } from "#properties/harness/engine/processes/tempora
 import { faultTypes, needsVirtualTime } from "#properties/harness/manifests/scenario/controller-faults.ts"
 
 const trials = 30
-const references = 2
 const example = (file: string): string => packageFile(`examples/operator/${file}`)
 
 interface Cost {
@@ -37,14 +36,13 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
     const whole = costOf(checkout, example("workload.scenario.yaml"), trials)
     return { cpu_s: (whole.cpu_s - start.cpu_s) / trials, wall_s: (whole.wall_s - start.wall_s) / trials }
   }
-  const idleCpu_s = (checkout: string, advance: string): number => {
+  const idleCpu_s = (checkout: string): number => {
     const file = join(directory, "idle.scenario.yaml")
     const manifests = [example("crd.yaml"), example("database.yaml")]
-    writeFileSync(file, JSON.stringify({ manifests, steps: [{ advance }] }))
-    return costOf(checkout, file, 0).cpu_s / references
+    writeFileSync(file, JSON.stringify({ manifests, steps: [{ advance: "1h" }] }))
+    return costOf(checkout, file, 0).cpu_s
   }
-  const idleHour_s = (checkout: string): number => idleCpu_s(checkout, "2h") - idleCpu_s(checkout, "1h")
-  const idle_s = idleHour_s(packageFile("."))
+  const idle_s = idleCpu_s(packageFile("."))
   const theirs = trialCost(base)
   const ours = trialCost(packageFile("."))
   return [
@@ -63,8 +61,8 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
       unit: "times",
       least: 1 / slowdownInTurns_max
     },
-    { name: "a further idle simulated hour", value: idle_s, unit: "CPU seconds" },
-    { name: "that time / that of the base", value: idle_s / idleHour_s(base), unit: "times", most: slowdownInTurns_max }
+    { name: "the trials without faults of an idle simulated hour", value: idle_s, unit: "CPU seconds" },
+    { name: "that time / that of the base", value: idle_s / idleCpu_s(base), unit: "times", most: slowdownInTurns_max }
   ]
 }
 
