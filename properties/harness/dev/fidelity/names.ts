@@ -5,7 +5,8 @@
 import type { Json } from "#properties/harness/dev/fidelity/recorded-requests.ts"
 
 const generatedName = /^(.*-)[bcdfghjklmnpqrstvwxz2456789]{5}$/
-const uid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
+const anyUid = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g
+const uid = new RegExp(`^${anyUid.source}$`)
 /** An address in the Service CIDR of both servers. */
 const clusterIP = /^10\.96\.\d+\.\d+$/
 const timestampPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
@@ -62,9 +63,7 @@ export class Names {
   text(real: string): string {
     const counterpart = this.#simulatedValues.get(real)
     if (counterpart !== undefined) return counterpart
-    for (const [name, translated] of this.#simulatedValues) if (uid.test(name)
-      && real.includes(name)) return real.replace(name, translated)
-    return real
+    return real.replace(anyUid, (found) => this.#simulatedValues.get(found) ?? found)
   }
 
   path(real: string): string {
