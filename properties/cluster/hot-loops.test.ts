@@ -40,13 +40,13 @@ it("that of an external scheduler is known only if its writes to a possible vict
   expect(after(1, 500)).toContain("more than 60 times")
 })
 
-it("an external scheduler's four failed attempts to patch an unbound pod count once", () => {
+it.each(["external/scheduler", "scheduler/0"])("four failed patches of an unbound pod by %s count once", (actor) => {
   const every = (interval_ms: number, code: number): string => {
     const outcomes = new Outcomes().put(0, "pods", objectOf("Pod", "web"))
     const patch = { type: "request.sent", verb: "patch", resource: "pods", key: "default/web" }
     for (let at_ms = 0; at_ms < 10_000; at_ms += interval_ms) {
-      outcomes.event(at_ms, "external/scheduler", patch, `1.${at_ms}`)
-      outcomes.event(at_ms, "external/scheduler", { type: "request.answered", code }, `1.${at_ms}`)
+      outcomes.event(at_ms, actor, patch, `1.${at_ms}`)
+      outcomes.event(at_ms, actor, { type: "request.answered", code }, `1.${at_ms}`)
     }
     return outcomes.check("cluster.no-hot-loop")
   }

@@ -8,7 +8,7 @@
  * property checks. Each write of one permits one of the other.
  * - A component that lost a watch acts on a stale cache until it relists, and other components undo its writes, such as
  * a mirror pod of a deleted Node. The same holds for a silent watch on a server whose etcd member is paused.
- * - The attempts of an external scheduler at one write of an unbound pod count once.
+ * - The attempts of a scheduler at one write of an unbound pod count once.
  * - A request that the server has postponed with Retry-After counts once. The client's chart checks the wait.
  * - The scheduler preempts a mirror pod as any other (pkg/scheduler has no case for them, v1.36). Its static pod runs
  * on, and the kubelet creates the mirror pod again. Each such deletion counts as a user's operation on that pod.
@@ -96,7 +96,8 @@ const refundOf = (history: History, line: Line, object: string, contended: Reado
   if (event.code === 409 && object.startsWith("nodes/") && actor.split("/").includes("cloud-controller-manager")) {
     return 1 - conflictOverNode
   }
-  if (event.code >= 500 && actor === relayOf("scheduler") && isUnboundPod(history, object)) return 1 - 1 / patchAttempts
+  const isScheduler = actor === relayOf("scheduler") || componentOf(actor) === "scheduler"
+  if (event.code >= 500 && isScheduler && isUnboundPod(history, object)) return 1 - 1 / patchAttempts
   return 0
 }
 
