@@ -248,6 +248,9 @@ it("a pod waits for a preemption no longer than the victim's grace period", () =
   const isLate = (delay_ms) =>
     violates("kubelet.admission-prompt", delayed(events.lines, events("podWorker.started").at(-1), delay_ms))
   expect([isLate(29_000), isLate(45_000)]).toEqual([false, true])
+  const startsLate = (delay_ms) =>
+    violates("kubelet.image-pulled-promptly", delayed(events.lines, events("container.created").at(-1), delay_ms))
+  expect([startsLate(29_000), startsLate(45_000)]).toEqual([false, true])
 })
 
 it("a static pod waits for no live read of the Node once every pod with a selector is admitted", () => {

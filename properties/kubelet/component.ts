@@ -68,7 +68,7 @@ const preemptionInProgress = {
   reason: "Kubernetes' kubelet handles no other pod while it waits for a preempted one to stop (HandlePodAdditions)."
 }
 
-const preemptionWaits = (history: History, { spec }: Pod): ReadonlyArray<Postponement> => {
+export const preemptionWaits = (history: History, { spec }: Pod): ReadonlyArray<Postponement> => {
   const victims = history.part(Kubelets).workers(`kubelet/${spec.nodeName}`)
   return victims.flatMap(({ evictions, uid }) => {
     const preempted = evictions.find(({ event }) => event.type === "podWorker.preempted")

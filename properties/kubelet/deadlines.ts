@@ -13,11 +13,13 @@ import {
   about, always, type Always, type Invariants, type MonitorResult, needing, type Violation
 } from "#properties/framework/property.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
+import { preemptionWaits } from "#properties/kubelet/component.ts"
 
 interface Deadline {
   readonly pod: Pod
   readonly what: string
-  readonly since_ms: number
+  /** A preemption on the node postpones it. */
+  since_ms: number
   readonly allowed_ms: number
 }
 /** A kubelet sends the requests for its pods one at a time. */
@@ -54,7 +56,11 @@ export class Deadlines {
     const { able, at_ms } = this.#history
     if (at_ms <= this.#earliest_ms) return undefined
     let earliest_ms = Infinity
-    for (const { allowed_ms, pod, since_ms, what } of this.#open.values()) {
+    for (const deadline of this.#open.values()) {
+      for (const { until_ms } of preemptionWaits(this.#history, deadline.pod)) {
+        deadline.since_ms = Math.max(deadline.since_ms, until_ms)
+      }
+      const { allowed_ms, pod, since_ms, what } = deadline
       earliest_ms = Math.min(earliest_ms, since_ms + allowed_ms)
       if (at_ms - since_ms <= allowed_ms) continue
       const kubelet = `kubelet/${pod.spec.nodeName}`
