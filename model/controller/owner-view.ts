@@ -178,14 +178,22 @@ const standingWith = perObjectCacheBy(({ selector = {} }: Selecting["spec"], pod
   matches: isSelected(selector, pod)
 }))
 
+const listsOfCaches = new WeakSet<ReadonlyArray<Pod>>()
+
+/** True for the pods that `cachedIn` has listed. A caller that builds its own view may change its pods in place. */
+export const areImmutable = (pods: ReadonlyArray<Pod>): boolean => listsOfCaches.has(pods)
+
+/** The cache's objects and lists must never change in place. */
 export const cachedIn = <Owner extends Selecting>(pods: Cache<Pod>, owner: Owner): Cached<Owner> => {
   const { namespace = "", uid } = owner.metadata
   const selects = (pod: Pod): boolean => isSelected(owner.spec.selector ?? {}, pod)
   const standings = standingWith(owner.spec).of(pods.by("owner", uid))
   const controlled = standings.filter((standing) => standing.namespace === namespace)
+  const selected = controlled.filter(({ matches }) => matches).map(({ pod }) => pod)
+  listsOfCaches.add(selected)
   return {
     owner,
-    pods: controlled.filter(({ matches }) => matches).map(({ pod }) => pod),
+    pods: selected,
     unselected: controlled.filter(({ matches }) => !matches).map(({ pod }) => pod),
     orphans: pods.by("orphan", namespace).filter(selects)
   }

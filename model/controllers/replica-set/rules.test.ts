@@ -4,7 +4,7 @@ import { now_ms, patched, time } from "#model/composition/requests.ts"
 import { deploymentWith } from "#model/composition/samples.ts"
 import { idleView } from "#model/controller/owner-view.ts"
 import { alone } from "#model/controllers/replica-set/ranking.ts"
-import { deletion, due, type View } from "#model/controllers/replica-set/rules.ts"
+import { censusOf, deletion, due, type View } from "#model/controllers/replica-set/rules.ts"
 
 it("owes a missing pod only if the template has labels", () => {
   const workWith = (labels: object): Array<string> => {
@@ -32,4 +32,13 @@ it("one sync may not delete two ready pods and spare an unscheduled one", () => 
   expect(allowsAfter(first, second)).toBe(false)
   expect(allowsAfter(first, unscheduled)).toBe(true)
   expect(allowsAfter(unscheduled, second)).toBe(true)
+})
+
+it("a new view counts a pod that its caller has changed in place", () => {
+  const owner = { spec: { template: { metadata: {} } } }
+  const pods = [{ metadata: {}, status: { phase: "Running" } }]
+  const replicas = () => censusOf({ cached: { owner, pods } }).counts.replicas
+  expect(replicas()).toBe(1)
+  pods[0].status.phase = "Failed"
+  expect(replicas()).toBe(0)
 })

@@ -9,6 +9,7 @@ import { controllerOf, isSelected } from "#model/controller.ts"
 import { type Claiming, claimWork, dueClaims, refersToOwner } from "#model/controller/claims.ts"
 import { expected, hasObservedOwnWrites, meetsExpectations } from "#model/controller/expectations.ts"
 import {
+  areImmutable,
   cachedPod,
   oncePerSync,
   ownerTerms,
@@ -97,15 +98,18 @@ interface Census {
   readonly availableFrom_ms: ReadonlyArray<number>
 }
 
-const traitsOf = perObjectCacheBy(({ template }: ReplicaSet["spec"], pod: Pod) => ({
+type Traits = Readonly<Record<"isActive" | "isReady" | "isFullyLabeled" | "isTerminating", boolean>>
+
+const traitsOf = ({ template }: ReplicaSet["spec"], pod: Pod): Traits => ({
   isActive: isActive(pod),
   isReady: isActive(pod) && isReady(pod),
   isFullyLabeled: isActive(pod) && contains(pod.metadata.labels, template.metadata.labels ?? {}),
   isTerminating: hasDeletionTimestamp(pod) && !isOver(pod)
-}))
+})
+const knownTraits = perObjectCacheBy(traitsOf)
 
 export const censusOf = oncePerSync<ReplicaSet, Census>(({ owner: { spec }, pods }) => {
-  const traits = traitsOf(spec).of(pods)
+  const traits = areImmutable(pods) ? knownTraits(spec).of(pods) : pods.map((pod) => traitsOf(spec, pod))
   const active = pods.filter((_, index) => traits[index]!.isActive)
   const ready = pods.filter((_, index) => traits[index]!.isReady)
   const wait_ms = 1_000 * (spec.minReadySeconds ?? 0)
