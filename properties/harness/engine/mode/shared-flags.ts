@@ -69,7 +69,7 @@ export const applicationFlags = {
   namespace: { ...text("Namespace of objects that name none (default: default)"), alias: "n" },
   cluster: text("A cluster description, or the output of `kubectl get nodes -o yaml` (default: 6 nodes in 3 zones)"),
   expect: list(
-    "Require available, no-failed-requests, recovers or steady. NAME:drain,node limits it to some of rollout, " +
+    "Require available, no-failed-requests, recovers or steady. NAME:drain,node chooses when, from rollout, " +
       "reapply, restart, drain, node, zone, mixed, upgrade and rollback"
   ),
   allProperties

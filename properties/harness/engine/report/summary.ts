@@ -52,7 +52,7 @@ const casesText = ({ clock, exempted, id, premises = 0 }: Claim): string => {
   const names = used.map(([name, cases]) => `${name} ${count(cases)}`).join(", ")
   const exemptions = used.length === 0 ? "" : `, ${count(total(exempted))} exempted (${names})`
   const percent = clock && Math.round((100 * clock.running_ms) / clock.faulty_ms)
-  const share = percent === undefined ? "" : `; its clock ran in ${percent}% of the faulty phases`
+  const share = percent === undefined ? "" : `; its clock ran in ${percent}% of the faulty phases since its first work`
   return `  ${id}: ${plural(premises, "case")}${exemptions}${share}`
 }
 
