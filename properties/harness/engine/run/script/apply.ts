@@ -8,6 +8,7 @@ import { isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { isAccepted as isKnown } from "#properties/application/accepted.ts"
 import { settingsOf, withoutMarks } from "#properties/harness/engine/objects/marks.ts"
 import { hookOf, isHook, methodOf, toolOf } from "#properties/harness/engine/objects/tools.ts"
+import { forcedWarning } from "#properties/harness/engine/run/script/conflicts.ts"
 import { prunedObjects } from "#properties/harness/engine/run/script/prune.ts"
 import { decodedField, type Rejection, rejectionOf } from "#properties/harness/engine/run/script/rejection.ts"
 import {
@@ -174,7 +175,8 @@ export class Applier {
         const subject = subjectOf(object)
         const onWarning = (message: string): void =>
           void warnings.push({ id: "step.api-warning", subject, message, ...decodedField(message) })
-        const write = { object, script, onWarning }
+        const onForced = (conflict: ApiError): void => void warnings.push(forcedWarning(subject, conflict))
+        const write = { object, script, onWarning, onForced }
         let rejection = sizeRejection(object) ?? (yield* this.#one(write))
         const isForced = rejection !== undefined && toolOf(object).forces(object)
         if (isForced && (yield* this.#delete([object], stage)) === undefined) {

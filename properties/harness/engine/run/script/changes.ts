@@ -11,6 +11,7 @@ import type { Workload } from "#properties/application/state.ts"
 import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
 import { stuckRollback } from "#properties/known-defects/stuck-rollback.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { stepManager } from "#properties/harness/engine/run/script/conflicts.ts"
 import { decodedField } from "#properties/harness/engine/run/script/rejection.ts"
 import { type Action, retried, type Stage, until } from "#properties/harness/engine/run/script/stage.ts"
 
@@ -26,10 +27,25 @@ export const patchWithWarnings =
     const onWarning = (text: string): void => void warnings.push(
       { id: "step.api-warning", subject, message: `its patch got a warning: ${text}`, ...decodedField(text) })
     const { name, namespace, resource } = target
-    return Effect.as(client.patch(resource as Resource, namespace, name, body, type, { onWarning }), warnings)
+    const options = { fieldManager: stepManager, onWarning }
+    return Effect.as(client.patch(resource as Resource, namespace, name, body, type, options), warnings)
   }))
 
 const patch = (step: Omit<StepOf<"patch">, "type">): Action => Effect.asVoid(patchWithWarnings(step))
+
+const scaleTo = ({ name, namespace, resource }: Target, replicas: number): Action =>
+  Effect.gen(function*() {
+    const client = yield* Client
+    yield* retried(client.send({
+      verb: "patch",
+      resource: resource as Resource,
+      subresource: "scale",
+      namespace,
+      name,
+      patch: { spec: { replicas } },
+      fieldManager: stepManager
+    }))
+  })
 
 export const remove = ({ cascade = "Background", force, target }: Omit<StepOf<"delete">, "type">): Action =>
   retried(Effect.flatMap(Client, (client) => client.delete(target.resource as Resource, target.namespace, target.name,
@@ -127,10 +143,10 @@ export class Changes {
     })
   }
 
-  scale({ for_ms, replicas, target: { name, namespace, resource } }: StepOf<"scale">): Action<Action> {
+  scale({ for_ms, replicas, target }: StepOf<"scale">): Action<Action> {
+    const { name, namespace, resource } = target
     return Effect.flatMap(Client, (client) =>
       Effect.flatMap(retried(client.getScale(resource as Resource, namespace, name)), ({ metadata, spec }) =>
-        this.#change(metadata.uid, spec.replicas ?? 0, replicas, for_ms, (value) =>
-          retried(client.scale(resource as "deployments", namespace, name, value)))))
+        this.#change(metadata.uid, spec.replicas ?? 0, replicas, for_ms, (value) => scaleTo(target, value))))
   }
 }

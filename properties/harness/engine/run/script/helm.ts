@@ -1,7 +1,6 @@
 /**
  * Repeats what Helm sent in one command, with its waits for hooks.
- * Deviates: Helm 3 computes its patches from the live objects, and a run repeats those of the recording. A conflict
- * with the run's own kubectl steps is forced, as the operator who caused it would do.
+ * Deviates: Helm 3 computes its patches from the live objects, and a run repeats those of the recording.
  */
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
@@ -26,7 +25,8 @@ import {
   type Stage
 } from "#properties/harness/engine/run/script/stage.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
-import { isConflictWithKubectl, needsManagers } from "#properties/harness/engine/run/script/write.ts"
+import { forcedWarning, isConflictWithKubectl } from "#properties/harness/engine/run/script/conflicts.ts"
+import { needsManagers } from "#properties/harness/engine/run/script/write.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 
@@ -38,7 +38,7 @@ const objectOf = ({ kind, name, write }: HelmRequest): ScriptObject => {
 export const subjectOfRequest = (request: HelmRequest): string => subjectOf(objectOf(request))
 
 /** Returns the API server's refusal. A write that an earlier step or attempt has already made succeeds. */
-const send = (write: Mutation, attempt = 1): Action<ApiError | undefined> =>
+const send = (write: Mutation, onForced: (conflict: ApiError) => void, attempt = 1): Action<ApiError | undefined> =>
   Effect.gen(function* () {
     const client = yield* Client
     const error = yield* Effect.catch(retried(Effect.as(client.send(write), undefined)), Effect.succeed)
@@ -46,11 +46,12 @@ const send = (write: Mutation, attempt = 1): Action<ApiError | undefined> =>
     const creates = write.verb === "create" || (write.verb === "patch" && write.type === "apply")
     if (error._tag === "NotFound" && !creates) return undefined
     if (isConflictWithKubectl(error)) {
-      return yield* send({ ...write, force: true } as Mutation)
+      onForced(error)
+      return yield* send({ ...write, force: true } as Mutation, onForced)
     }
     if (!mayPass(error) || attempt === attempts_max) return error
     yield* Effect.sleep(poll_ms)
-    return yield* send(write, attempt + 1)
+    return yield* send(write, onForced, attempt + 1)
   })
 
 const withoutManager = (write: Mutation, { script }: Stage): Mutation | undefined => {
@@ -85,15 +86,16 @@ const repeat = (command: HelmCommand, stage: Stage): Action<Applied> =>
       const object = objectOf(request)
       const subject = subjectOf(object)
       const deletion = awaitDeletion(write.resource as Resource, object, stage)
+      const onForced = (conflict: ApiError): void => void warnings.push(forcedWarning(subject, conflict))
       let stopped: Ending | undefined
       if (request.awaits === true && write.verb === "delete") stopped = yield* deletion
       else {
-        const refusal = yield* send((isOnlyWrite(request) && withoutManager(write, stage)) || write)
+        const refusal = yield* send((isOnlyWrite(request) && withoutManager(write, stage)) || write, onForced)
         if (refusal !== undefined) {
           stage.wrote({ type: "step.rejected", subject, ...rejectionOf(refusal, request.kind) })
           isAccepted &&= isKnown(stage.script.accepted ?? [], "app.step-succeeds", subject)
         } else if (request.awaits === true) {
-          stopped = yield* awaitHealth(object, stage, Effect.andThen(deletion, send(write)))
+          stopped = yield* awaitHealth(object, stage, Effect.andThen(deletion, send(write, onForced)))
         }
       }
       for (const message of request.warnings ?? []) {

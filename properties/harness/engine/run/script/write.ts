@@ -6,12 +6,13 @@
 import { Effect } from "effect"
 import { schemaAt } from "#impl/api-server/schema-tree.ts"
 import { Client } from "#impl/client.ts"
-import { type ApiError, hasCause } from "#impl/client/errors.ts"
+import type { ApiError } from "#impl/client/errors.ts"
 import type { Script, ScriptObject } from "#model/events/steps.ts"
 import type { GivenObject, Resource } from "#model/kinds.ts"
 import { builtInKind, isDefinition } from "#model/kinds/catalogue.ts"
 import { settingsOf } from "#properties/harness/engine/objects/marks.ts"
 import { methodOf, toolOf } from "#properties/harness/engine/objects/tools.ts"
+import { isConflictWithKubectl } from "#properties/harness/engine/run/script/conflicts.ts"
 import type { Action } from "#properties/harness/engine/run/script/stage.ts"
 import { threeWayPatch } from "#properties/harness/engine/run/script/three-way-patch.ts"
 
@@ -22,6 +23,7 @@ export interface Write {
   readonly last: ScriptObject | undefined
   readonly script: Script
   readonly onWarning: (text: string) => void
+  readonly onForced: (conflict: ApiError) => void
 }
 
 /**
@@ -30,12 +32,6 @@ export interface Write {
  */
 export const needsManagers = ({ steps }: Script): boolean =>
   steps.length === 0 || steps.some((step) => step.type === "apply" || "select" in step)
-
-/** Kubernetes names the other manager only in the message of each cause. */
-export const isConflictWithKubectl = (error: ApiError): boolean =>
-  hasCause(error, "FieldManagerConflict") &&
-  "status" in error &&
-  error.status.details!.causes!.every(({ message }) => message?.includes('with "kubectl"'))
 
 /** A copy of `target` that has the value of `source` at the path, or lacks it as `source` does. */
 const withValueOf = (target: unknown, source: unknown, [key, ...rest]: ReadonlyArray<string>): unknown => {
@@ -88,7 +84,7 @@ const replace = (write: Write): Action<unknown> =>
     yield* client.update(resource, { ...object, metadata: { ...object.metadata, resourceVersion } } as GivenObject)
   })
 
-const applyOnServer = ({ object, onWarning, resource }: Write): Action<unknown> =>
+const applyOnServer = ({ object, onForced, onWarning, resource }: Write): Action<unknown> =>
   Effect.flatMap(Client, (client) => {
     const { name, namespace = "" } = object.metadata
     const send = (force: boolean): Action<unknown> => {
@@ -100,8 +96,10 @@ const applyOnServer = ({ object, onWarning, resource }: Write): Action<unknown> 
       } as const
       return client.patch(resource, namespace, name, object, "apply", options)
     }
-    // An operator who has caused a conflict with kubectl would force the apply.
-    return Effect.catchIf(send(settingsOf(object)?.respectsManagers !== true), isConflictWithKubectl, () => send(true))
+    return Effect.catchIf(send(settingsOf(object)?.respectsManagers !== true), isConflictWithKubectl, (conflict) => {
+      onForced(conflict)
+      return send(true)
+    })
   })
 
 const send = (write: Write): Action<unknown> => {
