@@ -2,7 +2,8 @@
  * The specification as plain JSON data. Each chart, event, limit, property and invariant is listed once, and the others
  * refer to it by its `name`, `type`, `id` or `number`. Text is plain, except that backticks enclose code. A number that
  * JSON cannot hold is the string "Infinity" or "-Infinity".
- */
+ */import type { FieldRowSpec } from "#properties/harness/spec/fields.ts"
+
 export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }
 export type JsonObject = { readonly [key: string]: Json }
 
@@ -19,6 +20,7 @@ export interface Specification {
   readonly invariants: ReadonlyArray<InvariantSpec>
   readonly exemptions: ReadonlyArray<ExemptionSpec>
   readonly defects: ReadonlyArray<DefectSpec>
+  readonly fields: ReadonlyArray<FieldRowSpec>
   /** By the name of a component. */
   readonly suites: Readonly<Record<string, ReadonlyArray<CaseSpec>>>
 }

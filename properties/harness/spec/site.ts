@@ -8,9 +8,10 @@ import { storedVectors } from "#properties/harness/spec/chart-vectors.ts"
 import type { Specification } from "#properties/harness/spec/shape.ts"
 import { componentPage } from "#properties/harness/spec/site/component-page.ts"
 import { invariantsPageHtml } from "#properties/harness/spec/site/invariants-page.ts"
-import { Catalogue, invariantsPage, Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import { Catalogue, fieldsPage, invariantsPage, Links, pageOf } from "#properties/harness/spec/site/links.ts"
 import { searchIndex } from "#properties/harness/spec/site/search-index.ts"
 import { startPage } from "#properties/harness/spec/site/start-page.ts"
+import { fieldsPageHtml } from "#properties/harness/spec/site/fields-page.ts"
 
 /** The content of each file, by its path from the root of the site. The pages also link the files of data/. */
 export const siteFiles = (specification: Specification): Map<string, string> => {
@@ -20,6 +21,7 @@ export const siteFiles = (specification: Specification): Map<string, string> => 
   return new Map([
     page("index.html", startPage),
     page(invariantsPage, invariantsPageHtml),
+    page(fieldsPage, fieldsPageHtml),
     ...specification.components.map((component) =>
       page(pageOf(component.name), (links) => componentPage(links, component))),
     ...["site.js", "site.css", "engine.js", "THIRD-PARTY-LICENSES.txt"].map((name): [string, string] =>

@@ -16,6 +16,7 @@ import { defectsOf } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { isSource, needsOf, prefixesOf, sources } from "#properties/framework/required-events.ts"
+import { fieldSpecs } from "#properties/harness/spec/fields.ts"
 
 const units: ReadonlyArray<readonly [RegExp, string]> = [
   [/_per_s(_|$)/, "per second"],
@@ -136,6 +137,7 @@ export const specification = (): Specification => {
     invariants: invariantSpecs(properties),
     exemptions,
     defects,
+    fields: fieldSpecs(),
     suites: suiteSpecs()
   }
 }

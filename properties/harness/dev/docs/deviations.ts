@@ -1,28 +1,65 @@
-/** Generates the table at the end of docs/deviations.md. Run it with `npm run deviations`. */
+/** Generates the tables of docs/deviations.md. Run it with `npm run deviations`. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { defaultControllers, defaultPlugins, type Support } from "#model/default-components.ts"
+import { allRows, type NamedRow } from "#model/objects/fields.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
 export const pageFile = packageFile("docs/deviations.md")
-const tableHead = "| Name | Simulated |\n|---|---|\n"
 
-const supportText = (support: Support): string => {
-  if ("missing" in support) return `**No.** ${support.missing}`
-  if ("gate" in support) return "No. The feature gate is off by default"
-  return support.limit === undefined ? "Yes" : `Yes: ${support.limit}`
+/** A name, and the other cells of its row. Names with the same cells share a row. */
+interface Entry {
+  readonly name: string
+  readonly cells: string
 }
 
-export const page = (): string => {
-  const components = [
-    ...Object.entries(defaultPlugins),
-    ...Object.entries(defaultControllers).map(([name, support]) => [`${name}-controller`, support] as const)
-  ]
-  const rows = [...groupBy(components, ([, support]) => supportText(support))].map(
-    ([text, same]) => `| ${same.map(([name]) => name).join(", ")} | ${text} |\n`
-  )
-  const [introduction] = readFileSync(pageFile, "utf8").split(tableHead)
-  return introduction + tableHead + rows.join("")
+const limitsOf = (support: Support): ReadonlyArray<string> => {
+  if ("missing" in support) return [`**No.** ${support.missing}`]
+  return "limit" in support ? [`Yes: ${support.limit}`] : []
 }
+
+const components: ReadonlyArray<Entry> = [
+  ...Object.entries(defaultPlugins),
+  ...Object.entries(defaultControllers).map(([name, support]) => [`${name}-controller`, support] as const)
+].flatMap(([name, support]) => limitsOf(support).map((cells) => ({ name, cells })))
+
+const nameOf = ({ isAnnotation, name, type }: NamedRow): string => `\`${isAnnotation ? name : `${type}.${name}`}\``
+
+const gaps: ReadonlyArray<Entry> = allRows.flatMap((row) =>
+  row.gaps
+    .filter(({ isAssumption }) => isAssumption !== true)
+    .map(({ decides, says }) => ({ name: nameOf(row), cells: `${decides} | ${says}` }))
+)
+
+const assumptions: ReadonlyArray<Entry> = allRows.flatMap((row) => {
+  const sentences = row.gaps.filter(({ isAssumption }) => isAssumption === true).map(({ says }) => says)
+  if (row.support === "modelled" && row.note !== undefined) sentences.push(row.note)
+  return sentences.map((cells) => ({ name: nameOf(row), cells }))
+})
+
+const names_max = 6
+
+const rowsOf = (entries: ReadonlyArray<Entry>): ReadonlyArray<string> =>
+  [...groupBy(entries, ({ cells }) => cells)].map(([cells, same]) => {
+    const names = [...new Set(same.map(({ name }) => name))]
+    const list = names.length > names_max ? `${names[0]} and ${names.length - 1} more` : names.join(", ")
+    return `| ${list} | ${cells} |`
+  })
+
+/** By the first line of each table. */
+const tables: ReadonlyMap<string, ReadonlyArray<Entry>> = new Map([
+  ["| Field or annotation | Can decide | In Plimsoll |", gaps],
+  ["| Field or annotation | Assumption |", assumptions],
+  ["| Name | Simulated |", components]
+])
+
+const updated = (paragraph: string): string => {
+  const [head = "", rule] = paragraph.split("\n")
+  const entries = tables.get(head)
+  return entries === undefined ? paragraph : [head, rule, ...rowsOf(entries)].join("\n")
+}
+
+export const page = (): string =>
+  `${readFileSync(pageFile, "utf8").trimEnd().split("\n\n").map(updated).join("\n\n")}\n`
 
 if (import.meta.main) writeFileSync(pageFile, page())

@@ -1,6 +1,6 @@
 /** What every page of the site has: the head, the top bar and the navigation. */
 import type { ComponentSpec, Specification } from "#properties/harness/spec/shape.ts"
-import { invariantsPage, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import { fieldsPage, invariantsPage, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
 import { bullets, type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
 
 export interface Section {
@@ -21,7 +21,8 @@ const navigation = (links: Links, sections: ReadonlyArray<Section>): Markup => {
     [links.to(links.page, id, title), bullets(parts.map((part) => links.to(links.page, part.id, part.title)))]))
   const entry = (page: string, title: string): Content => page === links.page
     ? html`<a href="#" aria-current="page">${title}</a>${contents}` : links.file(page, title)
-  return html`<nav aria-label="Pages">${bullets([entry("index.html", "Start"), entry(invariantsPage, "Invariants")])}
+  const general = [entry("index.html", "Start"), entry(invariantsPage, "Invariants"), entry(fieldsPage, "Fields")]
+  return html`<nav aria-label="Pages">${bullets(general)}
     ${groupsOf(links.catalogue.specification).map(([group, components]) =>
       html`<p>${group}</p>${bullets(components.map(({ name }) => entry(pageOf(name), name)))}`)}</nav>`
 }

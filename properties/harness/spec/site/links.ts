@@ -5,6 +5,7 @@ import type {
 import { type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
 
 export const pageOf = (component: string): string => `components/${component}.html`
+export const fieldsPage = "fields.html"
 export const invariantsPage = "invariants.html"
 
 /** "elector" for "leader-election.elector". */

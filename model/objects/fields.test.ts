@@ -1,0 +1,109 @@
+import { existsSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { structOf } from "#model/internal/field-tree.ts"
+import { builtInKind, builtInResources, isSimulated } from "#model/kinds/catalogue.ts"
+import { allRows } from "#model/objects/fields.ts"
+import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
+import { decidesPods, gapsIn } from "#model/objects/fields/gaps.ts"
+
+const fieldsBelow = (struct) =>
+  struct.fields.flatMap(({ inner, name, row }) => [
+    ...(name === "spec" ? [] : [{ name: `${struct.type}.${name}`, row }]),
+    ...(inner === undefined ? [] : fieldsBelow(inner))
+  ])
+const withoutRow = (fields) => fields.filter(({ row }) => row === undefined).map(({ name }) => name)
+
+describe("the table of fields", () => {
+  const kinds = builtInResources.map(builtInKind).filter(({ kind }) => !(kind in kindsWithoutRows))
+  const published = kinds.flatMap(({ schema }) => fieldsBelow(structOf(schema)))
+
+  it("has a row for every field of every kind with behaviour", () => {
+    expect(withoutRow(published)).toEqual([])
+    expect(builtInResources.filter(isSimulated).filter((name) => builtInKind(name).kind in kindsWithoutRows)).toEqual(
+      []
+    )
+  })
+
+  it("notices a field without a row", () => {
+    const fields = fieldsBelow(structOf(builtInKind("resourceclaims").schema))
+    expect(withoutRow(fields)).toEqual(["ResourceClaimSpec.devices"])
+  })
+
+  it("has no row that the schemas lack", () => {
+    const names = new Set(published.map(({ name }) => name))
+    const isKnown = ({ isAnnotation, name, type }) =>
+      isAnnotation ? kinds.some(({ kind }) => kind === type) : names.has(`${type}.${name}`)
+    expect(allRows.filter((row) => !isKnown(row))).toEqual([])
+  })
+
+  it("names only components that the model has", () => {
+    const names = new Set(
+      allRows.flatMap(({ by, gaps }) => [...by, ...gaps.flatMap((gap) => gap.unspecifiedFor ?? [])])
+    )
+    const exists = (path) => existsSync(new URL(`../${path}.ts`, import.meta.url))
+    expect([...names].filter((name) => !exists(name) && !exists(`controllers/${name}`))).toEqual([])
+  })
+})
+
+describe("a field that can decide whether a pod runs", () => {
+  const main = { name: "main", image: "web" }
+  const deciding = (object) =>
+    gapsIn(object)
+      .filter(({ gap }) => decidesPods(gap))
+      .map(({ field }) => field)
+  const pod = (spec) => ({ apiVersion: "v1", kind: "Pod", spec: { containers: [main], ...spec } })
+  const container = (fields) => ({ containers: [{ ...main, ...fields }] })
+  const sysctl = (name) => ({ securityContext: { sysctls: [{ name, value: "1" }] } })
+  const term = { topologyKey: "zone", namespaceSelector: { matchLabels: { team: "a" } } }
+  const required = "requiredDuringSchedulingIgnoredDuringExecution"
+  const preferred = "preferredDuringSchedulingIgnoredDuringExecution"
+  const volumeMounts = [{ name: "logs", mountPath: "/logs", subPathExpr: "$(POD)" }]
+
+  it.each([
+    ["resources", { resources: { requests: { cpu: 500 } } }, { resources: { limits: {}, requests: null } }],
+    ["resourceClaims", { resourceClaims: [{ name: "gpu" }] }, { resourceClaims: [] }],
+    ["schedulerName", { schedulerName: "volcano" }, { schedulerName: "" }],
+    ["securityContext.sysctls", sysctl("net.core.somaxconn"), sysctl("net/ipv4/tcp_syncookies")],
+    ["os", { os: { name: "windows" } }, { os: { name: "windows" }, nodeSelector: { "kubernetes.io/os": "windows" } }],
+    ["volumes[0].gitRepo", { volumes: [{ gitRepo: { repository: "a" } }] }, { volumes: [{ nfs: { server: "a" } }] }],
+    [
+      "containers[0].restartPolicy",
+      container({ restartPolicy: "Always" }),
+      { initContainers: [{ ...main, restartPolicy: "Always" }] }
+    ],
+    [
+      "containers[0].resources.limits",
+      container({ resources: { limits: { memory: "512m" } } }),
+      container({ resources: { limits: { memory: "512M", "ephemeral-storage": "1Gi" } } })
+    ],
+    [
+      "containers[0].volumeMounts",
+      container({ volumeMounts }),
+      container({ volumeMounts, env: [{ name: "POD", value: "a" }] })
+    ],
+    [
+      `affinity.podAffinity.${required}[0].namespaceSelector`,
+      { affinity: { podAffinity: { [required]: [term] } } },
+      { affinity: { podAffinity: { [preferred]: [{ weight: 1, podAffinityTerm: term }] } } }
+    ]
+  ])("is found in %s, and not in its nearest ordinary value", (field, unmodelled, ordinary) => {
+    expect(deciding(pod(unmodelled))).toEqual([`spec.${field}`])
+    expect(deciding(pod(ordinary))).toEqual([])
+  })
+
+  it("is found in nested templates and their annotations", () => {
+    const key = "container.apparmor.security.beta.kubernetes.io/main"
+    const template = { metadata: { annotations: { [key]: "localhost/web", constructor: "x" } }, spec: container({}) }
+    expect(deciding({ kind: "CronJob", spec: { jobTemplate: { spec: { template } } } })).toEqual([
+      `spec.jobTemplate.spec.template.metadata.annotations[${key}]`
+    ])
+    expect(
+      deciding({ kind: "StatefulSet", spec: { volumeClaimTemplates: [{ spec: { dataSource: { name: "a" } } }] } })
+    ).toEqual(["spec.volumeClaimTemplates[0].spec.dataSource"])
+  })
+
+  it("is not sought in a custom kind of the same name, or in a malformed value", () => {
+    expect(deciding({ ...pod({ schedulerName: "other" }), apiVersion: "example.com/v1" })).toEqual([])
+    expect(deciding(pod({ securityContext: { sysctls: "all" }, volumes: [null, 3], os: null }))).toEqual([])
+  })
+})

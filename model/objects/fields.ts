@@ -1,0 +1,37 @@
+/**
+ * The table of fields: what Plimsoll does with each field of Kubernetes' published schemas.
+ *
+ * Rows belong to a type, so those of PodSpec apply in every template. A row covers the fields below it, unless it is
+ * modelled and their type has rows too.
+ */
+import { annotations } from "#model/objects/fields/annotations.ts"
+import { clusterFields } from "#model/objects/fields/cluster.ts"
+import { containerFields } from "#model/objects/fields/container.ts"
+import { networkFields } from "#model/objects/fields/network.ts"
+import { podFields } from "#model/objects/fields/pod.ts"
+import type { Row, Table } from "#model/objects/fields/row.ts"
+import { storageFields } from "#model/objects/fields/storage.ts"
+import { workloadFields } from "#model/objects/fields/workloads.ts"
+
+export const fields: Table = {
+  ...podFields,
+  ...containerFields,
+  ...storageFields,
+  ...networkFields,
+  ...workloadFields,
+  ...clusterFields
+}
+
+export interface NamedRow extends Row {
+  /** The type that has the field, or the kind that has the annotation. */
+  readonly type: string
+  readonly name: string
+  readonly isAnnotation: boolean
+}
+
+const rowsOf = (table: Table, isAnnotation: boolean): ReadonlyArray<NamedRow> =>
+  Object.entries(table).flatMap(([type, rows]) =>
+    Object.entries(rows).map(([name, row]) => ({ type, name, isAnnotation, ...row }))
+  )
+
+export const allRows: ReadonlyArray<NamedRow> = [...rowsOf(fields, false), ...rowsOf(annotations, true)]

@@ -1,0 +1,140 @@
+/**
+ * The fields of a container.
+ * Source: makeMounts and makeEnvironmentVariables in pkg/kubelet/kubelet_pods.go; pkg/kubelet/lifecycle, v1.36.
+ */
+import { runtimeFeature } from "#model/objects/fields/pod.ts"
+import {
+  assuming,
+  each,
+  except,
+  type Gap,
+  gateIsOff,
+  modelled,
+  noEffect,
+  notModelled,
+  onlyForProgram,
+  onlyInforms,
+  type Table
+} from "#model/objects/fields/row.ts"
+import { blockDevice } from "#model/objects/fields/storage.ts"
+import type { GivenContainer } from "#model/objects/pod.ts"
+
+const ownRestarts: Gap = {
+  decides: "start",
+  says: "The restartPolicy of a container that is no sidecar, and all restartPolicyRules, are ignored",
+  isStricter: true,
+  unspecifiedFor: ["kubelet", "pod"]
+}
+
+const ownRestartPolicy: Gap = {
+  ...ownRestarts,
+  when: (policy: string, _: unknown, __: unknown, path: string) =>
+    policy !== "Always" || !path.includes(".initContainers[")
+}
+
+const environmentFile: Gap = {
+  decides: "start",
+  says: "A container starts without the file or the key that fileKeyRef names",
+  unspecifiedFor: ["kubelet"],
+  when: ({ optional }: { readonly optional?: boolean }) => optional !== true
+}
+
+const hasUndefinedVariable = (text: string, { env }: GivenContainer): boolean =>
+  [...text.matchAll(/\$\(([^)]+)\)/g)].some(
+    ([, variable]) => !env?.some(({ name, value, valueFrom }) => name === variable && (value || valueFrom))
+  )
+
+const subPathVariable: Gap = {
+  decides: "start",
+  says: "A container starts even if env gives no value to a variable of subPathExpr",
+  unspecifiedFor: ["kubelet"],
+  when: (mounts: NonNullable<GivenContainer["volumeMounts"]>, container: GivenContainer) =>
+    mounts.some(({ subPathExpr }) => hasUndefinedVariable(subPathExpr ?? "", container))
+}
+
+type Limits = Readonly<Record<string, string | number | undefined>>
+
+const ephemeralStorage: Gap = {
+  decides: "running",
+  says: "Containers use no ephemeral storage, so its limits evict no pod",
+  isAssumption: true,
+  when: (limits: Limits) => limits["ephemeral-storage"] !== undefined
+}
+
+/** Such a limit lacks its unit, or has "m" for "Mi". */
+const tinyMemory: Gap = {
+  decides: "start",
+  says: "A container starts with a memory limit below 100,000 bytes, which is too little for any process",
+  unspecifiedFor: ["kubelet"],
+  when: ({ memory }: Limits) => /^[1-9]\d{0,4}m?$/.test(String(memory))
+}
+
+const tcpHook: Gap = {
+  decides: "start",
+  says: "A hook with tcpSocket opens a connection, where a real kubelet fails it",
+  unspecifiedFor: ["kubelet"]
+}
+
+const kubelet = modelled("kubelet")
+const admission = modelled("api-server")
+const resources = modelled("scheduler", "kubelet", "resource-quota")
+
+export const containerFields: Table = {
+  Container: {
+    ...each("env envFrom imagePullPolicy lifecycle livenessProbe name readinessProbe startupProbe", kubelet),
+    ...each("args command", assuming(modelled("container-runtime"), "A command of the image exists, and succeeds")),
+    ...each("stdin stdinOnce tty workingDir", onlyForProgram),
+    ...each("terminationMessagePath terminationMessagePolicy", onlyInforms),
+    image: assuming(modelled("kubelet", "scheduler"), "Every image outside missing/ exists, and can be pulled"),
+    ports: modelled("scheduler", "kubelet", "endpoint-slice"),
+    resizePolicy: noEffect("The field applies only to a resize, which the API server rejects"),
+    resources,
+    restartPolicy: except(kubelet, ownRestartPolicy),
+    restartPolicyRules: notModelled(ownRestarts),
+    securityContext: modelled("api-server", "kubelet"),
+    volumeDevices: notModelled(blockDevice),
+    volumeMounts: except(kubelet, subPathVariable)
+  },
+  ContainerPort: {
+    ...each("containerPort name protocol", modelled("endpoint-slice")),
+    ...each("hostIP hostPort", assuming(modelled("scheduler"), "No client calls a host port"))
+  },
+  EnvVar: each("name value valueFrom", kubelet),
+  EnvVarSource: {
+    ...each("configMapKeyRef secretKeyRef", kubelet),
+    ...each("fieldRef resourceFieldRef", onlyForProgram),
+    fileKeyRef: notModelled(environmentFile)
+  },
+  Lifecycle: { ...each("postStart preStop", kubelet), stopSignal: gateIsOff },
+  LifecycleHandler: { ...each("exec httpGet sleep", kubelet), tcpSocket: notModelled(tcpHook) },
+  Probe: {
+    ...each("exec grpc httpGet tcpSocket", assuming(kubelet, "A server that has started passes its probes")),
+    ...each(
+      `failureThreshold initialDelaySeconds periodSeconds successThreshold terminationGracePeriodSeconds
+      timeoutSeconds`,
+      kubelet
+    )
+  },
+  ResourceRequirements: {
+    claims: noEffect("The field only selects among the pod's resourceClaims, which have a row"),
+    limits: except(modelled("api-server", "kubelet"), ephemeralStorage, tinyMemory),
+    requests: resources
+  },
+  SecurityContext: {
+    ...each(
+      `allowPrivilegeEscalation appArmorProfile capabilities privileged procMount seLinuxOptions seccompProfile
+      windowsOptions`,
+      admission
+    ),
+    ...each("readOnlyRootFilesystem runAsGroup", onlyForProgram),
+    ...each("runAsNonRoot runAsUser", modelled("api-server", "kubelet"))
+  },
+  VolumeMount: {
+    ...each("mountPath mountPropagation readOnly subPath subPathExpr", {
+      ...onlyForProgram,
+      note: "The image is assumed to allow the mount, and then only its program notices the field"
+    }),
+    name: kubelet,
+    recursiveReadOnly: notModelled(runtimeFeature("Enabled"))
+  }
+}

@@ -1,0 +1,102 @@
+/** Finds the fields of an object that Plimsoll does not model. */
+import { type Struct, structOf } from "#model/internal/field-tree.ts"
+import { builtInKind, builtInResources, locate } from "#model/kinds/catalogue.ts"
+import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
+import type { FieldOwner, Gap, Row } from "#model/objects/fields/row.ts"
+
+export interface FoundGap {
+  /** The path as the API server writes it, such as `spec.containers[0].restartPolicy`. */
+  readonly field: string
+  readonly gap: Omit<Gap, "when">
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** True if the gap can decide whether a pod is admitted, scheduled or started. */
+export const decidesPods = ({ decides, isAssumption }: Gap): boolean =>
+  isAssumption !== true && (decides === "admission" || decides === "scheduling" || decides === "start")
+
+const hasGaps = (row: Row | undefined): boolean => row !== undefined && row.gaps.length > 0
+
+/** Keeps only the paths that lead to a gap, because every commit of a recording is searched. */
+const pruned = (struct: Struct): Struct | undefined => {
+  const fields = struct.fields
+    .map((field) => ({ ...field, inner: field.inner && pruned(field.inner) }))
+    .filter(({ inner, row }) => inner !== undefined || hasGaps(row))
+  const annotations = Object.entries(struct.annotations).filter(([, row]) => hasGaps(row))
+  if (fields.length + annotations.length === 0) return undefined
+  return { ...struct, fields, annotations: Object.fromEntries(annotations) }
+}
+
+const structs: ReadonlyMap<string, Struct | undefined> = new Map(
+  builtInResources
+    .map((resource) => builtInKind(resource)!)
+    .filter(({ kind }) => !(kind in kindsWithoutRows))
+    .map(({ kind, schema }) => [kind, pruned(structOf(schema))])
+)
+
+/** Charts often write `resources: {}` or `limits: null`, which mean the same as an absent field. */
+const isSet = (value: unknown): boolean => {
+  if (value === undefined || value === null || value === "") return false
+  return typeof value !== "object" || Object.values(value).some(isSet)
+}
+
+class Search {
+  readonly found: Array<FoundGap> = []
+  readonly #owner: FieldOwner
+
+  constructor(owner: FieldOwner) {
+    this.#owner = owner
+  }
+
+  visit(struct: Struct, parent: unknown, prefix: string): void {
+    if (typeof parent !== "object" || parent === null) return
+    this.#visitAnnotations(struct, parent, prefix)
+    for (const { inner, name, row } of struct.fields) {
+      const value = (parent as Fields)[name]
+      if (value === undefined) continue
+      const path = prefix + name
+      this.#test(row, value, parent, path)
+      if (inner === undefined) continue
+      if (Array.isArray(value)) value.forEach((item, index) => this.visit(inner, item, `${path}[${index}].`))
+      else this.visit(inner, value, `${path}.`)
+    }
+  }
+
+  #visitAnnotations(struct: Struct, parent: { metadata?: { annotations?: Fields } }, prefix: string): void {
+    const given = parent.metadata?.annotations
+    for (const key in given) {
+      const name = Object.hasOwn(struct.annotations, key) ? key : key.slice(0, key.indexOf("/") + 1)
+      this.#test(struct.annotations[name], given[key], parent, `${prefix}metadata.annotations[${key}]`)
+    }
+  }
+
+  #test(row: Row | undefined, value: unknown, parent: object, field: string): void {
+    for (const gap of row?.gaps ?? []) {
+      if (!this.#applies(gap, value, parent, field)) continue
+      const { when: _when, ...data } = gap
+      this.found.push({ field, gap: data })
+    }
+  }
+
+  #applies({ when }: Gap, value: unknown, parent: object, field: string): boolean {
+    try {
+      if (when !== undefined && !when(value as never, parent as never, this.#owner as never, field)) return false
+    } catch (error) {
+      // The value has the wrong type, which the API server reports in its own words.
+      if (error instanceof TypeError) return false
+      throw error
+    }
+    return isSet(value)
+  }
+}
+
+/** The object need not be valid. The result is plain data. */
+export const gapsIn = (object: FieldOwner): ReadonlyArray<FoundGap> => {
+  const { apiVersion, kind = "" } = object
+  const struct = structs.get(kind)
+  if (struct === undefined || (apiVersion !== undefined && locate(apiVersion, kind) === undefined)) return []
+  const search = new Search(object)
+  search.visit(struct, object, "")
+  return search.found
+}

@@ -1,0 +1,229 @@
+/**
+ * The fields of a pod's spec, outside its containers and volumes.
+ * Source: pkg/scheduler/framework/plugins; pkg/kubelet/{lifecycle/predicate.go,sysctl,util/util.go}, v1.36.
+ */
+import {
+  assuming,
+  each,
+  except,
+  type FieldOwner,
+  type Gap,
+  gateIsOff,
+  modelled,
+  noEffect,
+  notModelled,
+  onlyForProgram,
+  type Table
+} from "#model/objects/fields/row.ts"
+import type { Schemas } from "#model/objects/metadata.ts"
+import type { GivenPodSpec } from "#model/objects/pod.ts"
+
+/** Source: pkg/kubelet/sysctl/safe_sysctls.go, for a current kernel. */
+const safeSysctls: ReadonlySet<string> = new Set([
+  "kernel.shm_rmid_forced",
+  "net.ipv4.ip_local_port_range",
+  "net.ipv4.ip_local_reserved_ports",
+  "net.ipv4.ip_unprivileged_port_start",
+  "net.ipv4.ping_group_range",
+  "net.ipv4.tcp_fin_timeout",
+  "net.ipv4.tcp_keepalive_intvl",
+  "net.ipv4.tcp_keepalive_probes",
+  "net.ipv4.tcp_keepalive_time",
+  "net.ipv4.tcp_rmem",
+  "net.ipv4.tcp_syncookies",
+  "net.ipv4.tcp_wmem"
+])
+
+const unsafeSysctl: Gap = {
+  decides: "admission",
+  says: "A kubelet admits a pod with an unsafe sysctl, which a real one rejects by default",
+  unspecifiedFor: ["kubelet"],
+  when: (sysctls: ReadonlyArray<{ readonly name: string }>) =>
+    sysctls.some(({ name }) => !safeSysctls.has(name.replaceAll("/", ".")))
+}
+
+const otherSystem: Gap = {
+  decides: "admission",
+  says: "A kubelet admits a pod for another operating system",
+  unspecifiedFor: ["kubelet"],
+  when: (os: { readonly name: string }, { nodeSelector }: GivenPodSpec) =>
+    os.name !== (nodeSelector?.["kubernetes.io/os"] ?? "linux")
+}
+
+const hostPortWithoutScheduler: Gap = {
+  decides: "admission",
+  says: "A kubelet does not check the host ports of pods whose template names its node",
+  when: (_: string, { containers, hostNetwork }: GivenPodSpec, { kind }: FieldOwner) =>
+    kind !== "Pod" && containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort || hostNetwork))
+}
+
+const podLevelRequests: Gap = {
+  decides: "scheduling",
+  says: "Pod-level resources count only in quotas",
+  unspecifiedFor: ["scheduler", "kubelet", "resource-quota", "node-group"],
+  affectsOthers: true
+}
+
+const podLevelUtilization: Gap = {
+  decides: "scaling",
+  says: "An HPA ignores pod-level requests",
+  isStricter: true,
+  unspecifiedFor: ["horizontal-pod-autoscaler"],
+  affectsOthers: true,
+  changes: ["horizontalpodautoscalers"]
+}
+
+const resize: Gap = {
+  decides: "scheduling",
+  says: "A running pod is not resized",
+  unspecifiedFor: ["scheduler", "kubelet", "resource-quota"],
+  affectsOthers: true,
+  when: (_: unknown, __: unknown, { status }: Schemas["io.k8s.api.core.v1.Pod"]) =>
+    status?.conditions?.some(({ type }) => type === "PodResizePending" || type === "PodResizeInProgress")
+}
+
+const devices: Gap = {
+  decides: "scheduling",
+  says: "resourceClaims are ignored",
+  unspecifiedFor: ["scheduler", "kubelet", "node-group"]
+}
+
+const otherScheduler: Gap = {
+  decides: "scheduling",
+  says: "Only default-scheduler runs, so pods with another schedulerName stay Pending",
+  when: (name: string, { nodeName }: GivenPodSpec) => !nodeName && name !== "default-scheduler"
+}
+
+const schedulingGates: Gap = {
+  decides: "scheduling",
+  says: "No controller removes schedulingGates, so the pods stay Pending"
+}
+
+const namespaceLabels: Gap = {
+  decides: "scheduling",
+  says: "The namespaceSelector of pod affinity does not see the labels of namespaces",
+  isStricter: true,
+  unspecifiedFor: ["scheduler"],
+  affectsOthers: true
+}
+
+/** A preference cannot keep a pod from being scheduled. */
+const preferredNamespaceLabels: Gap = {
+  decides: "running",
+  says: namespaceLabels.says,
+  changes: ["pods"],
+  when: ({ namespaceSelector }: Schemas["io.k8s.api.core.v1.PodAffinityTerm"]) =>
+    Object.keys(namespaceSelector ?? {}).length > 0
+}
+
+const longHostName: Gap = {
+  decides: "start",
+  says: "A pod starts even if its fully qualified host name exceeds 64 characters",
+  unspecifiedFor: ["kubelet"],
+  // The StatefulSet controller sets the subdomain.
+  when: (isSet: boolean, { subdomain }: GivenPodSpec, { kind }: FieldOwner) =>
+    isSet && (subdomain || kind === "StatefulSet")
+}
+
+export const localProfile: Gap = {
+  decides: "start",
+  says: "A container starts without its node having the Localhost profile of seccomp or AppArmor",
+  unspecifiedFor: ["kubelet"]
+}
+
+/** For the one value of a field that only some container runtimes and kernels support. */
+export const runtimeFeature = (value: unknown): Gap => ({
+  decides: "start",
+  says: "Nodes are assumed to support user namespaces, strict supplemental groups and recursive read-only mounts",
+  isAssumption: true,
+  unspecifiedFor: ["kubelet"],
+  when: (given: unknown) => given === value
+})
+
+const readinessGates: Gap = {
+  decides: "running",
+  says: "readinessGates become True as soon as the containers are ready",
+  isAssumption: true
+}
+
+const ownResolver: Gap = {
+  decides: "traffic",
+  says: "With dnsPolicy None, the name servers are assumed to know the cluster's Services",
+  isAssumption: true,
+  when: (policy: string) => policy === "None"
+}
+
+const scheduler = modelled("scheduler")
+const admission = modelled("api-server")
+const terms = each(
+  "requiredDuringSchedulingIgnoredDuringExecution preferredDuringSchedulingIgnoredDuringExecution",
+  scheduler
+)
+const profile = { type: admission, localhostProfile: notModelled(localProfile) }
+
+export const podFields: Table = {
+  PodSpec: {
+    ...each(
+      "activeDeadlineSeconds ephemeralContainers restartPolicy terminationGracePeriodSeconds",
+      modelled("kubelet")
+    ),
+    ...each("affinity initContainers nodeSelector overhead priority volumes", modelled("scheduler", "kubelet")),
+    ...each(
+      "automountServiceAccountToken hostIPC hostPID priorityClassName serviceAccount serviceAccountName",
+      admission
+    ),
+    ...each("dnsConfig enableServiceLinks hostAliases hostnameOverride shareProcessNamespace", onlyForProgram),
+    ...each("hostname subdomain", modelled("endpoint-slice")),
+    ...each("preemptionPolicy topologySpreadConstraints", scheduler),
+    containers: except(modelled("scheduler", "kubelet"), resize),
+    dnsPolicy: except(modelled("node-network"), ownResolver),
+    hostNetwork: assuming(modelled("api-server", "node-network"), "A pod with hostNetwork works with an IP of its own"),
+    hostUsers: except(admission, runtimeFeature(false)),
+    imagePullSecrets: noEffect("An image can be pulled without credentials"),
+    nodeName: except(modelled("scheduler", "kubelet"), hostPortWithoutScheduler),
+    os: except(admission, otherSystem),
+    readinessGates: except(modelled("kubelet"), readinessGates),
+    resourceClaims: notModelled(devices),
+    resources: notModelled(podLevelRequests, podLevelUtilization),
+    runtimeClassName: admission,
+    schedulerName: except(scheduler, otherScheduler),
+    schedulingGates: except(scheduler, schedulingGates),
+    schedulingGroup: gateIsOff,
+    securityContext: modelled("api-server", "kubelet"),
+    setHostnameAsFQDN: notModelled(longHostName),
+    tolerations: modelled("scheduler", "node-lifecycle", "daemon-set")
+  },
+  Affinity: {
+    nodeAffinity: modelled("scheduler", "kubelet", "daemon-set"),
+    ...each("podAffinity podAntiAffinity", scheduler)
+  },
+  NodeAffinity: terms,
+  PodAffinity: terms,
+  PodAntiAffinity: terms,
+  WeightedPodAffinityTerm: {
+    weight: scheduler,
+    podAffinityTerm: { ...except(scheduler, preferredNamespaceLabels), coversSubtree: true }
+  },
+  PodAffinityTerm: {
+    ...each("labelSelector matchLabelKeys mismatchLabelKeys namespaces topologyKey", scheduler),
+    namespaceSelector: except(scheduler, namespaceLabels)
+  },
+  TopologySpreadConstraint: each(
+    "labelSelector matchLabelKeys maxSkew minDomains nodeAffinityPolicy nodeTaintsPolicy topologyKey whenUnsatisfiable",
+    scheduler
+  ),
+  Toleration: {
+    ...each("effect key operator value", modelled("scheduler", "node-lifecycle")),
+    tolerationSeconds: modelled("node-lifecycle")
+  },
+  PodSecurityContext: {
+    ...each("appArmorProfile seLinuxOptions seccompProfile windowsOptions", admission),
+    ...each("fsGroup fsGroupChangePolicy runAsGroup seLinuxChangePolicy supplementalGroups", onlyForProgram),
+    runAsNonRoot: assuming(modelled("api-server", "kubelet"), "An image's own user is numeric, and is not root"),
+    runAsUser: modelled("api-server", "kubelet"),
+    supplementalGroupsPolicy: notModelled(runtimeFeature("Strict")),
+    sysctls: except(admission, unsafeSysctl)
+  },
+  AppArmorProfile: profile,
+  SeccompProfile: profile
+}

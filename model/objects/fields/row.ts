@@ -1,0 +1,64 @@
+/** The form of a row in the table of fields. */
+
+/**
+ * What a field can decide. `admission` is that of a pod, by the API server or a kubelet. `running` is what happens to
+ * a pod after its start, and `cleanup` what happens to an object after its use.
+ */
+export type Step = "admission" | "scheduling" | "start" | "running" | "scaling" | "traffic" | "cleanup"
+
+/** An object that the API server accepts, with or without defaults. */
+export interface FieldOwner {
+  readonly apiVersion?: string
+  readonly kind?: string
+}
+
+/** Behaviour of Kubernetes that depends on a field, and that Plimsoll lacks. */
+export interface Gap {
+  readonly decides: Step
+  /** What Plimsoll does instead, as a sentence without the period. */
+  readonly says: string
+  /** True if the outcome depends on something outside the API objects, and Plimsoll assumes that it is in order. */
+  readonly isAssumption?: boolean
+  /** True if the simulator can fail where Kubernetes succeeds. Otherwise it only misses failures. */
+  readonly isStricter?: boolean
+  /** The components whose rules can reject what Kubernetes does with the field. */
+  readonly unspecifiedFor?: ReadonlyArray<string>
+  /** True if the field also changes what those components do with other objects. */
+  readonly affectsOthers?: boolean
+  /** The resources whose objects can differ, for a step other than admission, scheduling and the start. */
+  readonly changes?: ReadonlyArray<string>
+  /** Selects the values that have the gap (default: all). `parent` is the struct that has the field. */
+  readonly when?: (value: never, parent: never, owner: never, path: string) => unknown
+}
+
+export interface Row {
+  readonly support: "modelled" | "no effect" | "not modelled"
+  /** The components that act on a modelled field. */
+  readonly by: ReadonlyArray<string>
+  /** Why the field has no effect, or what Plimsoll assumes of every value. */
+  readonly note?: string
+  /** A modelled field has gaps if some of its values or effects are not modelled. */
+  readonly gaps: ReadonlyArray<Gap>
+  /** True if the row covers the fields below it, although their type has rows for its other uses. */
+  readonly coversSubtree?: boolean
+}
+
+/** By the name of a field. */
+export type Rows = Readonly<Record<string, Row>>
+/** By the last part of a schema's name, such as "PodSpec". */
+export type Table = Readonly<Record<string, Rows>>
+
+export const modelled = (...by: ReadonlyArray<string>): Row => ({ support: "modelled", by, gaps: [] })
+export const noEffect = (note: string): Row => ({ support: "no effect", by: [], note, gaps: [] })
+export const notModelled = (...gaps: ReadonlyArray<Gap>): Row => ({ support: "not modelled", by: [], gaps })
+
+export const except = (row: Row, ...gaps: ReadonlyArray<Gap>): Row => ({ ...row, gaps })
+/** For an assumption about most applications, which the manual states and a report does not repeat. */
+export const assuming = (row: Row, note: string): Row => ({ ...row, note })
+
+/** The same row for several fields, whose names are separated by white space. */
+export const each = (names: string, row: Row): Rows => Object.fromEntries(names.split(/\s+/).map((name) => [name, row]))
+
+export const gateIsOff: Row = noEffect("The API server drops the field, because its feature gate is off by default")
+export const onlyForProgram: Row = noEffect("Only the container's program notices the field")
+export const onlyInforms: Row = noEffect("No default component decides anything by the field")

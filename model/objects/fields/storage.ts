@@ -1,0 +1,173 @@
+/**
+ * The fields of a pod's volumes, and of the kinds for storage.
+ * Source: cmd/kubelet/app/plugins.go; pkg/volume; pkg/scheduler/framework/plugins/volume*, v1.36.
+ */
+import {
+  assuming,
+  each,
+  except,
+  type Gap,
+  gateIsOff,
+  modelled,
+  noEffect,
+  notModelled,
+  onlyForProgram,
+  type Table
+} from "#model/objects/fields/row.ts"
+import type { Schemas } from "#model/objects/metadata.ts"
+
+type ClaimSpec = Schemas["io.k8s.api.core.v1.PersistentVolumeClaimSpec"]
+type VolumeSpec = Schemas["io.k8s.api.core.v1.PersistentVolumeSpec"]
+
+const inlineVolume: Gap = {
+  decides: "start",
+  says: "Inline volumes such as csi, nfs and image are empty and always mount",
+  isAssumption: true,
+  unspecifiedFor: ["kubelet"]
+}
+
+/** Kubernetes has removed some of these plugins, hands some to a CSI driver, and limits how pods share the others. */
+const inTreeVolume: Gap = {
+  decides: "start",
+  says: "A volume of an in-tree plugin needs no driver, conflicts with no other, and always mounts",
+  unspecifiedFor: ["scheduler", "kubelet", "attach-detach"]
+}
+
+const inTreeSources = each(
+  `awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker gcePersistentDisk glusterfs iscsi
+  photonPersistentDisk portworxVolume quobyte rbd scaleIO storageos vsphereVolume`,
+  notModelled(inTreeVolume)
+)
+
+const existingHostPath: Gap = {
+  decides: "start",
+  says: "A hostPath is assumed to exist on every node, with the type that it states",
+  isAssumption: true,
+  unspecifiedFor: ["kubelet"],
+  when: (type: string) => !type.endsWith("OrCreate")
+}
+
+const otherMedium: Gap = {
+  decides: "start",
+  says: "An emptyDir mounts with any medium, also HugePages that the pod does not request",
+  unspecifiedFor: ["kubelet"],
+  when: (medium: string) => medium !== "Memory"
+}
+
+export const blockDevice: Gap = {
+  decides: "start",
+  says: "A pod starts even if it mounts a Block volume, or uses a Filesystem volume as a device",
+  unspecifiedFor: ["kubelet"]
+}
+
+const dataSource: Gap = {
+  decides: "scheduling",
+  says: "A volume is provisioned empty, whether or not its data source exists",
+  unspecifiedFor: ["storage"]
+}
+
+const attributesClass: Gap = {
+  decides: "scheduling",
+  says: "The CSI driver does not read a VolumeAttributesClass",
+  isStricter: true,
+  unspecifiedFor: ["storage"]
+}
+
+const provisionedSelector: Gap = {
+  decides: "scheduling",
+  says: "The CSI driver provisions a claim with a selector, which a real provisioner refuses",
+  when: (_: unknown, { storageClassName, volumeName }: ClaimSpec) => storageClassName !== "" && !volumeName
+}
+
+const unattached: Gap = {
+  decides: "start",
+  says: "PersistentVolumes from manifests need no attachment, so several nodes can mount them at once",
+  isAssumption: true,
+  when: (modes: ReadonlyArray<string>, { local }: VolumeSpec) =>
+    local === undefined && modes.every((mode) => !mode.endsWith("Many"))
+}
+
+const recycling: Gap = {
+  decides: "cleanup",
+  says: "A released volume is not recycled",
+  changes: ["persistentvolumes"],
+  when: (policy: string) => policy === "Recycle"
+}
+
+const withoutAttachment: Gap = {
+  decides: "start",
+  says: "Every provisioned volume is attached, even if its driver has attachRequired: false",
+  isStricter: true,
+  unspecifiedFor: ["attach-detach", "storage"],
+  affectsOthers: true,
+  when: (isRequired: boolean) => !isRequired
+}
+
+const storageCapacity: Gap = {
+  decides: "scheduling",
+  says: "The scheduler ignores CSIStorageCapacity",
+  unspecifiedFor: ["scheduler"],
+  affectsOthers: true,
+  when: (isTracked: boolean) => isTracked
+}
+
+const kubelet = modelled("kubelet")
+const binder = modelled("persistent-volume")
+const onlyForDriver = noEffect("Only the storage driver reads the field, and it is assumed to accept the value")
+
+export const storageFields: Table = {
+  Volume: {
+    ...each("configMap downwardAPI emptyDir hostPath name projected secret", kubelet),
+    ...each("csi image nfs", notModelled(inlineVolume)),
+    ...inTreeSources,
+    gitRepo: notModelled(inTreeVolume),
+    ephemeral: modelled("ephemeral-volume", "scheduler"),
+    persistentVolumeClaim: modelled("scheduler", "kubelet", "attach-detach", "volume-protection")
+  },
+  EmptyDirVolumeSource: { medium: notModelled(otherMedium), sizeLimit: kubelet },
+  HostPathVolumeSource: { path: kubelet, type: notModelled(existingHostPath) },
+  ProjectedVolumeSource: { defaultMode: onlyForProgram, sources: kubelet },
+  VolumeProjection: {
+    ...each("configMap downwardAPI secret", kubelet),
+    ...each("clusterTrustBundle podCertificate", gateIsOff),
+    serviceAccountToken: onlyForProgram
+  },
+  EphemeralVolumeSource: { volumeClaimTemplate: modelled("ephemeral-volume") },
+  PersistentVolumeClaimSpec: {
+    ...each("accessModes resources storageClassName volumeName", modelled("persistent-volume", "scheduler")),
+    ...each("dataSource dataSourceRef", notModelled(dataSource)),
+    selector: except(binder, provisionedSelector),
+    volumeAttributesClassName: except(binder, attributesClass),
+    volumeMode: except(binder, { ...blockDevice, when: (mode: string) => mode === "Block" })
+  },
+  PersistentVolumeSpec: {
+    ...each("capacity claimRef storageClassName volumeAttributesClassName volumeMode", binder),
+    ...each("hostPath local nfs", assuming(kubelet, "The directory or export of a PersistentVolume exists")),
+    ...inTreeSources,
+    accessModes: except(modelled("persistent-volume", "attach-detach"), unattached),
+    csi: modelled("attach-detach", "kubelet", "storage"),
+    mountOptions: onlyForDriver,
+    nodeAffinity: modelled("scheduler"),
+    persistentVolumeReclaimPolicy: except(modelled("persistent-volume", "storage"), recycling)
+  },
+  StorageClass: {
+    ...each("parameters reclaimPolicy", modelled("storage")),
+    allowVolumeExpansion: modelled("api-server"),
+    allowedTopologies: modelled("scheduler", "storage"),
+    mountOptions: onlyForDriver,
+    provisioner: assuming(binder, "The provisioner of a StorageClass is installed, and has capacity"),
+    volumeBindingMode: modelled("persistent-volume", "scheduler")
+  },
+  VolumeAttachmentSpec: each("attacher nodeName source", modelled("attach-detach", "storage")),
+  CSINodeSpec: { drivers: modelled("scheduler") },
+  CSIDriverSpec: {
+    ...each(
+      `fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount requiresRepublish seLinuxMount
+      serviceAccountTokenInSecrets tokenRequests volumeLifecycleModes`,
+      noEffect("The field changes only the kubelet's calls to the driver, which are assumed to succeed")
+    ),
+    attachRequired: notModelled(withoutAttachment),
+    preventPodSchedulingIfMissing: gateIsOff,
+    storageCapacity: notModelled(storageCapacity)
+  }
+}

@@ -1,0 +1,33 @@
+/** The table of fields as data. */
+import { allRows, type NamedRow } from "#model/objects/fields.ts"
+import type { Step } from "#model/objects/fields/row.ts"
+
+export interface GapSpec {
+  readonly decides: Step
+  readonly says: string
+  readonly isAssumption: boolean
+  readonly isForSomeValues: boolean
+  readonly unspecifiedFor: ReadonlyArray<string>
+}
+
+export interface FieldRowSpec extends Pick<NamedRow, "by" | "isAnnotation" | "name" | "support" | "type"> {
+  readonly note: string
+  readonly gaps: ReadonlyArray<GapSpec>
+}
+
+export const fieldSpecs = (): ReadonlyArray<FieldRowSpec> =>
+  allRows.map(({ by, gaps, isAnnotation, name, note = "", support, type }) => ({
+    type,
+    name,
+    isAnnotation,
+    support,
+    by,
+    note,
+    gaps: gaps.map(({ decides, isAssumption = false, says, unspecifiedFor = [], when }) => ({
+      decides,
+      says,
+      isAssumption,
+      isForSomeValues: when !== undefined,
+      unspecifiedFor
+    }))
+  }))

@@ -1,0 +1,44 @@
+/** The page with the table of fields. */
+import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import type { FieldRowSpec, GapSpec } from "#properties/harness/spec/fields.ts"
+import { framed, type Section } from "#properties/harness/spec/site/frame.ts"
+import { type Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import { html, joined, type Markup, table } from "#properties/harness/spec/site/markup.ts"
+
+const gapHtml = ({ decides, isAssumption, says }: GapSpec): Markup =>
+  html`<p><span class="badge warn">${isAssumption ? "assumption" : `can decide: ${decides}`}</span> ${says}.</p>`
+
+const rowHtml = (links: Links, { by, gaps, isAnnotation, name, note, support }: FieldRowSpec): Markup => {
+  const components = by.map((component) => links.file(pageOf(component), component))
+  return html`<tr>
+    <th scope="row">${isAnnotation && "annotation "}<code>${name}</code></th>
+    <td>
+      <p>${support}${by.length > 0 && html` by ${joined(components, ", ")}`}</p>
+      ${note !== "" && html`<p>${note}.</p>`}${gaps.map(gapHtml)}
+    </td>
+  </tr> `
+}
+
+const otherKinds = (): Section => {
+  const rows = Object.entries(kindsWithoutRows).map(
+    ([kind, reason]) =>
+      html`<tr>
+        <th scope="row">${kind}</th>
+        <td>${reason}.</td>
+      </tr> `
+  )
+  return { id: "other-kinds", title: "Other kinds", body: table("fields", ["Kind", "Why it has no rows"], rows) }
+}
+
+export const fieldsPageHtml = (links: Links): string => {
+  const sections = [...groupBy(links.catalogue.specification.fields, ({ type }) => type)].map(([type, fields]) => {
+    const rows = fields.map((field) => rowHtml(links, field))
+    return { id: type, title: type, body: table("fields", ["Field", "In Plimsoll"], rows) }
+  })
+  const lead = html`<p class="lead">
+    Each field of Kubernetes' schemas is modelled, has no effect on what Plimsoll checks, or is not modelled. A row
+    covers the fields below it, unless their type has a section.
+  </p>`
+  return framed(links, "Fields", lead, [...sections, otherKinds()])
+}
