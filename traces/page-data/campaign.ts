@@ -35,7 +35,7 @@ export interface CoveredChart {
 
 /** A `sometimes` property is "missed" if a campaign of this length must reach it, and else "not reached". */
 export type PropertyStatus =
-  "violated" | "missed" | "not reached" | "not exercised" | "skipped" | "no violation" | "reached"
+  "violated" | "missed" | "not reached" | "not exercised" | "inconclusive" | "skipped" | "no violation" | "reached"
 
 export interface CountedProperty {
   readonly id: string

@@ -10,11 +10,18 @@ import { type FileKind, fileKindOf } from "#properties/harness/engine/files/file
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { readScenario, type Scenario } from "#properties/harness/manifests/scenario.ts"
 import { whyUnplayable } from "#properties/harness/external/server/without-input.ts"
+import { decidesPods } from "#model/objects/fields/gaps.ts"
+import { type FieldUse, isStricter, undecidableBy } from "#properties/harness/manifests/fields/uses.ts"
+import { fieldReason, waivesField } from "#properties/harness/manifests/fields/verdict.ts"
+import { appliedSources, waiversOf } from "#properties/harness/manifests/run-scenario/play.ts"
+import type { Reason } from "#properties/harness/engine/report/report.ts"
 
 export interface GivenRun {
   readonly file: string
   readonly input: RunInput
   readonly scenario?: Scenario
+  /** The scenario's fields that the specification lacks, and that no waiver accepts. */
+  readonly unmodelled?: ReadonlyArray<Reason>
   /** False for a scenario, and for an input that has been shrunk against an external process. */
   readonly mayShrink: boolean
 }
@@ -29,14 +36,22 @@ const storedRun = (file: string, replaced: Replaced): GivenRun => {
   return { file, input, mayShrink: input.topology.externalClock === undefined && input.script === undefined }
 }
 
+const isUnspecified = ({ gap }: FieldUse): boolean => decidesPods(gap) && gap.unspecifiedFor !== undefined
+
 const scenarioRun = (file: string, { properties }: ComponentFlags): GivenRun => {
   const written = readScenario(file, { properties, allProperties: true })
   if (written.controllerFaults !== undefined) {
     throw new BadInput({ message: `${file} has controllerFaults, which --without does not inject; use inject steps` })
   }
   const scenario = withStandIns(written, { keepsValues: false, files: written.modules })
-  const input = runInputFor(scenario.application, scenario.steps, scenario.seed, scenario.checks)
-  return { file, input, scenario, mayShrink: false }
+  const { application, checks, seed, steps } = scenario
+  const uses = (application.fieldUses ?? []).filter((use) => isStricter(use) || isUnspecified(use))
+  const accepted = [...(checks.accepted ?? []), ...undecidableBy(uses)]
+  const input = runInputFor(application, steps, seed, uses.length === 0 ? checks : { ...checks, accepted })
+  const unmodelled = uses
+    .filter((use) => !waiversOf(scenario).some((waiver) => waivesField(waiver, use)))
+    .map((use) => fieldReason(use, appliedSources(scenario)))
+  return { file, input, scenario, unmodelled, mayShrink: false }
 }
 
 /** Undefined without -f. Throws BadInput. */

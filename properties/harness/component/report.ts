@@ -195,6 +195,7 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     only: choice.only,
     findings,
     knownDefects: knownDefectsIn(addedCases([replacedCases, cases])),
+    unmodelled: checked.plan.given?.unmodelled ?? [],
     undecided: [...undecidedOf(checked, context), ...notCompared(checked), ...changesUndecided(coverage), ...undecided],
     facts: [
       ...factsOf(checked, runs, suiteFacts(suite, checked.suite.wall_ms, context.isVerbose)),

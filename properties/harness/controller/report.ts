@@ -67,6 +67,7 @@ import {
   worldFacts
 } from "#properties/harness/controller/world-report.ts"
 import { refText } from "#properties/framework/object-ref.ts"
+import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
 
 export interface Checked {
   readonly campaign: Campaign
@@ -298,7 +299,7 @@ const jsonOf = (checked: Checked): object => {
   }
 }
 
-export const controllerReport = (checked: Checked, context: ModeContext): Report => {
+const reportOf = (checked: Checked, context: ModeContext): Report => {
   const { blocks, campaign, flags, input, namedFaults, program, properties, seed } = checked
   const { baseline, tally } = campaign
   const coverage = blocks && coverageSummary(blocks, program, flags.from[0], context.out)
@@ -354,4 +355,10 @@ export const controllerReport = (checked: Checked, context: ModeContext): Report
       findings: campaign.findings.map((one, index) => findingJson(one, found[index]!))
     })
   }
+}
+
+export const controllerReport = (checked: Checked, context: ModeContext): Report => {
+  const { sources, waivers } = checked.input
+  const uses = checked.campaign.baseline.first.fieldUses
+  return withFieldGaps(reportOf(checked, context), { sources, waivers, uses, properties: checked.properties })
 }

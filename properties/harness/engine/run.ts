@@ -275,7 +275,8 @@ export class Run {
     const { isQuiescent, noted, unsettled } = this.#phases.liveness
     const all = violations.map((broken) => this.withStack(broken))
     const broken = all[0]
-    const undecided = [...monitors.undecided, ...(unsettled === undefined || broken !== undefined ? [] : [unsettled])]
+    const undecided = [...this.#checker.undecided]
+    if (unsettled !== undefined && broken === undefined) undecided.push(unsettled)
     if (this.#isStopped && broken === undefined) undecided.push(stoppedEarly)
     return {
       verdict: broken?.kind ?? (this.#isOver() && undecided.length === 0 ? "held" : "unknown"),

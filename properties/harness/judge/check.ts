@@ -26,6 +26,7 @@ import { watchOrder } from "#properties/harness/judge/read/streams.ts"
 import { storedId } from "#properties/harness/engine/check/stored-id.ts"
 import { type Choice, select, type Selection } from "#properties/harness/engine/check/selection.ts"
 import type { Header } from "#traces/format.ts"
+import { notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
 
 export interface Given extends Choice {
   readonly ahead_ms?: number
@@ -160,6 +161,7 @@ const check = async (
     incomplete: facts.shortfalls, ...isNarrowed ? { isNarrowed } : {},
     unusedAllowances: allowances.filter((allowance) => !verdicts.some(({ allowed = [], id }) =>
       allowed.some(({ object }) => allows(allowance, id, object))))
+      .filter((allowance) => !checker.fieldDoubts.usedAllowances.has(allowance))
   }
 }
 
@@ -183,7 +185,7 @@ export const judgeInput = async (
   paths: ReadonlyArray<string>, options: Given & { readonly keepsPipes?: boolean }
 ): Promise<Judgement> => {
   const selection = select(allProperties, options, [watchOrder.id])
-  const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id])
+  const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id, notModelledId])
   const allowances = options.allow === undefined ? [] : readAllowances(options.allow, ids)
   const opened = await openFiles(paths, options.keepsPipes)
   const isAlone = opened.filter(({ form }) => form !== "other").length === 1

@@ -51,6 +51,8 @@ import {
 import { writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
 import { type Origin, originFor, scenarioText } from "#properties/harness/manifests/scenario/write.ts"
 import type { Property } from "#properties/framework/property.ts"
+import type { FieldUse } from "#properties/harness/manifests/fields/uses.ts"
+import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
 
 export interface Checked {
   readonly result: Result
@@ -195,7 +197,12 @@ const runsText = ({ result, seed }: Checked): string => {
   return `${count(outcomes.length)} (seed ${seed}): the deployment${outcomes.length === 1 ? " alone" : others}`
 }
 
-export const manifestsReport = (checked: Checked, context: ModeContext): Report => {
+const fieldUsesOf = ({ prepared, result }: Checked): ReadonlyArray<FieldUse> => [
+  ...(prepared.application.fieldUses ?? []),
+  ...result.runs.filter(({ task }) => !task.steps.some(isUpgrade)).flatMap(({ outcome }) => outcome.fieldUses)
+]
+
+const reportOf = (checked: Checked, context: ModeContext): Report => {
   const { choice, old, prepared, properties, result, seed, wall_ms } = checked
   const { generated, omitted, outcomes, resilience } = result
   const { flags, notes, notSimulated } = prepared
@@ -205,6 +212,7 @@ export const manifestsReport = (checked: Checked, context: ModeContext): Report 
   const waived = applyWaivers({
     result,
     waivers: prepared.waivers,
+    fieldUses: fieldUsesOf(checked),
     sources: sourcesOf(checked),
     warnings: warningsIn(checked),
     strictExcept: checked.strictExcept,
@@ -258,4 +266,9 @@ export const manifestsReport = (checked: Checked, context: ModeContext): Report 
       }))
     })
   }
+}
+
+export const manifestsReport = (checked: Checked, context: ModeContext): Report => {
+  const { prepared, properties } = checked
+  return withFieldGaps(reportOf(checked, context), { ...prepared, uses: fieldUsesOf(checked), properties })
 }

@@ -249,6 +249,7 @@ export const readBoth = async (flags: VersionFlags, scratch: () => string): Prom
 /** What a run deploys before it upgrades to the current version. */
 export const upgradedApplication = (old: Prepared, current: Prepared): Application => ({
   ...old.application,
+  fieldUses: [old, current].flatMap(({ application }) => application.fieldUses ?? []),
   uncheckedServices: [...old.application.uncheckedServices, ...current.application.uncheckedServices]
 })
 

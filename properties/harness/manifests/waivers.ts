@@ -12,10 +12,13 @@ import { refOfText } from "#properties/framework/object-ref.ts"
 import type { Property } from "#properties/framework/property.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import { rolloutServiceId } from "#properties/harness/manifests/application/references.ts"
+import type { FieldUse } from "#properties/harness/manifests/fields/uses.ts"
+import { waivesField } from "#properties/harness/manifests/fields/verdict.ts"
 
 export interface WaiverInput extends Sources {
   readonly waivers: ReadonlyArray<Waiver>
   readonly result: Result
+  readonly fieldUses: ReadonlyArray<FieldUse>
   readonly warnings: ReadonlyArray<ObjectWarning>
   /** The ids of the properties that this campaign did not exercise. */
   readonly unexercised: ReadonlySet<string>
@@ -67,7 +70,7 @@ export const staleWarning = ({ object, property, source }: Waiver, { sources }: 
 
 export const applyWaivers = (input: WaiverInput): Waived => {
   const { result, sources, strictExcept, unexercised, waivers } = input
-  const used = new Set<Waiver>()
+  const used = new Set(waivers.filter((waiver) => input.fieldUses.some((use) => waivesField(waiver, use))))
   const reasonFor = (id: string, subject: string | undefined): string | undefined => {
     const matching = waivers.filter(({ object, property }) => property === id && object === subject)
     for (const waiver of matching) used.add(waiver)

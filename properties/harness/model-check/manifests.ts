@@ -30,6 +30,7 @@ import { readVersions, type Versions } from "#properties/harness/manifests/versi
 import { runnerOf } from "#properties/harness/manifests/worker.ts"
 import type { WorkloadFlags } from "#properties/harness/model-check/flags.ts"
 import { claimKindOf } from "#properties/harness/model-check/rule-scopes.ts"
+import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
 
 interface Checked {
   readonly flags: WorkloadFlags
@@ -275,7 +276,9 @@ export const checkWorkloads = async (flags: WorkloadFlags, context: ModeContext)
       outcome.violations.map(({ broken }) => broken),
       choice
     )
-    return withReleases(await reportOf({ flags, versions, plan, searches }, context), releases)
+    const report = await reportOf({ flags, versions, plan, searches }, context)
+    const uses = [...(application.fieldUses ?? []), ...outcome.fieldUses]
+    return withReleases(withFieldGaps(report, { ...prepared, uses, properties: choice.properties ?? [] }), releases)
   }
   return runnerOf({ application, checksCluster: false, selected }, choice, 1).pipe(
     Effect.flatMap((run) => Effect.promise(() => check(run))),

@@ -8,8 +8,8 @@ import {
 
 /** In the order of the attention that they need. */
 const tones: Readonly<Record<PropertyStatus, string>> = {
-  "violated": "bad", "missed": "bad", "not reached": "warn", "not exercised": "warn", "no violation": "good",
-  "reached": "good", "skipped": ""
+  "violated": "bad", "missed": "bad", "not reached": "warn", "not exercised": "warn", "inconclusive": "warn",
+  "no violation": "good", "reached": "good", "skipped": ""
 }
 const statuses = Object.keys(tones) as ReadonlyArray<PropertyStatus>
 

@@ -35,6 +35,7 @@ import type { ControllerFault } from "#properties/harness/manifests/scenario/con
 import { keyOfRef, refOfText } from "#properties/framework/object-ref.ts"
 import { isCustom } from "#model/kinds/catalogue.ts"
 import type { Sought } from "#properties/harness/controller/trials/sought.ts"
+import { type FieldUse, fieldUsesIn } from "#properties/harness/manifests/fields/uses.ts"
 
 export interface TrialPlan {
   readonly workload: Workload
@@ -95,6 +96,7 @@ export interface TrialResult {
   readonly warnings: Stage["warnings"]
   /** About the objects of the manifests, and those that the controller wrote. */
   readonly notSimulated: ReadonlyArray<string>
+  readonly fieldUses: ReadonlyArray<FieldUse>
   readonly exercised: {
     readonly cases: CaseCounts
     readonly conditions: ReadonlyArray<Condition>
@@ -364,6 +366,7 @@ export const runTrial = async (plan: TrialPlan, signal: AbortSignal): Promise<Tr
     actions: [...stage.requests.used.values()],
     rejections: stage.rejections,
     warnings: [...stage.warnings, ...cluster.notes.warnings],
+    fieldUses: fieldUsesIn([...objects, ...cluster.notes.objects]),
     notSimulated: [
       ...unlessMalformed(() => notSimulatedIn(objects, true, input.topology.webhookHosts), []),
       ...cluster.notes.notSimulated

@@ -1,4 +1,4 @@
-/** Completes what a monitor reports, and finds the foreign write or the known defect that exempts it. */
+/** Completes what a monitor reports, and finds the foreign write, known defect or field that exempts it. */
 import type { Line } from "#model/events.ts"
 import { actorAt, objectsAt } from "#properties/framework/event-objects.ts"
 import type { History } from "#properties/framework/history.ts"
@@ -10,8 +10,12 @@ import type { Violation } from "#properties/framework/property/violation.ts"
 import { subjectInText } from "#properties/harness/engine/check/message-subject.ts"
 import { keyOfObligation, type Monitor } from "#properties/harness/engine/check/monitor.ts"
 import { foreignWrite, type ReleasedObjects } from "#properties/harness/engine/check/released-objects.ts"
+import { type Cause, notModelled, UnmodelledFields } from "#properties/harness/engine/check/unmodelled-fields.ts"
 
 export class Findings {
+  readonly fields = new UnmodelledFields()
+  /** The fields that have exempted each monitor, by the uid of their object. */
+  readonly fieldCauses = new Map<Monitor, Map<string | undefined, Cause>>()
   readonly #history: History
   readonly #released: ReleasedObjects
 
@@ -40,7 +44,27 @@ export class Findings {
   exemptionOf(monitor: Monitor, { decision, field, objects = [] }: Violation, line?: Line): Exemption | undefined {
     const { property } = monitor
     if (this.#released.covers(property, objects, this.#history.now, line?.seq)) return foreignWrite
-    return this.#defectOf(monitor, { id: property.id, objects, field, decision, line })
+    return (
+      this.#defectOf(monitor, { id: property.id, objects, field, decision, line }) ??
+      this.#fieldOf(monitor, objects, line?.at_ms ?? this.#history.at_ms)
+    )
+  }
+
+  #fieldOf(monitor: Monitor, objects: ReadonlyArray<ObjectRef>, since_ms: number): Exemption | undefined {
+    if (this.fields.isEmpty) return undefined
+    const { id, kind } = monitor.property
+    const cause = this.fields.causeOf({ id, isLiveness: kind !== "always", objects, since_ms }, this.#history.now)
+    if (cause === undefined) return undefined
+    const causes = this.fieldCauses.get(monitor) ?? new Map()
+    this.fieldCauses.set(monitor, causes.set(cause.holder.ref.uid, cause))
+    return notModelled
+  }
+
+  deadlineOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
+    const deadline = this.#specifiedDeadline(monitor, obligation, now_ms, healed_ms)
+    if (deadline.state !== "overdue") return deadline
+    const exemption = this.#fieldOf(monitor, refsOf(obligation.objects ?? []), obligation.since_ms)
+    return exemption === undefined ? deadline : { state: "exempt", exemptions: [exemption] }
   }
 
   #defectOf({ defects }: Monitor, finding: Finding): KnownDefect | undefined {
@@ -49,7 +73,7 @@ export class Findings {
   }
 
   /** A known defect suspends the deadline while its cause is shown, and the deadline then starts again. */
-  deadlineOf(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
+  #specifiedDeadline(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
     const { byDefect, defects, property } = monitor
     const { exempt = [], field, objects = [] } = obligation
     if (this.#released.covers(property, objects, this.#history.now))

@@ -28,6 +28,9 @@ import { defectsOf } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { isViolation, type Violation } from "#properties/framework/property/violation.ts"
 import { ReachedTargets } from "#properties/framework/specification/targets.ts"
+import {
+  type Cause, notModelled, type UnmodelledFields
+} from "#properties/harness/engine/check/unmodelled-fields.ts"
 
 export type { Reporting }
 
@@ -100,6 +103,7 @@ export class Monitors {
       if (event.type === "fault.injected") this.#obligations.noteFault(lines[i]!.at_ms)
       this.#history.onEvent(lines[i]!)
       this.released.onEvent(lines[i]!)
+      this.#findings.fields.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!, i)
       if (this.#history.requests.hasFaults) this.#polls.note(lines[i]!, i)
     }
@@ -256,6 +260,18 @@ export class Monitors {
   /** See `History.forget`. A check that runs for days needs it. */
   forget(before_ms: number): void {
     this.#history.forget(before_ms)
+    this.fields.forget(before_ms)
+  }
+
+  get fields(): UnmodelledFields {
+    return this.#findings.fields
+  }
+
+  /** The fields that have exempted a violation. Of an `eventually` property, only the last evaluation counts. */
+  get fieldCauses(): ReadonlyArray<Cause> {
+    return [...this.#findings.fieldCauses]
+      .filter(([{ exempted, property }]) => property.kind !== "eventually" || exempted.has(notModelled.name))
+      .flatMap(([, causes]) => [...causes.values()])
   }
 
   /** What monitors could not decide, as "id: cause". */

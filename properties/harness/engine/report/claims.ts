@@ -6,15 +6,15 @@ import type { Property, UserProperty } from "#properties/framework/property.ts"
 import type { Script } from "#model/events/steps.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
 
-export const claimStatuses = ["held", "violated", "waived", "not exercised"] as const
+export const claimStatuses = ["held", "violated", "waived", "not exercised", "inconclusive"] as const
 export type ClaimStatus = (typeof claimStatuses)[number]
 
 export const statusOf = (claim: Claim, findings: ReadonlyArray<Finding>): ClaimStatus => {
   const own = findings.filter((finding) => finding.property === claim.id)
   if (own.some((finding) => finding.waiver === undefined)) return "violated"
   if (own.length > 0) return "waived"
-  if (claim.premises === undefined || claim.premises > total(claim.exempted)) return "held"
-  return "not exercised"
+  if (claim.premises !== undefined && claim.premises <= total(claim.exempted)) return "not exercised"
+  return claim.undecided === undefined ? "held" : "inconclusive"
 }
 
 /** Why a claim was not exercised. */

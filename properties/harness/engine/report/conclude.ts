@@ -5,7 +5,10 @@ import { reasonOf, statusOf } from "#properties/harness/engine/report/claims.ts"
 import { exitCodes, type Verdict } from "#properties/harness/engine/report/outcome.ts"
 import type { Claim, Conclusion, Finding, Reason, Report } from "#properties/harness/engine/report/report.ts"
 
-export type Evidence = Pick<Report, "claims" | "findings" | "only" | "sentences" | "suiteExitCode" | "undecided">
+export type Evidence = Pick<
+  Report,
+  "claims" | "findings" | "only" | "sentences" | "suiteExitCode" | "undecided" | "unmodelled"
+>
 
 const namedIds_max = 3
 
@@ -51,6 +54,7 @@ const violatedSentence = (violations: ReadonlyArray<Finding>): string => {
 export const conclude = (evidence: Evidence): Conclusion => {
   const { findings, sentences = {}, suiteExitCode = 0, undecided } = evidence
   const reasons: Array<Reason> = [...new Set(undecided)].map((message) => ({ message }))
+  reasons.unshift(...(evidence.unmodelled ?? []))
   if (suiteExitCode !== 0) reasons.unshift({ message: `the suite failed with exit code ${suiteExitCode}` })
   const conclusion = (verdict: Verdict, sentence: string): Conclusion => ({
     verdict,

@@ -35,6 +35,7 @@ const failureOf = (finding: Finding, out: string): Failure => {
 const shownStatusOf = (claim: Claim, findings: ReadonlyArray<Finding>): PropertyStatus => {
   const status = statusOf(claim, findings)
   if (status === "violated" || status === "waived") return "violated"
+  if (status === "inconclusive") return status
   if (claim.kind !== "sometimes") return status === "held" ? "no violation" : "not exercised"
   if (status === "held") return "reached"
   return claim.isRequested ? "missed" : "not reached"

@@ -16,7 +16,7 @@ const Claim = Schema.Struct({
   isRequested: Schema.Boolean.annotate({ description: "The verdict is inconclusive unless the claim was exercised" }),
   premises: optional(Schema.Int.annotate({ description: "The cases in which the premise was true" })),
   exempted: Schema.Record(Schema.String, Schema.Int).annotate({ description: "Those cases by their exemption" }),
-  reason: optional(text("Why the claim was not exercised")),
+  reason: optional(text("Why the claim was not exercised, or is inconclusive")),
   source
 })
 
@@ -102,9 +102,9 @@ const commonReportOf = ({ command, conclusion, mode, report }: Concluded): typeo
     verdict,
     exitCode,
     sentence,
-    claims: claims.map(({ clock: __, testCase: _, ...claim }) => {
-      const status = statusOf(claim, findings)
-      return { ...claim, status, reason: status === "not exercised" ? reasonOf(claim) : undefined }
+    claims: claims.map(({ clock: __, testCase: _, undecided, ...claim }) => {
+      const status = statusOf({ ...claim, undecided }, findings)
+      return { ...claim, status, reason: status === "not exercised" ? reasonOf(claim) : undecided }
     }),
     findings: findings.map(({ details: _details, events: _events, invariants: _invariants, ...finding }) => finding),
     warnings,

@@ -62,6 +62,9 @@ const failedCase = (findings: ReadonlyArray<Finding>, { report }: Concluded): Ca
 const unviolatedCase = (claim: Claim, { conclusion, report }: Concluded): Case => {
   const status = statusOf(claim, report.findings)
   if (status === "held") return passedCase(claim)
+  if (status === "inconclusive") {
+    return { ...passedCase(claim), outcome: { as: "error", message: claim.undecided!, text: "" } }
+  }
   if (status === "waived") {
     const waived = report.findings.filter(({ property }) => property === claim.id)
     const text = waived.map(({ message, waiver }) => `${message}: ${waiver}`).join("\n")

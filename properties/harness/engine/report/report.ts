@@ -27,6 +27,8 @@ export interface Claim {
   readonly exempted: Counts
   /** Why the claim was not exercised. It is ignored for a claim that was. */
   readonly reason?: string | undefined
+  /** Why the claim is inconclusive for some object, although it was exercised. */
+  readonly undecided?: string | undefined
   readonly source?: SourceLine | undefined
   /** Replaces the usual names of its JUnit test case. */
   readonly testCase?: Partial<Omit<Case, "outcome">>
@@ -151,6 +153,8 @@ export interface Report {
   readonly knownDefects?: ReadonlyArray<MetDefect>
   /** What the mode could not decide or complete. */
   readonly undecided: ReadonlyArray<string>
+  /** The fields that are not modelled, and can decide a claim. They make the verdict inconclusive too. */
+  readonly unmodelled?: ReadonlyArray<Reason>
   /** The parts of the input that had no effect on the verdict. */
   readonly notChecked?: ReadonlyArray<string>
   /** The rows of the summary. */

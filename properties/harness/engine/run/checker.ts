@@ -6,6 +6,7 @@ import { Monitors, type Reporting } from "#properties/harness/engine/check/monit
 import { Replacement } from "#properties/harness/engine/check/replacement.ts"
 import { type Broken, chartViolation, textOf } from "#properties/harness/engine/check/violation.ts"
 import type { Judge, Options } from "#properties/harness/engine/run/options.ts"
+import { type Cause, causeText } from "#properties/harness/engine/check/unmodelled-fields.ts"
 
 /** The most events in a batch. It affects only how far a run goes on after a violation. */
 export const batch = 2_000 // ASSUMED: 4 % faster than 500; more gains little.
@@ -27,6 +28,7 @@ export class Checker {
   readonly #onChecked: (line: Line) => void
   readonly #isBySubject: boolean
   readonly #found = new Map<string, Broken>()
+  readonly #chartCauses = new Set<Cause>()
 
   /** `onChecked` receives each event up to the violating one. */
   constructor(
@@ -47,6 +49,13 @@ export class Checker {
   }
   get isDecided(): boolean {
     return this.#found.size > 0 && this.#options.collect !== true
+  }
+
+  /** What the monitors could not decide, and the fields that kept a component from being blamed. */
+  get undecided(): ReadonlyArray<string> {
+    const all = [this.monitors, ...this.replacements.map(({ monitors }) => monitors)]
+    const causes = [...all.flatMap(({ fieldCauses }) => fieldCauses), ...this.#chartCauses]
+    return [...this.monitors.undecided, ...new Set(causes.filter(({ holder }) => !holder.isWaived).map(causeText))]
   }
 
   /** True for a property that only delays the end of the run. */
@@ -88,7 +97,12 @@ export class Checker {
   #conforms(line: Line): void {
     try {
       const disagreement = this.#judge?.line(line)
-      if (disagreement !== undefined) this.add(chartViolation(disagreement, line, this.monitors.store))
+      if (disagreement === undefined) return
+      const { fields, store } = this.monitors
+      const broken = chartViolation(disagreement, line, store)
+      const cause = fields.causeOf({ ...broken, isLiveness: false, since_ms: line.at_ms }, store)
+      if (cause === undefined) this.add(broken)
+      else this.#chartCauses.add(cause)
     } catch (error) {
       this.add(internalFailure("plimsoll.chart-check-threw", textOf(error), line.at_ms))
     }

@@ -2,7 +2,7 @@
 import type { CallResult } from "#impl/client/transport.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { cloudCallResource } from "#impl/ports/cloud.ts"
-import type { Warning } from "#model/events/steps.ts"
+import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { type Manifest, notSimulated } from "#model/objects/not-simulated.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
@@ -30,6 +30,12 @@ export class ClientNotes {
     }
     if (result.type !== "object" || request.verb === "get" || this.#affected.size === objects_max) return
     if (notSimulated([result.object], true).length > 0) this.#affected.set(subject, result.object)
+    else this.#affected.delete(subject)
+  }
+
+  /** The last version of each object that a client wrote with a field that is not modelled. */
+  get objects(): ReadonlyArray<ScriptObject> {
+    return [...this.#affected.values()] as Array<ScriptObject>
   }
 
   get warnings(): ReadonlyArray<Warning> {

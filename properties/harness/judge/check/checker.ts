@@ -35,6 +35,7 @@ import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { type Broken, chartViolation, conformsTo } from "#properties/harness/engine/check/violation.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import type { Property } from "#properties/framework/property.ts"
+import { FieldDoubts } from "#properties/harness/judge/check/field-doubts.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
 const rest_ms = 1_000 // ASSUMED: a sync and its write take milliseconds; in 26 recordings all was done by then.
@@ -126,9 +127,11 @@ export class ExternalChecker implements Sink {
   readonly gaps: Array<{ readonly at_ms: number; readonly why: string }> = []
   readonly #undecided: Array<{ readonly checked: PropertyCheck; readonly text: string }> = []
   readonly #uncheckedWrites: UncheckedWrites
+  readonly fieldDoubts: FieldDoubts
 
   constructor(options: Options) {
     this.#options = options
+    this.fieldDoubts = new FieldDoubts(options.allowances)
     this.#uncheckedWrites = new UncheckedWrites(options.properties.filter((property) => shouldRun(property, options)))
     this.#checked = options.properties.filter((property) => shouldRun(property, options))
       .map((property) => checkOf(property, options))
@@ -257,8 +260,13 @@ export class ExternalChecker implements Sink {
     const { chart, line } = disagreement
     // The store must have the objects that the event refers to.
     if (!isChange(line.event)) this.#flushBatch()
-    const { store } = this.#monitors
-    const breach = this.#breachOf(chartViolation(disagreement, line, store), where)
+    const { fields, store } = this.#monitors
+    const broken = chartViolation(disagreement, line, store)
+    // The monitors have not got this event yet.
+    if (this.#options.isOwn !== true) fields.onEvent(line)
+    const cause = fields.causeOf({ ...broken, isLiveness: false, since_ms: line.at_ms }, store)
+    if (cause !== undefined) return this.fieldDoubts.add(cause)
+    const breach = this.#breachOf(broken, where)
     const findings = this.#charts.get(chart)
     if (findings !== undefined) findings.add(breach, subjectOf(breach, disagreement))
     else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, { ...breach, chart })
@@ -285,6 +293,7 @@ export class ExternalChecker implements Sink {
     const now_ms = lines.at(-1)?.at_ms ?? 0
     if (this.#options.isOwn !== true && now_ms - this.#lastPruneAt_ms > historyRetention_ms / 4) {
       this.#lastPruneAt_ms = now_ms
+      this.#noteFields()
       this.#monitors.forget(now_ms - historyRetention_ms)
     }
   }
@@ -317,6 +326,11 @@ export class ExternalChecker implements Sink {
       this.#markInconclusive(this.#activeWithId(id), `${id}: ${cause}`)
     }
   }
+  #noteFields(): void {
+    const all = [this.#monitors, ...this.#replacements.map(({ monitors }) => monitors)]
+    const unchecked = this.#options.isOwn === true ? [] : this.#monitors.fields.deciding
+    for (const cause of [...all.flatMap(({ fieldCauses }) => fieldCauses), ...unchecked]) this.fieldDoubts.add(cause)
+  }
   #markInconclusive(checked: PropertyCheck | undefined, text: string): void {
     if (checked === undefined) return
     checked.isUndecided = true
@@ -328,6 +342,7 @@ export class ExternalChecker implements Sink {
     if (why !== undefined) this.gaps.push({ at_ms, why })
     if (isLast && this.#runLiveness !== undefined) this.#endRun(this.#runLiveness)
     else if (isLast) this.#checkLiveness(at_ms)
+    this.#noteFields()
     // A chart's deadlines also hold under faults.
     for (let overdue; why === undefined && this.#last && (overdue = this.#conformance.end({ ...this.#last, at_ms }));) {
       this.#recordDisagreement(overdue, "")
@@ -376,7 +391,7 @@ export class ExternalChecker implements Sink {
   undecided(metNeeds: ReadonlySet<Need>): ReadonlyArray<string> {
     const ofMonitors = this.#undecided.flatMap(({ checked, text }) =>
       checked.needs.every((need) => metNeeds.has(need)) ? [text] : [])
-      .concat(this.#uncheckedWrites.reasons(metNeeds))
+      .concat(this.#uncheckedWrites.reasons(metNeeds), this.fieldDoubts.reasons)
     const unsettled = this.#runLiveness?.unsettled
     return unsettled === undefined || this.#hasAllowedLiveness ? ofMonitors : [...ofMonitors, unsettled]
   }
@@ -398,6 +413,7 @@ export class ExternalChecker implements Sink {
     const properties = [...new Set([...this.#options.properties, ...this.#checked.map(({ property }) => property)])]
     return [...ofCharts, ...properties.flatMap((one) => this.#verdictOf(one, unmetBy(one)))]
       .map((one) => restriction === undefined || restriction.ids.has(one.id) ? one : { ...one, ...restriction.skip })
+      .map((verdict) => this.fieldDoubts.applyTo(verdict))
   }
   #verdictOf(property: Property, unmet: ReadonlyArray<Need>): ReadonlyArray<Verdict> {
     const { id, invariants, kind, name, says } = property

@@ -12,8 +12,8 @@ afterAll(() => rmSync(folder, { recursive: true }))
 let files = 0
 const at = (seconds) => new Date(Date.UTC(2026, 2, 2, 10) + 1_000 * seconds).toISOString().replace(".000", "")
 
-/** The ids of what is violated. `lists`: the objects at second 0; `changes`: [second, type, resource, object]. */
-const violated = async (lists, changes, end_s) => {
+/** `lists`: the objects at second 0; `changes`: [second, type, resource, object]. */
+const judged = (lists, changes, end_s, options = {}) => {
   const stored = (resource, object, revision) => {
     const kind = kindOf(resource)
     const { name } = object.metadata
@@ -34,7 +34,11 @@ const violated = async (lists, changes, end_s) => {
   ]
   const file = join(folder, `${files++}.ndjson`)
   writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""))
-  const { verdicts } = await judgeFiles([file])
+  return judgeFiles([file], options)
+}
+/** The ids of what is violated. */
+const violated = async (lists, changes, end_s) => {
+  const { verdicts } = await judged(lists, changes, end_s)
   return verdicts.filter(({ verdict }) => verdict === "broken").map(({ id }) => id)
 }
 
@@ -242,5 +246,34 @@ describe("a chart accepts what Kubernetes allows", () => {
       [[1, "MODIFIED", "persistentvolumes", volume("Failed")]], 600)
     expect(await after("Released")).toEqual([])
     expect(await after("Bound")).toEqual(["persistent-volume.persistentVolume"])
+  })
+})
+
+describe("a pod that stays pending", () => {
+  const id = "scheduler.feasible-pod-scheduled"
+  const pending = (name, spec = {}) =>
+    ({ metadata: { name }, spec: { ...template.spec, ...spec }, status: { phase: "Pending" } })
+  const device = pending("device", { resourceClaims: [{ name: "gpu", resourceClaimName: "absent" }] })
+  const judge = async (pods, options) => {
+    const changes = pods.map((object) => [1, "ADDED", "pods", object])
+    const result = await judged({ nodes: [node], pods: [], namespaces: [] }, changes, 1_200, options)
+    return { ...result, verdict: result.verdicts.find((claim) => claim.id === id).verdict }
+  }
+
+  it("is inconclusive if it has a field that is not modelled, unless --allow accepts that", async () => {
+    const { undecided, verdict, verdicts } = await judge([device])
+    expect(verdicts.filter((claim) => claim.verdict === "broken")).toEqual([])
+    expect(verdict).toBe("not judged")
+    expect(undecided).toEqual([expect.stringContaining("Pod shop/device: spec.resourceClaims")])
+    const allow = join(folder, "allow.yaml")
+    writeFileSync(allow, "- { property: field.not-modelled, object: pods shop/dev*, reason: checked elsewhere }")
+    expect(await judge([device], { allow })).toMatchObject({ undecided: [], unusedAllowances: [] })
+  })
+  it("is reported if only another pod has a claim", async () => {
+    expect((await judge([device, pending("plain")])).verdict).toBe("broken")
+  })
+  it("is inconclusive if another pod's pod-level resources may fill the node", async () => {
+    const large = pending("large", { nodeName: "n", resources: { requests: { cpu: "4" } } })
+    expect((await judge([large, pending("plain")])).verdict).toBe("not judged")
   })
 })

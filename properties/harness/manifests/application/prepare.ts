@@ -41,6 +41,7 @@ import {
   suppliedWebhookServices,
   unrenderedSupply
 } from "#properties/harness/manifests/application/unrendered.ts"
+import { type FieldUse, fieldUsesIn } from "#properties/harness/manifests/fields/uses.ts"
 
 type Objects = ReadonlyArray<ManifestObject>
 
@@ -49,6 +50,8 @@ export interface Application {
   readonly topology: Topology
   readonly objects: ReadonlyArray<ScriptObject>
   readonly uncheckedServices: ReadonlyArray<string>
+  /** The fields that are not modelled, also of the objects that later steps apply. */
+  readonly fieldUses?: ReadonlyArray<FieldUse>
   /** Present if the user's Helm deployed some of the objects. */
   readonly helm?: HelmRelease | undefined
 }
@@ -223,11 +226,12 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
   const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
   const objects = [...namespaces, ...included.objects, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b))
   const uncheckedServices = outsideServices(kept, all, maySupply)
+  const fieldUses = fieldUsesIn([...kept, ...later], objectsOf(given))
   const moved = objectsOf(given).filter((object) => inServiceRange(object) !== object)
   const hasReleases = given.some(({ object }) => settingsOf(object) !== undefined || isUnrenderedMarker(object))
   const isReported = (object: ManifestObject): boolean => !hasReleases || !configuresReleases(object)
   return {
-    application: { topology: hasControllers ? topology : reliable(topology), uncheckedServices, objects },
+    application: { topology: hasControllers ? topology : reliable(topology), uncheckedServices, objects, fieldUses },
     sources: new Map([...replaced, ...unserved, ...served].map((manifest) => [subjectOf(manifest.object), manifest])),
     waivers: manifests.flatMap((manifest) => annotatedWaivers(subjectOf(manifest.object), manifest)),
     warnings: [

@@ -10,6 +10,7 @@ import type { Choice } from "#properties/harness/engine/check/selection.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { durationOf } from "#properties/harness/engine/run/script/faults.ts"
+import { isStricter, undecidableBy } from "#properties/harness/manifests/fields/uses.ts"
 
 const minute_ms = 60_000
 /** Longer than the eviction from a lost node (6 min) and a forced detach (6 min) or an image's backoff (5 min). */
@@ -47,13 +48,14 @@ export const runInputFor = (
 ): RunInput => {
   const { helm, objects, topology, uncheckedServices } = application
   const deadline_ms = deadlineOf(application, steps)
+  const undecidable = undecidableBy(application.fieldUses?.filter(isStricter) ?? [])
   // The safety phase ends with the script; this is only a bound.
   const safety_ms = steps.reduce((sum, step) => sum + deadline_ms
     + ("by_ms" in step ? step.by_ms : "timeout_ms" in step ? step.timeout_ms ?? 0 : durationOf(step) ?? 0),
   2 * deadline_ms)
   return { seed, topology, swarm: [], operations: [], faults: [], choices: [], safety_ms, core_ms: 0,
     healed_ms: deadline_ms, script: { objects, steps, deadline_ms, uncheckedServices, ...helm && { helm },
-      ...checks } }
+      ...checks, ...undecidable.length > 0 && { accepted: [...checks.accepted ?? [], ...undecidable] } } }
 }
 
 /**

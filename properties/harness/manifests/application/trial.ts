@@ -19,6 +19,8 @@ import { refOfText, refText } from "#properties/framework/object-ref.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { effectOf, type StepEffect } from "#properties/harness/engine/run/script/places.ts"
+import { CommittedFields } from "#properties/harness/manifests/fields/committed.ts"
+import type { FieldUse } from "#properties/harness/manifests/fields/uses.ts"
 
 export interface Violation {
   readonly broken: Broken
@@ -56,6 +58,7 @@ export interface Outcome {
   readonly replicas: ReadonlyArray<readonly [subject: string, Replicas]>
   readonly requests: ReadonlyArray<readonly [subject: string, Requests]>
   readonly undecided: ReadonlyArray<string>
+  readonly fieldUses: ReadonlyArray<FieldUse>
   /** Names the first turn of a `steer` step that the components did not take. */
   readonly missedTurn?: string | undefined
   /** What the run was meant to try, and the manifests or the cluster do not allow. */
@@ -128,6 +131,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
   let missedTurn: string | undefined
   let panic: Broken | undefined
   const observed = new RunWarnings(state)
+  const fields = new CommittedFields(state)
   const checks = scriptChecks({ ...script, requires: [...script.requires ?? [], ...measuring ?? []] }, choice)
   const run = new Run(input, {
     ...checks,
@@ -136,6 +140,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
       const { at_ms, entity, event } = line
       availability.onEvent(line)
       observed.onEvent(line)
+      fields.onEvent(line)
       record?.(line)
       if (event.type === "step.ended" && entity === "0") isPartlyDeployed = event.subject !== undefined
       if (event.type === "step.began") effects[Number(entity)] = effectOf(event.step, state, input.topology.workers)
@@ -161,6 +166,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
     violations: (panic === undefined ? [...all, ...further] : [run.withStack(panic)]).map(violationOf),
     problems, rejections, warnings, began_ms, workarounds, undecided, virtual_ms, faults, cases: run.cases(),
     placement: placementIn(now), isStopped: !run.isOver, isPartlyDeployed, effects,
+    fieldUses: fields.uses,
     closedPorts: closedPorts(state.network), ...missedTurn && { missedTurn },
     replicas: [...availability.replicas], requests: [...availability.requests]
   }

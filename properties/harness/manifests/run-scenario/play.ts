@@ -20,6 +20,8 @@ import type { Scenario } from "#properties/harness/manifests/scenario.ts"
 import type { Property, UserProperty } from "#properties/framework/property.ts"
 import { idsOf, requestedIn } from "#properties/harness/engine/report/claims.ts"
 import { type OutputDirectory, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
+import type { Accepted } from "#model/events/steps.ts"
+import { annotatedWaivers } from "#properties/harness/manifests/application/read-waivers.ts"
 
 export interface PlayOptions {
   readonly seed?: number | undefined
@@ -71,11 +73,18 @@ export const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }:
 }
 
 /** The manifests of the steps that began. A later one replaces an earlier one of the same object. */
-export const appliedSources = (scenario: Scenario, { began_ms }: Outcome): Sources => {
-  const applied = scenario.origins.slice(0, began_ms.length).flatMap(({ manifests }) => manifests)
+export const appliedSources = (scenario: Scenario, outcome?: Outcome): Sources => {
+  const applied = scenario.origins.slice(0, outcome?.began_ms.length).flatMap(({ manifests }) => manifests)
   const sources = new Map(scenario.sources)
   for (const manifest of applied) sources.set(subjectOf(manifest.object), manifest)
   return { sources }
+}
+
+/** What the scenario accepts, and the waivers in the annotations of its manifests. Throws BadInput. */
+export const waiversOf = ({ checks, origins, waivers }: Scenario): ReadonlyArray<Accepted> => {
+  const later = origins.flatMap(({ manifests }) => manifests)
+  const annotated = later.flatMap((manifest) => annotatedWaivers(subjectOf(manifest.object), manifest))
+  return [...checks.accepted ?? [], ...waivers, ...annotated]
 }
 
 /** Rejects with BadInput. */

@@ -12,7 +12,7 @@ import {
 } from "#properties/harness/manifests/outcomes.ts"
 import { lostEffects } from "#properties/harness/manifests/scenario/effects.ts"
 import { placedWarnings } from "#properties/harness/manifests/sources.ts"
-import { appliedSources, type Played } from "#properties/harness/manifests/run-scenario/play.ts"
+import { appliedSources, type Played, waiversOf } from "#properties/harness/manifests/run-scenario/play.ts"
 import { addedCases, claimsOf, unexercisedIds } from "#properties/harness/engine/report/claims.ts"
 import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import {
@@ -23,6 +23,7 @@ import {
   sourceText
 } from "#properties/harness/engine/report/report.ts"
 import type { Scenario } from "#properties/harness/manifests/scenario.ts"
+import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
 
 interface PlacedStep {
   /** The deployment is step 1. */
@@ -88,7 +89,7 @@ const aboutEffects = (
   }
 }
 
-export const scenarioReport = (played: Played, scenario: Scenario, isVerbose = false): Report => {
+const reportOf = (played: Played, scenario: Scenario, isVerbose: boolean): Report => {
   const { found, outcomes, properties, requested, seed, wall_ms } = played
   const { application, file, notes, notSimulated, steps } = scenario
   const { accepted = [] } = scenario.checks
@@ -151,4 +152,16 @@ export const scenarioReport = (played: Played, scenario: Scenario, isVerbose = f
       wall_ms
     })
   }
+}
+
+export const scenarioReport = (played: Played, scenario: Scenario, isVerbose = false): Report => {
+  const { outcomes, properties } = played
+  // A step may remove a pod's gates, so the commits decide about them.
+  const written = (scenario.application.fieldUses ?? []).filter(({ field }) => field !== "spec.schedulingGates")
+  return withFieldGaps(reportOf(played, scenario, isVerbose), {
+    ...appliedSources(scenario, outcomes[0]!),
+    uses: [...written, ...outcomes.flatMap(({ fieldUses }) => fieldUses)],
+    waivers: waiversOf(scenario),
+    properties
+  })
 }

@@ -60,9 +60,6 @@ const hasNeeds = ({ application }: Installation, { metadata, spec }: Pod): boole
     return [...(settings["start-needs"] ?? []), ...(settings["ready-needs"] ?? [])].length > 0
   })
 
-const selectsNamespaces = ({ spec: { affinity } }: Pod): boolean =>
-  /"namespaceSelector":\{[^}]/.test(JSON.stringify(affinity ?? {}))
-
 /** How many such pods the node holds beside these, up to `most`. */
 const roomFor = (pod: Pod, node: Group["nodes"][number], others: ReadonlyArray<Pod>, most: number): number => {
   const used: Sums = new Map()
@@ -94,8 +91,6 @@ export function* unmodelledIn(installation: Installation, group: Group): Generat
   const { pods, strangers, workloads } = group
   const claim = pods.flatMap((pod) => claimsOf(pod).filter((key) => !isZonal(installation, pod, key)))[0]
   if (claim !== undefined) yield `the volume of the PVC ${claim}`
-  if (pods.some(({ spec }) => (spec.resourceClaims ?? []).length > 0)) yield "resourceClaims"
-  if (pods.some(selectsNamespaces)) yield "a namespaceSelector with labels"
   if (pods.some((pod) => hasNeeds(installation, pod))) yield "what a container needs of other pods"
   if (new Set(pods.map(({ spec }) => spec.priority ?? 0)).size > 1)
     yield "preemption among pods of different priorities"

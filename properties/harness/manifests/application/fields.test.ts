@@ -1,0 +1,124 @@
+/** The verdict about an application with a field that is not modelled. */
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, it } from "vitest"
+import { stringify } from "yaml"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+
+const labels = { app: "web" }
+const containers = [{ name: "main", image: "web:1" }]
+const web = (spec = {}, metadata = {}) => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "web", ...metadata },
+  spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers, ...spec } } }
+})
+const object = (kind, spec, more = {}) => ({ apiVersion: "v1", kind, metadata: { name: "web" }, spec, ...more })
+const service = (spec = {}) => object("Service", { selector: labels, ports: [{ port: 80 }], ...spec })
+const devices = { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-card" }] }
+
+const written = (...documents) => {
+  const file = join(newDirectory(), "input.yaml")
+  writeFileSync(file, documents.map((document) => stringify(document, { aliasDuplicateObjects: false })).join("---\n"))
+  return file
+}
+const reportOf = async (...args) => {
+  const { stderr, stdout } = await inProcess(...args, "--json", "--out", newDirectory())
+  expect(stdout, stderr).not.toBe("")
+  return [JSON.parse(stdout)].flat()[0].report
+}
+const quick = ["--jobs", "1", "--runs", "0", "--faults", "none", "--shrink-seconds", "0"]
+const check = (objects, ...flags) => reportOf("check", "-f", written(...objects), ...quick, ...flags)
+const run = (manifests, more = {}) =>
+  reportOf("run", written({ cluster: { nodes: 2 }, manifests, steps: [{ advance: "1s" }], ...more }))
+
+const expectInconclusive = (report, field) => {
+  expect(report.findings).toEqual([])
+  expect(report.exitCode).toBe(5)
+  expect(report.undecided[0].message).toContain(field)
+}
+
+describe("check -f", () => {
+  it("is inconclusive about a pod whose ResourceClaimTemplate is absent, and names the field's line", async () => {
+    const report = await check([web(devices)])
+    expectInconclusive(report, "Deployment default/web: spec.template.spec.resourceClaims")
+    expect(report.undecided).toHaveLength(1)
+    const { file, line } = report.undecided[0].source
+    expect(readFileSync(file, "utf8").split("\n")[line - 1]).toContain("resourceClaims:")
+    expect(report.claims.find(({ id }) => id === "app.pod-scheduled").status).toBe("inconclusive")
+  })
+
+  it("holds with a waiver, which is stale without the field", async () => {
+    const annotations = { "plimsoll/waive.field.not-modelled": "The platform has the template." }
+    expect((await check([web(devices, { annotations })], "--strict")).verdict).toBe("held")
+    expect((await check([web({}, { annotations })])).warnings.map(({ id }) => id)).toEqual(["waiver.stale"])
+  })
+
+  it("still reports a violation that the field cannot cause", async () => {
+    const report = await check([web({ ...devices, serviceAccountName: "absent" })])
+    expect(report.verdict).toBe("liveness")
+  })
+
+  it("reports no violation that the field may have caused", async () => {
+    const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": "default" } }
+    const term = { topologyKey: "kubernetes.io/os", labelSelector: { matchLabels: labels }, namespaceSelector }
+    const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
+    expectInconclusive(
+      await check([web({ affinity }), service()], "--expect", "available:rollout"),
+      "namespaceSelector"
+    )
+  })
+})
+
+it("model-check -f is inconclusive too", async () => {
+  const file = written(web({ resources: { requests: { cpu: "500" } } }))
+  expectInconclusive(await reportOf("model-check", "-f", file), "spec.template.spec.resources")
+})
+
+describe("run", () => {
+  it("is inconclusive about traffic only if a claim about it was requested", async () => {
+    const manifests = [web(), service({ trafficDistribution: "PreferSameNode" })]
+    const expectation = (kind) => ({
+      expectations: [{ name: "some", select: { kind }, eventually: "size(objects) > 0" }]
+    })
+    expect((await run(manifests, expectation("Pod"))).verdict).toBe("held")
+    expectInconclusive(await run(manifests, expectation("EndpointSlice")), "spec.trafficDistribution")
+    expectInconclusive(await run(manifests, { requirements: ["no-failed-requests"] }), "spec.trafficDistribution")
+  })
+
+  it("finds a field that a step adds, unless the scenario accepts it", async () => {
+    const steps = [{ patch: { target: "deployment/web", patch: { spec: { template: { spec: devices } } } } }]
+    expectInconclusive(await run([web()], { steps }), "resourceClaims")
+    const accepted = [{ property: "field.not-modelled", object: "Deployment default/web" }]
+    expect((await run([web()], { steps, accepted })).verdict).toBe("held")
+  })
+
+  it("holds if a step removes a pod's gates", async () => {
+    const pod = object("Pod", { containers, schedulingGates: [{ name: "wait" }] })
+    expectInconclusive(await run([pod]), "schedulingGates")
+    const steps = [{ patch: { target: "pod/web", patch: { spec: { schedulingGates: null } } } }]
+    expect((await run([pod], { steps })).verdict).toBe("held")
+  })
+
+  it("blames no object for what another controller would do", async () => {
+    expectInconclusive(await run([web({ schedulerName: "volcano" }), service()]), "schedulerName")
+    const spec = { managedBy: "example.com/queue", template: { spec: { containers, restartPolicy: "Never" } } }
+    expectInconclusive(await run([object("Job", spec, { apiVersion: "batch/v1" })]), "managedBy")
+  })
+
+  it("counts a field of a CSIDriver only if a pod uses that driver", async () => {
+    const apiVersion = "storage.k8s.io/v1"
+    const manifests = (provisioner) => [
+      object("CSIDriver", { storageCapacity: true }, { apiVersion }),
+      object("StorageClass", undefined, { apiVersion, provisioner }),
+      object("PersistentVolumeClaim", {
+        storageClassName: "web",
+        accessModes: ["ReadWriteOnce"],
+        resources: { requests: { storage: "1Gi" } }
+      }),
+      web({ volumes: [{ name: "data", persistentVolumeClaim: { claimName: "web" } }] })
+    ]
+    expectInconclusive(await run(manifests("web")), "CSIDriver web: spec.storageCapacity")
+    expect((await run(manifests("other"))).verdict).toBe("held")
+  })
+})

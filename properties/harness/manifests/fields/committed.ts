@@ -1,0 +1,47 @@
+/** Collects the fields that are not modelled from a run's commits. A patch or an admission policy may add one. */
+import type { Line } from "#model/events.ts"
+import type { ScriptObject } from "#model/events/steps.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { gapsIn } from "#model/objects/fields/gaps.ts"
+import { podSpecPath } from "#properties/application/problems.ts"
+import type { ApplicationState } from "#properties/application/state.ts"
+import { isChange } from "#properties/framework/history.ts"
+import { type FieldUse, fieldUsesIn } from "#properties/harness/manifests/fields/uses.ts"
+import { refOf, refText } from "#properties/framework/object-ref.ts"
+
+export class CommittedFields {
+  readonly #state: ApplicationState
+  /** The last version of each object without an owner, by uid. */
+  readonly #objects = new Map<string, ScriptObject>()
+  /** By the uid of a workload's pod. Only its last version counts, because a step may remove its gates. */
+  readonly #ofPods = new Map<string, ReadonlyArray<FieldUse>>()
+
+  constructor(state: ApplicationState) {
+    this.#state = state
+  }
+
+  onEvent({ event }: Line): void {
+    if (!isChange(event) || event.type === "object.deleted") return
+    const object = event.object as ApiObject
+    const { ownerReferences, uid } = object.metadata
+    if (ownerReferences === undefined) this.#objects.set(uid, object as ScriptObject)
+    else if (object.kind === "Pod" && (event.type === "object.created" || this.#ofPods.has(uid))) this.#addPod(object)
+  }
+
+  #addPod(pod: ApiObject): void {
+    this.#ofPods.delete(pod.metadata.uid)
+    if (gapsIn(pod).length === 0) return
+    const root = this.#state.rootOf(pod)
+    const subject = refText(refOf(root))
+    const template = podSpecPath(root).slice(0, -"spec".length)
+    const uses = fieldUsesIn([pod as ScriptObject])
+    this.#ofPods.set(
+      pod.metadata.uid,
+      uses.map(({ field, gap }) => ({ field: template + field, gap, subject, affected: [subject] }))
+    )
+  }
+
+  get uses(): ReadonlyArray<FieldUse> {
+    return [...fieldUsesIn([...this.#objects.values()]), ...[...this.#ofPods.values()].flat()]
+  }
+}

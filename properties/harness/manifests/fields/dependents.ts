@@ -1,0 +1,76 @@
+/** Finds the workloads whose pods depend on an object that runs no pod itself. */
+import type { ScriptObject } from "#model/events/steps.ts"
+import type { PodSpec } from "#model/objects/pod.ts"
+import { referencesOf } from "#model/objects/pod/references.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
+import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
+import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+
+type Objects = ReadonlyArray<ScriptObject>
+
+const podSpecOf = (workload: ScriptObject): PodSpec => templateOf(workload)!.template.spec as PodSpec
+
+/** The PVCs and the templates of PVCs. */
+const claimsOf = (workload: ScriptObject, all: Objects): ReadonlyArray<unknown> => {
+  const volumes = podSpecOf(workload).volumes ?? []
+  const isMounted = ({ kind, metadata }: ScriptObject): boolean =>
+    kind === "PersistentVolumeClaim" &&
+    metadata.namespace === workload.metadata.namespace &&
+    volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name)
+  return [
+    ...all.filter(isMounted),
+    ...volumes.flatMap(({ ephemeral }) => ephemeral?.volumeClaimTemplate ?? []),
+    ...[fieldOf(workload, "spec.volumeClaimTemplates") ?? []].flat()
+  ]
+}
+
+const classNameOf = (claimOrVolume: unknown): unknown => fieldOf(claimOrVolume, "spec.storageClassName") ?? undefined
+
+const hasClass = (claim: unknown, { metadata }: ManifestObject): boolean => {
+  const name = classNameOf(claim)
+  return name === undefined ? metadata.annotations?.[defaultClassAnnotation] === "true" : name === metadata.name
+}
+
+/** An absent class name may stand for the default class, or for the class in an annotation. */
+const mayBind = (claim: unknown, volume: ScriptObject): boolean => {
+  const volumeName = fieldOf(claim, "spec.volumeName")
+  if (volumeName) return volumeName === volume.metadata.name
+  const names = [classNameOf(claim), classNameOf(volume)]
+  return names.includes(undefined) || names[0] === names[1]
+}
+
+const dependsOn = (workload: ScriptObject, object: ScriptObject, all: Objects, written: Objects): boolean => {
+  const { name, namespace } = object.metadata
+  if (namespace !== undefined && namespace !== workload.metadata.namespace) return false
+  const spec = podSpecOf(workload)
+  switch (object.kind) {
+    case "Secret":
+      return referencesOf(spec).some(
+        (reference) => reference.resource === "secrets" && reference.name === name && reference.keys.length > 0
+      )
+    case "ServiceAccount":
+      return (spec.serviceAccountName || spec.serviceAccount || "default") === name
+    case "PersistentVolumeClaim":
+      return claimsOf(workload, all).includes(object)
+    case "PersistentVolume":
+      return claimsOf(workload, all).some((claim) => mayBind(claim, object))
+    case "CSIDriver": {
+      const classes = written.filter((other) => other.kind === "StorageClass" && other["provisioner"] === name)
+      return claimsOf(workload, all).some((claim) => classes.some((storageClass) => hasClass(claim, storageClass)))
+    }
+    case "DeviceClass": {
+      const resource = String(fieldOf(object, "spec.extendedResourceName"))
+      return containersOf(spec).some(({ resources }) => resources?.limits?.[resource] !== undefined)
+    }
+    default:
+      return true
+  }
+}
+
+/** `written` has the StorageClasses with their own provisioners. */
+export const dependentsOf = (object: ScriptObject, all: Objects, written: Objects): Objects =>
+  all
+    .filter((other) => templateOf(other) !== undefined)
+    .filter((workload) => unlessMalformed(() => dependsOn(workload, object, all, written), false))

@@ -1,0 +1,69 @@
+/** Makes a report inconclusive where a field that is not modelled can decide a claim. */
+import type { Accepted } from "#model/events/steps.ts"
+import { decidesPods } from "#model/objects/fields/gaps.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import type { Property } from "#properties/framework/property.ts"
+import { gapText, notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
+import { type Claim, type Reason, type Report, sourceText } from "#properties/harness/engine/report/report.ts"
+import { claimsOfStep, type FieldUse, isStricter } from "#properties/harness/manifests/fields/uses.ts"
+import { sourceOf, type Sources } from "#properties/harness/manifests/sources.ts"
+
+export interface FieldInput extends Sources {
+  readonly uses: ReadonlyArray<FieldUse>
+  readonly waivers: ReadonlyArray<Accepted>
+  /** The checked properties. */
+  readonly properties: ReadonlyArray<Pick<Property, "needs"> & { readonly id?: string }>
+}
+
+/** A waiver names the object with the field or an affected one, and either the id for all fields or the claim. */
+export const waivesField = ({ object, property }: Accepted, { affected, gap, subject }: FieldUse): boolean =>
+  (object === subject || affected.every((other) => other === object)) &&
+  (property === notModelledId || property === claimsOfStep[gap.decides][0])
+
+export const fieldReason = (use: FieldUse, sources: Sources): Reason => {
+  const source = sourceOf(sources, use.subject, use.field)
+  const place = source === undefined ? "" : `${sourceText(source)}: `
+  return { source, message: place + gapText(use.subject, use) }
+}
+
+/** These depend on every step of a pod. */
+const ofRunningPods: ReadonlyArray<string> = ["app.pod-ready", "app.replicas-ready", "app.rollout-finishes"]
+
+const canDecide = (use: FieldUse, claim: Claim, { only = [] }: Report, { properties }: FieldInput): boolean => {
+  const { changes = [], decides } = use.gap
+  // A requirement has a claim for each of its columns, such as "app.available:drain".
+  const isOfStep = claimsOfStep[decides].includes(claim.id.split(":")[0]!)
+  const isRequested = claim.isRequested || only.includes(claim.id)
+  if (decidesPods(use.gap)) return isOfStep || isRequested || ofRunningPods.includes(claim.id)
+  if (isOfStep) return isRequested || isStricter(use)
+  if (!isRequested || claim.id.startsWith("app.")) return false
+  // A property that declares no needs may read any resource.
+  const needs: ReadonlyArray<string> | undefined = properties.find(({ id }) => id === claim.id)?.needs
+  return changes.some((resource) => needs?.includes(resource) ?? true)
+}
+
+/** One use for each field. A pod's fields repeat those of its template, and a StatefulSet's PVCs those of its own. */
+const distinct = (uses: ReadonlyArray<FieldUse>): ReadonlyArray<FieldUse> => {
+  const byCause = groupBy(uses, ({ gap, subject }) => `${subject} ${gap.decides} ${gap.says}`)
+  return [...byCause.values()].map(([first]) => first!)
+}
+
+export const withFieldGaps = (report: Report, input: FieldInput): Report => {
+  const deciding = distinct(input.uses).filter(
+    (use) => decidesPods(use.gap) || report.claims.some((claim) => canDecide(use, claim, report, input))
+  )
+  const open = deciding.filter((use) => !input.waivers.some((waiver) => waivesField(waiver, use)))
+  const waived = deciding.filter((use) => !open.includes(use))
+  return {
+    ...report,
+    claims: report.claims.map((claim) => {
+      const use = open.find((candidate) => canDecide(candidate, claim, report, input))
+      return use === undefined ? claim : { ...claim, undecided: fieldReason(use, input).message }
+    }),
+    unmodelled: open.map((use) => fieldReason(use, input)),
+    notChecked: [
+      ...(report.notChecked ?? []),
+      ...waived.map(({ field, subject }) => `a waiver accepts that ${field} of ${subject} is not modelled`)
+    ]
+  }
+}
