@@ -10,7 +10,9 @@ inputs:
     description: Further flags of `check -f`, quoted as in a shell. Nothing in them is expanded
     default: ""
   from:
-    description: The git revision to upgrade from. Only findings that it lacks fail the check. Empty for none
+    description: >-
+      The git revision to upgrade from. Only findings that it lacks fail the check. Empty for none. The default stands
+      for the commit of the target branch with which the pull request was merged for this run
     default: ${{ github.event.pull_request.base.sha }}
   allow:
     description: The value of `--allow`. By default only the dependencies that a chart declares are fetched
@@ -36,28 +38,61 @@ runs:
       shell: bash
       run: command -v npm >/dev/null || echo "absent=true" >>"$GITHUB_OUTPUT"
 
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v6
       if: steps.npm.outputs.absent == 'true'
       with:
         node-version: 24
+        package-manager-cache: false
+
+    # hashFiles sees only the caller's workspace, and the action's ref may be a branch.
+    - name: Identify this version of Plimsoll
+      id: source
+      shell: bash
+      run: |
+        cd "$GITHUB_ACTION_PATH"
+        hash="$(find package.json package-lock.json .toolchain model impl properties traces -type f | LC_ALL=C sort |
+          sed "s|^|$PWD/|" | git hash-object --stdin-paths | git hash-object --stdin)"
+        echo "key=plimsoll-$RUNNER_OS-$RUNNER_ARCH-$hash" >>"$GITHUB_OUTPUT"
+        printf 'paths<<END\n%s\n%s\nEND\n' "$PWD/node_modules" "$PWD/dist" >>"$GITHUB_OUTPUT"
+
+    - uses: actions/cache/restore@v5
+      id: cache
+      with:
+        key: ${{ steps.source.outputs.key }}
+        path: ${{ steps.source.outputs.paths }}
 
     - name: Build Plimsoll
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        if [ ! -f dist/cli/main.js ]; then
-          npm ci --ignore-scripts --no-audit --no-fund
-          npm run build -- --cli
-        fi
+        [ -d node_modules ] || npm ci --ignore-scripts --no-audit --no-fund
+        npm run build -- --cli
+
+    # The cache is saved before the check, which may fail the job.
+    - uses: actions/cache/save@v5
+      if: steps.cache.outputs.cache-hit != 'true'
+      with:
+        key: ${{ steps.source.outputs.key }}
+        path: ${{ steps.source.outputs.paths }}
 
     - name: Fetch the old revision
+      id: old
       shell: bash
       env:
         FROM: ${{ inputs.from }}
+        BASE_SHA: ${{ github.event.pull_request.base.sha }}
+        HEAD_SHA: ${{ github.event.pull_request.head.sha }}
       run: |
+        # The event's base can be older than the commit with which the pull request was merged for this run.
+        # A shallow clone hides the parents from rev-parse, but not from cat-file.
+        if [ -n "$FROM" ] && [ "$FROM" = "$BASE_SHA" ]; then
+          read -r target merged <<<"$(git cat-file commit HEAD | sed -n '1,/^$/s/^parent //p' | xargs)"
+          if [ "$merged" = "$HEAD_SHA" ]; then FROM="$target"; fi
+        fi
         if [ -n "$FROM" ] && ! git rev-parse --verify --quiet --end-of-options "$FROM^{tree}" >/dev/null; then
           git fetch --quiet --no-tags --depth=1 --end-of-options origin "$FROM"
         fi
+        echo "revision=$FROM" >>"$GITHUB_OUTPUT"
 
     - name: Check
       id: check
@@ -65,7 +100,7 @@ runs:
       env:
         FILENAME: ${{ inputs.filename }}
         ARGS: ${{ inputs.args }}
-        FROM: ${{ inputs.from }}
+        FROM: ${{ steps.old.outputs.revision }}
         ALLOW: ${{ inputs.allow }}
         FAIL_ON_INCONCLUSIVE: ${{ inputs.fail-on-inconclusive }}
       run: |

@@ -8,6 +8,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
 import { workload } from "#properties/testing/manifest-check.ts"
+import { sourceCopy } from "#properties/testing/source-copy.ts"
 
 const page = readFileSync(packageFile("docs/ci.md"), "utf8")
 const [settings, workflow] = [...page.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text)
@@ -42,25 +43,57 @@ it("check accepts the manual's settings, and looks for their chart", async () =>
   expect((await inProcess("check")).stderr).toContain("cannot read charts/shop")
 })
 
-/** Checks the last commit of origin/ in a shallow clone, as a pull request against the commit before. */
-const pullRequest = (name) => {
+/** The first pull request installs and builds the action here. The second finds what the cache would restore. */
+const actionPath = sourceCopy()
+
+/** Runs the shell steps in a shallow clone of origin/. `context` has the values of the expressions in their `env`. */
+const runSteps = (name, steps, context) => {
   shell(`git clone -q --depth=1 file://$PWD/origin ${name}`)
-  const defaults = Object.entries(action.inputs).map(([key, input]) => [key, input.default])
-  const inputs = {
-    ...Object.fromEntries(defaults),
-    from: shell("git -C origin rev-parse HEAD~1"),
-    filename: "charts/my shop\n",
-    args: "--jobs 1 --runs 0 --faults none --fail-fast --shrink-seconds 0 --set 'note=$(touch ran) a'"
-  }
   const files = { GITHUB_OUTPUT: resolve(`${name}.output`), GITHUB_STEP_SUMMARY: resolve(`${name}.md`) }
+  const values = { ...context }
   let last
-  for (const { env = {}, run } of action.runs.steps.filter((step) => step.run !== undefined)) {
-    const own = Object.entries(env).map(([key, value]) => [key, inputs[/inputs\.([\w-]+)/.exec(value)[1]]])
-    const variables = { ...process.env, ...files, ...Object.fromEntries(own), GITHUB_ACTION_PATH: packageFile(".") }
+  for (const { env = {}, id, run } of steps.filter((step) => step.run !== undefined)) {
+    writeFileSync(files.GITHUB_OUTPUT, "")
+    const own = Object.entries(env).map(([key, value]) => [key, values[/\{\{ (.*) \}\}/.exec(value)[1]] ?? ""])
+    const variables = { ...process.env, ...files, ...Object.fromEntries(own), GITHUB_ACTION_PATH: actionPath }
     last = spawnSync("bash", ["-eo", "pipefail", "-c", run], { cwd: name, env: variables, encoding: "utf8" })
+    for (const [, key, value] of readFileSync(files.GITHUB_OUTPUT, "utf8").matchAll(/^([\w-]+)=(.*)$/gm)) {
+      values[`steps.${id}.outputs.${key}`] = value
+    }
     if (last.status !== 0) break
   }
-  const [, path] = /^sarif=(.*)$/m.exec(readFileSync(files.GITHUB_OUTPUT, "utf8")) ?? []
+  return { files, last, values }
+}
+
+it("the action compares a merge commit with its first parent, unless the user names a revision", () => {
+  enterFileTree({ "origin/README.md": "A shop" })
+  const commitWith = (script) => shell(`cd origin && ${script} >/dev/null && ${commit} && git rev-parse HEAD`)
+  const base = commitWith("git init -qb main && git config uploadpack.allowAnySHA1InWant true")
+  const head = commitWith("git switch -qc topic && touch proposed")
+  const target = commitWith("git switch -q main && touch meanwhile")
+  commitWith("git -c user.name=test -c user.email=test@example.com merge --no-commit topic")
+  const event = { "github.event.pull_request.base.sha": base, "github.event.pull_request.head.sha": head }
+  const steps = action.runs.steps.filter(({ id }) => id === "old")
+  const revisionFor = (name, from) =>
+    runSteps(name, steps, { ...event, "inputs.from": from }).values["steps.old.outputs.revision"]
+  expect([revisionFor("default", base), revisionFor("named", head), revisionFor("none", "")]).toEqual([
+    target,
+    head,
+    ""
+  ])
+})
+
+/** Checks the last commit of origin/, as a pull request against the commit before. */
+const pullRequest = (name) => {
+  const defaults = Object.entries(action.inputs).map(([key, input]) => [`inputs.${key}`, input.default])
+  const { files, last, values } = runSteps(name, action.runs.steps, {
+    ...Object.fromEntries(defaults),
+    "inputs.from": shell("git -C origin rev-parse HEAD~1"),
+    "inputs.filename": "charts/my shop\n",
+    "inputs.args": "--jobs 1 --runs 0 --faults none --fail-fast --shrink-seconds 0 --set 'note=$(touch ran) a'"
+  })
+  expect(values["steps.source.outputs.key"]).toMatch(/-[0-9a-f]{40}$/)
+  const path = values["steps.check.outputs.sarif"]
   expect(path, last.stderr).toBeDefined()
   const { results } = JSON.parse(readFileSync(resolve(name, path), "utf8")).runs[0]
   return { status: last.status, results, summary: readFileSync(files.GITHUB_STEP_SUMMARY, "utf8") }
