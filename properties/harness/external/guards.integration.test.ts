@@ -120,6 +120,7 @@ describe("on a machine that refuses namespaces", () => {
   it("a check on virtual time says what can reach the network", () => {
     const { status, stdout } = checkThere([], ["ignore-error", "1h"])
     expect(status).toBe(0)
+    expect(stdout).toMatch(/^The program gets no network namespace/)
     expect(stdout).toMatch(/Network +the program's child processes and cgo can reach the host's network/)
   })
 })

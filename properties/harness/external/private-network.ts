@@ -29,9 +29,12 @@ interface Reply {
 }
 
 /** What a machine needs for a namespace. It ends a message that says that this machine gave none. */
-export const namespaceRequirements =
+const onLinux =
   "It needs util-linux 2.36 or newer, iproute2, and unprivileged user namespaces. A container may forbid those, " +
   "and so does Ubuntu since 24.04 unless the sysctl kernel.apparmor_restrict_unprivileged_userns is 0"
+
+export const namespaceRequirements: string =
+  process.platform === "linux" ? onLinux : "It needs Linux, such as a virtual machine"
 
 export class PrivateNetwork {
   /** Connects to the webhooks that a program serves. */

@@ -101,6 +101,9 @@ const programOf = (
     const built = go === undefined ? undefined : yield* buildGo(go, (done, text) => progress.update(done, text), flags)
     const unsupported = built?.unsupported
     const chosen = yield* Effect.promise(() => surroundingsFor(flags, unsupported))
+    if (chosen.whyReal === undefined && chosen.hostAccess !== undefined) {
+      say(`The program gets no network namespace, so ${chosen.hostAccess}. ${namespaceRequirements}.`)
+    }
     if (built === undefined) return { ...chosen, command }
     if (unsupported !== undefined && clock === undefined) {
       say(`The check runs in real time: ${unsupported}. ${onlyCluster}`)

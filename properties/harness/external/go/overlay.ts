@@ -159,7 +159,7 @@ const added = {
   "internal/coverage/cfile/zz_plimsoll.go": "coverage.go.txt"
 }
 
-const testedMinors = { min: 24, max: 26 }
+const testedMinors = { min: 24, max: 27 }
 
 const minorOf = (version: string): number => Number(/\bgo1\.(\d+)/.exec(version)?.[1] ?? 0)
 

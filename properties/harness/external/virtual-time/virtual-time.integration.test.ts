@@ -49,7 +49,7 @@ describe("a build", () => {
     const go = { program: "go", directory, variables: {} }
     const { files } = overlayFor(root, "go1.99.0")
     const failureWith = (overlay) => Effect.runPromise(selfTestFailure(go, overlayFlag(root, overlay)))
-    expect(["go1.26.8", "go1.99.0"].map(isUntested)).toEqual([false, true])
+    expect(["go1.27.3", "go1.99.0"].map(isUntested)).toEqual([false, true])
     expect(await failureWith(files)).toBeUndefined()
     // With this overlay, the program's output depends on the host.
     const leaky = `package main\nimport ("fmt"; "os")\nfunc main() { fmt.Println(os.Getpid()) }`
