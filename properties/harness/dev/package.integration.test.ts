@@ -1,11 +1,12 @@
 /** The package as a user gets it: from the tarball and from a git URL, in an empty project, on each supported Node. */
-import { execFileSync, spawn, spawnSync } from "node:child_process"
+import { spawn, spawnSync } from "node:child_process"
 import { hash } from "node:crypto"
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs"
-import { delimiter, dirname, join } from "node:path"
+import { cpSync, existsSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs"
+import { basename, delimiter, join } from "node:path"
 import { globSync } from "tinyglobby"
 import { beforeAll, describe, expect, it } from "vitest"
 import { newDirectory } from "#properties/testing/cli.ts"
+import { sourceCopy } from "#properties/testing/source-copy.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
 const { dependencies, devDependencies } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
@@ -38,7 +39,7 @@ const succeeds = (cwd, env, command) => {
 const projectWith = (source) => {
   const project = newDirectory()
   succeeds(project, nodes[20], `npm init --yes && npm install --no-audit --no-fund ${source}`)
-  cpSync(packageFile("examples/scope/scope.ts"), join(project, "scope.ts"))
+  cpSync(join(project, "node_modules/plimsoll/examples/scope/scope.ts"), join(project, "scope.ts"))
   cpSync(packageFile("examples/vitest/cluster.test.ts"), join(project, "cluster.test.ts"))
   cpSync(packageFile("examples/controller"), join(project, "controller"), { recursive: true })
   return project
@@ -66,6 +67,7 @@ const installedIn = (project) => {
 }
 
 let project = ""
+let packed = ""
 let fromTarball
 beforeAll(() => {
   const directory = newDirectory()
@@ -75,7 +77,8 @@ beforeAll(() => {
     !["node_modules", ".git", ".ci"].some((skipped) => path === packageFile(skipped)) })
   writeFileSync(join(directory, "package.json"), JSON.stringify(manifest))
   const tarball = succeeds(directory, nodes[20], "npm pack --silent").trim()
-  project = projectWith(join(directory, tarball))
+  packed = join(directory, tarball)
+  project = projectWith(packed)
   fromTarball = installedIn(project)
 })
 
@@ -83,13 +86,19 @@ describe("the tarball", () => {
   it("installs at most 130 MB, without tests, source or a Node binary", () => {
     const files = globSync("node_modules/**", { cwd: project, dot: true })
     expect(files.reduce((sum, file) => sum + statSync(join(project, file)).blocks * 512, 0)).toBeLessThan(130e6)
-    expect(files.filter((file) => /^node_modules\/plimsoll\/.*(\.test\.|(?<!\.d)\.ts$)|\/bin\/node$/.test(file)))
-      .toEqual(["node_modules/plimsoll/examples/properties.ts"])
+    const code = files.filter((file) => /^node_modules\/plimsoll\/.*(\.test\.|(?<!\.d)\.ts$)|\/bin\/node$/.test(file))
+    expect(code.filter((file) => !/\/examples\/(properties|scope\/[\w-]+)\.ts$/.test(file))).toEqual([])
   })
   it("has the inputs of the guides' first commands", () => {
     const inputs = ["manifests/quota-without-surge/broken.yaml", "spread-deadlock/cluster.yaml", "scenario/app.yaml",
       "own-trace.ndjson"]
     expect(Object.keys(fromTarball.files)).toEqual(expect.arrayContaining(inputs.map((file) => `examples/${file}`)))
+  })
+  it("runs the manual's scope where it is installed", () => {
+    const command = `${plimsoll} model-check --file node_modules/plimsoll/examples/scope/lock.ts`
+    for (const env of [nodes[20], nodes[26]]) {
+      expect(shell(project, env, command)).toEqual({ status: 1, output: expect.stringMatching(/^violated: /m) })
+    }
   })
   it("runs every command on every Node, and writes the same bytes", () => {
     const inputs = packageFile("traces/fixtures/digest-inputs.ndjson.gz")
@@ -165,19 +174,47 @@ describe("the tarball", () => {
   })
 })
 
-describe("a git URL", () => {
-  it("builds the files of the tarball during the installation, on Node 20", () => {
-    const repository = newDirectory()
-    const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"],
-      { cwd: packageFile("."), encoding: "utf8" }).split("\n").filter((file) => file && existsSync(packageFile(file)))
-    for (const file of files) {
-      mkdirSync(dirname(join(repository, file)), { recursive: true })
-      cpSync(packageFile(file), join(repository, file))
-    }
-    succeeds(repository, nodes[20], "git init -q && git add -A && " +
+/** The environment with this package manager of .ci/install-tools, also for the commands that it starts itself. */
+const withManager = (name, env) => {
+  const bin = packageFile(`.ci/tools/${name}/node_modules/.bin`)
+  if (!existsSync(bin)) throw new Error(`${name} is not installed: run .ci/install-tools`)
+  return { ...env, PATH: bin + delimiter + env.PATH }
+}
+const commandIn = (page, pattern) => pattern.exec(readFileSync(packageFile(page), "utf8"))[1]
+/** Builds the library only under npm 10, because its declarations take most of a build's time. */
+const withLibrary = (directory) => cpSync(packageFile("dist/lib"), join(directory, "dist/lib"), { recursive: true })
+
+describe("the README's command for a git URL", () => {
+  it.each([[10, 20], [11, 22], [12, 24]])("builds the files of the tarball with npm %i on Node %i", (npm, node) => {
+    const env = withManager(`npm${npm}`, nodes[node])
+    const repository = sourceCopy()
+    if (npm !== 10) withLibrary(repository)
+    succeeds(repository, env, "git init -q && git add --all --force && " +
       "git -c user.name=test -c user.email=test@example.com commit -qm test")
-    const fromGit = projectWith(`git+file://${repository}`)
+    const fromGit = newDirectory()
+    expect(succeeds(fromGit, env, "npm --version")).toMatch(new RegExp(`^${npm}\\.`))
+    const install = commandIn("README.md", /`(npm install .*git\+URL)`/).replace("URL", `file://${repository}`)
+    succeeds(fromGit, { ...env, npm_config_audit: "false" }, `npm init --yes && ${install}`)
     expect(installedIn(fromGit)).toEqual(fromTarball)
-    expect(succeeds(fromGit, nodes[20], `npx plimsoll replay ${golden}`)).toMatch(/^same: /)
+    expect(succeeds(fromGit, env, `npx plimsoll replay ${golden}`)).toMatch(/^same: /)
+  })
+})
+
+describe("pnpm", () => {
+  it("installs the tarball with the manual's command", () => {
+    const env = withManager("pnpm12", nodes[24])
+    const directory = newDirectory()
+    cpSync(packed, join(directory, basename(packed)))
+    writeFileSync(join(directory, "package.json"), "{}")
+    succeeds(directory, env, commandIn("docs/getting-started.md", /`(pnpm add .*?)`/))
+    expect(succeeds(directory, env, `pnpm exec plimsoll replay ${golden}`)).toMatch(/^same: /)
+  })
+  it("installs and builds a checkout, which names the build while it lacks one", () => {
+    const env = withManager("pnpm12", nodes[24])
+    const checkout = sourceCopy()
+    const page = "node properties/plimsoll.js show traces/golden.ndjson --html page.html"
+    succeeds(checkout, env, "pnpm install --ignore-scripts")
+    expect(shell(checkout, env, page)).toEqual({ status: 64, output: expect.stringContaining("npm run build") })
+    succeeds(checkout, env, `node .toolchain/build.js --cli && ${page}`)
   })
 })

@@ -1,6 +1,5 @@
 /** Reads the comments of the source, which .toolchain/source-notes.js extracts: an installed package has no source. */
-import { existsSync, readFileSync } from "node:fs"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { readBuiltFile } from "#properties/harness/engine/files/built-file.ts"
 import type { DeviationSpec, HeaderSpec, Json } from "#properties/harness/spec/shape.ts"
 import { withoutFileNames } from "#properties/harness/spec/text.ts"
 
@@ -30,11 +29,8 @@ export interface SourceNotes {
 }
 
 let notes: SourceNotes | undefined
-export const sourceNotes = (): SourceNotes => {
-  const file = packageFile("dist/source-notes.json")
-  if (notes === undefined && !existsSync(file)) throw new Error(`${file} is missing; run npm run build`)
-  return notes ??= JSON.parse(readFileSync(file, "utf8")) as SourceNotes
-}
+export const sourceNotes = (): SourceNotes =>
+  notes ??= JSON.parse(readBuiltFile("source-notes.json").toString()) as SourceNotes
 
 export const limitId = ({ file, name }: SourceNotes["limits"][number]): string =>
   `${file === "model/limits.ts" ? "shared" : /([\w-]+)\.ts$/.exec(file)![1]!}.${name}`

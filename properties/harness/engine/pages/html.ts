@@ -5,12 +5,11 @@
  * the page's own scripts, by their hashes, and no request of any kind.
  */
 import { createHash } from "node:crypto"
-import { readFileSync } from "node:fs"
 import { gunzipSync, gzipSync } from "node:zlib"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { readBuiltFile } from "#properties/harness/engine/files/built-file.ts"
 
 /** A file of dist/viewer/. Each folder of traces/viewer/ with a main.tsx is built to NAME.js and NAME.css. */
-export const viewerFile = (name: string): Buffer => readFileSync(packageFile(`dist/viewer/${name}`))
+export const viewerFile = (name: string): Buffer => readBuiltFile(`viewer/${name}`)
 
 export const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (one) => `&#${one.charCodeAt(0)};`)
 
