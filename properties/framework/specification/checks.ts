@@ -92,11 +92,12 @@ const unmetText = ({ condition, difference, read, requires }: Explained): string
   return values === undefined ? requirement : `${values}. The condition ${requirement}`
 }
 
-const describe = ({ isExact, subject, unmet, write }: Verdict, name: string, line: Line): string => {
+export const describeWrite = ({ isExact, subject, unmet, write }: Verdict, name: string, line: Line): string => {
   const object = writtenAt(line, subject)
   const target = object.metadata.uid === subject.metadata.uid ? "" : ` (${nameOf(object)})`
   const view = isExact ? "In its view" : "No view that it could have had allows that. In the closest one"
-  const requirements = unmet.map(unmetText).join(". Also, ")
+  const state = unmet.find((condition) => condition.state !== undefined)?.state
+  const requirements = unmet.map(unmetText).join(". Also, ") + (state === undefined ? "" : `. That applies ${state}`)
   const made = `${nameOf(subject)}: ${name} made the write ${write.type}${target}${fieldsOf(write)}`
   return `${made}. ${view}, ${requirements}`
 }
@@ -137,7 +138,7 @@ export const allowed = <View, Write extends AnyWrite>(
         return claim.counts?.(verdict.subject as never, verdict.write as Write) === false ? undefined : satisfied
       }
       const object = writtenAt(line, verdict.subject)
-      const found = describe({ ...verdict, unmet }, component.name, line)
+      const found = describeWrite({ ...verdict, unmet }, component.name, line)
       const mismatches = unmet.map((condition) => mismatchOfWrite(condition, object))
       return violation({ found, objects: [object, verdict.subject], mismatches })
     }

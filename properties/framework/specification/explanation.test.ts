@@ -44,6 +44,12 @@ it("names the field that has led to a state without such a write", () => {
   expect(difference).toMatchObject({ field: "metadata.deletionTimestamp", found: '"now"', expected: "absent" })
 })
 
+it("gives the facts that have led to the state, if the condition reads only the write", () => {
+  const { state } = explain({ holds: (_, { phase }) => phase === "Bound" }, { phase: "Released" })
+  expect(state).toBe('in the state "staying", because in Pod a, metadata.deletionTimestamp is absent')
+  expect(explain({ holds: ({ pod }) => pod.spec.priority < 3 }, {}).state).toBeUndefined()
+})
+
 it("lists what it has read if no single field decides", () => {
   const { difference, read } = explain({ holds: (_, { a, b }) => [a, b].every(Boolean) }, { a: false, b: false })
   expect([difference, read]).toEqual([undefined, "event.b is false, event.a is false"])

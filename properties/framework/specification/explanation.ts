@@ -3,14 +3,17 @@
  * other, this notes the fields that it reads, and searches for one whose change would make the write meet it.
  */
 import type { AnyStateMachine } from "xstate"
-import { type Difference, type NamedObject, valueText } from "#model/difference.ts"
-import { type AnyWrite, conditionNamed, type Unmet, unmetBy } from "#model/specification.ts"
+import { type Difference, type NamedObject, objectText, valueText } from "#model/difference.ts"
+import { type AnyWrite, conditionNamed, rulesOf, stateFor, type Unmet, unmetBy } from "#model/specification.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
 import { type Path, pathText, type Read, recordingReads } from "#properties/framework/specification/reads.ts"
 
 export interface Explained extends Unmet {
   readonly difference?: Difference | undefined
   /** If no single field decides: the last ones that the condition has read. */
   readonly read?: string
+  /** For a condition that reads only the write: the state that has it, with the facts of the view that lead there. */
+  readonly state?: string
 }
 
 /** The names are those of the exported specification. */
@@ -97,6 +100,40 @@ const readsOf = (inputs: Inputs, evaluate: (inputs: Inputs) => unknown): Readonl
   return [...new Map(relevant.toReversed().map((read) => [pathText(read.path), read])).values()]
 }
 
+/** "in Pod default/a, spec.nodeName is absent, spec.priority is 3". */
+const factsText = (inputs: Inputs, reads: ReadonlyArray<Read>): string => {
+  const facts = reads
+    .filter(({ value }) => typeof value !== "object" || value === null)
+    .map(({ path, value }) => ({ ...placeOf(inputs, path), value }))
+    .filter(({ field }) => field !== "metadata.name")
+    .slice(0, fieldsShown_max)
+  const texts = [...groupBy(facts, ({ object }) => object)].map(([object, own]) => {
+    const fields = own.map(({ field, value }) => `${field} is ${valueText(value)}`).join(", ")
+    return object === undefined ? fields : `in ${objectText(object)}, ${fields}`
+  })
+  return texts.join("; ")
+}
+
+/** Undefined if the condition reads the view itself, or if the view does not decide the state. */
+const decidingState = (chart: AnyStateMachine, inputs: Inputs, unmet: Unmet): string | undefined => {
+  const condition = conditionNamed(chart, inputs.context, inputs.event, unmet.condition)
+  if (condition === undefined) return undefined
+  let readsView = false
+  condition.holds(
+    recordingReads(inputs.context, () => (readsView = true)),
+    inputs.event
+  )
+  if (readsView) return undefined
+  const facts = factsText(
+    inputs,
+    readsOf(inputs, ({ context }) => stateFor(chart, context))
+  )
+  if (facts === "") return undefined
+  const state = stateFor(chart, inputs.context)
+  const when = rulesOf(chart)[0]!.on.find(({ target }) => target === state)?.rule["applies"]?.requires
+  return `in the state "${state}"${when ? ` (${when.replaceAll(/\s+/g, " ")})` : ""}, because ${facts}`
+}
+
 const searched = (chart: AnyStateMachine, inputs: Inputs, unmet: Unmet, all: ReadonlyArray<Unmet>): Explained => {
   const condition = conditionNamed(chart, inputs.context, inputs.event, unmet.condition)
   const reads = readsOf(inputs, ({ context, event }) =>
@@ -121,11 +158,8 @@ const searched = (chart: AnyStateMachine, inputs: Inputs, unmet: Unmet, all: Rea
       return { ...unmet, difference }
     }
   }
-  const shown = reads
-    .filter(({ value }) => typeof value !== "object")
-    .slice(0, fieldsShown_max)
-    .map(({ path, value }) => `${pathText(path)} is ${valueText(value)}`)
-  return shown.length === 0 ? unmet : { ...unmet, read: shown.join(", ") }
+  const read = factsText(inputs, reads)
+  return read === "" ? unmet : { ...unmet, read }
 }
 
 export const explained = (
@@ -137,5 +171,7 @@ export const explained = (
   all.map((unmet) => {
     const difference = conditionNamed(chart, view, write, unmet.condition)?.difference?.(view, write)
     if (difference !== undefined) return { ...unmet, difference }
-    return searched(chart, { context: view, event: write }, unmet, all)
+    const inputs = { context: view, event: write }
+    const state = decidingState(chart, inputs, unmet)
+    return { ...searched(chart, inputs, unmet, all), ...(state !== undefined && { state }) }
   })
